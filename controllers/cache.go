@@ -29,7 +29,7 @@ func CacheOptions() cache.Options {
 }
 
 // trimNode leaves of a node what is looked at: whether it leaves, whom it could
-// take, and where players reach it. Its images alone are kilobytes.
+// take, and which addresses it and its pods have. Its images alone are kilobytes.
 func trimNode(object any) (any, error) {
 	node, ok := object.(*corev1.Node)
 	if !ok {
@@ -40,7 +40,7 @@ func trimNode(object any) (any, error) {
 		ObjectMeta: metav1.ObjectMeta{
 			Name: node.Name, UID: node.UID, ResourceVersion: node.ResourceVersion, Labels: node.Labels,
 		},
-		Spec:   corev1.NodeSpec{Unschedulable: node.Spec.Unschedulable, Taints: node.Spec.Taints},
+		Spec:   corev1.NodeSpec{Unschedulable: node.Spec.Unschedulable, Taints: node.Spec.Taints, PodCIDRs: node.Spec.PodCIDRs},
 		Status: corev1.NodeStatus{Addresses: node.Status.Addresses},
 	}, nil
 }

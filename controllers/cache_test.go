@@ -3,6 +3,7 @@
 package controllers
 
 import (
+	"slices"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -28,5 +29,14 @@ func TestTheCacheOfClaimsIsNarrowedByOneLabelAndNothingElse(t *testing.T) {
 	}
 	if all := CacheOptions(); all.DefaultLabelSelector != nil || all.DefaultFieldSelector != nil || all.DefaultNamespaces != nil {
 		t.Errorf("every cache is narrowed: %+v", all)
+	}
+}
+
+// Proxies tell by them that a player's address is hidden.
+func TestACachedNodeKeepsTheRangesOfItsPods(t *testing.T) {
+	want := []string{"100.64.1.0/24"}
+	cached, err := trimNode(&corev1.Node{Spec: corev1.NodeSpec{PodCIDRs: want}})
+	if err != nil || !slices.Equal(cached.(*corev1.Node).Spec.PodCIDRs, want) {
+		t.Errorf("got %+v, %v", cached, err)
 	}
 }
