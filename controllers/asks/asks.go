@@ -31,6 +31,8 @@ const (
 	clerks = 16
 	// answerWithin bounds one ask: the plugin waits 8 seconds.
 	answerWithin = 6 * time.Second
+	// crowdWithin bounds the moves of everybody, or of everybody on a server.
+	crowdWithin = time.Minute
 )
 
 // Sessions is where the asks come from.
@@ -65,7 +67,7 @@ type Office struct {
 	Clock    clock.PassiveClock
 
 	// moves wait for proxies. There are no more of them than servers and proxies
-	// may have asks open.
+	// may have asks open, and those of crowds that outlast their answer.
 	moves sync.WaitGroup
 }
 

@@ -44,14 +44,11 @@ func (s staff) pod(part string) *corev1.ObjectReference {
 // answerStaff carries out what somebody wants in the game.
 func (o *Office) answerStaff(ctx context.Context, asked sessions.Asked) {
 	by := staff{asked}
-	bounded, cancel := context.WithTimeout(ctx, answerWithin)
 	if asked.Cloud.GetMovePlayers() != nil {
-		o.moves.Go(func() {
-			defer cancel()
-			o.Sessions.AnswerCloud(asked, o.movePlayers(bounded, by))
-		})
+		o.moves.Go(func() { o.answerMove(ctx, by) })
 		return
 	}
+	bounded, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()
 	answer, err := o.decideForStaff(bounded, by)
 	if err != nil {
@@ -110,6 +107,26 @@ func (o *Office) deniedToStaff(
 	refused.TellOf(ctx, o.Events, group, by.pod(fmt.Sprintf("asks{%s}.refused{%s}", what, denial.Cause)),
 		fmt.Sprintf("%s asked for %s in the game: %s", by.name(), what, denial.Why))
 	return said(agentv1alpha1.Verdict_VERDICT_REFUSED, denial.Why)
+}
+
+// answerMove answers in the time that staff waits. A crowd takes longer than that,
+// and goes on being moved.
+func (o *Office) answerMove(ctx context.Context, by staff) {
+	waiting, stop := context.WithTimeout(ctx, answerWithin)
+	defer stop()
+	if by.Cloud.GetMovePlayers().GetPlayer() != nil {
+		o.Sessions.AnswerCloud(by.Asked, o.movePlayers(waiting, by))
+		return
+	}
+	inTime := context.AfterFunc(waiting, func() {
+		o.Sessions.AnswerCloud(by.Asked, said(agentv1alpha1.Verdict_VERDICT_DONE,
+			"players are being moved, for a minute at most; /glist shows where they are"))
+	})
+	moving, cancel := context.WithTimeout(ctx, crowdWithin)
+	defer cancel()
+	if answer := o.movePlayers(moving, by); inTime() {
+		o.Sessions.AnswerCloud(by.Asked, answer)
+	}
 }
 
 // movePlayers has players sent elsewhere, and tells by whom.
