@@ -41,6 +41,8 @@ type Book struct {
 	store   *directory.Store
 	log     logr.Logger
 	further *Sources
+	// explained is the first refusal for want of a grant, which the log tells of.
+	explained sync.Once
 
 	mu    sync.Mutex
 	from  *agentv1alpha1.ProxySettings // what rules were made of
@@ -66,7 +68,31 @@ func (b *Book) Check(who permissions.Player, node string) permissions.Answer {
 	if answer := b.current().Check(who, node); answer != permissions.Unknown {
 		return answer
 	}
+	if b.further.present() {
+		b.beginDecisive(who)
+	}
 	return b.further.check(who, node)
+}
+
+// commandNodes decide which commands a player has.
+var commandNodes = []string{
+	CloudRead, CloudScale, CloudRetire, CloudSend, CloudEvents,
+	Command + "server", Command + "send", Command + "glist",
+	VelocityCommand + "server", VelocityCommand + "send", VelocityCommand + "glist",
+}
+
+// beginDecisive has all that keeps a player from a command or a group asked at the
+// same time. One after the other it would use the patience up, and a player could
+// see to it that a denial is not waited for.
+func (b *Book) beginDecisive(who permissions.Player) {
+	for _, node := range commandNodes {
+		b.begin(who, node)
+	}
+	for _, group := range b.store.View().Groups() {
+		if needed := group.GetJoinPermission(); needed != nil {
+			b.begin(who, needed.GetNode())
+		}
+	}
 }
 
 // Privilege is what the player's grants add to joining a group.
@@ -88,19 +114,21 @@ func (b *Book) MayJoin(who permissions.Player, group string) bool {
 		return b.Check(who, needed.GetNode()) != permissions.Denied
 	case agentv1alpha1.JoinMode_JOIN_MODE_REQUIRED:
 	}
-	return b.Holds(who, needed.GetNode())
+	answer := b.Check(who, needed.GetNode())
+	if answer == permissions.Unknown {
+		b.explained.Do(func() {
+			b.log.Info("a player may not join a group: grant its permission in the Network, for what a plugin of the servers grants is not seen here",
+				"player", who.Name, "group", group, "permission", needed.GetNode())
+		})
+	}
+	return answer == permissions.Granted
 }
 
 // Joinable are those of some groups that the player may be sent to. Whoever else has
-// to be asked is asked about all of them at the same time, and about the privileges
-// that are needed next.
+// to be asked is asked at the same time about the privileges that are needed next.
 func (b *Book) Joinable(who permissions.Player, groups []string) []string {
 	if b.further.present() {
-		view := b.store.View()
 		for _, group := range groups {
-			if needed := view.Group(group).GetJoinPermission(); needed != nil {
-				b.begin(who, needed.GetNode())
-			}
 			b.begin(who, JoinFull+group)
 		}
 	}

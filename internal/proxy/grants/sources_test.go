@@ -121,7 +121,7 @@ func TestAPlayerWaitsForAllAnswersTogether(t *testing.T) {
 						known++
 					}
 				}
-				if took, asked := time.Since(began), int(source.asked.Load()); took != 0 || known != row.known || asked != len(nodes) {
+				if took, asked := time.Since(began), int(source.asked.Load()); took != 0 || known != row.known || asked != len(nodes)+len(commandNodes) {
 					t.Errorf("after a second %d nodes are known, want %d; it took %s and %d questions", known, row.known, took, asked)
 				}
 			})
@@ -185,5 +185,31 @@ func TestTheNetworksOwnGrantsCostNothing(t *testing.T) {
 	alone := testing.AllocsPerRun(100, func() { rules.Check(ada, "spawnery.join.full.lobby") })
 	if got := testing.AllocsPerRun(100, func() { book.Check(ada, "spawnery.join.full.lobby") }); got != alone {
 		t.Errorf("%.0f allocations, and %.0f by the rules alone", got, alone)
+	}
+}
+
+func TestNobodyGetsPastADenialByUsingUpThePatience(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		book := asking(t, logr.Discard(), &plugin{takes: askWithin / 2, says: map[string]permissions.Answer{"calm": permissions.Denied}})
+		book.store.Apply(&agentv1alpha1.Directory{Revision: 1, Full: true, Groups: []*agentv1alpha1.DirectoryGroup{{
+			Name: "calm", JoinPermission: &agentv1alpha1.JoinPermission{Node: "calm", Mode: agentv1alpha1.JoinMode_JOIN_MODE_DENY_ONLY},
+		}}})
+		for i := range 10 {
+			book.Check(ada, fmt.Sprint("node.", i))
+		}
+		if book.MayJoin(ada, "calm") {
+			t.Error("the denial was not waited for")
+		}
+	})
+}
+
+func TestTheFirstRefusalSaysWhatIsNotSeen(t *testing.T) {
+	var lines []string
+	book := asking(t, funcr.New(func(_, line string) { lines = append(lines, line) }, funcr.Options{}))
+	book.store.Apply(&agentv1alpha1.Directory{Revision: 1, Full: true, Groups: []*agentv1alpha1.DirectoryGroup{{
+		Name: "vip", JoinPermission: &agentv1alpha1.JoinPermission{Node: "vip", Mode: agentv1alpha1.JoinMode_JOIN_MODE_REQUIRED},
+	}}})
+	if book.MayJoin(ada, "vip") || book.MayJoin(stranger, "vip") || len(lines) != 1 || !strings.Contains(lines[0], "is not seen here") {
+		t.Errorf("logged %q", lines)
 	}
 }
