@@ -14,7 +14,7 @@ const (
 	ConditionScalingLimited = "ScalingLimited"
 	// ConditionBackingOff says whether a failed start delays the next.
 	ConditionBackingOff = "BackingOff"
-	// ConditionDegraded says whether a group gave up and needs a person.
+	// ConditionDegraded says whether a group's members do not start, and it needs a person.
 	ConditionDegraded = "Degraded"
 	// ConditionNodeDraining says whether members of a group stand on nodes that
 	// are about to leave.
@@ -77,6 +77,8 @@ const (
 	ReasonScalingUp              = "ScalingUp"
 	ReasonSettled                = "Settled"
 	ReasonNoNodeToSurge          = "NoNodeToSurge"
+	ReasonAgentOutdated          = "AgentOutdated"
+	ReasonImagePullFailed        = "ImagePullFailed"
 	ReasonMaxReplicasReached     = "MaxReplicasReached"
 	ReasonPinned                 = "Pinned"
 	ReasonWithinLimits           = "WithinLimits"

@@ -28,7 +28,7 @@ func (w *world) finds(pod string, problems ...*agentv1alpha1.ConfigProblem) {
 	if w.proxies[found.UID] == nil {
 		w.proxies[found.UID] = w.store.OpenProxy(sessions.ProxyPod{
 			UID: found.UID, Pod: client.ObjectKeyFromObject(found), Group: "front", Network: "production",
-		}, &agentv1alpha1.Hello{Version: "test", Capabilities: []string{agentv1alpha1.CapabilityConfig}})
+		}, &agentv1alpha1.Hello{Version: podRelease, Capabilities: []string{agentv1alpha1.CapabilityConfig}})
 	}
 	report := &agentv1alpha1.ProxyReport{SampledAt: timestamppb.New(w.clock.Now()), ConfigProblems: problems}
 	w.Expect(w.proxies[found.UID].Receive(&agentv1alpha1.ProxyMessage{

@@ -75,7 +75,7 @@ func (w *world) hear(pod string, players int) {
 	if w.proxies[found.UID] == nil {
 		w.proxies[found.UID] = w.store.OpenProxy(sessions.ProxyPod{
 			UID: found.UID, Pod: client.ObjectKeyFromObject(found), Group: "front", Network: "production",
-		}, &agentv1alpha1.Hello{Version: "test"})
+		}, &agentv1alpha1.Hello{Version: podRelease})
 	}
 	report := &agentv1alpha1.ProxyReport{SampledAt: timestamppb.New(w.clock.Now()), LoginOrigins: w.origins}
 	for range players {

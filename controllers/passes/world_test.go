@@ -60,7 +60,7 @@ func TestPasses(t *testing.T) {
 		"Template": templatePasses(), "Policy": policyPasses(),
 		"Count":    countPasses(),
 		"Exchange": exchangePasses(), "Way in": wayInPasses(),
-		"Ask": askPasses(), "Given": givenPasses(),
+		"Ask": askPasses(), "Given": givenPasses(), "Upkeep": upkeepPasses(),
 	} {
 		for name, do := range suite {
 			t.Run(kind+": "+name, func(t *testing.T) { do(newWorld(t, env, seen)) })
@@ -72,6 +72,8 @@ func TestPasses(t *testing.T) {
 const (
 	nodeName  = "node1"
 	otherNode = "node2"
+	// podRelease is the version of every agent and proxy.
+	podRelease = "0.2.0"
 )
 
 // world is a namespace of its own, and the reconcilers of one manager.
@@ -85,7 +87,9 @@ type world struct {
 	channel   podspec.Channel
 	// kubernetes is the version that the API server gives as its own.
 	kubernetes string
-	seen       reached
+	// release is the version of the manager from its next start on.
+	release string
+	seen    reached
 
 	// What a manager has in memory, made anew by restart.
 	began   time.Time
@@ -109,6 +113,7 @@ func newWorld(t *testing.T, env *testenv.Env, seen reached) *world {
 		clock:      clocktesting.NewFakeClock(time.Now()),
 		channel:    podspec.Channel{Endpoint: "spawnery-agent.spawnery-system.svc:9443", CA: []byte("certificates")},
 		kubernetes: "v1.37.2",
+		release:    podRelease,
 	}
 	w.Expect(index.Register(t.Context(), w.cache)).To(gomega.Succeed())
 	w.restart()
@@ -119,7 +124,7 @@ func newWorld(t *testing.T, env *testenv.Env, seen reached) *world {
 // restart gives the world a manager that remembers nothing.
 func (w *world) restart() {
 	w.began = w.clock.Now()
-	w.store = sessions.New(sessions.Config{Version: "test", Clock: w.clock})
+	w.store = sessions.New(sessions.Config{Version: w.release, Clock: w.clock})
 	w.events = events.NewFakeRecorder(1000)
 	w.agents, w.proxies = map[types.UID]*sessions.ServerSession{}, map[types.UID]*sessions.ProxySession{}
 	w.reconcilers = map[reflect.Type]reconcile.Reconciler{}
@@ -132,7 +137,7 @@ func (w *world) restart() {
 		Events: w.events, Clock: w.clock, LeaderSince: since, Random: func(b []byte) (int, error) { return len(b), nil },
 	}).ByName(w.cache), &v1alpha1.Network{})
 	addTo(w, reconcile.AsReconciler(w.cache, &servergroup.Reconciler{
-		Client: w.cache, Live: w.Client, Sessions: w.store, Events: w.events, Clock: w.clock, LeaderSince: since, Random: w.draw,
+		Client: w.cache, Live: w.Client, Sessions: w.store, Events: w.events, Clock: w.clock, LeaderSince: since, Random: w.draw, Version: w.release,
 		Kubernetes: w.kubernetesVersion, Manager: podspec.ManagerAddress{Namespace: "spawnery-system", Ports: []int32{9443}},
 	}), &v1alpha1.ServerGroup{})
 	addTo(w, reconcile.AsReconciler(w.cache, &server.Reconciler{
@@ -141,7 +146,7 @@ func (w *world) restart() {
 	}), &v1alpha1.Server{})
 	addTo(w, reconcile.AsReconciler(w.cache, &proxygroup.Reconciler{
 		Client: w.cache, Live: w.Client, Sessions: w.store, Events: w.events, Clock: w.clock,
-		Image: "spawnery.test/operator:dev", Random: w.draw,
+		Image: "spawnery.test/operator:dev", Random: w.draw, Version: w.release,
 	}), &v1alpha1.ProxyGroup{})
 }
 
@@ -409,7 +414,7 @@ func (w *world) sayOf(name string, report *agentv1alpha1.ServerReport, sampled t
 	if w.agents[uid] == nil {
 		w.agents[uid] = w.store.OpenServer(sessions.ServerPod{
 			UID: uid, Server: client.ObjectKeyFromObject(server), Group: server.Spec.GroupRef.Name, Network: "production",
-		}, &agentv1alpha1.Hello{Version: "test"})
+		}, &agentv1alpha1.Hello{Version: podRelease})
 	}
 	report.SampledAt = timestamppb.New(sampled)
 	w.Expect(w.agents[uid].Receive(&agentv1alpha1.ServerMessage{

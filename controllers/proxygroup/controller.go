@@ -53,6 +53,8 @@ type Reconciler struct {
 	// DrainTaints are keys of taints that say, beside the known ones, that a node
 	// leaves.
 	DrainTaints []string
+	// Version is that of this manager.
+	Version string
 	// Random draws names.
 	Random podspec.IntN
 

@@ -24,6 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/podspec"
 	"github.com/spawnery/spawnery-operator/internal/sessions"
 	"github.com/spawnery/spawnery-operator/internal/sighting"
+	"github.com/spawnery/spawnery-operator/internal/skew"
 )
 
 // schedulerWords is how much of the scheduler's message is passed on.
@@ -44,7 +45,9 @@ type observation struct {
 	groups map[string]bool
 	// service is nil while there is none.
 	service *corev1.Service
-	pending expect.Pending
+	// outdated names the pods that are too far behind the manager; empty for none.
+	outdated string
+	pending  expect.Pending
 	// gone are pods of this group that there were in the last pass.
 	gone []types.UID
 	// cluster are the addresses of nodes and pods, as ranges.
@@ -93,6 +96,7 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ProxyGroup) (o
 	// A cache has no order by itself, and the address must not change by chance.
 	slices.SortFunc(pods.Items, func(a, b corev1.Pod) int { return strings.Compare(a.Name, b.Name) })
 	var shown []expect.Seen
+	var peers []skew.Peer
 	there := map[types.UID]bool{}
 	for i := range pods.Items {
 		pod := &pods.Items[i]
@@ -100,9 +104,14 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ProxyGroup) (o
 			continue
 		}
 		there[pod.UID] = true
-		seen.pods = append(seen.pods, seenPod{Pod: pod, said: r.Sessions.Proxy(pod.UID), making: asWanted, node: nodeStays})
+		said := r.Sessions.Proxy(pod.UID)
+		if pod.DeletionTimestamp == nil {
+			peers = append(peers, skew.Peer{Pod: pod.Name, Version: said.Version})
+		}
+		seen.pods = append(seen.pods, seenPod{Pod: pod, said: said, making: asWanted, node: nodeStays})
 		shown = append(shown, expect.Seen{Name: pod.Name, UID: pod.UID, Deleting: pod.DeletionTimestamp != nil})
 	}
+	seen.outdated = skew.Outdated(r.Version, peers)
 	seen.gone = r.heard.replace(client.ObjectKeyFromObject(group), there)
 	seen.pending = r.writes.Settle(group.UID, shown, seen.now)
 	err = errors.Join(r.observeMaking(ctx, group, &seen), r.observeGroups(ctx, group, &seen), r.observeService(ctx, group, &seen))

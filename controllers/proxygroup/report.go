@@ -38,7 +38,9 @@ func (r *Reconciler) report(
 	set := conditions.From(was.Conditions, group.Generation, seen.now)
 	ready := readyPods(seen)
 	reportAccepted(set, group, seen, ended)
-	reportProgress(set, group, seen.service, len(ready), decided)
+	reportProgress(set, group, seen, decided)
+	failing := firstFailure(seen)
+	reportFailure(set, failing)
 	reportNodes(set, seen)
 	reportAddresses(set, group, seen)
 	reportConfig(set, group, seen)
@@ -50,7 +52,10 @@ func (r *Reconciler) report(
 		Address:          address,
 		ConnectedPlayers: new(connected(seen, ptr.Deref(was.ConnectedPlayers, 0))),
 	}
-	if len(ready) >= int(group.Spec.Replicas) {
+	switch {
+	case failing != nil:
+		status.Phase = v1alpha1.GroupDegraded
+	case len(ready) >= int(group.Spec.Replicas):
 		status.Phase = v1alpha1.GroupReady
 	}
 	failed := errors.Join(ended.Err, err)
@@ -121,8 +126,8 @@ func strayRoutes(routing *v1alpha1.Routing, groups map[string]bool) string {
 		". Create them, or correct the names"
 }
 
-func reportProgress(set *conditions.Set, group *v1alpha1.ProxyGroup, service *corev1.Service, ready int, decided plan) {
-	wanted := int(group.Spec.Replicas)
+func reportProgress(set *conditions.Set, group *v1alpha1.ProxyGroup, seen observation, decided plan) {
+	service, ready, wanted := seen.service, len(readyPods(seen)), int(group.Spec.Replicas)
 	message := fmt.Sprintf("%d of %d proxies are ready", ready, wanted)
 	if service != nil && service.Spec.Type == corev1.ServiceTypeLoadBalancer && balancedAddress(service) == "" {
 		message += ", and the load balancer has no address yet: look at the events of Service " + service.Name
@@ -140,9 +145,19 @@ func reportProgress(set *conditions.Set, group *v1alpha1.ProxyGroup, service *co
 		set.True(v1alpha1.ConditionProgressing, v1alpha1.ReasonRollingOut, exchange)
 	case ready < wanted || decided.create > 0:
 		set.True(v1alpha1.ConditionProgressing, v1alpha1.ReasonScalingUp, message)
+	case seen.outdated != "":
+		set.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonAgentOutdated, seen.outdated+"; to replace them "+renewal(group))
 	default:
 		set.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonSettled, message)
 	}
+}
+
+// renewal is what gives a group proxies of the operator's own version.
+func renewal(group *v1alpha1.ProxyGroup) string {
+	if group.Spec.Image != "" {
+		return "name a newer spec.image, or none"
+	}
+	return "give this group's annotation " + v1alpha1.AnnotationRestartedAt + " another value"
 }
 
 // reportNodes names the proxies on nodes that leave.

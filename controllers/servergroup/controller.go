@@ -59,6 +59,8 @@ type Reconciler struct {
 	Kubernetes func(context.Context) (string, error)
 	// Manager is where servers reach the manager.
 	Manager podspec.ManagerAddress
+	// Version is that of this manager.
+	Version string
 	// Random draws names.
 	Random podspec.IntN
 

@@ -24,6 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/index"
 	"github.com/spawnery/spawnery-operator/internal/podspec"
 	"github.com/spawnery/spawnery-operator/internal/sighting"
+	"github.com/spawnery/spawnery-operator/internal/skew"
 )
 
 // observation is everything a pass over one ServerGroup looks at.
@@ -45,9 +46,11 @@ type observation struct {
 	pods map[types.UID]*corev1.Pod
 	// leavers are the servers on nodes that are about to leave.
 	leavers []leaver
-	pending expect.Pending
-	boosts  boosts.Effect
-	waiting int
+	// outdated names the pods that are too far behind the manager; empty for none.
+	outdated string
+	pending  expect.Pending
+	boosts   boosts.Effect
+	waiting  int
 	// ticking is true when this pass is a tick.
 	ticking bool
 }
@@ -153,8 +156,20 @@ func (r *Reconciler) observeServers(ctx context.Context, group *v1alpha1.ServerG
 		sighting.Correct(&one, object, seen.pending)
 		seen.servers = append(seen.servers, one)
 	}
+	seen.outdated = skew.Outdated(r.Version, r.agents(seen.objects))
 	r.takeCensus(client.ObjectKeyFromObject(group), seen)
 	return r.observeNodes(ctx, seen)
+}
+
+// agents are those of the servers that are to stay.
+func (r *Reconciler) agents(servers []v1alpha1.Server) []skew.Peer {
+	peers := make([]skew.Peer, 0, len(servers))
+	for i := range servers {
+		if server := &servers[i]; server.DeletionTimestamp == nil {
+			peers = append(peers, skew.Peer{Pod: server.Name, Version: r.Sessions.Server(types.UID(server.Status.PodUID)).Version})
+		}
+	}
+	return peers
 }
 
 // takeCensus has everybody counted once: the seats that are taken and the

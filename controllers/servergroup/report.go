@@ -186,6 +186,11 @@ func reportSize(set *conditions.Set, seen observation, decided sizing.Plan) {
 			fmt.Sprintf("starting: %d, ready: %d", starting, count.ready))
 		return
 	}
+	if seen.outdated != "" {
+		set.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonAgentOutdated, fmt.Sprintf(
+			"%s; to replace them give this group's annotation %s another value", seen.outdated, v1alpha1.AnnotationRestartedAt))
+		return
+	}
 	set.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonSettled, fmt.Sprintf("servers: %d, none starting", len(seen.servers)))
 }
 

@@ -98,6 +98,11 @@ func proxyGroupConditions() []Entry {
 		isTrue(v1alpha1.ReasonRollingOut, "Proxies of an old spec, or on nodes that leave, are replaced one at a time; the message says how many, and what comes next."),
 		isFalse(v1alpha1.ReasonNoNodeToSurge, "No node has the port free for a replacement; the message names the proxy that makes room, or says what to do."),
 	)...)
+	rows = append(rows, entries(kind, v1alpha1.ConditionDegraded,
+		isTrue(v1alpha1.ReasonCrashLoopBackoff, "A proxy was started again three times or more and is not ready; the message says how it ended, and where its log is."),
+		isTrue(v1alpha1.ReasonImagePullFailed, "A node cannot get the image of a proxy; the message names it."),
+		isFalse(v1alpha1.ReasonNoRecentFailures, "No proxy fails to start."),
+	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionNodeDraining,
 		isTrue(v1alpha1.ReasonNodeDraining, "Proxies stand on nodes that are about to leave; the message names both."),
 		isFalse(v1alpha1.ReasonNoNodesDraining, "No proxy is on a node that is about to leave."),
@@ -116,6 +121,7 @@ func progressing(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionProgressing,
 		isTrue(v1alpha1.ReasonScalingUp, "More members are on their way; the message says how many of how many are ready."),
 		isFalse(v1alpha1.ReasonSettled, "The group has the size it wants."),
+		isFalse(v1alpha1.ReasonAgentOutdated, "Pods run an agent or proxy that is more than two minor versions behind the operator; the message names them, and how to replace them."),
 	)
 }
 

@@ -58,7 +58,7 @@ func troubles(condition metav1.Condition) bool {
 	case v1alpha1.ConditionChannelDegraded, v1alpha1.ConditionClientAddressHidden, v1alpha1.ConditionNodeDraining:
 		return condition.Status == metav1.ConditionTrue
 	case v1alpha1.ConditionProgressing, v1alpha1.ConditionAvailable:
-		return false
+		return condition.Reason == v1alpha1.ReasonAgentOutdated
 	case v1alpha1.ConditionReady:
 		return failures[condition.Reason]
 	}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package proxygroup
+
+import (
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/conditions"
+	"github.com/spawnery/spawnery-operator/internal/podspec"
+)
+
+// crashLoopRestarts tells a proxy that keeps ending from one that was killed.
+const crashLoopRestarts = 3
+
+// pullFailures are the kubelet's reasons for a container without its image. It
+// alternates between the first two, so a message holds none of its words.
+var pullFailures = []string{"ErrImagePull", "ImagePullBackOff", "InvalidImageName"}
+
+// failure is why a proxy does not start.
+type failure struct{ reason, message string }
+
+// firstFailure is that of the first proxy that should take players and cannot
+// start; nil for none.
+func firstFailure(seen observation) *failure {
+	for _, pod := range seen.pods {
+		if isReady(pod.Pod) || seen.proxyOf(pod).standing != serving {
+			continue
+		}
+		if failed := failureOf(pod.Pod); failed != nil {
+			return failed
+		}
+	}
+	return nil
+}
+
+func failureOf(pod *corev1.Pod) *failure {
+	i := slices.IndexFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.Name == podspec.ContainerProxy })
+	if i < 0 {
+		return nil
+	}
+	status := &pod.Status.ContainerStatuses[i]
+	if waiting := status.State.Waiting; waiting != nil && slices.Contains(pullFailures, waiting.Reason) {
+		return &failure{v1alpha1.ReasonImagePullFailed, fmt.Sprintf(
+			"the image %s cannot be pulled; check spec.image and the Network's defaults.imagePullSecrets: kubectl describe pod %s -n %s",
+			status.Image, pod.Name, pod.Namespace)}
+	}
+	if last := status.LastTerminationState.Terminated; last != nil && status.RestartCount >= crashLoopRestarts {
+		return &failure{v1alpha1.ReasonCrashLoopBackoff, fmt.Sprintf(
+			"a proxy was started again %d times, and last ended with code %d (%s): kubectl logs %s -n %s --previous",
+			status.RestartCount, last.ExitCode, last.Reason, pod.Name, pod.Namespace)}
+	}
+	return nil
+}
+
+func reportFailure(set *conditions.Set, failed *failure) {
+	if failed == nil {
+		set.False(v1alpha1.ConditionDegraded, v1alpha1.ReasonNoRecentFailures, "no proxy fails to start")
+		return
+	}
+	set.True(v1alpha1.ConditionDegraded, failed.reason, failed.message)
+}
