@@ -135,7 +135,7 @@ func tooLong(lasts time.Duration) *Denial {
 }
 
 func fixed(group Group) *Denial {
-	return deny(Unsuited, "%s is persistent: its owner's replicas say how many servers it has, and a boost moves nothing there", group.Name)
+	return deny(Unsuited, "group %s is persistent: its owner's replicas say how many servers it has, and a boost moves nothing there", group.Name)
 }
 
 func tooManyByStaff(group Group) *Denial {

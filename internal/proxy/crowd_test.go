@@ -180,28 +180,27 @@ func TestHeldPlayersSurviveTheMomentAServerAppears(t *testing.T) {
 	t.Logf("seed %d, %d joins", seed, joins)
 	random := rand.New(rand.NewPCG(seed, 0))
 	n := newNetwork(t)
-	n.settings.MaxHeld = new(int32(joins))
+	n.settings.MaxHeld, n.settings.HoldSeconds = new(int32(joins)), 120
 	p := n.front()
-	appears := time.Duration(random.IntN(11_000)) * time.Millisecond
+	appears := time.Duration(random.IntN(6_000)) * time.Millisecond
 	lobby := n.start("lobby-a", rig{playable: joins, whole: true})
-	open := time.AfterFunc(appears, func() {
-		n.mu.Lock()
-		n.servers["lobby-a"] = lobby
-		n.mu.Unlock()
-		n.publish()
-	})
-	defer open.Stop()
 	var bots []*mctest.Bot
 	for i := range joins {
 		bots = append(bots, n.bot(p, fmt.Sprint("player", i), func(s *mctest.BotSettings) { s.Latency, s.Moves = 150*time.Millisecond, 5 }))
 		time.Sleep(time.Duration(random.IntN(int(6*time.Second) / joins)))
 	}
+	n.eventually("all are held, or one is lost", func() bool { return p.held.Count() == joins || n.disconnected(bots) > 0 })
+	time.Sleep(appears) // anywhere between two keep-alives
+	n.mu.Lock()
+	n.servers["lobby-a"] = lobby
+	n.mu.Unlock()
+	n.publish()
 	for _, b := range bots {
 		n.on(b, "lobby-a")
 	}
 	time.Sleep(time.Second) // late answers have arrived by then
 	there := len(lobby.Players())
-	t.Logf("a server appeared after %s: %d of %d joined, %d were disconnected", appears, there, joins, n.disconnected(bots))
+	t.Logf("all were held, and a server appeared %s later: %d of %d joined, %d were disconnected", appears, there, joins, n.disconnected(bots))
 	if there != joins {
 		t.Errorf("%d of %d are there", there, joins)
 	}

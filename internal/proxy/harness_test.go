@@ -41,6 +41,7 @@ type network struct {
 	proxies  []*Proxy
 	silent   bool // the manager says nothing
 	quiet    bool // the proxies log nothing
+	pins     map[string]*int32
 	joins    map[string]*agentv1alpha1.JoinPermission
 
 	mu       sync.Mutex
@@ -187,8 +188,11 @@ func (n *network) publish() {
 	for group := range n.joins {
 		groups[group] = true
 	}
+	for group := range n.pins {
+		groups[group] = true
+	}
 	for group := range groups {
-		d.Groups = append(d.Groups, &agentv1alpha1.DirectoryGroup{Name: group, JoinPermission: n.joins[group]})
+		d.Groups = append(d.Groups, &agentv1alpha1.DirectoryGroup{Name: group, JoinPermission: n.joins[group], Pinned: n.pins[group]})
 	}
 	for _, p := range n.proxies {
 		p.store.SetSettings(n.settings)

@@ -173,3 +173,15 @@ func TestManyAtOnceAreSpreadToo(t *testing.T) {
 		t.Errorf("door %s", entry.GetDoor())
 	}
 }
+
+func TestNobodyWaitsForAGroupThatIsPinnedToZero(t *testing.T) {
+	n := newNetwork(t)
+	n.pins = map[string]*int32{"lobby": new(int32(0)), "limbo": new(int32(1))}
+	p := n.front()
+	if got := n.ends(n.bot(p, "Ada")); got != "lobby is closed for now. Please try again later." {
+		t.Errorf("got %q", got)
+	}
+	n.configure(func(s *agentv1alpha1.ProxySettings) { s.FallbackGroups = []string{"lobby", "limbo"} })
+	n.bot(p, "Ben")
+	n.eventually("the player waits for the next group", func() bool { return cmp.Equal(p.waiting(), map[string]int32{"limbo": 1}) })
+}

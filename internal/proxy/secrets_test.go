@@ -82,3 +82,12 @@ func TestAServerOfAnotherSecretIsJoinedByNobody(t *testing.T) {
 		t.Errorf("%d are on it", got)
 	}
 }
+
+// An agent takes either secret of a rotation, whichever its game was started with.
+func TestAGameIsReachedThatHasTheOtherSecretThanItsAgentAnsweredTo(t *testing.T) {
+	n := newNetwork(t)
+	n.settings.HoldSeconds = 0
+	n.add("lobby-a", rig{}).entry.Address = n.start("lobby-a", rig{settings: mctest.Settings{ForwardingSecret: "the next secret"}}).Address()
+	p := n.front(func(c *Config) { c.Secrets = [][]byte{[]byte(secret), []byte("the next secret")} })
+	n.on(n.bot(p, "Ada"), "lobby-a")
+}

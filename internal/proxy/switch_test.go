@@ -350,3 +350,23 @@ func TestCloudIsAnsweredByTheProxyAndEverythingElseByTheServer(t *testing.T) {
 	}
 	n.unharmed()
 }
+
+func TestServersThatAllKickOnArrivalAreEachJoinedOnce(t *testing.T) {
+	n := newNetwork(t)
+	n.settings.HoldSeconds = 1
+	n.add("lobby-a", rig{})
+	n.add("lobby-b", rig{})
+	b := n.joined(n.front(), "Ada")
+	first := b.Server()
+	for _, name := range []string{first, map[string]string{"lobby-a": "lobby-b", "lobby-b": "lobby-a"}[first]} {
+		if err := n.servers[n.on(b, name)].Kick("Ada", mcproto.Plain("no VPN")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := b.WaitServer(n.ctx, first); err == nil {
+		t.Fatalf("the player is back on %s", first)
+	}
+	if got := n.ends(b); !strings.HasSuffix(got, ": no VPN") {
+		t.Errorf("got %q", got)
+	}
+}

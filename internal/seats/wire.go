@@ -71,7 +71,7 @@ type Seat struct {
 	// players sees by it whether another server has become the emptier one.
 	Taken int32 `json:"taken"`
 	// SignedWith is the place, among the client's secrets, of the one the
-	// agent knew: its game knows that one too.
+	// agent knew: the one that its game most likely has.
 	SignedWith int `json:"-"`
 }
 

@@ -31,15 +31,16 @@ func pinnedToZero(t *testing.T, critical func()) {
 	_, err := cluster.AwaitServers(t.Context(), hub, "only "+home+", Retiring", soon, retiring)
 	must(t, err)
 	critical()
-	must(t, crowd.SendBots(t.Context(), "Late"))
 	awaitPin(t, 0, expires)
+	must(t, crowd.SendBots(t.Context(), "Late"))
+	if err := crowd.AwaitPlaying(t.Context(), soon, "Late"); err == nil || !strings.Contains(err.Error(), "is closed for now") {
+		t.Errorf("somebody new is on %q: %v; want them told that the lobby is closed", crowd.Where("Late"), err)
+	}
+	crowd.Leave("Late")
 	must(t, hold(t.Context(), 2*pass, func(ctx context.Context) error {
 		servers, err := cluster.Servers(ctx, hub)
 		if err == nil && !retiring(nil, servers) {
 			err = fmt.Errorf("under the pin: %s", stage.Describe(servers))
-		}
-		if where := crowd.Where("Late"); where != "" {
-			err = errors.Join(err, fmt.Errorf("somebody new is on %s", where))
 		}
 		if where := crowd.Where("Stays"); where != home {
 			err = errors.Join(err, fmt.Errorf("who was on %s is on %q", home, where))
@@ -51,10 +52,10 @@ func pinnedToZero(t *testing.T, critical func()) {
 	must(t, err)
 	_, err = cluster.Kubectl(t.Context(), "", "delete", "boost", "nobody", "-n", stage.Namespace)
 	must(t, err)
-	must(t, crowd.AwaitPlaying(t.Context(), soon, "Late"))
 	_, err = cluster.AwaitSize(t.Context(), hub, lobbies, soon)
 	must(t, err)
 	awaitPin(t, -1, time.Time{})
+	must(t, crowd.JoinBots(t.Context(), soon, "Late"))
 }
 
 func pin(ctx context.Context, name string, replicas int, expires time.Time) error {

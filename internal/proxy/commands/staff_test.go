@@ -79,7 +79,7 @@ func TestWhatStaffAsksTheManagerFor(t *testing.T) {
 			&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StartServers{StartServers: scaled("lobby", 2, 5400)}},
 			madeBoost("it adds nothing while boost friday holds the group at 1"),
 			[]string{
-				"lobby gets 2 servers more until 2030-01-01 18:00 UTC.",
+				"The floor of lobby is raised by 2 until 2030-01-01 18:00 UTC.",
 				"That is the boost lobby-x, and no change of the group's spec. To end it: /cloud stop lobby",
 				"It adds nothing while boost friday holds the group at 1.",
 			},
@@ -261,7 +261,7 @@ func TestWhatHappensIsToldToWhoWantsToKnow(t *testing.T) {
 		},
 	})
 	want := []string{
-		"lobby-d is new: Starting", "lobby-b is gone", "Boosts add 2 servers to lobby, and added 0", "lobby is held at 3 servers",
+		"lobby-d is new: Starting", "lobby-b is gone", "Boosts raise the floor of lobby by 2, before by 0", "lobby is held at 3 servers",
 		"survival-0 is Ready, and was Starting", "  survival: No node has room.",
 	}
 	if diff := cmp.Diff(want, plain(Happenings(before, c.store.View()))); diff != "" {

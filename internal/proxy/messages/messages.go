@@ -36,6 +36,7 @@ const (
 	JoinFull        Key = "spawnery.join.full"
 	JoinDenied      Key = "spawnery.join.denied"
 	JoinNone        Key = "spawnery.join.none"
+	JoinClosed      Key = "spawnery.join.closed"
 	JoinUnknown     Key = "spawnery.join.unknown"
 	JoinHere        Key = "spawnery.join.here"
 	JoinBusy        Key = "spawnery.join.busy"
@@ -45,6 +46,9 @@ const (
 	JoinSlow        Key = "spawnery.join.slow"
 
 	Hold            Key = "spawnery.hold"
+	HoldWaited      Key = "spawnery.hold.waited"
+	HoldLeave       Key = "spawnery.hold.leave"
+	HoldLeft        Key = "spawnery.hold.left"
 	HoldFull        Key = "spawnery.hold.full"
 	HoldEnded       Key = "spawnery.hold.ended"
 	Fallback        Key = "spawnery.fallback"
@@ -55,6 +59,7 @@ const (
 
 	LimitLogins   Key = "spawnery.limit.logins"
 	LimitPackets  Key = "spawnery.limit.packets"
+	LimitJoining  Key = "spawnery.limit.joining"
 	LimitProtocol Key = "spawnery.limit.protocol"
 
 	CommandHelp        Key = "spawnery.command.help"

@@ -20,6 +20,8 @@ const (
 	askWithin = 3 * time.Second
 	// comparisons bounds how many servers are asked in search of a better one.
 	comparisons = 3
+	// retiring is the phase of a server that takes nobody new, and keeps its players.
+	retiring = "Retiring"
 )
 
 // Finder finds places. Its methods may be called from any goroutine.
@@ -57,7 +59,22 @@ func (f *Finder) Find(ctx context.Context, r Request) (*Place, error) {
 			lack = LackSeats
 		}
 	}
-	return nil, &NoPlace{Lack: lack, Group: r.wanted(view)}
+	group := r.wanted(view)
+	if pinnedToZero(view, group) {
+		lack = LackGroups
+	}
+	return nil, &NoPlace{Lack: lack, Group: group}
+}
+
+// Return finds a place on r.Server for a player who was there a moment ago. They
+// are nobody new to a server that retires, and the directory may still count their
+// seat as taken: the agent alone is asked. The error is a *NoPlace or the agent's.
+func (f *Finder) Return(ctx context.Context, r Request) (*Place, error) {
+	server := f.store.View().Server(r.Server)
+	if !reachable(server) && server.GetPhase() != retiring {
+		return nil, &NoPlace{Lack: LackServers, Group: server.GetGroup()}
+	}
+	return f.ask(ctx, server, r)
 }
 
 // lackOf is why a search fails in which every agent asked is silent.

@@ -6,6 +6,7 @@ package placing
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/routing"
@@ -43,18 +44,23 @@ func (r Request) way() seats.Way {
 	return seats.ByName
 }
 
-// wanted is the first group the player would go to, of those that exist: nobody
-// waits for a server of a group that never has one.
+// wanted is the first group the player would go to, of those that can get a
+// server: nobody waits for another. Without any it is the first that exists.
 func (r Request) wanted(view *directory.View) string {
 	for _, group := range r.Groups {
-		if view.HasGroup(group) {
+		if view.HasGroup(group) && !pinnedToZero(view, group) {
 			return group
 		}
 	}
 	if len(r.Groups) == 0 {
 		return ""
 	}
-	return r.Groups[0]
+	return r.Groups[max(0, slices.IndexFunc(r.Groups, view.HasGroup))]
+}
+
+func pinnedToZero(view *directory.View, name string) bool {
+	group := view.Group(name)
+	return group != nil && group.Pinned != nil && group.GetPinned() == 0
 }
 
 // Lack says why no place was found.
@@ -70,6 +76,8 @@ const (
 	// LackPermission: the player may join none of the groups. No Finder says so:
 	// it is not asked then.
 	LackPermission
+	// LackGroups: every group is pinned to no server, so none is to come.
+	LackGroups
 )
 
 // NoPlace is returned when no server has a seat for the player.
@@ -88,6 +96,8 @@ func (n *NoPlace) Error() string {
 		return fmt.Sprintf("no server has a free seat, %q was wanted first", n.Group)
 	case LackPermission:
 		return fmt.Sprintf("no group may be joined, %q was wanted first", n.Group)
+	case LackGroups:
+		return fmt.Sprintf("every group is pinned to 0, %q was wanted first", n.Group)
 	case LackAnswers:
 		return fmt.Sprintf("no agent answered, %q was wanted first", n.Group)
 	}

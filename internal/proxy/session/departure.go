@@ -203,7 +203,7 @@ func (p *Player) searchBack(ctx context.Context) *placing.Place {
 	}
 	request := p.request(routing.ByName)
 	request.Server = name
-	place, err := p.world.Finder.Find(ctx, request)
+	place, err := p.world.Finder.Return(ctx, request)
 	if err != nil && ctx.Err() == nil {
 		p.onLanding(messages.Text(messages.Fallback, mcproto.Plain(name), refusalText(mcproto.Plain(name), err)))
 	}

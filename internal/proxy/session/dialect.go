@@ -66,6 +66,7 @@ func (d *dialect) fromClient(p *mcproto.Protocol) {
 	d.configFromClient.set(config.Pong, (*Player).onPong)
 	d.configFromClient.set(config.ResourcePack, (*Player).onPackStatus)
 	d.configFromClient.set(config.KnownPacks, (*Player).onKnownPacks)
+	d.configFromClient.set(config.CustomClick, (*Player).onCustomClick)
 	d.configFromClient.set(config.Finish, (*Player).onFinished)
 
 	play := p.PlayServer

@@ -23,6 +23,9 @@ const (
 	// aliveEvery is how often a client without a server is asked for a sign
 	// of life. It gives up after 30 s without one of ours.
 	aliveEvery = 5 * time.Second
+	// configureWithin bounds the way from a server's login into its world, on which
+	// a client has a seat and is seen by nobody. A large resource pack takes minutes.
+	configureWithin = 10 * time.Minute
 )
 
 // direct decides where the player is until ctx ends.
@@ -71,6 +74,7 @@ func (p *Player) onLost(l *link) {
 	name := mcproto.Plain(l.name)
 	if p.journey == nil {
 		p.journey = p.begin(routing.ByNeed)
+		p.journey.resume(p.before, p.world.Clock.Now())
 	}
 	p.journey.avoid(l.name)
 	p.journey.explain(messages.Text(messages.Lost, name, reason))
@@ -83,12 +87,7 @@ func (p *Player) onLost(l *link) {
 func (p *Player) settle(ctx context.Context) bool {
 	stop := p.keepAlive(ctx)
 	defer stop()
-	held := false
-	defer func() {
-		if held {
-			p.world.Held.leave()
-		}
-	}()
+	defer p.endWait()
 	for ctx.Err() == nil {
 		if p.ending.Load() {
 			<-ctx.Done()
@@ -117,11 +116,10 @@ func (p *Player) settle(ctx context.Context) bool {
 			p.Disconnect(p.journey.farewell(lack, p.groupName(lack.Group)))
 			return false
 		}
-		if !held && !p.world.Held.enter(p.maxHeld()) {
+		if !p.beginWait() {
 			p.Disconnect(p.journey.turnedAway(p.groupName(lack.Group)))
 			return false
 		}
-		held = true
 		p.hold(ctx, lack.Group, changed)
 	}
 	return false
@@ -130,12 +128,17 @@ func (p *Player) settle(ctx context.Context) bool {
 // awaitWorld waits until the server that was attached has the player in its
 // world, which ends the journey; false when it was lost before.
 func (p *Player) awaitWorld(ctx context.Context) bool {
+	late := p.world.Clock.NewTimer(configureWithin)
+	defer late.Stop()
 	select {
+	case <-late.C():
+		p.Disconnect(messages.Text(messages.LimitJoining, mcproto.Plain(p.current.name)))
 	case <-p.current.arrived:
 		if began := p.journey.switching; !began.IsZero() {
 			p.world.Meter.Switched(p.world.Clock.Since(began), nil)
 		}
-		p.journey = nil
+		p.journey.arrived = p.world.Clock.Now()
+		p.before, p.journey = p.journey, nil
 		return true
 	case l := <-p.lost:
 		p.onLost(l)
@@ -219,7 +222,7 @@ func (p *Player) request(claim routing.Claim) placing.Request {
 }
 
 // hold keeps a player without a place in the configuration phase until there
-// is reason to look again. What a client shows there is its own.
+// is reason to look again.
 func (p *Player) hold(ctx context.Context, group string, changed <-chan struct{}) {
 	if err := p.toConfiguration(ctx); err != nil {
 		p.giveUp(ctx, err)
@@ -227,6 +230,7 @@ func (p *Player) hold(ctx context.Context, group string, changed <-chan struct{}
 	}
 	p.stand(func(s *Standing) { s.Waiting = group })
 	now := p.world.Clock.Now()
+	p.showWait(group, now)
 	timer := p.world.Clock.NewTimer(min(searchAgain, p.journey.deadline.Sub(now)))
 	defer timer.Stop()
 	select {

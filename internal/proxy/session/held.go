@@ -46,3 +46,17 @@ func (p *Player) maxHeld() int {
 	}
 	return int(settings.GetMaxHeld())
 }
+
+// beginWait counts the player among those who wait, once; false: there is no room.
+func (p *Player) beginWait() bool {
+	p.held = p.held || p.world.Held.enter(p.maxHeld())
+	return p.held
+}
+
+// endWait makes room for another one.
+func (p *Player) endWait() {
+	if p.held {
+		p.held = false
+		p.world.Held.leave()
+	}
+}

@@ -23,6 +23,9 @@ const (
 	// is left alone by this player; it doubles with each failure.
 	shunFirst = time.Second
 	shunMost  = 15 * time.Second
+	// settledAfter is how long a player is in a world before the way there is
+	// forgotten.
+	settledAfter = time.Minute
 	// serverFull is how the game itself says that it has no slot: a lack of
 	// room, which passes, unlike other refusals.
 	serverFull = "multiplayer.disconnect.server_full"
@@ -47,6 +50,10 @@ type journey struct {
 	refused bool // a server refused the player themselves
 	// switching is when the player was told to go elsewhere; zero: they were not.
 	switching time.Time
+	// shown is when the dialog of the hold was sent last; zero: none is open.
+	shown time.Time
+	// arrived is when the player was in a world; zero: not yet.
+	arrived time.Time
 }
 
 // shun keeps a journey away from a server.
@@ -65,6 +72,14 @@ func (j *journey) avoid(server string) {
 	s := j.shunned[server]
 	s.always = true
 	j.shunned[server] = s
+}
+
+// resume keeps away from what the journey before did, if that has only just
+// ended: servers that all kick a player on arrival would pass them round for ever.
+func (j *journey) resume(before *journey, now time.Time) {
+	if before != nil && now.Sub(before.arrived) < settledAfter {
+		j.shunned = before.shunned
+	}
 }
 
 // failed notes a server that could not be joined for now.
@@ -131,10 +146,11 @@ func (j *journey) learn(server string, err error, now time.Time) {
 }
 
 // over reports whether the player is sent away: they have waited long enough,
-// they may join no group, or servers refused them in person and there is no
+// no group is open to them, or servers refused them in person and there is no
 // other one.
 func (j *journey) over(lack *placing.NoPlace, now time.Time) bool {
-	return !now.Before(j.deadline) || lack.Lack == placing.LackPermission || j.refused && lack.Lack == placing.LackServers
+	return !now.Before(j.deadline) || lack.Lack == placing.LackPermission || lack.Lack == placing.LackGroups ||
+		j.refused && lack.Lack == placing.LackServers
 }
 
 // farewell is what a player without a place is told.
@@ -144,6 +160,8 @@ func (j *journey) farewell(lack *placing.NoPlace, group mcproto.Text) mcproto.Te
 		return j.why
 	case lack.Lack == placing.LackPermission:
 		return messages.Text(messages.JoinDenied, group)
+	case lack.Lack == placing.LackGroups:
+		return messages.Text(messages.JoinClosed, group)
 	case j.hold > 0:
 		return messages.Text(messages.HoldEnded, group)
 	case lack.Lack == placing.LackSeats:
@@ -175,6 +193,9 @@ func refusalText(name mcproto.Text, err error) mcproto.Text {
 	lack, ok := errors.AsType[*placing.NoPlace](err)
 	if ok && lack.Lack == placing.LackSeats {
 		return messages.Text(messages.JoinFull, name)
+	}
+	if ok && lack.Lack == placing.LackGroups {
+		return messages.Text(messages.JoinClosed, name)
 	}
 	if ok && lack.Lack == placing.LackServers {
 		return messages.Text(messages.JoinNone)

@@ -161,14 +161,6 @@ func (p *Player) move(ctx context.Context, o order) error {
 		// gave the order has more players.
 		o.request.Groups = p.joinable(p.world.Store.View().Settings.GetFallbackGroups())
 	}
-	if o.limit != nil {
-		select {
-		case o.limit <- struct{}{}:
-			defer func() { <-o.limit }()
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
-	}
 	began := p.world.Clock.Now()
 	trial := newJourney(o.request.Claim, began, 0)
 	trial.avoid(was.name)
@@ -196,8 +188,17 @@ func (p *Player) move(ctx context.Context, o order) error {
 	return nil
 }
 
-// tryOut logs in to servers until one lets the player in.
+// tryOut logs in to servers until one lets the player in. The order's limit holds
+// for no longer than that: the rest takes as long as the client likes.
 func (p *Player) tryOut(ctx context.Context, o order, trial *journey) (*link, error) {
+	if o.limit != nil {
+		select {
+		case o.limit <- struct{}{}:
+			defer func() { <-o.limit }()
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		}
+	}
 	var last error
 	for range moveAttempts {
 		now := p.world.Clock.Now()

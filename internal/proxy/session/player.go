@@ -132,6 +132,8 @@ type Player struct {
 	standing atomic.Pointer[Standing]
 	current  *link    // the director's own
 	journey  *journey // the director's own
+	before   *journey // the director's own: the last that led into a world
+	held     bool     // the director's own: counted in World.Held
 	bundled  bool     // the director's own: a bundle is open at the client
 
 	locale atomic.Pointer[string] // nil until the client says it

@@ -10,9 +10,9 @@ import (
 )
 
 // maxQuestions bounds the questions that wait for a client's answer. A client
-// answers all of them; the oldest of too many is forgotten, and its answer
-// then goes to nobody.
-const maxQuestions = 256
+// answers all of them; of too many the oldest ping is forgotten, or else the oldest,
+// and its answer then goes to nobody. Anticheats send a hundred pings a second.
+const maxQuestions = 2048
 
 // topic is a kind of question that a client answers.
 type topic int
@@ -61,7 +61,8 @@ func (q *questions) ask(what question, who asker) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if len(q.open) == maxQuestions {
-		q.open = slices.Delete(q.open, 0, 1)
+		i := max(0, slices.IndexFunc(q.open, func(o openQuestion) bool { return o.topic == topicPing }))
+		q.open = slices.Delete(q.open, i, i+1)
 	}
 	q.open = append(q.open, openQuestion{question: what, asker: who})
 }

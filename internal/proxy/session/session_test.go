@@ -254,6 +254,7 @@ func TestOfTwoEqualQuestionsTheFirstIsAnsweredFirst(t *testing.T) {
 
 func TestQuestionsAreBounded(t *testing.T) {
 	var q questions
+	q.ask(question{topic: topicKeepAlive}, asker{})
 	for i := range 2 * maxQuestions {
 		q.ask(question{topic: topicPing, number: int64(i)}, asker{})
 	}
@@ -265,6 +266,9 @@ func TestQuestionsAreBounded(t *testing.T) {
 	}
 	if _, asked := q.settle(question{topic: topicPing, number: 2*maxQuestions - 1}); !asked {
 		t.Error("the newest is not known")
+	}
+	if _, asked := q.settle(question{topic: topicKeepAlive}); !asked {
+		t.Error("pings pushed a keep-alive out")
 	}
 }
 

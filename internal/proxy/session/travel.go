@@ -52,11 +52,7 @@ func (p *Player) logIn(ctx context.Context, place *placing.Place) (*mcproto.Conn
 	p.stand(func(s *Standing) { s.Destination = name })
 	ctx, cancel := context.WithTimeout(ctx, loginWithin)
 	defer cancel()
-	target := backend.Target{Server: place.Server, Secret: p.world.Secrets[place.SignedWith], Traffic: p.world.Traffic}
-	conn, err := backend.Login(ctx, p.world.Clock, target, backend.Player{
-		Protocol: p.client.Protocol, Handshake: p.client.Handshake, Profile: p.client.Profile,
-		Address: p.address.String(), Cookie: p.askCookie,
-	})
+	conn, err := p.forward(ctx, place)
 	if err != nil {
 		place.Close()
 		p.stand(func(s *Standing) { s.Destination = "" })
@@ -70,6 +66,25 @@ func (p *Player) logIn(ctx context.Context, place *placing.Place) (*mcproto.Conn
 		p.world.Judged(name, agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE)
 	}
 	return conn, nil
+}
+
+// forward logs in with the secret that the server's agent knew. During a rotation
+// an agent knows two and its game one of them, so a refusal is tried with the other.
+func (p *Player) forward(ctx context.Context, place *placing.Place) (*mcproto.Conn, error) {
+	secrets := p.world.Secrets
+	target := backend.Target{Server: place.Server, Secret: secrets[place.SignedWith], Traffic: p.world.Traffic}
+	who := backend.Player{
+		Protocol: p.client.Protocol, Handshake: p.client.Handshake, Profile: p.client.Profile,
+		Address: p.address.String(), Cookie: p.askCookie,
+	}
+	conn, err := backend.Login(ctx, p.world.Clock, target, who)
+	if _, refused := backend.ReasonOf(err); refused && len(secrets) > 1 {
+		target.Secret = secrets[(place.SignedWith+1)%len(secrets)]
+		if second, failed := backend.Login(ctx, p.world.Clock, target, who); failed == nil {
+			return second, nil
+		}
+	}
+	return conn, err
 }
 
 // askCookie asks the client for a cookie on behalf of a server that is being
@@ -109,6 +124,8 @@ func (p *Player) enter(ctx context.Context, l *link) error {
 		l.place.Close()
 		return err
 	}
+	p.clearWait()
+	p.endWait()
 	p.attach(ctx, l)
 	p.stand(func(s *Standing) { *s = Standing{Server: l.name, Watches: l.place.Watches()} })
 	p.log.Info("a player is on a server", "server", l.name)
