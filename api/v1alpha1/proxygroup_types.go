@@ -105,79 +105,6 @@ type Routing struct {
 	HoldSeconds *int32 `json:"holdSeconds,omitempty"`
 }
 
-// ProxyProtocol says who speaks for players by the PROXY protocol.
-type ProxyProtocol struct {
-	// trustedCIDRs are the addresses of load balancers in front of the proxies, as
-	// ranges. Connections from there must begin with a header of version 1 or 2,
-	// whose address is the player's; a connection from anywhere else that begins
-	// with one is closed.
-	//
-	// +required
-	// +listType=set
-	// +kubebuilder:validation:MinItems=1
-	// +kubebuilder:validation:MaxItems=64
-	// +kubebuilder:validation:items:MinLength=1
-	// +kubebuilder:validation:items:MaxLength=43
-	// +kubebuilder:validation:items:XValidation:rule="isCIDR(self)",message="trustedCIDRs must be ranges of addresses such as 10.0.0.0/8"
-	TrustedCIDRs []string `json:"trustedCIDRs,omitempty"`
-}
-
-// RateLimits bound how often one address may log in or ask for the server list
-// at one proxy. One address is an IPv4 address or an IPv6 /64. An IPv4 /24 and an
-// IPv6 /48 get ten times as much together.
-//
-// +kubebuilder:validation:MinProperties=1
-type RateLimits struct {
-	// loginsPerSecond is how many logins an address gets back each second, after
-	// loginBurst of them. Further ones are refused with a message that says when
-	// to try again; nobody who is in is affected. Default: 1.
-	//
-	// +optional
-	// +default=1
-	// +kubebuilder:validation:Minimum=1
-	// +kubebuilder:validation:Maximum=100000
-	LoginsPerSecond int32 `json:"loginsPerSecond,omitempty"`
-
-	// loginBurst is how many logins of an address are taken at once. Default: 20.
-	//
-	// +optional
-	// +default=20
-	// +kubebuilder:validation:Minimum=1
-	// +kubebuilder:validation:Maximum=100000
-	LoginBurst int32 `json:"loginBurst,omitempty"`
-
-	// statusPerSecond is how many requests of the server list an address gets back
-	// each second, after statusBurst of them. Further ones are closed unanswered.
-	// Default: 10.
-	//
-	// +optional
-	// +default=10
-	// +kubebuilder:validation:Minimum=1
-	// +kubebuilder:validation:Maximum=100000
-	StatusPerSecond int32 `json:"statusPerSecond,omitempty"`
-
-	// statusBurst is how many requests of the server list an address may make at
-	// once. Default: 50.
-	//
-	// +optional
-	// +default=50
-	// +kubebuilder:validation:Minimum=1
-	// +kubebuilder:validation:Maximum=100000
-	StatusBurst int32 `json:"statusBurst,omitempty"`
-
-	// exemptCIDRs are ranges of addresses that no rate holds for, such as those of
-	// a school, a LAN party, a monitor or bots of a test. Default: none.
-	//
-	// +optional
-	// +listType=set
-	// +kubebuilder:validation:MinItems=1
-	// +kubebuilder:validation:MaxItems=64
-	// +kubebuilder:validation:items:MinLength=1
-	// +kubebuilder:validation:items:MaxLength=43
-	// +kubebuilder:validation:items:XValidation:rule="isCIDR(self)",message="exemptCIDRs must be ranges of addresses such as 10.0.0.0/8"
-	ExemptCIDRs []string `json:"exemptCIDRs,omitempty"`
-}
-
 // ProxyCommand is the name of a command of the proxies.
 //
 // +kubebuilder:validation:Enum=server;send;glist;hub;lobby
@@ -272,6 +199,13 @@ type ProxyConfig struct {
 	// +optional
 	RateLimits RateLimits `json:"rateLimits,omitzero"`
 
+	// sessionServerLimits ration the logins of online mode at each proxy, because
+	// the session server locks out an address that asks too often. A change takes
+	// effect with the next login. Default: 60 at once, and 60 more each minute.
+	//
+	// +optional
+	SessionServerLimits SessionServerLimits `json:"sessionServerLimits,omitzero"`
+
 	// commands are the names that the proxies take of what players type: server,
 	// send, glist, hub and lobby. One that is left out belongs to the servers, as
 	// every other name but cloud does; with an empty list all of them do. A change
@@ -344,6 +278,14 @@ type ProxyUpdate struct {
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=300
 	WithdrawSeconds *int32 `json:"withdrawSeconds,omitempty"`
+
+	// transfersPerSecond is how many players a proxy sends on each second. Each of
+	// them joins their server anew, which sends them its world again. Default: 50.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000
+	TransfersPerSecond int32 `json:"transfersPerSecond,omitempty"`
 }
 
 // ProxyGroupSpec describes proxies that all do the same.
@@ -426,7 +368,7 @@ type ProxyGroupSpec struct {
 //
 // +kubebuilder:validation:MinProperties=1
 type ProxyGroupStatus struct {
-	// conditions are Accepted, Available, Progressing, NodeDraining,
+	// conditions are Accepted, Available, Progressing, Degraded, NodeDraining,
 	// ClientAddressHidden and ConfigApplied.
 	//
 	// +optional

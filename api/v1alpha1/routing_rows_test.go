@@ -76,6 +76,20 @@ func rateLimitRows() map[string]admissionRow {
 			want: "spec.config.rateLimits.statusBurst: Invalid value: 0: spec.config.rateLimits.statusBurst in body should be greater than or equal to 1\n" +
 				"spec.config.rateLimits.statusPerSecond: Invalid value: 0: spec.config.rateLimits.statusPerSecond in body should be greater than or equal to 1",
 		},
+		"the session server is asked at all": {
+			base:   "proxygroup",
+			accept: `spec: {config: {sessionServerLimits: {burst: 1, requestsPerMinute: 1}}}`,
+			reject: `spec: {config: {sessionServerLimits: {burst: 0, requestsPerMinute: 0}}}`,
+			want: "spec.config.sessionServerLimits.burst: Invalid value: 0: spec.config.sessionServerLimits.burst in body should be greater than or equal to 1\n" +
+				"spec.config.sessionServerLimits.requestsPerMinute: Invalid value: 0: spec.config.sessionServerLimits.requestsPerMinute in body should be greater than or equal to 1",
+		},
+		"the session server is asked within bounds": {
+			base:   "proxygroup",
+			accept: `spec: {config: {sessionServerLimits: {burst: 100000, requestsPerMinute: 100000}}}`,
+			reject: `spec: {config: {sessionServerLimits: {burst: 100001, requestsPerMinute: 100001}}}`,
+			want: "spec.config.sessionServerLimits.burst: Invalid value: 100001: spec.config.sessionServerLimits.burst in body should be less than or equal to 100000\n" +
+				"spec.config.sessionServerLimits.requestsPerMinute: Invalid value: 100001: spec.config.sessionServerLimits.requestsPerMinute in body should be less than or equal to 100000",
+		},
 		"ranges are exempt from rates": {
 			base:   "proxygroup",
 			accept: `spec: {config: {rateLimits: {exemptCIDRs: [10.0.0.0/8, "2001:db8::/32"]}}}`,

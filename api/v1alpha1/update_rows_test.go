@@ -28,6 +28,18 @@ func proxyUpdateRows() map[string]admissionRow {
 			reject: `spec: {update: {withdrawSeconds: -1}}`,
 			want:   "spec.update.withdrawSeconds: Invalid value: -1: spec.update.withdrawSeconds in body should be greater than or equal to 0",
 		},
+		"players are sent on at all": {
+			base:   "proxygroup",
+			accept: `spec: {update: {transfersPerSecond: 1}}`,
+			reject: `spec: {update: {transfersPerSecond: 0}}`,
+			want:   "spec.update.transfersPerSecond: Invalid value: 0: spec.update.transfersPerSecond in body should be greater than or equal to 1",
+		},
+		"players are sent on within bounds": {
+			base:   "proxygroup",
+			accept: `spec: {update: {transfersPerSecond: 1000}}`,
+			reject: `spec: {update: {transfersPerSecond: 1001}}`,
+			want:   "spec.update.transfersPerSecond: Invalid value: 1001: spec.update.transfersPerSecond in body should be less than or equal to 1000",
+		},
 		"an update says something": {
 			base:   "proxygroup",
 			accept: `spec: {update: {transfer: Disabled}}`,

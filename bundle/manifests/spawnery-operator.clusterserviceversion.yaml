@@ -221,7 +221,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.2.0
-    createdAt: "2026-11-30T19:08:31Z"
+    createdAt: "2026-12-25T00:21:47Z"
     description: 'Runs Minecraft networks: proxies, lobbies that grow with their players,
       and worlds that nothing deletes.'
     features.operators.openshift.io/disconnected: "false"
@@ -412,7 +412,7 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
-          conditions are Accepted, Available, Progressing, NodeDraining,
+          conditions are Accepted, Available, Progressing, Degraded, NodeDraining,
           ClientAddressHidden and ConfigApplied.
         displayName: Conditions
         path: conditions

@@ -39,7 +39,6 @@ type options struct {
 	sessionServer, connectionLimits string
 	drainTimeout, linger            time.Duration
 	sessions                        login.SessionLimits
-	transferRate                    float64
 	verbosity                       int
 }
 
@@ -53,12 +52,11 @@ func main() {
 	flag.StringVar(&opts.stateDir, "state-dir", "", "directory that keeps the last server list for a restart; empty keeps none")
 	flag.StringVar(&opts.configDir, "config-dir", "/etc/spawnery/config", "directory with the owner's ConfigMaps, each in a directory of its own: favicon, protocols, messages; what is missing is not given")
 	flag.StringVar(&opts.sessionServer, "session-server", login.DefaultSessionServer, "base address that authenticates players")
-	flag.IntVar(&opts.sessions.Burst, "session-server-burst", opts.sessions.Burst, "how many logins may ask the session server at once")
-	flag.Float64Var(&opts.sessions.PerSecond, "session-server-rate", opts.sessions.PerSecond, "how many more logins may ask it each second; others wait")
+	flag.IntVar(&opts.sessions.Burst, "session-server-burst", opts.sessions.Burst, "how many logins may ask the session server at once, where the group does not say")
+	flag.Float64Var(&opts.sessions.PerSecond, "session-server-rate", opts.sessions.PerSecond, "how many more logins may ask it each second, where the group does not say; others wait")
 	flag.StringVar(&opts.connectionLimits, "connection-limits", "", "bounds on open connections: total=N,unproven=N,unproven-per-address=N")
 	flag.DurationVar(&opts.drainTimeout, "drain-timeout", time.Hour, "how long a proxy that is told to end waits for its players, until the manager has said so")
 	flag.DurationVar(&opts.linger, "linger", 5*time.Second, "how long a proxy that is told to end serves at least")
-	flag.Float64Var(&opts.transferRate, "transfer-rate", proxy.DefaultTransferRate, "how many players a proxy that must go sends to another one each second")
 	flag.IntVar(&opts.verbosity, "v", 0, "verbosity of the log")
 	flag.Parse()
 	// Relaying makes no garbage: what collecting more often costs is little, and
@@ -99,7 +97,7 @@ func run(ctx context.Context, opts options) error {
 			Directory: opts.channelDir, TokenFile: opts.tokenFile, Version: version, Clock: clock.RealClock{},
 		},
 		Secrets: secrets, StateDir: opts.stateDir, ConfigDir: opts.configDir, SessionServer: opts.sessionServer, Sessions: opts.sessions, Limits: limits,
-		DrainTimeout: opts.drainTimeout, Linger: opts.linger, TransferRate: opts.transferRate, Clock: clock.RealClock{},
+		DrainTimeout: opts.drainTimeout, Linger: opts.linger, Clock: clock.RealClock{},
 	}, log)
 	if err != nil {
 		return err

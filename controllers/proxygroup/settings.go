@@ -35,11 +35,15 @@ func settingsOf(group *v1alpha1.ProxyGroup, network *v1alpha1.Network) *agentv1a
 	if trusted := group.Spec.Config.ProxyProtocol.TrustedCIDRs; len(trusted) > 0 {
 		settings.ProxyProtocol = &agentv1alpha1.ProxyProtocol{TrustedCidrs: trusted}
 	}
+	if limits := group.Spec.Config.SessionServerLimits; limits != (v1alpha1.SessionServerLimits{}) {
+		settings.SessionServerLimits = &agentv1alpha1.SessionServerLimits{RequestsPerMinute: limits.RequestsPerMinute, Burst: limits.Burst}
+	}
 	settings.Commands = commandsOf(group)
 	if address := group.Spec.Update.TransferAddress; address != "" || podspec.ProxyTransfer(group) == v1alpha1.TransferEnabled {
 		settings.Transfer = &agentv1alpha1.Transfer{
 			Address:         address,
 			WithdrawSeconds: ptr.Deref(group.Spec.Update.WithdrawSeconds, v1alpha1.DefaultWithdrawSeconds),
+			PerSecond:       group.Spec.Update.TransfersPerSecond,
 		}
 	}
 	for _, forced := range group.Spec.Routing.ForcedHosts {

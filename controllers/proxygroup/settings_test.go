@@ -32,7 +32,8 @@ func TestAProxyIsToldWhatItsOwnerChose(t *testing.T) {
 		"bounds": {
 			v1alpha1.ProxyGroupSpec{Config: v1alpha1.ProxyConfig{
 				MOTD: "<gold>Hello", PlayerLimit: 70, EnforcePlayerLimit: new(true), MaxHeld: 9,
-				ProxyProtocol: v1alpha1.ProxyProtocol{TrustedCIDRs: []string{"10.0.0.0/8"}},
+				ProxyProtocol:       v1alpha1.ProxyProtocol{TrustedCIDRs: []string{"10.0.0.0/8"}},
+				SessionServerLimits: v1alpha1.SessionServerLimits{RequestsPerMinute: 30, Burst: 200},
 				RateLimits: v1alpha1.RateLimits{
 					LoginsPerSecond: 2, LoginBurst: 3, StatusPerSecond: 4, StatusBurst: 5, ExemptCIDRs: []string{"192.0.2.0/24"},
 				},
@@ -40,7 +41,8 @@ func TestAProxyIsToldWhatItsOwnerChose(t *testing.T) {
 			&agentv1alpha1.ProxySettings{
 				Network: "production", OnlineMode: true, Motd: "<gold>Hello", DrainSeconds: v1alpha1.DefaultProxyDrainSeconds,
 				PlayerLimit: 70, EnforcePlayerLimit: true, MaxHeld: new(int32(9)),
-				ProxyProtocol: &agentv1alpha1.ProxyProtocol{TrustedCidrs: []string{"10.0.0.0/8"}},
+				ProxyProtocol:       &agentv1alpha1.ProxyProtocol{TrustedCidrs: []string{"10.0.0.0/8"}},
+				SessionServerLimits: &agentv1alpha1.SessionServerLimits{RequestsPerMinute: 30, Burst: 200},
 				RateLimits: &agentv1alpha1.RateLimits{
 					LoginsPerSecond: 2, LoginBurst: 3, StatusPerSecond: 4, StatusBurst: 5, ExemptCidrs: []string{"192.0.2.0/24"},
 				},
@@ -87,11 +89,11 @@ func TestAProxyIsToldWhatItsOwnerChose(t *testing.T) {
 		"transfers": {
 			v1alpha1.ProxyGroupSpec{
 				Expose: v1alpha1.Expose{Type: v1alpha1.ExposeLoadBalancer},
-				Update: v1alpha1.ProxyUpdate{TransferAddress: "play.example.org:25570"},
+				Update: v1alpha1.ProxyUpdate{TransferAddress: "play.example.org:25570", TransfersPerSecond: 7},
 			},
 			&agentv1alpha1.ProxySettings{
 				Network: "production", OnlineMode: true, Motd: "production", DrainSeconds: v1alpha1.DefaultTransferDrainSeconds,
-				Transfer: &agentv1alpha1.Transfer{Address: "play.example.org:25570", WithdrawSeconds: v1alpha1.DefaultWithdrawSeconds},
+				Transfer: &agentv1alpha1.Transfer{Address: "play.example.org:25570", WithdrawSeconds: v1alpha1.DefaultWithdrawSeconds, PerSecond: 7},
 				Strategy: agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_SPREAD,
 			},
 		},

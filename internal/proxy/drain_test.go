@@ -148,10 +148,12 @@ func TestAProxyThatMustGoWaitsForItsPlayers(t *testing.T) {
 		timeout time.Duration
 		told    int32 // by the manager, in seconds
 		leave   bool
+		ago     time.Duration // since it was withdrawn
 	}{
 		"and ends when they have left":       {timeout: time.Minute, leave: true},
 		"but not for ever":                   {timeout: 300 * time.Millisecond},
 		"but not longer than it was told to": {timeout: time.Hour, told: 1},
+		"but not once more after its drain":  {timeout: time.Hour, ago: time.Hour},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNetwork(t)
@@ -168,9 +170,16 @@ func TestAProxyThatMustGoWaitsForItsPlayers(t *testing.T) {
 			go func() { ended <- p.Run(ctx) }()
 			n.publish()
 			older := n.joined(p, "Ada")
-			told()
+			if tt.ago == 0 {
+				told()
+			} else {
+				n.withdraw(p, 0)
+				n.eventually("it has noticed", func() bool { return p.withdrawnAt.Load() != nil })
+				p.withdrawnAt.Store(new(time.Now().Add(-tt.ago)))
+			}
 			n.eventually("it is withdrawn", func() bool { return p.ready() != nil })
 			newer := n.joined(p, "Ben")
+			told()
 			if tt.leave {
 				older.Leave()
 				newer.Leave()

@@ -14,8 +14,11 @@ import (
 	"testing"
 	"time"
 
+	clocktesting "k8s.io/utils/clock/testing"
+
 	"github.com/spawnery/spawnery-operator/internal/mcproto"
 	"github.com/spawnery/spawnery-operator/internal/mctest"
+	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/session"
 )
 
@@ -289,4 +292,64 @@ func TestNothingIsLeftOfThoseWhoWent(t *testing.T) {
 		round()
 	}
 	n.eventually("as many goroutines run as before", func() bool { return runtime.NumGoroutine() <= began+4 })
+}
+
+func TestSilentConnectionsOfAFewKeepNobodyElseOut(t *testing.T) {
+	const unproven = 8
+	n := newNetwork(t)
+	n.add("lobby-a", rig{})
+	p := n.front(func(c *Config) { c.Limits.Unproven = unproven })
+	for i := range unproven {
+		elsewhere := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 1, byte(1+i))}}
+		nc, err := elsewhere.Dial("tcp", p.address())
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { nc.Close() })
+	}
+	n.eventually("the gate is full", func() bool { return p.gate.Inside() == unproven })
+	n.joined(p, "Ada", "lobby-a")
+	n.eventually("one has made room", func() bool { return p.gate.Inside() <= unproven })
+	p.shows(t, `spawnery_proxy_refused_connections_total{limit="connections"} 1`)
+}
+
+// sentAway is what a client in its configuration reads in the end.
+func (h *hostile) sentAway() string {
+	h.t.Helper()
+	for {
+		id, payload := readPacket(h.t, h.Conn)
+		if id != h.protocol.ConfigClient.Disconnect {
+			continue
+		}
+		reason, err := mcproto.ParseDisconnect(mcproto.StateConfiguration, payload)
+		if err != nil {
+			h.t.Fatal(err)
+		}
+		return reason.String()
+	}
+}
+
+func TestAClientThatNeverEndsItsConfigurationLosesItsSeat(t *testing.T) {
+	n := newNetwork(t)
+	n.add("lobby-a", rig{})
+	clk := clocktesting.NewFakeClock(time.Now())
+	p := n.front(func(c *Config) { c.Clock, c.DrainTimeout = clk, 0 })
+	h := n.configuring(p, "Mallory")
+	mallory := p.player("Mallory")
+	n.eventually("it is at the server", func() bool { return mallory.Server() != "" })
+	n.eventually("its time is up", func() bool { clk.Step(time.Minute); return mallory.Leaving() })
+	if got := h.sentAway(); got != "Joining lobby-a took too long. Please try again." {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestAFloodOfPacketsEndsAConfiguration(t *testing.T) {
+	n := newNetwork(t)
+	h := n.configuring(n.front(), "Trudy")
+	for range 20 * guard.RateBeforePlay {
+		h.send(h.protocol.ConfigServer.KeepAlive, mcproto.KeepAlivePayload(1))
+	}
+	if got := h.sentAway(); got != "Your client sent too many packets." {
+		t.Errorf("got %q", got)
+	}
 }

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
@@ -58,11 +60,14 @@ func (p *Proxy) drain(ctx context.Context) {
 	p.moved()
 	p.log.Info("the proxy must go and waits for its players", "players", p.roster.size(), "atMost", p.drainTimeout().String())
 	began := p.config.Clock.Now()
+	// The manager deletes a withdrawn proxy at the end of its drain, which does not
+	// begin again by that.
+	withdrawn := ptr.Deref(p.withdrawnAt.Load(), began)
 	ticker := p.config.Clock.NewTicker(drainLook)
 	defer ticker.Stop()
 	for {
-		waited := p.config.Clock.Since(began)
-		if waited >= p.drainTimeout() || waited >= p.config.Linger && p.roster.size() == 0 {
+		now := p.config.Clock.Now()
+		if now.Sub(withdrawn) >= p.drainTimeout() || now.Sub(began) >= p.config.Linger && p.roster.size() == 0 {
 			break
 		}
 		select {

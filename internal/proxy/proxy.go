@@ -5,7 +5,6 @@
 package proxy
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,7 +52,7 @@ type Config struct {
 	ConfigDir string
 	// SessionServer is the base URL of whoever authenticates players.
 	SessionServer string
-	// Sessions ration the calls to it.
+	// Sessions ration the calls to it, where the manager does not say otherwise.
 	Sessions login.SessionLimits
 	// Permissions are asked where the Network's own grants say nothing, and the first
 	// that knows decides; empty: only those count.
@@ -66,9 +65,6 @@ type Config struct {
 	// Linger is how long a proxy that must go serves at least, also without
 	// players: load balancers take a while to notice.
 	Linger time.Duration
-	// TransferRate is how many players are sent to another proxy each second
-	// while this one must go; 0: DefaultTransferRate.
-	TransferRate float64
 	// Clock drives every wait.
 	Clock clock.WithTicker
 }
@@ -80,6 +76,7 @@ type Proxy struct {
 	given     *configmaps.Reader
 	store     *directory.Store
 	desk      *login.Desk
+	sessions  *login.SessionServer
 	gate      *guard.Gate
 	rates     rates
 	origins   *origins
@@ -102,11 +99,12 @@ type Proxy struct {
 	changed   chan struct{}
 	connected atomic.Bool
 	draining  atomic.Bool
+	// withdrawnAt is nil while the proxy is in service.
+	withdrawnAt atomic.Pointer[time.Time]
 }
 
 // New prepares a proxy and takes over what an earlier process kept.
 func New(config Config, log logr.Logger) (*Proxy, error) {
-	config.TransferRate = cmp.Or(config.TransferRate, DefaultTransferRate)
 	given, err := configmaps.New(config.ConfigDir)
 	if err != nil {
 		return nil, err
@@ -137,7 +135,7 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 		}
 	}
 	p := &Proxy{
-		config: config, log: log, given: given, store: store, desk: desk, ledger: ledger,
+		config: config, log: log, given: given, store: store, desk: desk, sessions: sessions, ledger: ledger,
 		gate: guard.NewGate(config.Limits), rates: newRates(config.Clock), origins: newOrigins(config.Clock), roster: newRoster(), changed: make(chan struct{}, 1),
 	}
 	p.errands, p.plugins = newErrands(config.Clock), newPlugins(p)

@@ -18,11 +18,11 @@ var errTooOften = errors.New("too often from this address")
 
 // rates bound what single addresses may do, before anybody is authenticated.
 type rates struct {
-	logins, lists *guard.Turnstile
+	logins, lists, failures *guard.Turnstile
 }
 
 func newRates(clk clock.PassiveClock) rates {
-	return rates{logins: guard.NewTurnstile(clk), lists: guard.NewTurnstile(clk)}
+	return rates{logins: guard.NewTurnstile(clk), lists: guard.NewTurnstile(clk), failures: guard.NewTurnstile(clk)}
 }
 
 // login counts one login, and returns 0; or how long to wait for the next.
@@ -30,7 +30,18 @@ func (r rates) login(from netip.Addr, limits *agentv1alpha1.RateLimits) time.Dur
 	if guard.ParseRanges(limits.GetExemptCidrs()).Contain(from) {
 		return 0
 	}
+	if wait := r.failures.Owed(from, guard.FailedLogins()); wait > 0 {
+		return wait
+	}
 	return r.logins.Pass(from, guard.DefaultLogins().Or(int(limits.GetLoginsPerSecond()), int(limits.GetLoginBurst())))
+}
+
+// failed counts a login that the session server did not know of. To count a hidden
+// address would let anybody lock everybody out.
+func (r rates) failed(from netip.Addr, settings *agentv1alpha1.ProxySettings) {
+	if !guard.Hidden(from, guard.ParseRanges(settings.GetClusterCidrs())) {
+		r.failures.Charge(from, guard.FailedLogins())
+	}
 }
 
 // list counts one request of the server list like a login.

@@ -81,7 +81,7 @@ func (p *Proxy) handle(ctx context.Context, nc net.Conn) func() {
 	if nc == nil {
 		return nil
 	}
-	pass := p.gate.Enter(from)
+	pass := p.gate.Enter(from, p.evict(nc))
 	if pass == nil {
 		p.metrics.refused(limitConnections)
 		nc.Close()
@@ -117,6 +117,14 @@ func (p *Proxy) handle(ctx context.Context, nc net.Conn) func() {
 	return nil
 }
 
+// evict is how a connection ends that has to make room for another.
+func (p *Proxy) evict(nc net.Conn) func() {
+	return func() {
+		p.metrics.refused(limitConnections)
+		nc.Close()
+	}
+}
+
 // whose tells whose connection one is: of its peer, or of the one for whom a
 // trusted peer says it speaks. Nil: it was closed. A header of anybody else is no
 // handshake, and ends there.
@@ -126,7 +134,7 @@ func (p *Proxy) whose(nc net.Conn) (net.Conn, netip.Addr) {
 	if !trusted.Contain(peer) {
 		return nc, peer
 	}
-	pass := p.gate.Enter(peer)
+	pass := p.gate.Enter(peer, p.evict(nc))
 	if pass == nil {
 		p.metrics.refused(limitConnections)
 		nc.Close()
@@ -150,6 +158,7 @@ func (p *Proxy) whose(nc net.Conn) (net.Conn, netip.Addr) {
 
 func (p *Proxy) stay(ctx context.Context, player *session.Player) {
 	defer p.roster.remove(player)
+	defer p.console.Forget(player.Identity())
 	err := player.Run(ctx)
 	p.log.Info("a player left", "player", player.Profile().Name, "cause", err.Error())
 }
@@ -281,9 +290,15 @@ func (p *Proxy) logIn(ctx context.Context, g guest, handshake mcproto.Handshake)
 	if err := g.conn.ReadWithin(login.Within); err != nil {
 		return nil, err
 	}
+	ration := view.Settings.GetSessionServerLimits()
+	p.sessions.Ration(int(ration.GetBurst()), int(ration.GetRequestsPerMinute()))
 	client, err := p.desk.Identify(ctx, g.packets, handshake, login.Rules{
 		Mode: mode, Network: view.Settings.GetNetwork(), From: g.from, Uninvited: uninvited,
+		Cluster: guard.ParseRanges(view.Settings.GetClusterCidrs()),
 	})
+	if errors.Is(err, login.ErrUnauthenticated) {
+		p.rates.failed(g.from, view.Settings)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,9 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 )
 
 // What a player reads of each trouble with the session server.
@@ -62,6 +65,52 @@ func TestEachTroubleWithTheSessionServerIsToldAndCounted(t *testing.T) {
 			p.shows(t, `spawnery_proxy_logins_total{outcome="`+row.outcome+`"} 1`)
 			sessions.Answer(nil)
 			n.on(n.bot(p, "Ada", account(sessions, ada)), "lobby-a")
+		})
+	}
+}
+
+func TestAGroupSaysHowManyMayAskTheSessionServer(t *testing.T) {
+	n := newNetwork(t)
+	sessions, online := n.sessionServer()
+	n.add("lobby-a", rig{})
+	p := n.front(online)
+	for _, burst := range []int32{1, 3} {
+		n.configure(func(s *agentv1alpha1.ProxySettings) {
+			s.SessionServerLimits = &agentv1alpha1.SessionServerLimits{RequestsPerMinute: 1, Burst: burst}
+		})
+		for range burst {
+			n.on(n.bot(p, "Ada", account(sessions, ada)), "lobby-a")
+		}
+		if got := n.ends(n.bot(p, "Ada", account(sessions, ada))); !strings.HasPrefix(got, "Too many players are logging in") {
+			t.Errorf("one more than a burst of %d reads %q", burst, got)
+		}
+	}
+	if got := sessions.Asked(); got != 4 {
+		t.Errorf("the session server was asked %d times, want 4", got)
+	}
+}
+
+func TestLoginsWithoutAnAccountDoNotUseUpTheSessionServer(t *testing.T) {
+	for name, row := range map[string]struct {
+		cluster []string
+		want    string
+	}{
+		"from a player's address":        {nil, "Too many logins come from your internet address"},
+		"from one that all players have": {[]string{"127.0.0.0/8"}, "Your account could not be verified"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNetwork(t)
+			n.settings.RateLimits, n.settings.ClusterCidrs = nil, row.cluster
+			sessions, online := n.sessionServer()
+			sessions.Answer(fixed(http.StatusNoContent, ""))
+			p := n.front(online)
+			for range guard.FailedLogins().Burst {
+				n.ends(n.bot(p, "Ada", account(sessions, ada)))
+			}
+			n.eventually("the logins are over", func() bool { return p.gate.Inside() == 0 })
+			if got := n.ends(n.bot(p, "Ada", account(sessions, ada))); !strings.HasPrefix(got, row.want) {
+				t.Errorf("one more reads %q, want %q", got, row.want)
+			}
 		})
 	}
 }

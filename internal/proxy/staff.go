@@ -108,7 +108,9 @@ func (p *Proxy) tellNews(ctx context.Context) {
 		if lines := commands.Happenings(before, after); len(lines) > 0 {
 			for _, player := range p.roster.all() {
 				if p.console.Wants(player.Identity()) {
-					player.Tell(lines...)
+					for _, line := range lines {
+						player.Hear(line)
+					}
 				}
 			}
 		}

@@ -447,3 +447,58 @@ func onlyKeys(all, want map[string][]byte) map[string][]byte {
 	}
 	return found
 }
+
+func TestPlayersAreSentOnAtThePaceOfTheirGroup(t *testing.T) {
+	const players, perSecond = 5, 2
+	n := newNetwork(t)
+	n.add("lobby-a", rig{})
+	p := n.front()
+	var bots []*mctest.Bot
+	for i := range players {
+		bots = append(bots, n.joined(p, fmt.Sprint("player", i), "lobby-a"))
+	}
+	began := time.Now()
+	n.configure(func(s *agentv1alpha1.ProxySettings) {
+		s.Withdrawn, s.Transfer = true, &agentv1alpha1.Transfer{Takers: 1, PerSecond: perSecond}
+	})
+	for _, b := range bots {
+		if got := n.ends(b); !strings.Contains(got, "transferred to") {
+			t.Errorf("%s ended %s", b.Name(), got)
+		}
+	}
+	if took, least := time.Since(began), (players-1)*time.Second/perSecond; took < least {
+		t.Errorf("%d players were sent on within %s, want %s at least", players, took, least)
+	}
+}
+
+func TestWhoIsSentOnGetsTheirSeatBack(t *testing.T) {
+	for name, row := range map[string]struct {
+		slots int
+		phase string
+		door  agentv1alpha1.DoorState
+		want  string
+	}{
+		"on a server that is full":       {1, "Ready", agentv1alpha1.DoorState_DOOR_STATE_OPEN, "duels-a"},
+		"on one that retires":            {9, "Retiring", agentv1alpha1.DoorState_DOOR_STATE_CLOSED, "duels-a"},
+		"but not on one that is unready": {9, "Starting", agentv1alpha1.DoorState_DOOR_STATE_CLOSED, "lobby-a"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNetwork(t)
+			n.settings.FallbackGroups = []string{"duels", "lobby"}
+			n.add("lobby-a", rig{})
+			duels := n.add("duels-a", rig{playable: row.slots, whole: true})
+			old, next := n.front(), n.front()
+			way := n.oneWayIn(old)
+			b := n.bot(old, "Ada", way.through)
+			n.on(b, "duels-a")
+			duels.entry.Phase = row.phase
+			n.door("duels-a", row.door)
+			way.to.Store(next)
+			n.withdraw(old, 1)
+			n.eventually("the server has seen the player go", func() bool { return len(duels.Players()) == 0 })
+			if got := n.follow(b).Server(); got != row.want {
+				t.Errorf("the player is on %s, want %s", got, row.want)
+			}
+		})
+	}
+}

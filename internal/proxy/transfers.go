@@ -3,6 +3,7 @@
 package proxy
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"time"
@@ -13,9 +14,9 @@ import (
 )
 
 const (
-	// DefaultTransferRate is how many players a proxy sends to others each
-	// second: each costs a login there.
-	DefaultTransferRate = 50
+	// defaultTransferRate is how many players a proxy sends to others each
+	// second where its group does not say: each costs a login there.
+	defaultTransferRate = 50
 
 	// transferLook is how often a proxy looks whether it has to send players to
 	// another one.
@@ -33,17 +34,17 @@ const (
 func (p *Proxy) sendOn(ctx context.Context) {
 	ticker := p.config.Clock.NewTicker(transferLook)
 	defer ticker.Stop()
-	pace := rate.NewLimiter(rate.Limit(p.config.TransferRate), 1)
-	var since time.Time // when it was withdrawn
+	pace := rate.NewLimiter(defaultTransferRate, 1)
 	var sent map[*session.Player]bool
 	for {
-		switch {
+		switch since := p.withdrawnAt.Load(); {
 		case !p.withdrawn():
-			since = time.Time{}
-		case since.IsZero():
-			since, sent = p.config.Clock.Now(), map[*session.Player]bool{}
+			p.withdrawnAt.Store(nil)
+		case since == nil:
+			p.withdrawnAt.Store(new(p.config.Clock.Now()))
+			sent = map[*session.Player]bool{}
 		default:
-			p.sendAllOn(ctx, since, pace, sent)
+			p.sendAllOn(ctx, *since, pace, sent)
 		}
 		select {
 		case <-ctx.Done():
@@ -69,6 +70,7 @@ func (p *Proxy) sendAllOn(ctx context.Context, since time.Time, pace *rate.Limit
 		if sent[player] || !p.mayGoOn(player, since) {
 			continue
 		}
+		pace.SetLimit(rate.Limit(cmp.Or(p.store.View().Settings.GetTransfer().GetPerSecond(), defaultTransferRate)))
 		if err := pace.Wait(ctx); err != nil {
 			return
 		}

@@ -4658,8 +4658,10 @@ type ProxySettings struct {
 	// The locale whose translations are for players for whom there are none in
 	// their own language. Empty: they read the built-in messages.
 	FallbackLocale string `protobuf:"bytes,33,opt,name=fallback_locale,json=fallbackLocale,proto3" json:"fallback_locale,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Absent: the proxy's own.
+	SessionServerLimits *SessionServerLimits `protobuf:"bytes,34,opt,name=session_server_limits,json=sessionServerLimits,proto3" json:"session_server_limits,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *ProxySettings) Reset() {
@@ -4839,6 +4841,68 @@ func (x *ProxySettings) GetFallbackLocale() string {
 	return ""
 }
 
+func (x *ProxySettings) GetSessionServerLimits() *SessionServerLimits {
+	if x != nil {
+		return x.SessionServerLimits
+	}
+	return nil
+}
+
+// SessionServerLimits ration one proxy's requests to the session server. A number
+// of 0 is the proxy's own.
+type SessionServerLimits struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Requests each minute, after a burst of them.
+	RequestsPerMinute int32 `protobuf:"varint,1,opt,name=requests_per_minute,json=requestsPerMinute,proto3" json:"requests_per_minute,omitempty"`
+	Burst             int32 `protobuf:"varint,2,opt,name=burst,proto3" json:"burst,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *SessionServerLimits) Reset() {
+	*x = SessionServerLimits{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SessionServerLimits) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SessionServerLimits) ProtoMessage() {}
+
+func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SessionServerLimits.ProtoReflect.Descriptor instead.
+func (*SessionServerLimits) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
+}
+
+func (x *SessionServerLimits) GetRequestsPerMinute() int32 {
+	if x != nil {
+		return x.RequestsPerMinute
+	}
+	return 0
+}
+
+func (x *SessionServerLimits) GetBurst() int32 {
+	if x != nil {
+		return x.Burst
+	}
+	return 0
+}
+
 // Transfer has a proxy that must go send its players to another one of its
 // group, and says where clients are sent that have to connect anew. One that does
 // not know it keeps its players until its drain ends.
@@ -4851,14 +4915,16 @@ type Transfer struct {
 	WithdrawSeconds int32 `protobuf:"varint,2,opt,name=withdraw_seconds,json=withdrawSeconds,proto3" json:"withdraw_seconds,omitempty"`
 	// Other proxies of the group that take players now. While there is none,
 	// nobody is sent away because the proxy must go.
-	Takers        int32 `protobuf:"varint,3,opt,name=takers,proto3" json:"takers,omitempty"`
+	Takers int32 `protobuf:"varint,3,opt,name=takers,proto3" json:"takers,omitempty"`
+	// How many players are sent away each second. 0: the proxy's own number.
+	PerSecond     int32 `protobuf:"varint,4,opt,name=per_second,json=perSecond,proto3" json:"per_second,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4870,7 +4936,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4883,7 +4949,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Transfer) GetAddress() string {
@@ -4907,6 +4973,13 @@ func (x *Transfer) GetTakers() int32 {
 	return 0
 }
 
+func (x *Transfer) GetPerSecond() int32 {
+	if x != nil {
+		return x.PerSecond
+	}
+	return 0
+}
+
 // RateLimits bound what one IPv4 address or IPv6 /64 may do; a /24 and a /48 get
 // ten times as much. A number of 0 is the proxy's own.
 type RateLimits struct {
@@ -4925,7 +4998,7 @@ type RateLimits struct {
 
 func (x *RateLimits) Reset() {
 	*x = RateLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4937,7 +5010,7 @@ func (x *RateLimits) String() string {
 func (*RateLimits) ProtoMessage() {}
 
 func (x *RateLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4950,7 +5023,7 @@ func (x *RateLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RateLimits.ProtoReflect.Descriptor instead.
 func (*RateLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *RateLimits) GetLoginsPerSecond() int32 {
@@ -4998,7 +5071,7 @@ type Commands struct {
 
 func (x *Commands) Reset() {
 	*x = Commands{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5010,7 +5083,7 @@ func (x *Commands) String() string {
 func (*Commands) ProtoMessage() {}
 
 func (x *Commands) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5023,7 +5096,7 @@ func (x *Commands) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commands.ProtoReflect.Descriptor instead.
 func (*Commands) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Commands) GetNames() []string {
@@ -5045,7 +5118,7 @@ type ProxyProtocol struct {
 
 func (x *ProxyProtocol) Reset() {
 	*x = ProxyProtocol{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5057,7 +5130,7 @@ func (x *ProxyProtocol) String() string {
 func (*ProxyProtocol) ProtoMessage() {}
 
 func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5070,7 +5143,7 @@ func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyProtocol.ProtoReflect.Descriptor instead.
 func (*ProxyProtocol) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ProxyProtocol) GetTrustedCidrs() []string {
@@ -5093,7 +5166,7 @@ type ForcedHost struct {
 
 func (x *ForcedHost) Reset() {
 	*x = ForcedHost{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5105,7 +5178,7 @@ func (x *ForcedHost) String() string {
 func (*ForcedHost) ProtoMessage() {}
 
 func (x *ForcedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5118,7 +5191,7 @@ func (x *ForcedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForcedHost.ProtoReflect.Descriptor instead.
 func (*ForcedHost) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ForcedHost) GetHost() string {
@@ -5153,7 +5226,7 @@ type PermissionGroup struct {
 
 func (x *PermissionGroup) Reset() {
 	*x = PermissionGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5165,7 +5238,7 @@ func (x *PermissionGroup) String() string {
 func (*PermissionGroup) ProtoMessage() {}
 
 func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5178,7 +5251,7 @@ func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PermissionGroup.ProtoReflect.Descriptor instead.
 func (*PermissionGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *PermissionGroup) GetName() string {
@@ -5238,7 +5311,7 @@ type Directory struct {
 
 func (x *Directory) Reset() {
 	*x = Directory{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5250,7 +5323,7 @@ func (x *Directory) String() string {
 func (*Directory) ProtoMessage() {}
 
 func (x *Directory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5263,7 +5336,7 @@ func (x *Directory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directory.ProtoReflect.Descriptor instead.
 func (*Directory) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Directory) GetRevision() uint64 {
@@ -5329,7 +5402,7 @@ type DirectoryProxies struct {
 
 func (x *DirectoryProxies) Reset() {
 	*x = DirectoryProxies{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5341,7 +5414,7 @@ func (x *DirectoryProxies) String() string {
 func (*DirectoryProxies) ProtoMessage() {}
 
 func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5354,7 +5427,7 @@ func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryProxies.ProtoReflect.Descriptor instead.
 func (*DirectoryProxies) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *DirectoryProxies) GetGroup() string {
@@ -5404,7 +5477,7 @@ type DirectoryGroup struct {
 
 func (x *DirectoryGroup) Reset() {
 	*x = DirectoryGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5416,7 +5489,7 @@ func (x *DirectoryGroup) String() string {
 func (*DirectoryGroup) ProtoMessage() {}
 
 func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5429,7 +5502,7 @@ func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryGroup.ProtoReflect.Descriptor instead.
 func (*DirectoryGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *DirectoryGroup) GetName() string {
@@ -5514,7 +5587,7 @@ type JoinPermission struct {
 
 func (x *JoinPermission) Reset() {
 	*x = JoinPermission{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5526,7 +5599,7 @@ func (x *JoinPermission) String() string {
 func (*JoinPermission) ProtoMessage() {}
 
 func (x *JoinPermission) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5539,7 +5612,7 @@ func (x *JoinPermission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinPermission.ProtoReflect.Descriptor instead.
 func (*JoinPermission) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *JoinPermission) GetNode() string {
@@ -5581,7 +5654,7 @@ type DirectoryServer struct {
 
 func (x *DirectoryServer) Reset() {
 	*x = DirectoryServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5593,7 +5666,7 @@ func (x *DirectoryServer) String() string {
 func (*DirectoryServer) ProtoMessage() {}
 
 func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5606,7 +5679,7 @@ func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryServer.ProtoReflect.Descriptor instead.
 func (*DirectoryServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *DirectoryServer) GetName() string {
@@ -5953,7 +6026,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x127\n" +
 	"\x06player\x18\x02 \x01(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\x06player\x12\x12\n" +
 	"\x04from\x18\x03 \x01(\tR\x04from\x12\x0e\n" +
-	"\x02to\x18\x04 \x01(\tR\x02to\"\x81\b\n" +
+	"\x02to\x18\x04 \x01(\tR\x02to\"\xe3\b\n" +
 	"\rProxySettings\x12\x18\n" +
 	"\anetwork\x18\x01 \x01(\tR\anetwork\x12\x1f\n" +
 	"\vonline_mode\x18\x02 \x01(\bR\n" +
@@ -5979,12 +6052,18 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\btransfer\x18\x19 \x01(\v2!.spawnery.agent.v1alpha1.TransferR\btransfer\x12\x1f\n" +
 	"\vfavicon_key\x18\x1e \x01(\tR\n" +
 	"faviconKey\x12'\n" +
-	"\x0ffallback_locale\x18! \x01(\tR\x0efallbackLocaleB\v\n" +
-	"\t_max_held\"g\n" +
+	"\x0ffallback_locale\x18! \x01(\tR\x0efallbackLocale\x12`\n" +
+	"\x15session_server_limits\x18\" \x01(\v2,.spawnery.agent.v1alpha1.SessionServerLimitsR\x13sessionServerLimitsB\v\n" +
+	"\t_max_held\"[\n" +
+	"\x13SessionServerLimits\x12.\n" +
+	"\x13requests_per_minute\x18\x01 \x01(\x05R\x11requestsPerMinute\x12\x14\n" +
+	"\x05burst\x18\x02 \x01(\x05R\x05burst\"\x86\x01\n" +
 	"\bTransfer\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12)\n" +
 	"\x10withdraw_seconds\x18\x02 \x01(\x05R\x0fwithdrawSeconds\x12\x16\n" +
-	"\x06takers\x18\x03 \x01(\x05R\x06takers\"\xcb\x01\n" +
+	"\x06takers\x18\x03 \x01(\x05R\x06takers\x12\x1d\n" +
+	"\n" +
+	"per_second\x18\x04 \x01(\x05R\tperSecond\"\xcb\x01\n" +
 	"\n" +
 	"RateLimits\x12*\n" +
 	"\x11logins_per_second\x18\x01 \x01(\x05R\x0floginsPerSecond\x12\x1f\n" +
@@ -6125,7 +6204,7 @@ func file_api_agent_v1alpha1_channel_proto_rawDescGZIP() []byte {
 }
 
 var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 10)
-var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 63)
+var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 64)
 var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Verdict)(0),                  // 0: spawnery.agent.v1alpha1.Verdict
 	(GameState)(0),                // 1: spawnery.agent.v1alpha1.GameState
@@ -6189,18 +6268,19 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(*ProxyOrder)(nil),            // 59: spawnery.agent.v1alpha1.ProxyOrder
 	(*ConnectOrder)(nil),          // 60: spawnery.agent.v1alpha1.ConnectOrder
 	(*ProxySettings)(nil),         // 61: spawnery.agent.v1alpha1.ProxySettings
-	(*Transfer)(nil),              // 62: spawnery.agent.v1alpha1.Transfer
-	(*RateLimits)(nil),            // 63: spawnery.agent.v1alpha1.RateLimits
-	(*Commands)(nil),              // 64: spawnery.agent.v1alpha1.Commands
-	(*ProxyProtocol)(nil),         // 65: spawnery.agent.v1alpha1.ProxyProtocol
-	(*ForcedHost)(nil),            // 66: spawnery.agent.v1alpha1.ForcedHost
-	(*PermissionGroup)(nil),       // 67: spawnery.agent.v1alpha1.PermissionGroup
-	(*Directory)(nil),             // 68: spawnery.agent.v1alpha1.Directory
-	(*DirectoryProxies)(nil),      // 69: spawnery.agent.v1alpha1.DirectoryProxies
-	(*DirectoryGroup)(nil),        // 70: spawnery.agent.v1alpha1.DirectoryGroup
-	(*JoinPermission)(nil),        // 71: spawnery.agent.v1alpha1.JoinPermission
-	(*DirectoryServer)(nil),       // 72: spawnery.agent.v1alpha1.DirectoryServer
-	(*timestamppb.Timestamp)(nil), // 73: google.protobuf.Timestamp
+	(*SessionServerLimits)(nil),   // 62: spawnery.agent.v1alpha1.SessionServerLimits
+	(*Transfer)(nil),              // 63: spawnery.agent.v1alpha1.Transfer
+	(*RateLimits)(nil),            // 64: spawnery.agent.v1alpha1.RateLimits
+	(*Commands)(nil),              // 65: spawnery.agent.v1alpha1.Commands
+	(*ProxyProtocol)(nil),         // 66: spawnery.agent.v1alpha1.ProxyProtocol
+	(*ForcedHost)(nil),            // 67: spawnery.agent.v1alpha1.ForcedHost
+	(*PermissionGroup)(nil),       // 68: spawnery.agent.v1alpha1.PermissionGroup
+	(*Directory)(nil),             // 69: spawnery.agent.v1alpha1.Directory
+	(*DirectoryProxies)(nil),      // 70: spawnery.agent.v1alpha1.DirectoryProxies
+	(*DirectoryGroup)(nil),        // 71: spawnery.agent.v1alpha1.DirectoryGroup
+	(*JoinPermission)(nil),        // 72: spawnery.agent.v1alpha1.JoinPermission
+	(*DirectoryServer)(nil),       // 73: spawnery.agent.v1alpha1.DirectoryServer
+	(*timestamppb.Timestamp)(nil), // 74: google.protobuf.Timestamp
 }
 var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	10,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
@@ -6215,18 +6295,18 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	12,  // 9: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
 	0,   // 10: spawnery.agent.v1alpha1.Answer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
 	21,  // 11: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	73,  // 12: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
-	73,  // 13: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
+	74,  // 12: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
+	74,  // 13: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
 	1,   // 14: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
 	2,   // 15: spawnery.agent.v1alpha1.ServerReport.forwarding:type_name -> spawnery.agent.v1alpha1.ForwardingState
 	12,  // 16: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
-	73,  // 17: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
+	74,  // 17: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
 	12,  // 18: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
 	11,  // 19: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
 	25,  // 20: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
 	27,  // 21: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
 	26,  // 22: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
-	68,  // 23: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
+	69,  // 23: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
 	20,  // 24: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
 	12,  // 25: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
 	10,  // 26: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
@@ -6273,12 +6353,12 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	21,  // 67: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
 	55,  // 68: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
 	0,   // 69: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	73,  // 70: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
+	74,  // 70: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
 	55,  // 71: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
 	56,  // 72: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
 	57,  // 73: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
 	58,  // 74: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
-	73,  // 75: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
+	74,  // 75: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
 	54,  // 76: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
 	53,  // 77: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
 	6,   // 78: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
@@ -6286,7 +6366,7 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	2,   // 80: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
 	11,  // 81: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
 	61,  // 82: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
-	68,  // 83: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
+	69,  // 83: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
 	60,  // 84: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
 	50,  // 85: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
 	30,  // 86: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
@@ -6296,28 +6376,29 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	34,  // 90: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
 	12,  // 91: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
 	7,   // 92: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	67,  // 93: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
-	66,  // 94: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
-	65,  // 95: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
-	63,  // 96: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
-	64,  // 97: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
-	62,  // 98: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
-	72,  // 99: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
-	70,  // 100: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
-	69,  // 101: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
-	71,  // 102: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
-	73,  // 103: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
-	8,   // 104: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	9,   // 105: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
-	13,  // 106: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	28,  // 107: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	24,  // 108: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	59,  // 109: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	108, // [108:110] is the sub-list for method output_type
-	106, // [106:108] is the sub-list for method input_type
-	106, // [106:106] is the sub-list for extension type_name
-	106, // [106:106] is the sub-list for extension extendee
-	0,   // [0:106] is the sub-list for field type_name
+	68,  // 93: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
+	67,  // 94: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
+	66,  // 95: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
+	64,  // 96: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
+	65,  // 97: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
+	63,  // 98: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
+	62,  // 99: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
+	73,  // 100: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
+	71,  // 101: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
+	70,  // 102: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
+	72,  // 103: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
+	74,  // 104: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
+	8,   // 105: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
+	9,   // 106: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
+	13,  // 107: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	28,  // 108: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	24,  // 109: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	59,  // 110: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	109, // [109:111] is the sub-list for method output_type
+	107, // [107:109] is the sub-list for method input_type
+	107, // [107:107] is the sub-list for extension type_name
+	107, // [107:107] is the sub-list for extension extendee
+	0,   // [0:107] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }
@@ -6395,15 +6476,15 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyOrder_TicketAnswer)(nil),
 	}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[51].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[60].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[62].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[61].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[63].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_agent_v1alpha1_channel_proto_rawDesc), len(file_api_agent_v1alpha1_channel_proto_rawDesc)),
 			NumEnums:      10,
-			NumMessages:   63,
+			NumMessages:   64,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -116,6 +116,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ServerUpdateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ServerUser"):
 		return &apiv1alpha1.ServerUserApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("SessionServerLimits"):
+		return &apiv1alpha1.SessionServerLimitsApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Storage"):
 		return &apiv1alpha1.StorageApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("TemplateLayer"):

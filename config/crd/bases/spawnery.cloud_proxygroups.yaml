@@ -293,6 +293,31 @@ spec:
                         minimum: 1
                         type: integer
                     type: object
+                  sessionServerLimits:
+                    description: |-
+                      sessionServerLimits ration the logins of online mode at each proxy, because
+                      the session server locks out an address that asks too often. A change takes
+                      effect with the next login. Default: 60 at once, and 60 more each minute.
+                    minProperties: 1
+                    properties:
+                      burst:
+                        default: 60
+                        description: 'burst is how many requests a proxy may make
+                          at once. Default: 60.'
+                        format: int32
+                        maximum: 100000
+                        minimum: 1
+                        type: integer
+                      requestsPerMinute:
+                        default: 60
+                        description: |-
+                          requestsPerMinute is how many requests a proxy gets back each minute, after
+                          burst of them. Default: 60.
+                        format: int32
+                        maximum: 100000
+                        minimum: 1
+                        type: integer
+                    type: object
                 type: object
               drain:
                 description: drain bounds how long a proxy that must go waits for
@@ -1157,6 +1182,14 @@ spec:
                     minLength: 1
                     pattern: ^(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9]([-.A-Za-z0-9]*[A-Za-z0-9])?)(:([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?$
                     type: string
+                  transfersPerSecond:
+                    description: |-
+                      transfersPerSecond is how many players a proxy sends on each second. Each of
+                      them joins their server anew, which sends them its world again. Default: 50.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
                   withdrawSeconds:
                     description: |-
                       withdrawSeconds is how long a proxy has been out of service, in seconds,
@@ -1184,7 +1217,7 @@ spec:
                 type: string
               conditions:
                 description: |-
-                  conditions are Accepted, Available, Progressing, NodeDraining,
+                  conditions are Accepted, Available, Progressing, Degraded, NodeDraining,
                   ClientAddressHidden and ConfigApplied.
                 items:
                   properties:

@@ -195,7 +195,7 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
-          conditions are Accepted, Available, Progressing, NodeDraining,
+          conditions are Accepted, Available, Progressing, Degraded, NodeDraining,
           ClientAddressHidden and ConfigApplied.
         displayName: Conditions
         path: conditions

@@ -42,6 +42,13 @@ func (c *Console) events(by Asker, arguments []string) Reply {
 	return says(messages.Text(messages.CommandEventsOn, clickable("/cloud events off")))
 }
 
+// Forget ends the telling for a player who has left.
+func (c *Console) Forget(who permissions.Player) {
+	c.feed.mu.Lock()
+	defer c.feed.mu.Unlock()
+	delete(c.feed.wanted, who.UUID)
+}
+
 // Wants reports whether a player is to be told what happens: they have asked for
 // it, and may.
 func (c *Console) Wants(who permissions.Player) bool {

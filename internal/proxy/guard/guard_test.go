@@ -138,28 +138,28 @@ func TestABurstWithinTheWindowIsNoOffence(t *testing.T) {
 func TestConnectionsAreBoundedUntilTheyAreProven(t *testing.T) {
 	g := NewGate(Limits{Total: 4, Unproven: 3, UnprovenPerAddress: 2})
 	a, b := netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("192.0.2.2")
-	a1, a2 := g.Enter(a), g.Enter(a)
-	if a1 == nil || a2 == nil || g.Enter(a) != nil {
+	a1, a2 := g.Enter(a, nil), g.Enter(a, nil)
+	if a1 == nil || a2 == nil || g.Enter(a, nil) != nil {
 		t.Fatal("the bound per address does not hold")
 	}
-	b1 := g.Enter(b)
-	if b1 == nil || g.Enter(b) != nil {
+	b1 := g.Enter(b, nil)
+	if b1 == nil || g.Enter(b, nil) != nil {
 		t.Fatal("the bound on unproven ones does not hold")
 	}
 	a1.Prove()
 	a1.Prove()
-	a3 := g.Enter(a)
+	a3 := g.Enter(a, nil)
 	if a3 == nil {
 		t.Fatal("a proven connection still counts as unproven")
 	}
 	b1.Prove()
-	if g.Enter(b) != nil {
+	if g.Enter(b, nil) != nil {
 		t.Fatal("the bound on all does not hold")
 	}
 	for _, p := range []*Pass{a1, a2, a3, b1, b1} {
 		p.Leave()
 	}
-	if g.Inside() != 0 || g.unproven != 0 || len(g.perAddress) != 0 {
+	if g.Inside() != 0 || g.unproven != 0 || len(g.perAddress)+len(g.around) != 0 {
 		t.Errorf("left behind: %d inside, %d unproven, %v", g.Inside(), g.unproven, g.perAddress)
 	}
 }

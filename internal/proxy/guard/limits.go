@@ -5,6 +5,7 @@ package guard
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -59,33 +60,61 @@ type Gate struct {
 	total      int
 	unproven   int
 	perAddress map[netip.Prefix]int
+	around     map[netip.Prefix][]*Pass // the unproven by neighbourhood, oldest first
 }
 
 // NewGate has nobody inside.
 func NewGate(limits Limits) *Gate {
-	return &Gate{limits: limits, perAddress: map[netip.Prefix]int{}}
+	return &Gate{limits: limits, perAddress: map[netip.Prefix]int{}, around: map[netip.Prefix][]*Pass{}}
 }
 
 // Pass is one connection inside the gate.
 type Pass struct {
 	gate   *Gate
 	prefix netip.Prefix
+	around netip.Prefix
+	evict  func()
 	proven bool
 	left   bool
 }
 
-// Enter counts a connection in, or returns nil when there are too many.
-func (g *Gate) Enter(from netip.Addr) *Pass {
-	prefix := PrefixOf(from)
+// Enter counts a connection in, or returns nil when there are too many. evict must
+// end the connection; it is called if that has to make room before it is proven.
+func (g *Gate) Enter(from netip.Addr, evict func()) *Pass {
+	pass := &Pass{gate: g, prefix: PrefixOf(from), around: neighbourhoodOf(from), evict: evict}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.total >= g.limits.Total || g.unproven >= g.limits.Unproven || g.perAddress[prefix] >= g.limits.UnprovenPerAddress {
+	if g.total >= g.limits.Total || g.perAddress[pass.prefix] >= g.limits.UnprovenPerAddress {
+		return nil
+	}
+	if g.unproven >= g.limits.Unproven && !g.makeRoom(pass.around) {
 		return nil
 	}
 	g.total++
 	g.unproven++
-	g.perAddress[prefix]++
-	return &Pass{gate: g, prefix: prefix}
+	g.perAddress[pass.prefix]++
+	g.around[pass.around] = append(g.around[pass.around], pass)
+	return pass
+}
+
+// makeRoom evicts the oldest connection of the neighbourhood with the most, unless
+// the newcomer's would then have more. Otherwise a few addresses that hold silent
+// connections would keep everybody out.
+func (g *Gate) makeRoom(newcomer netip.Prefix) bool {
+	var most []*Pass
+	for _, passes := range g.around {
+		if len(passes) > len(most) {
+			most = passes
+		}
+	}
+	if len(most) <= len(g.around[newcomer])+1 {
+		return false
+	}
+	oldest := most[0]
+	oldest.prove()
+	// A close waits for whoever reads, and the gate for nobody.
+	go oldest.evict()
+	return true
 }
 
 // PrefixOf is what counts as one address: providers hand out IPv6 by /64.
@@ -115,6 +144,11 @@ func (p *Pass) prove() {
 	p.gate.unproven--
 	if p.gate.perAddress[p.prefix]--; p.gate.perAddress[p.prefix] == 0 {
 		delete(p.gate.perAddress, p.prefix)
+	}
+	around := p.gate.around
+	around[p.around] = slices.DeleteFunc(around[p.around], func(other *Pass) bool { return other == p })
+	if len(around[p.around]) == 0 {
+		delete(around, p.around)
 	}
 }
 

@@ -27,3 +27,10 @@ func (r Ranges) Contain(address netip.Addr) bool {
 	}
 	return false
 }
+
+// Hidden reports whether an address is likely that of whoever passed a connection
+// on, and so of any number of players: one of the cluster, or a private one. Load
+// balancers have those, and pods whose ranges no node names.
+func Hidden(address netip.Addr, cluster Ranges) bool {
+	return address.IsPrivate() || cluster.Contain(address)
+}

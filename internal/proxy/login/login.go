@@ -19,6 +19,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/mcproto"
 	"github.com/spawnery/spawnery-operator/internal/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/ticket"
 )
@@ -117,6 +118,8 @@ type Rules struct {
 	Network string
 	// From is the address that the client comes from.
 	From netip.Addr
+	// Cluster are the addresses of nodes and pods.
+	Cluster guard.Ranges
 	// Uninvited is called for whoever was sent here and has no ticket, before they
 	// prove who they are. What it returns is returned; nil: they may go on.
 	Uninvited func() error
@@ -225,7 +228,9 @@ func (d *Desk) askTicket(ctx context.Context, conn *mcproto.Conn, name string, r
 	if cookie.Key != ticket.CookieKey || cookie.Value == nil {
 		return nil, nil
 	}
-	bearer := ticket.Bearer{Name: name, Address: rules.From, Network: rules.Network, Authentication: rules.Mode.Authentication()}
+	bearer := ticket.Bearer{
+		Name: name, Address: rules.From, Cluster: rules.Cluster, Network: rules.Network, Authentication: rules.Mode.Authentication(),
+	}
 	taken, err := d.tickets.Take(ctx, cookie.Value, bearer)
 	if err != nil {
 		// Anybody can show any number of them.

@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -86,7 +87,7 @@ type SessionServer struct {
 	http      *http.Client
 	clock     clock.WithTicker
 	limits    SessionLimits
-	turns     *rate.Limiter
+	turns     atomic.Pointer[rate.Limiter]
 }
 
 // NewSessionServer asks the session server at the given base URL.
@@ -117,10 +118,20 @@ func NewSessionServer(address string, limits SessionLimits, clk clock.WithTicker
 		Timeout:       askSessionWithin,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
-	return &SessionServer{
-		hasJoined: base.JoinPath(hasJoinedPath), http: client, clock: clk,
-		limits: limits, turns: rate.NewLimiter(rate.Limit(limits.PerSecond), limits.Burst),
-	}, nil
+	s := &SessionServer{hasJoined: base.JoinPath(hasJoinedPath), http: client, clock: clk, limits: limits}
+	s.Ration(0, 0)
+	return s, nil
+}
+
+// Ration allows burst calls at once and perMinute more each minute from now on; a
+// number of 0 is the one that s was made with. Another ration begins full, so that
+// raising it helps at once. The same one again changes nothing.
+func (s *SessionServer) Ration(burst, perMinute int) {
+	burst = cmp.Or(burst, s.limits.Burst)
+	perSecond := rate.Limit(cmp.Or(float64(perMinute)/time.Minute.Seconds(), s.limits.PerSecond))
+	if was := s.turns.Load(); was == nil || was.Burst() != burst || was.Limit() != perSecond {
+		s.turns.CompareAndSwap(was, rate.NewLimiter(perSecond, burst))
+	}
 }
 
 // HasJoined returns the profile of whoever joined under this hash with this
@@ -130,7 +141,7 @@ func (s *SessionServer) HasJoined(ctx context.Context, name, hash string) (mcpro
 	ends := s.clock.Now().Add(s.limits.RetryFor)
 	var last error
 	for pause := retryFirst; ; pause *= 2 {
-		if err := s.turns.Wait(ctx); err != nil {
+		if err := s.turns.Load().Wait(ctx); err != nil {
 			return mcproto.Profile{}, cmp.Or(last, fmt.Errorf("%w: %w", ErrQueue, err))
 		}
 		profile, err := s.ask(ctx, name, hash)

@@ -20,6 +20,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/mcproto"
 	"github.com/spawnery/spawnery-operator/internal/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 )
 
 // CookieKey is the name under which a client keeps its ticket.
@@ -255,12 +256,20 @@ type Bearer struct {
 	Address        netip.Addr
 	Network        string
 	Authentication permissions.Authentication // what this network wants
+	Cluster        guard.Ranges               // the addresses of nodes and pods
+}
+
+// comesFrom reports whether the bearer may be who had an address. Hidden addresses
+// are all one: they say which node or pod passed a connection on, which
+// is another one each time, and nothing about whose it is.
+func (b Bearer) comesFrom(address netip.Addr) bool {
+	return address == b.Address || guard.Hidden(address, b.Cluster) && guard.Hidden(b.Address, b.Cluster)
 }
 
 // of reports whether the ticket is the bearer's. One made without
 // authentication opens no network that authenticates.
 func (t *Ticket) of(b Bearer) bool {
-	return t.Network == b.Network && t.Address == b.Address && t.Authentication == b.Authentication &&
+	return t.Network == b.Network && b.comesFrom(t.Address) && t.Authentication == b.Authentication &&
 		strings.EqualFold(t.Profile.Name, b.Name) && t.Profile.Valid() &&
 		(b.Authentication == permissions.Authenticated || t.Profile.ID == mcproto.OfflineUUID(b.Name))
 }

@@ -17,11 +17,14 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/mcproto"
 	"github.com/spawnery/spawnery-operator/internal/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 )
 
 var (
 	start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	home  = netip.MustParseAddr("203.0.113.7")
+	nodeA = netip.MustParseAddr("198.51.100.1")
+	nodeB = netip.MustParseAddr("10.0.0.2")
 )
 
 func office(t *testing.T, clk *clocktesting.FakeClock, ledger Ledger, secrets ...string) *Office {
@@ -50,7 +53,10 @@ func adas() Ticket {
 }
 
 func ada() Bearer {
-	return Bearer{Name: "Ada", Address: home, Network: "production", Authentication: permissions.Authenticated}
+	return Bearer{
+		Name: "Ada", Address: home, Network: "production", Authentication: permissions.Authenticated,
+		Cluster: guard.ParseRanges([]string{"198.51.100.0/24"}),
+	}
 }
 
 func seal(t *testing.T, o *Office, ticket Ticket) []byte {
@@ -98,6 +104,9 @@ func TestOnlyAGoodTicketIsBelieved(t *testing.T) {
 		"without a signature":                {tamper: func(b []byte) []byte { return append([]byte{0}, b[65:]...) }, want: ErrForged},
 		"too large":                          {tamper: func(b []byte) []byte { return append(b, make([]byte, MaxBytes)...) }, want: ErrForged},
 		"from another address":               {bearer: func(b *Bearer) { b.Address = netip.MustParseAddr("203.0.113.8") }, want: ErrForeign},
+		"passed on by another node":          {change: func(t *Ticket) { t.Address = nodeA }, bearer: func(b *Bearer) { b.Address = nodeB }},
+		"of the cluster, from outside":       {change: func(t *Ticket) { t.Address = nodeA }, want: ErrForeign},
+		"of outside, from the cluster":       {bearer: func(b *Bearer) { b.Address = nodeB }, want: ErrForeign},
 		"of another player":                  {bearer: func(b *Bearer) { b.Name = "Eve" }, want: ErrForeign},
 		"of another network":                 {bearer: func(b *Bearer) { b.Network = "staging" }, want: ErrForeign},
 		"unauthenticated, where all must be": {change: func(t *Ticket) { t.Authentication = permissions.Unauthenticated }, want: ErrForeign},

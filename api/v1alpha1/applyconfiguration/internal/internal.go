@@ -471,6 +471,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: rateLimits
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.RateLimits
+    - name: sessionServerLimits
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.SessionServerLimits
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ProxyDrain
   map:
     fields:
@@ -572,6 +575,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: transferAddress
       type:
         scalar: string
+    - name: transfersPerSecond
+      type:
+        scalar: numeric
     - name: withdrawSeconds
       type:
         scalar: numeric
@@ -1056,6 +1062,17 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: uid
       type:
         scalar: numeric
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.SessionServerLimits
+  map:
+    fields:
+    - name: burst
+      type:
+        scalar: numeric
+      default: 60
+    - name: requestsPerMinute
+      type:
+        scalar: numeric
+      default: 60
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Storage
   map:
     fields:

@@ -62,6 +62,10 @@ type ProxyConfigApplyConfiguration struct {
 	// player's address. Default: 1 login a second after 20, 10 requests of the
 	// server list a second after 50, nobody exempt.
 	RateLimits *RateLimitsApplyConfiguration `json:"rateLimits,omitempty"`
+	// sessionServerLimits ration the logins of online mode at each proxy, because
+	// the session server locks out an address that asks too often. A change takes
+	// effect with the next login. Default: 60 at once, and 60 more each minute.
+	SessionServerLimits *SessionServerLimitsApplyConfiguration `json:"sessionServerLimits,omitempty"`
 	// commands are the names that the proxies take of what players type: server,
 	// send, glist, hub and lobby. One that is left out belongs to the servers, as
 	// every other name but cloud does; with an empty list all of them do. A change
@@ -145,6 +149,14 @@ func (b *ProxyConfigApplyConfiguration) WithProxyProtocol(value *ProxyProtocolAp
 // If called multiple times, the RateLimits field is set to the value of the last call.
 func (b *ProxyConfigApplyConfiguration) WithRateLimits(value *RateLimitsApplyConfiguration) *ProxyConfigApplyConfiguration {
 	b.RateLimits = value
+	return b
+}
+
+// WithSessionServerLimits sets the SessionServerLimits field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the SessionServerLimits field is set to the value of the last call.
+func (b *ProxyConfigApplyConfiguration) WithSessionServerLimits(value *SessionServerLimitsApplyConfiguration) *ProxyConfigApplyConfiguration {
+	b.SessionServerLimits = value
 	return b
 }
 

@@ -29,6 +29,9 @@ type ProxyUpdateApplyConfiguration struct {
 	// before it sends the first player on. Load balancers that notice later lead
 	// players back to it. Default: 15.
 	WithdrawSeconds *int32 `json:"withdrawSeconds,omitempty"`
+	// transfersPerSecond is how many players a proxy sends on each second. Each of
+	// them joins their server anew, which sends them its world again. Default: 50.
+	TransfersPerSecond *int32 `json:"transfersPerSecond,omitempty"`
 }
 
 // ProxyUpdateApplyConfiguration constructs a declarative configuration of the ProxyUpdate type for use with
@@ -58,5 +61,13 @@ func (b *ProxyUpdateApplyConfiguration) WithTransferAddress(value string) *Proxy
 // If called multiple times, the WithdrawSeconds field is set to the value of the last call.
 func (b *ProxyUpdateApplyConfiguration) WithWithdrawSeconds(value int32) *ProxyUpdateApplyConfiguration {
 	b.WithdrawSeconds = &value
+	return b
+}
+
+// WithTransfersPerSecond sets the TransfersPerSecond field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the TransfersPerSecond field is set to the value of the last call.
+func (b *ProxyUpdateApplyConfiguration) WithTransfersPerSecond(value int32) *ProxyUpdateApplyConfiguration {
+	b.TransfersPerSecond = &value
 	return b
 }
