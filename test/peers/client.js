@@ -2,7 +2,8 @@
 //
 // A Minecraft client that is not ours. It joins and prints what it sees, one
 // JSON object per line; lines of its input are commands (/...), questions for
-// suggestions (tab /...), quit, or chat.
+// suggestions (tab /...), buttons (click ID), quit, or chat. It follows
+// transfers.
 //
 //   node client.js HOST PORT VERSION NAME
 //
@@ -13,6 +14,7 @@
 
 const readline = require('readline')
 const mc = require('minecraft-protocol')
+const nbt = require('prismarine-nbt')
 const { plain } = require('./text')
 
 const [host, port, version, username] = process.argv.slice(2)
@@ -32,54 +34,89 @@ function online (client, options) {
   options.connect(client)
 }
 
-const client = mc.createClient({
-  host,
-  port: Number(port),
-  version,
-  username,
-  hideErrors: true,
-  ...(accessToken ? { sessionServer, auth: online } : { auth: 'offline' })
-})
-
 const LOADED = 0
 const ACCEPTED = 3
 const DOWNLOADED = 4
 
-client.on('state', state => say('state', { state }))
-client.on('login', () => say('login', { uuid: client.uuid, username: client.username }))
-client.on('start_configuration', () => say('start_configuration'))
-client.on('system_chat', p => say('chat', { text: plain(p.content), overlay: Boolean(p.isActionBar) }))
-client.on('disconnect', p => say('disconnect', { reason: plain(p.reason) }))
-client.on('kick_disconnect', p => say('disconnect', { reason: plain(p.reason) }))
-client.on('registry_data', p => say('registry', { id: p.id, entries: p.entries?.length }))
-client.on('tags', () => say('tags'))
-client.on('declare_commands', p => {
-  const root = p.nodes[p.rootIndex]
-  say('commands', { names: root.children.map(i => p.nodes[i].extraNodeData?.name) })
-})
-client.on('tab_complete', p => say('suggestions', { matches: p.matches.map(m => m.match) }))
-client.on('position', p => client.write('teleport_confirm', { teleportId: p.teleportId }))
+const LOGIN = 2
+const TRANSFER = 3
 
-// What the game's client answers and the library does not.
-client.on('cookie_request', p => client.write('cookie_response', { key: p.cookie ?? p.key }))
-client.on('ping', p => client.write('pong', { id: p.id }))
-client.on('add_resource_pack', p => {
-  say('pack', { url: p.url })
-  for (const result of [ACCEPTED, DOWNLOADED, LOADED]) client.write('resource_pack_receive', { uuid: p.uuid, result })
-})
+const cookies = new Map()
+let current = connect({ host, port: Number(port) }, LOGIN)
 
-client.on('error', e => say('error', { message: e.message }))
-client.on('end', reason => {
-  say('end', { reason: plain(reason) })
-  process.exit()
-})
+function connect (address, intent) {
+  const options = {
+    ...address,
+    version,
+    username,
+    hideErrors: true,
+    ...(accessToken ? { sessionServer, auth: online } : { auth: 'offline' })
+  }
+  const client = mc.createClient(options)
+  // The library knows no other intent than to log in, and always authenticates.
+  const write = client.write.bind(client)
+  client.write = (name, p) => write(name, name === 'set_protocol' ? { ...p, nextState: intent } : p)
+  client.prependListener('encryption_begin', p => { options.haveCredentials &&= p.shouldAuthenticate })
+  report(client)
+  answer(client)
+  return client
+}
+
+function report (client) {
+  client.on('state', state => say('state', { state }))
+  client.on('login', () => say('login', { uuid: client.uuid, username: client.username }))
+  client.on('start_configuration', () => say('start_configuration'))
+  client.on('system_chat', p => say('chat', { text: plain(p.content), overlay: Boolean(p.isActionBar) }))
+  client.on('disconnect', p => say('disconnect', { reason: plain(p.reason) }))
+  client.on('kick_disconnect', p => say('disconnect', { reason: plain(p.reason) }))
+  client.on('registry_data', p => say('registry', { id: p.id, entries: p.entries?.length }))
+  client.on('tags', () => say('tags'))
+  client.on('declare_commands', p => {
+    const root = p.nodes[p.rootIndex]
+    say('commands', { names: root.children.map(i => p.nodes[i].extraNodeData?.name) })
+  })
+  client.on('tab_complete', p => say('suggestions', { matches: p.matches.map(m => m.match) }))
+  client.on('show_dialog', p => {
+    const { title, body, action } = nbt.simplify(p.dialog)
+    const parts = [title, ...body.map(b => b.contents), action.label]
+    say('dialog', { text: parts.map(plain).join(' | '), id: action.action.id })
+  })
+  client.on('clear_dialog', () => say('clear_dialog'))
+  client.on('error', e => say('error', { message: e.message }))
+  client.on('end', reason => {
+    if (client !== current) return
+    say('end', { reason: plain(reason) })
+    process.exit()
+  })
+}
+
+// answer does what the game's client does and the library does not.
+function answer (client) {
+  client.on('position', p => client.write('teleport_confirm', { teleportId: p.teleportId }))
+  client.on('store_cookie', p => cookies.set(p.key, p.value))
+  client.on('cookie_request', p => {
+    const key = p.cookie ?? p.key
+    client.write('cookie_response', { key, value: cookies.get(key) })
+  })
+  client.on('ping', p => client.write('pong', { id: p.id }))
+  client.on('add_resource_pack', p => {
+    say('pack', { url: p.url })
+    for (const result of [ACCEPTED, DOWNLOADED, LOADED]) client.write('resource_pack_receive', { uuid: p.uuid, result })
+  })
+  client.on('transfer', address => {
+    say('transfer', address)
+    current = connect(address, TRANSFER)
+    client.end('transferred')
+  })
+}
 
 // Whoever gives the input may be killed: then nobody plays on.
 const input = readline.createInterface({ input: process.stdin })
-input.on('close', () => client.end('the input ended'))
+input.on('close', () => current.end('the input ended'))
 input.on('line', line => {
-  if (line === 'quit') client.end('quit')
-  else if (line.startsWith('tab ')) client.write('tab_complete', { transactionId: 1, text: line.slice(4) })
-  else if (line.startsWith('/')) client.write('chat_command', { command: line.slice(1) })
-  else client.chat(line)
+  if (line === 'quit') current.end('quit')
+  else if (line.startsWith('tab ')) current.write('tab_complete', { transactionId: 1, text: line.slice(4) })
+  else if (line.startsWith('click ')) current.write('custom_click_action', { id: line.slice(6) })
+  else if (line.startsWith('/')) current.write('chat_command', { command: line.slice(1) })
+  else current.chat(line)
 })

@@ -5,6 +5,7 @@ package peers
 import (
 	"context"
 	"net"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -210,8 +211,8 @@ func says(t *testing.T, client *Peer, line, answer string) {
 	sees(t, client, "chat", answer)
 }
 
-func TestTheirClientAuthenticatesAtOurProxy(t *testing.T) {
-	for _, version := range []string{"1.21.4", "26.1"} {
+func TestTheirClientAuthenticatesAtOneProxyAndIsSentToAnother(t *testing.T) {
+	for _, version := range proxyVersions {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
 			sessions, err := mctest.StartSessionServer(t.Context())
@@ -227,6 +228,20 @@ func TestTheirClientAuthenticatesAtOurProxy(t *testing.T) {
 			sees(t, client, "chat", "Welcome to lobby-1")
 			if forwarded := sees(t, lobby, "forwarded", ""); forwarded.UUID != who.ID.String() || forwarded.Username != who.Name {
 				t.Errorf("forwarded %+v", forwarded)
+			}
+
+			// Whichever side asked it again would not get in.
+			sessions.Fail(http.StatusTooManyRequests)
+			next := startProxy(t, &agentv1alpha1.ProxySettings{Network: "production", OnlineMode: true}, sessions.URL())
+			next.list.Servers = f.list.GetServers()
+			next.publish()
+			f.manager.Tell(&agentv1alpha1.ProxySettings{
+				Network: "production", OnlineMode: true, Withdrawn: true, Transfer: &agentv1alpha1.Transfer{Address: next.address, Takers: 1},
+			}, nil)
+			sees(t, client, "transfer", "")
+			welcomed(t, client, "lobby-1", 2)
+			if _, err := lobby.WaitNth(testContext(t), 2, func(e Event) bool { return e.Kind == "forwarded" && e.UUID == who.ID.String() }); err != nil {
+				t.Error(err)
 			}
 		})
 	}
@@ -248,6 +263,44 @@ func TestTheirClientIsHeldByOurProxy(t *testing.T) {
 			}
 			f.serve("lobby-1", version)
 			sees(t, client, "chat", "Welcome to lobby-1")
+		})
+	}
+}
+
+// Only our double refuses so late.
+func TestTheirClientReadsALateRefusalInTheLobby(t *testing.T) {
+	for _, version := range proxyVersions {
+		t.Run(version, func(t *testing.T) {
+			t.Parallel()
+			f := startProxy(t, &agentv1alpha1.ProxySettings{Network: "production"}, "http://127.0.0.1:1")
+			f.serve("lobby-1", version)
+			survival := startDouble(t, mctest.Settings{Name: "survival-0", ForwardingSecret: forwardingSecret})
+			survival.Refuse(mctest.AfterRegistries, mcproto.Plain("no mods here"))
+			f.announce(&agentv1alpha1.DirectoryServer{Name: "survival-0", Address: survival.Address(), Forwarding: true})
+			client := startClient(t, f.address, version, "npmplayer")
+			welcomed(t, client, "lobby-1", 1)
+			says(t, client, "/server survival", "You were moved here from survival-0: no mods here")
+			sees(t, client, "transfer", "")
+			welcomed(t, client, "lobby-1", 2)
+		})
+	}
+}
+
+func TestTheirClientsReadWhatTheyWaitForAndMayLeave(t *testing.T) {
+	for _, version := range []string{"1.21.6", "26.1"} {
+		t.Run(version, func(t *testing.T) {
+			t.Parallel()
+			f := startProxy(t, &agentv1alpha1.ProxySettings{Network: "production"}, "http://127.0.0.1:1")
+			f.publish()
+			patient, hasty := startClient(t, f.address, version, "patient"), startClient(t, f.address, version, "hasty")
+			sees(t, patient, "dialog", "Waiting for a place in lobby. | You have waited ")
+			if err := hasty.Send("click " + sees(t, hasty, "dialog", " of at most 30 seconds. | Leave").ID); err != nil {
+				t.Fatal(err)
+			}
+			sees(t, hasty, "disconnect", "You stopped waiting.")
+			f.serve("lobby-1", version)
+			sees(t, patient, "clear_dialog", "")
+			welcomed(t, patient, "lobby-1", 1)
 		})
 	}
 }
