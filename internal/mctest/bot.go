@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"net"
 	"slices"
 	"strconv"
@@ -67,36 +66,6 @@ type Disconnected struct {
 
 func (d *Disconnected) Error() string {
 	return fmt.Sprintf("disconnected in %s: %s", d.State, d.Reason)
-}
-
-// Transferred is the end of a bot that was sent elsewhere. Joining there with
-// IntentTransfer and these cookies is what the game's client does.
-type Transferred struct {
-	To      mcproto.Transfer
-	Cookies map[string][]byte
-}
-
-func (t *Transferred) Error() string {
-	return "transferred to " + net.JoinHostPort(t.To.Host, strconv.Itoa(int(t.To.Port)))
-}
-
-// Follow waits until the bot is transferred and joins where it was sent, as the
-// game's client does: with the intent to transfer and its cookies. Any other end
-// of the bot is an error.
-func (b *Bot) Follow(ctx context.Context) (*Bot, error) {
-	select {
-	case <-b.done:
-	case <-ctx.Done():
-		return nil, fmt.Errorf("bot %s waits for a transfer: %w", b.Name(), context.Cause(ctx))
-	}
-	sent, ok := errors.AsType[*Transferred](b.Err())
-	if !ok {
-		return nil, fmt.Errorf("bot %s was not transferred: %w", b.Name(), b.Err())
-	}
-	settings := b.settings
-	settings.Address = net.JoinHostPort(sent.To.Host, strconv.Itoa(int(sent.To.Port)))
-	settings.Host, settings.Intent, settings.Cookies = "", mcproto.IntentTransfer, sent.Cookies
-	return Join(ctx, settings)
 }
 
 // ErrLeft is the end of a bot that was told to leave.
@@ -500,43 +469,4 @@ func (b *Bot) answerPack(pack uuid.UUID, results []mcproto.PackResult, state mcp
 		}
 	}
 	return nil
-}
-
-// cookie answers a request in any state.
-func (b *Bot) cookie(payload []byte, state mcproto.State, answer int32) error {
-	key, err := mcproto.ParseCookieRequest(payload)
-	if err != nil {
-		return err
-	}
-	b.mu.Lock()
-	cookie := mcproto.Cookie{Key: key, Value: b.cookies[key]}
-	b.mu.Unlock()
-	return b.send(state, answer, cookie.ResponsePayload())
-}
-
-func (b *Bot) storeCookie(payload []byte) error {
-	cookie, err := mcproto.ParseStoreCookie(payload)
-	if err != nil {
-		return unfaithful("a cookie that cannot be kept: %w", err)
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.cookies[cookie.Key] = cookie.Value
-	return nil
-}
-
-func (b *Bot) transferred(payload []byte) error {
-	to, err := mcproto.ParseTransfer(payload)
-	switch {
-	case err != nil:
-		return err
-	case b.inBundle:
-		// It is looked at when the bundle ends, which is never.
-		return unfaithful("transferred inside a bundle")
-	case to.Host == "" || to.Port < 1 || to.Port > math.MaxUint16:
-		return unfaithful("transferred to %q port %d", to.Host, to.Port)
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return &Transferred{To: to, Cookies: maps.Clone(b.cookies)}
 }

@@ -71,7 +71,12 @@ func undashed(id uuid.UUID) string { return strings.ReplaceAll(id.String(), "-",
 // StartSessionServer serves on a free port of the loopback interface until ctx
 // ends.
 func StartSessionServer(ctx context.Context) (*SessionServer, error) {
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", loopback)
+	return StartSessionServerAt(ctx, loopback)
+}
+
+// StartSessionServerAt serves on host:port until ctx ends; port 0 is a free one.
+func StartSessionServerAt(ctx context.Context, address string) (*SessionServer, error) {
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
 	if err != nil {
 		return nil, fmt.Errorf("listen for session requests: %w", err)
 	}

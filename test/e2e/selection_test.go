@@ -16,7 +16,10 @@ import (
 )
 
 // front are the files about what players come in by.
-var front = []string{"drains_test.go", "exchange_test.go", "joins_test.go", "manager_test.go", "nodes_test.go", "proxies_test.go"}
+var front = []string{
+	"drains_test.go", "exchange_test.go", "joins_test.go", "manager_test.go", "nodes_test.go", "proxies_test.go",
+	"staff_test.go", "transfers_test.go",
+}
 
 // themes are the names that `make e2e RUN=` knows, and the files whose tests
 // each of them runs. Every file with tests is in a theme.

@@ -71,7 +71,7 @@ func TestMain(m *testing.M) {
 		fmt.Fprintln(os.Stderr, "e2e:", err)
 	}
 	if code != 0 {
-		dump(context.Background())
+		dump(context.Background(), stage.Namespace)
 	}
 	os.Exit(code)
 }
@@ -166,7 +166,7 @@ func gather(t *testing.T) *stage.Crowd {
 			t.Error(err)
 		}
 		crowd.Leave()
-		complain(t)
+		complain(t, stage.Namespace)
 	})
 	return crowd
 }
@@ -213,10 +213,10 @@ func tail(text string) string {
 
 // complain fails a test during which a server of ours met a proxy that broke a
 // rule of the game: the double says so in its log.
-func complain(t *testing.T) {
+func complain(t *testing.T, namespace string) {
 	t.Helper()
 	selector := podspec.LabelRole + "=" + string(podspec.RoleServer)
-	out, err := cluster.Kubectl(context.WithoutCancel(t.Context()), "", "logs", "-n", stage.Namespace, "-l", selector,
+	out, err := cluster.Kubectl(context.WithoutCancel(t.Context()), "", "logs", "-n", namespace, "-l", selector,
 		"-c", podspec.ContainerServer, "--tail=-1", "--prefix", "--max-log-requests=20", "--ignore-errors")
 	if err != nil {
 		t.Error(err)
@@ -246,14 +246,14 @@ func bots(n int) []string {
 }
 
 // dump shows what a person would look at first.
-func dump(ctx context.Context) {
+func dump(ctx context.Context, namespace string) {
 	for _, command := range [][]string{
-		{"get", "minecraft,pods", "-n", stage.Namespace, "-o", "wide"},
-		{"describe", "servergroup,proxygroup,network", "-n", stage.Namespace},
-		{"get", "events", "-n", stage.Namespace, "--sort-by=.lastTimestamp"},
+		{"get", "minecraft,pods", "-n", namespace, "-o", "wide"},
+		{"describe", "servergroup,proxygroup,network", "-n", namespace},
+		{"get", "events", "-n", namespace, "--sort-by=.lastTimestamp"},
 		{"logs", "-n", stage.SystemNamespace, "deployment/" + stage.Manager, "--tail=200"},
-		{"logs", "-n", stage.Namespace, "-l", "spawnery.cloud/role=proxy", "--tail=100", "--prefix"},
-		{"logs", "-n", stage.Namespace, "-l", "spawnery.cloud/role=server", "--all-containers", "--tail=30", "--prefix"},
+		{"logs", "-n", namespace, "-l", "spawnery.cloud/role=proxy", "--tail=100", "--prefix"},
+		{"logs", "-n", namespace, "-l", "spawnery.cloud/role=server", "--all-containers", "--tail=30", "--prefix"},
 	} {
 		out, err := cluster.Kubectl(ctx, "", command...)
 		fmt.Fprintf(os.Stderr, "--- kubectl %v\n%s\n", command, out)

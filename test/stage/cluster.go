@@ -42,6 +42,7 @@ type Cluster struct {
 	watcher    client.WithWatch
 	kubectl    string
 	kubeconfig string
+	namespace  string
 }
 
 // Open prepares to talk to the cluster of a kubeconfig with a kubectl.
@@ -62,7 +63,14 @@ func Open(kubeconfig, kubectl string) (*Cluster, error) {
 	if err != nil {
 		return nil, fmt.Errorf("making a client: %w", err)
 	}
-	return &Cluster{Reader: patient{watcher}, watcher: watcher, kubectl: kubectl, kubeconfig: kubeconfig}, nil
+	return &Cluster{Reader: patient{watcher}, watcher: watcher, kubectl: kubectl, kubeconfig: kubeconfig, namespace: Namespace}, nil
+}
+
+// In is the same cluster, of which the network of another namespace is read.
+func (c *Cluster) In(namespace string) *Cluster {
+	other := *c
+	other.namespace = namespace
+	return &other
 }
 
 // Kubectl runs kubectl with what it reads from its standard input, and returns

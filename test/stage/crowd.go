@@ -138,6 +138,10 @@ func (c *Crowd) Lost() error {
 			errs = append(errs, fmt.Errorf("%s was disconnected: %w", name, err))
 		}
 	}
+	const named = 10
+	if more := len(errs) - named; more > 0 {
+		errs = append(errs[:named], fmt.Errorf("and %d more", more))
+	}
 	return errors.Join(errs...)
 }
 

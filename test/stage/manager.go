@@ -55,7 +55,7 @@ func (c *Cluster) Identities(ctx context.Context) (Identities, error) {
 		return nil, err
 	}
 	var pods corev1.PodList
-	if err := c.List(ctx, &pods, client.InNamespace(Namespace)); err != nil {
+	if err := c.List(ctx, &pods, client.InNamespace(c.namespace)); err != nil {
 		return nil, err
 	}
 	identities := make(Identities)

@@ -23,19 +23,19 @@ import (
 // Group reads a ServerGroup of the network.
 func (c *Cluster) Group(ctx context.Context, name string) (*v1alpha1.ServerGroup, error) {
 	var group v1alpha1.ServerGroup
-	return &group, c.Get(ctx, client.ObjectKey{Namespace: Namespace, Name: name}, &group)
+	return &group, c.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: name}, &group)
 }
 
 // ProxyGroup reads a ProxyGroup of the network.
 func (c *Cluster) ProxyGroup(ctx context.Context, name string) (*v1alpha1.ProxyGroup, error) {
 	var group v1alpha1.ProxyGroup
-	return &group, c.Get(ctx, client.ObjectKey{Namespace: Namespace, Name: name}, &group)
+	return &group, c.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: name}, &group)
 }
 
 // Server reads a Server; nil if there is none.
 func (c *Cluster) Server(ctx context.Context, name string) (*v1alpha1.Server, error) {
 	var server v1alpha1.Server
-	err := c.Get(ctx, client.ObjectKey{Namespace: Namespace, Name: name}, &server)
+	err := c.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: name}, &server)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -46,7 +46,7 @@ func (c *Cluster) Server(ctx context.Context, name string) (*v1alpha1.Server, er
 // empty.
 func (c *Cluster) Servers(ctx context.Context, group string) ([]v1alpha1.Server, error) {
 	var list v1alpha1.ServerList
-	if err := c.List(ctx, &list, client.InNamespace(Namespace)); err != nil {
+	if err := c.List(ctx, &list, client.InNamespace(c.namespace)); err != nil {
 		return nil, err
 	}
 	servers := slices.DeleteFunc(list.Items, func(s v1alpha1.Server) bool {
@@ -61,7 +61,7 @@ func (c *Cluster) Servers(ctx context.Context, group string) ([]v1alpha1.Server,
 // Pods lists the network's pods of a role by name.
 func (c *Cluster) Pods(ctx context.Context, role podspec.Role) ([]corev1.Pod, error) {
 	var list corev1.PodList
-	err := c.List(ctx, &list, client.InNamespace(Namespace), client.MatchingLabels{podspec.LabelRole: string(role)})
+	err := c.List(ctx, &list, client.InNamespace(c.namespace), client.MatchingLabels{podspec.LabelRole: string(role)})
 	return list.Items, err
 }
 

@@ -44,7 +44,7 @@ func (p *Peer) Server() string {
 	server := ""
 	for _, event := range p.client.Events() {
 		switch event.Kind {
-		case "start_configuration", "end":
+		case "start_configuration", "transfer", "end":
 			server = ""
 		case "chat":
 			if name, welcome := strings.CutPrefix(event.Text, mctest.WelcomePrefix); welcome {
@@ -77,18 +77,19 @@ func (p *Peer) Leave() {
 // Ask runs a command, given without its slash, and returns the lines of chat
 // that came since, once one of them fits.
 func (p *Peer) Ask(ctx context.Context, command string, limit time.Duration, fits func(line string) bool) ([]string, error) {
-	before := len(p.lines())
+	before := len(p.Lines())
 	if err := p.client.Send("/" + command); err != nil {
 		return nil, fmt.Errorf("asking /%s: %w", command, err)
 	}
 	err := p.Await(ctx, "the answer to /"+command, limit, func(context.Context) (string, bool) {
-		lines := p.lines()[before:]
+		lines := p.Lines()[before:]
 		return fmt.Sprintf("%q", lines), slices.ContainsFunc(lines, fits) || p.Err() != nil
 	})
-	return p.lines()[before:], errors.Join(err, p.Err())
+	return p.Lines()[before:], errors.Join(err, p.Err())
 }
 
-func (p *Peer) lines() []string {
+// Lines are the lines of chat so far.
+func (p *Peer) Lines() []string {
 	var lines []string
 	for _, event := range p.client.Events() {
 		if event.Kind == "chat" {

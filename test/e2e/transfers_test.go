@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/mcproto"
+	"github.com/spawnery/spawnery-operator/internal/mctest"
+	"github.com/spawnery/spawnery-operator/internal/podspec"
+	"github.com/spawnery/spawnery-operator/test/stage"
+)
+
+// online is the namespace of testdata/online.yaml.
+const online = "online"
+
+// The players come by the Service, so kube-proxy chooses their proxies. The
+// session server is a stand-in on this machine.
+func TestProxiesAreRolledUnderThreeHundredPlayersAndNobodyLogsInAgain(t *testing.T) {
+	const players, within = 300, 5 * time.Second
+	sessions := standInSessionServer(t)
+	crowd := gatherOnline(t)
+	travellers := map[string]*stage.Traveller{}
+	for _, name := range bots(players) {
+		who := mcproto.Profile{Name: name, ID: uuid.New(), Properties: []mcproto.Property{
+			{Name: "textures", Value: strings.Repeat("v", 900), Signature: strings.Repeat("s", 684)},
+		}}
+		one, err := crowd.SendTraveller(t.Context(), mctest.Account{Profile: who, Token: sessions.Register(who), SessionServer: sessions.URL()})
+		must(t, err)
+		travellers[name] = one
+	}
+	must(t, crowd.AwaitCount(t.Context(), soon, players))
+	was := map[string]string{}
+	for name := range travellers {
+		was[name] = crowd.Where(name)
+	}
+	sessions.Ration(60)
+
+	rollProxies(t)
+	must(t, crowd.AwaitCount(t.Context(), soon, players))
+
+	var gaps []time.Duration
+	for name, one := range travellers {
+		if len(one.Gaps()) == 0 || one.Server() != was[name] {
+			t.Fatalf("%s was on %s, and is on %s after %d transfers", name, was[name], one.Server(), len(one.Gaps()))
+		}
+		gaps = append(gaps, one.Gaps()...)
+	}
+	slices.Sort(gaps)
+	slowest := gaps[len(gaps)-1]
+	t.Logf("%d players, %d transfers, none lost: back in play after %s in the median, %s at most", players, len(gaps), gaps[len(gaps)/2], slowest)
+	if slowest > within {
+		t.Errorf("the slowest transfer took %s, want %s at most", slowest, within)
+	}
+	if asked := sessions.Asked(); asked != players {
+		t.Errorf("the session server was asked %d times, want once for each of %d players", asked, players)
+	}
+}
+
+// standInSessionServer authenticates for the proxies that are made until the test ends.
+func standInSessionServer(t *testing.T) *mctest.SessionServer {
+	t.Helper()
+	// Nothing is sent: it tells which address this machine has towards the nodes.
+	probe, err := net.Dial("udp", net.JoinHostPort(proxies(t)[0].Status.HostIP, "1"))
+	must(t, err)
+	defer probe.Close()
+	machine, _, err := net.SplitHostPort(probe.LocalAddr().String())
+	must(t, err)
+	sessions, err := mctest.StartSessionServerAt(t.Context(), net.JoinHostPort(machine, "0"))
+	must(t, err)
+	const first = `"path":"/spec/template/spec/containers/0/args/0"`
+	patchManager(t, `[{"op":"add",`+first+`,"value":"--session-server=`+sessions.URL()+`"}]`)
+	t.Cleanup(func() { patchManager(t, `[{"op":"remove",`+first+`}]`) })
+	return sessions
+}
+
+// patchManager returns when a manager of the changed Deployment leads.
+func patchManager(t *testing.T, patch string) {
+	t.Helper()
+	ctx := context.WithoutCancel(t.Context())
+	old, err := cluster.AwaitLeader(ctx, "", soon)
+	must(t, err)
+	_, err = cluster.Kubectl(ctx, "", "patch", "deployment", stage.Manager, "-n", stage.SystemNamespace, "--type=json", "-p", patch)
+	must(t, err)
+	_, err = cluster.AwaitLeader(ctx, old, soon)
+	must(t, err)
+}
+
+// gatherOnline makes the network in online mode for one test, and returns who
+// comes by its Service.
+func gatherOnline(t *testing.T) *stage.Crowd {
+	t.Helper()
+	crowd := &stage.Crowd{}
+	_, err := cluster.Kubectl(t.Context(), "", "apply", "-f", "testdata/online.yaml")
+	must(t, err)
+	t.Cleanup(func() {
+		ctx := context.WithoutCancel(t.Context())
+		if t.Failed() {
+			dump(ctx, online)
+		}
+		crowd.Leave()
+		complain(t, online)
+		_, err := cluster.Kubectl(ctx, "", "delete", "namespace", online, "--timeout="+soon.String())
+		must(t, err)
+	})
+	_, err = cluster.In(online).AwaitSize(t.Context(), hub, 3, soon)
+	must(t, err)
+	_, err = cluster.In(online).AwaitDoor(t.Context(), edge, soon)
+	must(t, err)
+	var service corev1.Service
+	must(t, cluster.Get(t.Context(), client.ObjectKey{Namespace: online, Name: podspec.ProxyServiceName(edge)}, &service))
+	crowd.Address = net.JoinHostPort(service.Spec.ClusterIP, strconv.Itoa(int(podspec.ProxyPort)))
+	must(t, cluster.Await(t.Context(), "the Service leading to a proxy", soon, func(context.Context) (string, bool) {
+		conn, err := net.DialTimeout("tcp", crowd.Address, time.Second)
+		if err != nil {
+			return err.Error(), false
+		}
+		conn.Close()
+		return "it does", true
+	}))
+	return crowd
+}
+
+// rollProxies has every proxy of the network in online mode replaced, and returns
+// when the last old one is deleted.
+func rollProxies(t *testing.T) {
+	t.Helper()
+	old, err := cluster.In(online).Pods(t.Context(), podspec.RoleProxy)
+	must(t, err)
+	_, err = cluster.Kubectl(t.Context(), "", "annotate", "proxygroup", edge, "-n", online, v1alpha1.AnnotationRestartedAt+"=now")
+	must(t, err)
+	for _, pod := range old {
+		_, err = cluster.Kubectl(t.Context(), "", "wait", "--for=delete", "pod/"+pod.Name, "-n", online, fmt.Sprint("--timeout=", 2*soon))
+		must(t, err)
+	}
+}
