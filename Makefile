@@ -92,10 +92,11 @@ fuzz: ## Fuzz the parsers of what others send (TIME=30s, RUN=mcproto); seeds run
 	@hack/fuzz.sh $(TIME) '$(RUN)'
 
 .PHONY: bench
-bench: ## Benchmarks of every package that has some; RUN=proxy: the proxy's figures (five minutes, alone).
+bench: ## Benchmarks of every package that has some; RUN=proxy: the proxy's figures (six minutes, alone).
 	@if [ '$(RUN)' = proxy ]; then \
 		go test -run '^$$' -bench . -benchmem ./internal/proxy/... ./internal/mcproto && \
-		SPAWNERY_EVIDENCE=1 go test -count=1 -v -run 'AThousandPlayers|ARushThroughTwoProxies' ./internal/proxy | grep -v '"level"'; \
+		SPAWNERY_EVIDENCE=1 go test -count=1 -v -timeout 20m ./internal/proxy \
+			-run 'AThousandPlayers|ARushThroughTwoProxies|TwoProxiesSpread|OverFiveLobbies|HeldPlayersSurvive|NarrowLine|ARollByTransfer' | grep --line-buffered -v '"level"'; \
 	else go test -run '^$$' -bench . -benchmem ./internal/...; fi
 
 ##@ Generated code
