@@ -35,6 +35,9 @@ func (s *Store) Presence(server types.NamespacedName) Presence {
 		all.On += there.On
 		all.Coming += there.Coming
 	}
+	if _, awaited := s.awaited[server]; awaited {
+		all.Coming = max(all.Coming, 1)
+	}
 	return all
 }
 

@@ -258,6 +258,7 @@ func (s *Store) proxyReported(from *proxy, report *agentv1alpha1.ProxyReport, no
 	from.report, from.ghosts = report, nil
 	from.said = read(report, from.ghosts)
 	from.departed(before.roster, now)
+	s.await(from, before, now)
 	for name := range from.said.presence {
 		from.lastSeen[name] = now
 	}

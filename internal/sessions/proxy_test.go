@@ -406,3 +406,36 @@ func TestSomebodyOfThatNameOnAnotherNetworkIsSomebodyElse(t *testing.T) {
 		t.Errorf("%d on lobby-a", got)
 	}
 }
+
+func TestAServerAwaitsWhoChangesProxies(t *testing.T) {
+	for name, row := range map[string]struct {
+		withdrawn bool
+		takers    int32
+		want      Presence
+	}{
+		"who is sent on":                    {true, 1, Presence{Coming: 1}},
+		"not who leaves a proxy that stays": {false, 1, Presence{}},
+		"nor one that sends nobody on":      {true, 0, Presence{}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t)
+			session := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+			f.SetProxySettings("1", &agentv1alpha1.ProxySettings{Transfer: &agentv1alpha1.Transfer{Takers: row.takers}})
+			f.proxyReport(session, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{on("lobby-a", "")}})
+			f.clock.Step(time.Second)
+			f.proxyReport(session, &agentv1alpha1.ProxyReport{Withdrawn: row.withdrawn})
+			f.Forget("1")
+			f.sweep()
+			if got := f.Presence(named("lobby-a")); got != row.want {
+				t.Errorf("presence = %+v, want %+v", got, row.want)
+			}
+			f.woken()
+			f.clock.Step(awaitedFor)
+			f.sweep()
+			_, woken := f.woken()[Wake{Server, named("lobby-a")}]
+			if got := f.Presence(named("lobby-a")); got != (Presence{}) || woken != (row.want != Presence{}) {
+				t.Errorf("in the end presence = %+v, and the server was woken: %v", got, woken)
+			}
+		})
+	}
+}

@@ -86,6 +86,8 @@ type Store struct {
 	questions questions
 	// tickets are those that the proxies of each network took lately.
 	tickets map[types.NamespacedName]*tickets
+	// awaited says until when players who change proxies may come back to a server.
+	awaited map[types.NamespacedName]time.Time
 }
 
 // New returns an empty store.
@@ -100,6 +102,7 @@ func New(cfg Config) *Store {
 		outlooks:    map[types.NamespacedName]*directory{},
 		questions:   questions{busy: map[types.NamespacedName]bool{}, ring: make(chan struct{}, 1)},
 		tickets:     map[types.NamespacedName]*tickets{},
+		awaited:     map[types.NamespacedName]time.Time{},
 	}
 }
 

@@ -50,6 +50,7 @@ func (s *Store) sweep() {
 		}
 	}
 	s.forgetTickets(now)
+	s.forgetAwaited(now)
 	s.tally(now)
 }
 

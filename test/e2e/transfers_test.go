@@ -48,7 +48,7 @@ func TestProxiesAreRolledUnderThreeHundredPlayersAndNobodyLogsInAgain(t *testing
 	}
 	sessions.Ration(60)
 
-	rollProxies(t)
+	rollProxies(t, online)
 	must(t, crowd.AwaitCount(t.Context(), soon, players))
 
 	var gaps []time.Duration
@@ -67,6 +67,22 @@ func TestProxiesAreRolledUnderThreeHundredPlayersAndNobodyLogsInAgain(t *testing
 	if asked := sessions.Asked(); asked != players {
 		t.Errorf("the session server was asked %d times, want once for each of %d players", asked, players)
 	}
+}
+
+// The server is empty while its only player is between two proxies.
+func TestARetiringServerWaitsForItsPlayerWhoChangesProxies(t *testing.T) {
+	crowd := gather(t)
+	_, err := crowd.JoinPeer(t.Context(), soon, "Nora")
+	must(t, err)
+	home := crowd.Where("Nora")
+	must(t, pin(t.Context(), "nobody", 0, time.Now().Add(time.Hour)))
+	_, err = cluster.AwaitServers(t.Context(), hub, "no lobby Ready", soon, func(ready []string, _ []v1alpha1.Server) bool { return len(ready) == 0 })
+	must(t, err)
+	t.Cleanup(func() { patchProxies(t, edge, `{"spec":{"update":null}}`) })
+	patchProxies(t, edge, fmt.Sprintf(`{"spec":{"drain":{"timeoutSeconds":300},"update":{"transfer":"Enabled","transferAddress":%q,"withdrawSeconds":10}}}`,
+		clusterAddress(t, stage.Namespace)))
+	rollProxies(t, stage.Namespace)
+	must(t, crowd.AwaitOn(t.Context(), soon, []string{"Nora"}, []string{home}))
 }
 
 // standInSessionServer authenticates for the proxies that are made until the test ends.
@@ -119,9 +135,7 @@ func gatherOnline(t *testing.T) *stage.Crowd {
 	must(t, err)
 	_, err = cluster.In(online).AwaitDoor(t.Context(), edge, soon)
 	must(t, err)
-	var service corev1.Service
-	must(t, cluster.Get(t.Context(), client.ObjectKey{Namespace: online, Name: podspec.ProxyServiceName(edge)}, &service))
-	crowd.Address = net.JoinHostPort(service.Spec.ClusterIP, strconv.Itoa(int(podspec.ProxyPort)))
+	crowd.Address = clusterAddress(t, online)
 	must(t, cluster.Await(t.Context(), "the Service leading to a proxy", soon, func(context.Context) (string, bool) {
 		conn, err := net.DialTimeout("tcp", crowd.Address, time.Second)
 		if err != nil {
@@ -133,16 +147,25 @@ func gatherOnline(t *testing.T) *stage.Crowd {
 	return crowd
 }
 
-// rollProxies has every proxy of the network in online mode replaced, and returns
-// when the last old one is deleted.
-func rollProxies(t *testing.T) {
+// clusterAddress is that of the proxies' Service.
+func clusterAddress(t *testing.T, namespace string) string {
 	t.Helper()
-	old, err := cluster.In(online).Pods(t.Context(), podspec.RoleProxy)
+	var service corev1.Service
+	must(t, cluster.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: podspec.ProxyServiceName(edge)}, &service))
+	return net.JoinHostPort(service.Spec.ClusterIP, strconv.Itoa(int(podspec.ProxyPort)))
+}
+
+// rollProxies has every proxy of a network replaced, and returns
+// when the last old one is deleted.
+func rollProxies(t *testing.T, namespace string) {
+	t.Helper()
+	old, err := cluster.In(namespace).Pods(t.Context(), podspec.RoleProxy)
 	must(t, err)
-	_, err = cluster.Kubectl(t.Context(), "", "annotate", "proxygroup", edge, "-n", online, v1alpha1.AnnotationRestartedAt+"=now")
+	_, err = cluster.Kubectl(t.Context(), "", "annotate", "proxygroup", edge, "-n", namespace, "--overwrite",
+		v1alpha1.AnnotationRestartedAt+"="+time.Now().Format(time.RFC3339))
 	must(t, err)
 	for _, pod := range old {
-		_, err = cluster.Kubectl(t.Context(), "", "wait", "--for=delete", "pod/"+pod.Name, "-n", online, fmt.Sprint("--timeout=", 2*soon))
+		_, err = cluster.Kubectl(t.Context(), "", "wait", "--for=delete", "pod/"+pod.Name, "-n", namespace, fmt.Sprint("--timeout=", 2*soon))
 		must(t, err)
 	}
 }
