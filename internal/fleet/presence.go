@@ -4,18 +4,6 @@ package fleet
 
 import "time"
 
-// CountState says what is known about the number of players on a server.
-type CountState uint8
-
-const (
-	// CountsUnknown means nothing was heard from its agent since this manager leads.
-	CountsUnknown CountState = iota
-	// CountsStale means the last sample is older than two report intervals.
-	CountsStale
-	// CountsFresh means the last sample is recent enough to act on.
-	CountsFresh
-)
-
 // Counts is the number of players on a server and how far it can be trusted.
 // The zero value is unknown. Only Fresh and Stale make any other value, so a
 // number that nobody reported cannot be written down.

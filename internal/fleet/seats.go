@@ -2,14 +2,29 @@
 
 package fleet
 
-import "cmp"
+import (
+	"cmp"
 
-// Seats are the places of one server. Slots is the limit it enforces, Playable
-// how many of those count as capacity.
-type Seats struct {
-	Slots    int
-	Playable int
-}
+	"github.com/spawnery/spawnery-operator/internal/fleet/seating"
+)
+
+type (
+	// Seats are the places of one server.
+	Seats = seating.Seats
+	// CountState says how far a count can be trusted.
+	CountState = seating.CountState
+	// Door says whether players are sent to a server unasked.
+	Door = seating.Door
+)
+
+// The states of counts and doors.
+const (
+	CountsUnknown = seating.CountsUnknown
+	CountsStale   = seating.CountsStale
+	CountsFresh   = seating.CountsFresh
+	DoorOpen      = seating.DoorOpen
+	DoorClosed    = seating.DoorClosed
+)
 
 // Figures are the places where a number of seats may come from. Zero means
 // that nobody set the figure.
@@ -34,6 +49,3 @@ func NewSeats(f Figures) Seats {
 func Capacity(playableSlots, maxPlayers int) int {
 	return cmp.Or(playableSlots, maxPlayers)
 }
-
-// Free is how many playable seats are left beside that many players.
-func (s Seats) Free(players int) int { return max(0, s.Playable-players) }

@@ -86,16 +86,6 @@ const (
 	NodeHolding
 )
 
-// Door is a server's own word on whether anybody may be sent there unasked.
-type Door uint8
-
-const (
-	// DoorOpen takes anybody a seat is free for.
-	DoorOpen Door = iota
-	// DoorClosed takes only who comes by name; its free seats are no capacity.
-	DoorClosed
-)
-
 // Channel says whether silence can still be told from trouble with the
 // channel itself.
 type Channel uint8

@@ -8,7 +8,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/spawnery/spawnery-operator/internal/fleet"
+	"github.com/spawnery/spawnery-operator/internal/fleet/seating"
 )
 
 // Claim is how strong a player's case for a place is.
@@ -51,15 +51,15 @@ const (
 // Server is one server as the proxies know it.
 type Server struct {
 	Name  string
-	Seats fleet.Seats
+	Seats seating.Seats
 	// Players are those on the server, from all proxies.
 	Players int
 	// InFlight are the seats given to players who have not arrived yet.
 	InFlight int
 	// Counts says how far Players can be trusted. A server nobody hears most
 	// likely refuses, so it is asked last.
-	Counts fleet.CountState
-	Door   fleet.Door
+	Counts seating.CountState
+	Door   seating.Door
 }
 
 // load is how many players are on the server or on the way there.
@@ -157,7 +157,7 @@ func (r *Request) seated(group *Group, found []seat) ([]seat, bool) {
 	open := false
 	for i := range group.Servers {
 		s := &group.Servers[i]
-		if (s.Door == fleet.DoorClosed && r.Claim != ByName) || slices.Contains(r.Exclude, s.Name) {
+		if (s.Door == seating.DoorClosed && r.Claim != ByName) || slices.Contains(r.Exclude, s.Name) {
 			continue
 		}
 		open = true
@@ -195,7 +195,7 @@ const (
 
 func (s *Server) tier() tier {
 	switch {
-	case s.Counts != fleet.CountsFresh:
+	case s.Counts != seating.CountsFresh:
 		return unheard
 	case s.load() >= s.Seats.Playable:
 		return full

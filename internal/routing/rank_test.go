@@ -12,13 +12,13 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
-	"github.com/spawnery/spawnery-operator/internal/fleet"
+	"github.com/spawnery/spawnery-operator/internal/fleet/seating"
 	"github.com/spawnery/spawnery-operator/internal/routing"
 )
 
 // server has twenty slots, of which twelve are playable.
 func server(name string, players int, changes ...func(*routing.Server)) routing.Server {
-	s := routing.Server{Name: name, Players: players, Counts: fleet.CountsFresh, Seats: fleet.Seats{Slots: 20, Playable: 12}}
+	s := routing.Server{Name: name, Players: players, Counts: seating.CountsFresh, Seats: seating.Seats{Slots: 20, Playable: 12}}
 	for _, change := range changes {
 		change(&s)
 	}
@@ -26,9 +26,9 @@ func server(name string, players int, changes ...func(*routing.Server)) routing.
 }
 
 func inFlight(n int) func(*routing.Server) { return func(s *routing.Server) { s.InFlight = n } }
-func closed(s *routing.Server)             { s.Door = fleet.DoorClosed }
-func unheard(s *routing.Server)            { s.Counts = fleet.CountsUnknown }
-func stale(s *routing.Server)              { s.Counts = fleet.CountsStale }
+func closed(s *routing.Server)             { s.Door = seating.DoorClosed }
+func unheard(s *routing.Server)            { s.Counts = seating.CountsUnknown }
+func stale(s *routing.Server)              { s.Counts = seating.CountsStale }
 
 func group(name string, servers ...routing.Server) routing.Group {
 	return routing.Group{Name: name, Servers: servers}
@@ -150,7 +150,7 @@ func TestManyAtOnceFillOneServerAfterTheOther(t *testing.T) {
 func TestManyAtOnceAreSpreadEvenly(t *testing.T) {
 	var lobbies []routing.Server
 	for i := range 5 {
-		lobbies = append(lobbies, server(fmt.Sprint("lobby-", i), 0, func(s *routing.Server) { s.Seats = fleet.Seats{Slots: 50, Playable: 50} }))
+		lobbies = append(lobbies, server(fmt.Sprint("lobby-", i), 0, func(s *routing.Server) { s.Seats = seating.Seats{Slots: 50, Playable: 50} }))
 	}
 	for i := range 200 {
 		ranking := routing.Rank(need(group("lobby", lobbies...)))
@@ -179,11 +179,11 @@ func anyRequest(t *rapid.T) routing.Request {
 			playable := rapid.IntRange(0, 6).Draw(t, "playable")
 			servers = append(servers, routing.Server{
 				Name:  fmt.Sprintf("%d-%d", g, i),
-				Seats: fleet.Seats{Playable: playable, Slots: playable + rapid.IntRange(0, 4).Draw(t, "more")},
+				Seats: seating.Seats{Playable: playable, Slots: playable + rapid.IntRange(0, 4).Draw(t, "more")},
 				// Sometimes more than there are slots.
 				Players: rapid.IntRange(0, 11).Draw(t, "players"), InFlight: rapid.IntRange(0, 2).Draw(t, "flying"),
-				Counts: rapid.SampledFrom([]fleet.CountState{fleet.CountsFresh, fleet.CountsStale, fleet.CountsUnknown}).Draw(t, "counts"),
-				Door:   rapid.SampledFrom([]fleet.Door{fleet.DoorOpen, fleet.DoorClosed}).Draw(t, "door"),
+				Counts: rapid.SampledFrom([]seating.CountState{seating.CountsFresh, seating.CountsStale, seating.CountsUnknown}).Draw(t, "counts"),
+				Door:   rapid.SampledFrom([]seating.Door{seating.DoorOpen, seating.DoorClosed}).Draw(t, "door"),
 			})
 		}
 		r.Groups = append(r.Groups, routing.Group{
@@ -207,7 +207,7 @@ func TestExactlyThoseWithASeatAreRanked(t *testing.T) {
 				if r.Claim == routing.ByChoice && g.Privilege == routing.Ordinary {
 					free = s.Seats.Playable - s.Players - s.InFlight
 				}
-				shut := s.Door == fleet.DoorClosed && r.Claim != routing.ByName
+				shut := s.Door == seating.DoorClosed && r.Claim != routing.ByName
 				want := free > 0 && !shut && s.Name != "0-1" && s.Name != "1-0"
 				if ranked[s.Name] != want {
 					t.Fatalf("%+v: ranked %v, want %v", s, ranked[s.Name], want)

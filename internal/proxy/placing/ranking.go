@@ -4,7 +4,7 @@ package placing
 
 import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/fleet"
+	"github.com/spawnery/spawnery-operator/internal/fleet/seating"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/routing"
 )
@@ -54,15 +54,15 @@ func reachable(s *agentv1alpha1.DirectoryServer) bool {
 func (f *Finder) describe(s *agentv1alpha1.DirectoryServer) routing.Server {
 	described := routing.Server{
 		Name:    s.GetName(),
-		Seats:   fleet.Seats{Slots: int(s.GetSlots()), Playable: int(s.GetPlayableSlots())},
+		Seats:   seating.Seats{Slots: int(s.GetSlots()), Playable: int(s.GetPlayableSlots())},
 		Players: f.estimates.players(s),
-		Counts:  fleet.CountsFresh,
+		Counts:  seating.CountsFresh,
 	}
 	if s.Players == nil {
-		described.Counts = fleet.CountsUnknown
+		described.Counts = seating.CountsUnknown
 	}
 	if s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME {
-		described.Door = fleet.DoorClosed
+		described.Door = seating.DoorClosed
 	}
 	return described
 }

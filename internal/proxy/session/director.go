@@ -28,16 +28,12 @@ const (
 	configureWithin = 10 * time.Minute
 )
 
-// direct decides where the player is until ctx ends.
+// direct decides where the player is until ctx ends. It waits here for hours, so
+// its frame holds no texts: with them every player keeps twice the stack.
 func (p *Player) direct(ctx context.Context) {
 	defer p.leaveCurrent()
 	p.journey = p.takeUp()
-	may := p.joinable(p.journey.first)
-	for _, group := range p.journey.first {
-		if !slices.Contains(may, group) && !p.Transferred() {
-			p.onLanding(messages.Text(messages.JoinDenied, p.groupName(group)))
-		}
-	}
+	p.tellDenied()
 	for p.settle(ctx) {
 		for p.journey == nil {
 			select {
@@ -50,6 +46,17 @@ func (p *Player) direct(ctx context.Context) {
 			case d := <-p.leaves:
 				p.depart(ctx, d)
 			}
+		}
+	}
+}
+
+// tellDenied tells a player who has just come which groups of their host are not
+// for them.
+func (p *Player) tellDenied() {
+	may := p.joinable(p.journey.first)
+	for _, group := range p.journey.first {
+		if !slices.Contains(may, group) && !p.Transferred() {
+			p.onLanding(messages.Text(messages.JoinDenied, p.groupName(group)))
 		}
 	}
 }
