@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/mcproto"
 	"github.com/spawnery/spawnery-operator/internal/mctest"
 )
 
@@ -87,7 +88,12 @@ func TestAServerOfAnotherSecretIsJoinedByNobody(t *testing.T) {
 func TestAGameIsReachedThatHasTheOtherSecretThanItsAgentAnsweredTo(t *testing.T) {
 	n := newNetwork(t)
 	n.settings.HoldSeconds = 0
-	n.add("lobby-a", rig{}).entry.Address = n.start("lobby-a", rig{settings: mctest.Settings{ForwardingSecret: "the next secret"}}).Address()
+	game := n.start("lobby-a", rig{settings: mctest.Settings{ForwardingSecret: "the next secret"}})
+	n.add("lobby-a", rig{}).entry.Address = game.Address()
 	p := n.front(func(c *Config) { c.Secrets = [][]byte{[]byte(secret), []byte("the next secret")} })
 	n.on(n.bot(p, "Ada"), "lobby-a")
+	game.Refuse(mctest.AtLogin, mcproto.Plain("VIPs only"))
+	if got := n.ends(n.bot(p, "Ben")); got != "lobby-a could not be joined: VIPs only" {
+		t.Errorf("got %q", got)
+	}
 }

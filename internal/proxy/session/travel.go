@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -21,6 +22,8 @@ const (
 	// ackWithin is how long a client may take to go back to configuration: it
 	// answers from its main thread, which may be loading.
 	ackWithin = 20 * time.Second
+	// wrongSecret is how Paper refuses a signature that it does not know.
+	wrongSecret = "Unable to verify player details"
 )
 
 // Why a client cannot be taken to another server.
@@ -78,13 +81,17 @@ func (p *Player) forward(ctx context.Context, place *placing.Place) (*mcproto.Co
 		Address: p.address.String(), Cookie: p.askCookie,
 	}
 	conn, err := backend.Login(ctx, p.world.Clock, target, who)
-	if _, refused := backend.ReasonOf(err); refused && len(secrets) > 1 {
-		target.Secret = secrets[(place.SignedWith+1)%len(secrets)]
-		if second, failed := backend.Login(ctx, p.world.Clock, target, who); failed == nil {
-			return second, nil
-		}
+	reason, refused := backend.ReasonOf(err)
+	if !refused || len(secrets) == 1 {
+		return conn, err
 	}
-	return conn, err
+	target.Secret = secrets[(place.SignedWith+1)%len(secrets)]
+	conn, again := backend.Login(ctx, p.world.Clock, target, who)
+	// Of two refusals the one counts that is not about the secret.
+	if again == nil || strings.Contains(reason.String(), wrongSecret) {
+		return conn, again
+	}
+	return nil, err
 }
 
 // askCookie asks the client for a cookie on behalf of a server that is being
