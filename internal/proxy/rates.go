@@ -39,7 +39,8 @@ func (r rates) login(from netip.Addr, limits *agentv1alpha1.RateLimits) time.Dur
 // failed counts a login that the session server did not know of. To count a hidden
 // address would let anybody lock everybody out.
 func (r rates) failed(from netip.Addr, settings *agentv1alpha1.ProxySettings) {
-	if !guard.Hidden(from, guard.ParseRanges(settings.GetClusterCidrs())) {
+	exempt := guard.ParseRanges(settings.GetRateLimits().GetExemptCidrs()).Contain(from)
+	if !exempt && !guard.Hidden(from, guard.ParseRanges(settings.GetClusterCidrs())) {
 		r.failures.Charge(from, guard.FailedLogins())
 	}
 }

@@ -28,9 +28,12 @@ func (r Ranges) Contain(address netip.Addr) bool {
 	return false
 }
 
+// sharedSpace (RFC 6598) is as private as the private ranges; tunnels and pods use it.
+var sharedSpace = netip.MustParsePrefix("100.64.0.0/10")
+
 // Hidden reports whether an address is likely that of whoever passed a connection
 // on, and so of any number of players: one of the cluster, or a private one. Load
 // balancers have those, and pods whose ranges no node names.
 func Hidden(address netip.Addr, cluster Ranges) bool {
-	return address.IsPrivate() || cluster.Contain(address)
+	return address.IsPrivate() || sharedSpace.Contains(address) || cluster.Contain(address)
 }

@@ -90,13 +90,14 @@ func (t *Turnstile) Pass(from netip.Addr, allowed Allowance) time.Duration {
 	return 0
 }
 
-// Charge counts what an address has done already, also beyond what it is allowed.
+// Charge counts what an address has done already. Beyond what it is allowed it owes
+// nothing more: others share addresses, and would be kept out for long.
 func (t *Turnstile) Charge(from netip.Addr, allowed Allowance) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := t.clock.Now()
-	bucketOf(t.wide, neighbourhoodOf(from), allowed.wide(), now).ReserveN(now, 1)
-	bucketOf(t.own, PrefixOf(from), allowed, now).ReserveN(now, 1)
+	bucketOf(t.wide, neighbourhoodOf(from), allowed.wide(), now).AllowN(now, 1)
+	bucketOf(t.own, PrefixOf(from), allowed, now).AllowN(now, 1)
 }
 
 // Owed is how long it takes until an address is allowed one more; 0: it is. It

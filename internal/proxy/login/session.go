@@ -75,8 +75,8 @@ type SessionLimits struct {
 	RetryFor time.Duration
 }
 
-// DefaultSessionLimits stay below what is known to be locked out: some 600 calls
-// in ten minutes.
+// DefaultSessionLimits keep one proxy at about what is reported to be allowed: some
+// 600 calls in ten minutes.
 func DefaultSessionLimits() SessionLimits {
 	return SessionLimits{Burst: 60, PerSecond: 1, RetryFor: 10 * time.Second}
 }
