@@ -75,6 +75,7 @@ func TestARetiringServerWaitsForItsPlayerWhoChangesProxies(t *testing.T) {
 	_, err := crowd.JoinPeer(t.Context(), soon, "Nora")
 	must(t, err)
 	home := crowd.Where("Nora")
+	must(t, awaitPlayers(t.Context(), home, 1))
 	must(t, pin(t.Context(), "nobody", 0, time.Now().Add(time.Hour)))
 	_, err = cluster.AwaitServers(t.Context(), hub, "no lobby Ready", soon, func(ready []string, _ []v1alpha1.Server) bool { return len(ready) == 0 })
 	must(t, err)

@@ -32,7 +32,9 @@ func joinPeer(ctx context.Context, address, name string) (*Peer, error) {
 	if err != nil {
 		return nil, err
 	}
-	client, err := peers.StartClient(ctx, peers.ClientSettings{Host: host, Port: port, Version: peerVersion, Name: name})
+	// It stays until it leaves, as bots do: a test's context ends before its
+	// cleanups ask who was lost.
+	client, err := peers.StartClient(context.WithoutCancel(ctx), peers.ClientSettings{Host: host, Port: port, Version: peerVersion, Name: name})
 	if err != nil {
 		return nil, err
 	}
