@@ -170,7 +170,7 @@ func persistentAsks(w *world) {
 	w.serve("survival-0", 0)
 	w.clock.Step(10 * time.Minute)
 	for what, ask := range map[string]*agentv1alpha1.Ask{
-		"survival is persistent":                         addBoost("a", 1, 0),
+		"group survival is persistent":                   addBoost("a", 1, 0),
 		"survival-0 is of the persistent group survival": retire("b"),
 	} {
 		answer := w.asks("survival-0", ask)
