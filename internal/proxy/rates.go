@@ -27,7 +27,7 @@ func newRates(clk clock.PassiveClock) rates {
 
 // login counts one login, and returns 0; or how long to wait for the next.
 func (r rates) login(from netip.Addr, limits *agentv1alpha1.RateLimits) time.Duration {
-	if guard.ParseRanges(limits.GetExemptCidrs()).Contain(from) {
+	if exempt(from, limits) {
 		return 0
 	}
 	if wait := r.failures.Owed(from, guard.FailedLogins()); wait > 0 {
@@ -39,16 +39,20 @@ func (r rates) login(from netip.Addr, limits *agentv1alpha1.RateLimits) time.Dur
 // failed counts a login that the session server did not know of. To count a hidden
 // address would let anybody lock everybody out.
 func (r rates) failed(from netip.Addr, settings *agentv1alpha1.ProxySettings) {
-	exempt := guard.ParseRanges(settings.GetRateLimits().GetExemptCidrs()).Contain(from)
-	if !exempt && !guard.Hidden(from, guard.ParseRanges(settings.GetClusterCidrs())) {
+	if !exempt(from, settings.GetRateLimits()) && !guard.Hidden(from, guard.ParseRanges(settings.GetClusterCidrs())) {
 		r.failures.Charge(from, guard.FailedLogins())
 	}
 }
 
 // list counts one request of the server list like a login.
 func (r rates) list(from netip.Addr, limits *agentv1alpha1.RateLimits) time.Duration {
-	if guard.ParseRanges(limits.GetExemptCidrs()).Contain(from) {
+	if exempt(from, limits) {
 		return 0
 	}
 	return r.lists.Pass(from, guard.DefaultStatuses().Or(int(limits.GetStatusPerSecond()), int(limits.GetStatusBurst())))
+}
+
+// exempt reports whether no rate holds for an address.
+func exempt(from netip.Addr, limits *agentv1alpha1.RateLimits) bool {
+	return guard.ParseRanges(limits.GetExemptCidrs()).Contain(from)
 }

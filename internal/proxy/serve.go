@@ -81,10 +81,8 @@ func (p *Proxy) handle(ctx context.Context, nc net.Conn) func() {
 	if nc == nil {
 		return nil
 	}
-	pass := p.gate.Enter(from, p.evict(nc))
+	pass := p.enter(nc, from)
 	if pass == nil {
-		p.metrics.refused(limitConnections)
-		nc.Close()
 		return nil
 	}
 	stop := context.AfterFunc(ctx, func() { nc.Close() })
@@ -117,12 +115,18 @@ func (p *Proxy) handle(ctx context.Context, nc net.Conn) func() {
 	return nil
 }
 
-// evict is how a connection ends that has to make room for another.
-func (p *Proxy) evict(nc net.Conn) func() {
-	return func() {
+// enter takes a connection through the gate. One for which there is no room, now
+// or later, is counted and closed; nil: there is none now.
+func (p *Proxy) enter(nc net.Conn, from netip.Addr) *guard.Pass {
+	refuse := func() {
 		p.metrics.refused(limitConnections)
 		nc.Close()
 	}
+	pass := p.gate.Enter(from, refuse)
+	if pass == nil {
+		refuse()
+	}
+	return pass
 }
 
 // whose tells whose connection one is: of its peer, or of the one for whom a
@@ -134,10 +138,8 @@ func (p *Proxy) whose(nc net.Conn) (net.Conn, netip.Addr) {
 	if !trusted.Contain(peer) {
 		return nc, peer
 	}
-	pass := p.gate.Enter(peer, p.evict(nc))
+	pass := p.enter(nc, peer)
 	if pass == nil {
-		p.metrics.refused(limitConnections)
-		nc.Close()
 		return nil, peer
 	}
 	defer pass.Leave()
