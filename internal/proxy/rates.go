@@ -3,6 +3,7 @@
 package proxy
 
 import (
+	"context"
 	"errors"
 	"net/netip"
 	"time"
@@ -18,11 +19,12 @@ var errTooOften = errors.New("too often from this address")
 
 // rates bound what single addresses may do, before anybody is authenticated.
 type rates struct {
-	logins, lists, failures *guard.Turnstile
+	logins, lists *guard.Turnstile
+	failures      *guard.Failures
 }
 
 func newRates(clk clock.PassiveClock) rates {
-	return rates{logins: guard.NewTurnstile(clk), lists: guard.NewTurnstile(clk), failures: guard.NewTurnstile(clk)}
+	return rates{logins: guard.NewTurnstile(clk), lists: guard.NewTurnstile(clk), failures: guard.NewFailures(clk, guard.FailedLogins())}
 }
 
 // login counts one login, and returns 0; or how long to wait for the next.
@@ -30,18 +32,20 @@ func (r rates) login(from netip.Addr, limits *agentv1alpha1.RateLimits) time.Dur
 	if exempt(from, limits) {
 		return 0
 	}
-	if wait := r.failures.Owed(from, guard.FailedLogins()); wait > 0 {
+	if wait := r.failures.Owed(from); wait > 0 {
 		return wait
 	}
 	return r.logins.Pass(from, guard.DefaultLogins().Or(int(limits.GetLoginsPerSecond()), int(limits.GetLoginBurst())))
 }
 
-// failed counts a login that the session server did not know of. To count a hidden
-// address would let anybody lock everybody out.
-func (r rates) failed(from netip.Addr, settings *agentv1alpha1.ProxySettings) {
-	if !exempt(from, settings.GetRateLimits()) && !guard.Hidden(from, guard.ParseRanges(settings.GetClusterCidrs())) {
-		r.failures.Charge(from, guard.FailedLogins())
+// authenticate asks the session server by guard.Failures.Try. To count the failures
+// of a hidden address would let anybody lock everybody out.
+func (r rates) authenticate(ctx context.Context, from netip.Addr, settings *agentv1alpha1.ProxySettings, ask func() guard.Outcome) error {
+	if exempt(from, settings.GetRateLimits()) || guard.Hidden(from, guard.ParseRanges(settings.GetClusterCidrs())) {
+		ask()
+		return nil
 	}
+	return r.failures.Try(ctx, from, ask)
 }
 
 // list counts one request of the server list like a login.

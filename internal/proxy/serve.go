@@ -263,12 +263,29 @@ func modeOf(settings *agentv1alpha1.ProxySettings) login.Mode {
 // gets in; nil: they may log in.
 func (p *Proxy) uninvited(g guest, handshake mcproto.Handshake) error {
 	if wait := p.rates.login(g.from, p.store.View().Settings.GetRateLimits()); wait > 0 {
-		p.metrics.refused(limitLoginRate)
-		seconds := strconv.Itoa(int(math.Ceil(wait.Seconds())))
-		return p.desk.Reject(g.packets, handshake.Protocol, messages.Text(messages.LimitLogins, mcproto.Plain(seconds)), errTooOften)
+		return p.tooOften(g, handshake, wait)
 	}
 	if p.refuses() {
 		return p.desk.Reject(g.packets, handshake.Protocol, messages.Text(messages.LoginReplaced), errReplaced)
+	}
+	return nil
+}
+
+// tooOften tells a client how long its address has to wait.
+func (p *Proxy) tooOften(g guest, handshake mcproto.Handshake, wait time.Duration) error {
+	p.metrics.refused(limitLoginRate)
+	seconds := strconv.Itoa(int(math.Ceil(wait.Seconds())))
+	return p.desk.Reject(g.packets, handshake.Protocol, messages.Text(messages.LimitLogins, mcproto.Plain(seconds)), errTooOften)
+}
+
+// authenticate has the session server asked about a client, or turns it away.
+func (p *Proxy) authenticate(ctx context.Context, g guest, handshake mcproto.Handshake, ask func() guard.Outcome) error {
+	err := p.rates.authenticate(ctx, g.from, p.store.View().Settings, ask)
+	if spent, ok := errors.AsType[*guard.Exhausted](err); ok {
+		return p.tooOften(g, handshake, spent.Wait)
+	}
+	if err != nil {
+		return p.desk.Reject(g.packets, handshake.Protocol, messages.Text(messages.LoginQueue), fmt.Errorf("%w: %w", login.ErrQueue, err))
 	}
 	return nil
 }
@@ -296,11 +313,9 @@ func (p *Proxy) logIn(ctx context.Context, g guest, handshake mcproto.Handshake)
 	p.sessions.Ration(int(ration.GetBurst()), int(ration.GetRequestsPerMinute()))
 	client, err := p.desk.Identify(ctx, g.packets, handshake, login.Rules{
 		Mode: mode, Network: view.Settings.GetNetwork(), From: g.from, Uninvited: uninvited,
-		Cluster: guard.ParseRanges(view.Settings.GetClusterCidrs()),
+		Cluster:      guard.ParseRanges(view.Settings.GetClusterCidrs()),
+		Authenticate: func(ask func() guard.Outcome) error { return p.authenticate(ctx, g, handshake, ask) },
 	})
-	if errors.Is(err, login.ErrUnauthenticated) {
-		p.rates.failed(g.from, view.Settings)
-	}
 	if err != nil {
 		return nil, err
 	}

@@ -5,10 +5,13 @@ package proxy
 import (
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/mctest"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 )
 
@@ -112,5 +115,42 @@ func TestLoginsWithoutAnAccountDoNotUseUpTheSessionServer(t *testing.T) {
 				t.Errorf("one more reads %q, want %q", got, row.want)
 			}
 		})
+	}
+}
+
+func TestLoginsThatAreHeldOpenAndEndedTogetherGetNoMoreRequests(t *testing.T) {
+	n := newNetwork(t)
+	n.settings.RateLimits = nil
+	sessions, online := n.sessionServer()
+	p := n.front(online)
+	// The clients announce their joins where the proxy does not ask, and are kept
+	// there until the last one has been let in.
+	bots := make([]*mctest.Bot, guard.DefaultLogins().Burst)
+	var parked atomic.Int32
+	together := make(chan struct{})
+	elsewhere := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if int(parked.Add(1)) == len(bots) {
+			close(together)
+		}
+		select {
+		case <-together:
+		case <-t.Context().Done():
+		}
+		w.WriteHeader(http.StatusNoContent)
+	}))
+	t.Cleanup(elsewhere.Close)
+	for i := range bots {
+		bots[i] = n.bot(p, "Ada", func(s *mctest.BotSettings) {
+			s.Account = &mctest.Account{Profile: ada, SessionServer: elsewhere.URL}
+		})
+	}
+	told := 0
+	for _, bot := range bots {
+		if strings.HasPrefix(n.ends(bot), "Too many logins come from your internet address") {
+			told++
+		}
+	}
+	if allowed := guard.FailedLogins().Burst; sessions.Asked() != allowed || told != len(bots)-allowed {
+		t.Errorf("the session server was asked %d times and %d were told to wait, want %d and the others", sessions.Asked(), told, allowed)
 	}
 }

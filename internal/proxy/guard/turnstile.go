@@ -36,10 +36,6 @@ func DefaultLogins() Allowance { return Allowance{PerSecond: 1, Burst: 20} }
 // refresh.
 func DefaultStatuses() Allowance { return Allowance{PerSecond: 10, Burst: 50} }
 
-// FailedLogins is how often it may log in without an account. Each time costs a
-// request to the session server, of which a proxy has one a second for everybody.
-func FailedLogins() Allowance { return Allowance{PerSecond: 1.0 / 60, Burst: 10} }
-
 // Or is the allowance with numbers of its own where others are set.
 func (a Allowance) Or(perSecond, burst int) Allowance {
 	if perSecond > 0 {
@@ -88,26 +84,6 @@ func (t *Turnstile) Pass(from netip.Addr, allowed Allowance) time.Duration {
 	around.AllowN(now, 1)
 	own.AllowN(now, 1)
 	return 0
-}
-
-// Charge counts what an address has done already. Beyond what it is allowed it owes
-// nothing more: others share addresses, and would be kept out for long.
-func (t *Turnstile) Charge(from netip.Addr, allowed Allowance) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	now := t.clock.Now()
-	bucketOf(t.wide, neighbourhoodOf(from), allowed.wide(), now).AllowN(now, 1)
-	bucketOf(t.own, PrefixOf(from), allowed, now).AllowN(now, 1)
-}
-
-// Owed is how long it takes until an address is allowed one more; 0: it is. It
-// counts nothing.
-func (t *Turnstile) Owed(from netip.Addr, allowed Allowance) time.Duration {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	now := t.clock.Now()
-	return max(missing(bucketOf(t.wide, neighbourhoodOf(from), allowed.wide(), now), now),
-		missing(bucketOf(t.own, PrefixOf(from), allowed, now), now))
 }
 
 // bucketOf is that of a prefix, by what is allowed now.

@@ -123,6 +123,9 @@ type Rules struct {
 	// Uninvited is called for whoever was sent here and has no ticket, before they
 	// prove who they are. What it returns is returned; nil: they may go on.
 	Uninvited func() error
+	// Authenticate calls ask, which asks the session server, when the client's
+	// address may do so; or it returns why not, which is returned.
+	Authenticate func(ask func() guard.Outcome) error
 }
 
 // Authentication is what a player has who was let in by this mode.
@@ -163,7 +166,7 @@ func (d *Desk) Identify(ctx context.Context, conn *mcproto.Conn, handshake mcpro
 			return nil, err
 		}
 	}
-	if err := d.identify(ctx, client, claimed.Name, rules.Mode); err != nil {
+	if err := d.identify(ctx, client, claimed.Name, rules); err != nil {
 		return nil, err
 	}
 	return client, nil
@@ -184,8 +187,8 @@ func (d *Desk) invitation(ctx context.Context, conn *mcproto.Conn, name string, 
 
 // identify sets the profile of a client whose ticket, if any, is good. Also with
 // a ticket the connection is encrypted where all others are.
-func (d *Desk) identify(ctx context.Context, client *Client, name string, mode Mode) error {
-	if mode == Offline {
+func (d *Desk) identify(ctx context.Context, client *Client, name string, rules Rules) error {
+	if rules.Mode == Offline {
 		client.Profile = mcproto.Profile{ID: mcproto.OfflineUUID(name), Name: name}
 		return nil
 	}
@@ -201,7 +204,22 @@ func (d *Desk) identify(ctx context.Context, client *Client, name string, mode M
 		client.Profile = client.Ticket.Profile
 		return nil
 	}
-	client.Profile, err = d.sessions.HasJoined(ctx, name, mcproto.ServerHash("", secret, d.keyDER))
+	return d.authenticate(ctx, client, name, mcproto.ServerHash("", secret, d.keyDER), rules)
+}
+
+// authenticate sets the profile that the session server names for a client.
+func (d *Desk) authenticate(ctx context.Context, client *Client, name, hash string, rules Rules) error {
+	// Whom nobody has asked about is not let in.
+	err := ErrUnauthenticated
+	refusal := rules.Authenticate(func() guard.Outcome {
+		if client.Profile, err = d.sessions.HasJoined(ctx, name, hash); errors.Is(err, ErrUnauthenticated) {
+			return guard.Failed
+		}
+		return guard.Blameless
+	})
+	if refusal != nil {
+		return refusal
+	}
 	if err != nil {
 		return d.Reject(client.Conn, client.Handshake.Protocol, reasonOf(err), err)
 	}
