@@ -106,6 +106,18 @@ ldflags() {
 	echo "$x"
 }
 
+# gcflags lists the compiler's flags. What the operator imports too is compiled
+# as for the operator, and so only once. The rest takes two fifths less time
+# without inlining and without what only a debugger reads.
+gcflags() {
+	echo '-gcflags=all=-l -dwarf=false'
+	echo '-gcflags=std='
+	# By relative folder: to match 800 import paths takes go half a minute.
+	local up
+	up=$(realpath --no-symlinks --relative-to="$PWD" /)
+	go list -C "$root" -e -deps -f "{{if and .Module (not .Module.Main)}}-gcflags=$up{{.Dir}}={{end}}" ./...
+}
+
 # fingerprint names everything the binary is built from.
 fingerprint() {
 	{
@@ -113,7 +125,7 @@ fingerprint() {
 		cat go.mod go.sum
 		# How it is built, and not the whole script: another tool's recipe is no
 		# reason to build this one again.
-		declare -f ldflags compile
+		declare -f gcflags ldflags
 		echo "$GOFLAGS" "$package" "${flags[@]}"
 		if [[ $package = ./* ]]; then cat "$package"/*.go; fi
 	} | sha256sum | cut -c1-16
@@ -122,13 +134,14 @@ fingerprint() {
 # compile NAME FILE builds with a sign of life every 30 seconds: the first
 # build of the API server takes minutes.
 compile() {
-	local name=$1 file=$2 log pid beat=1 status=0
+	local name=$1 file=$2 log pid compiler beat=1 status=0
 	log=$(mktemp)
-	go build "${flags[@]}" -ldflags "$(ldflags)" -o "$file" "$package" >"$log" 2>&1 &
+	mapfile -t compiler < <(gcflags 2>"$log")
+	"$root/hack/compile.sh" "${flags[@]}" "${compiler[@]}" -ldflags "$(ldflags)" -o "$file" "$package" >"$log" 2>&1 &
 	pid=$!
 	SECONDS=0
 	while kill -0 $pid 2>/dev/null; do
-		sleep 0.5
+		sleep 0.2
 		if ((SECONDS >= 30 * beat)); then
 			printf '%-24s building, %d s\n' "$name" $SECONDS
 			((beat++))

@@ -13,7 +13,7 @@ kube-api-binaries: ## Build etcd, the API server, its controllers and kubectl (f
 	@BIN=$(BIN) hack/binaries.sh $(KUBE_API_BINARIES)
 
 .PHONY: kube-binaries
-kube-binaries: ## Build everything that a cluster needs; about 15 CPU minutes at first, then cached.
+kube-binaries: ## Build everything that a cluster needs; about 12 CPU minutes at first, then cached.
 	@BIN=$(BIN) hack/binaries.sh $(KUBE_API_BINARIES) $(KUBE_NODE_BINARIES)
 
 ##@ Test cluster

@@ -1,7 +1,6 @@
 apiVersion: v1
 kind: Service
 metadata:
-  creationTimestamp: null
   name: spawnery-agent
 spec:
   clusterIP: None

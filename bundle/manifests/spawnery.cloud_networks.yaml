@@ -3,7 +3,6 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     controller-gen.kubebuilder.io/version: v0.23.0
-  creationTimestamp: null
   name: networks.spawnery.cloud
 spec:
   group: spawnery.cloud
