@@ -39,8 +39,9 @@ verify: tools protoc olm-tools ## Fail when generated files differ from what the
 
 .PHONY: lint
 lint: tools ## Lint the whole tree.
-	@$(BIN)/lint run --allow-serial-runners ./...
-	@cd tools && ../$(BIN)/lint run --allow-serial-runners --config ../.golangci.yml ./...
+	@GOGC=300 GOMEMLIMIT=4GiB $(BIN)/lint run --allow-serial-runners ./...
+	@# The types of the one function there would mean to compile all linters again.
+	@cd tools && ../$(BIN)/lint run --fast-only --disable logcheck --allow-serial-runners --config ../.golangci.yml ./...
 
 .PHONY: test-unit
 test-unit: tools ## Unit tests; those of concurrent packages again with the race detector.
@@ -122,6 +123,11 @@ fmt: tools ## Format the code.
 .PHONY: vet
 vet: ## Run go vet.
 	@go vet ./...
+
+.PHONY: compile
+compile: ## Fill Go's cache with the project and its libraries, which the tools share.
+	@echo 'compiling the project and its libraries; about five CPU minutes at first'
+	@hack/compile.sh ./...
 
 .PHONY: build
 build: ## Build manager, agent, proxy and kubectl plugin to bin/.

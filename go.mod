@@ -2,6 +2,12 @@ module github.com/spawnery/spawnery-operator
 
 go 1.26.0
 
+// Clusters and npm make and remove folders here while go looks for packages.
+ignore (
+	./bin
+	node_modules
+)
+
 require (
 	github.com/coder/websocket v1.8.15
 	github.com/go-logr/logr v1.4.4

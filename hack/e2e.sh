@@ -29,5 +29,4 @@ hack/binaries.sh gotestsum >/dev/null
 	go test -json -vet=off -count=1 -timeout 45m ./test/e2e -selection "${RUN:-}" \
 	${SAVE:+-save "$SAVE"} \
 	-kubeconfig "$folder/kubeconfig" -kubectl "$bin/kubectl" -audit-log "$folder/audit.log"
-go build -o "$bin/test-report" ./hack/test-report
-"$bin/test-report" "$report"
+go run ./hack/test-report "$report"

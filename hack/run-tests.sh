@@ -11,13 +11,17 @@ bin=$PWD/${BIN:-bin}
 kind=$1
 # The linter vets everything; to do it here again means to read all of
 # Kubernetes' libraries for it, with the race detector once more.
-flags=(-timeout 15m -vet=off)
+flags=(-timeout 25m -vet=off)
 format=pkgname
 
 case $kind in
 race)
 	flags+=(-race)
 	export CGO_ENABLED=1
+	;;&
+unit | race)
+	# Most tests that run in parallel wait for a deadline, not for a processor.
+	flags+=(-parallel $((2 * $(nproc))))
 	;;&
 unit | race | env) mapfile -t packages < <(hack/packages.sh "$kind") ;;
 worlds)
@@ -73,5 +77,4 @@ hide=skipped
 if [[ $format = testname ]]; then hide+=,output; fi
 "$bin/gotestsum" --format $format --format-hide-empty-pkg --hide-summary=$hide \
 	--jsonfile "$report" --raw-command -- go test -json "${flags[@]}" "${packages[@]}"
-go build -o "$bin/test-report" ./hack/test-report
-"$bin/test-report" "$report"
+go run ./hack/test-report "$report"

@@ -5,63 +5,89 @@
 # ends with a table of their times and the number of tests.
 #
 #   hack/stages.sh verify lint test-unit
-#   hack/stages.sh kube-binaries --while e2e tools verify lint --then test-unit
+#   hack/stages.sh compile --lane e2e --lane test-unit test-env --lane idle:lint
 #
-# A target that mostly waits leaves the processors to others: those between
-# --while and --then run beside it, at the lowest priority, so that it does not
-# notice. What it prints is shown when it has ended.
+# The lanes run beside each other, after the targets before the first of them.
+# What a target of a lane prints is shown when it has ended, and is in bin/stages
+# meanwhile. One marked idle: gets the processor time that the others leave.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$PWD/${BIN:-bin}
+logs=$bin/stages
 
-rm -rf "$bin/reports"
-scratch=$(mktemp -d)
-waiting='' beside='' low=()
-trap 'rm -rf "$scratch"; [[ ! $beside ]] || kill -- "-$beside" 2>/dev/null' EXIT
-
-# run TARGET [COMMAND...] makes a target, by a command that changes how, and
-# writes its row of the table.
+# run TARGET makes a target, and writes its row of the table.
 run() {
-	local target=$1 result=ok
-	SECONDS=0
-	"${@:2}" make --no-print-directory "$target" </dev/null || result=FAILED
-	printf '%-18s %5d s  %s\n' "$target" $SECONDS $result >>"$scratch/table"
+	local target=${1#idle:} began=$SECONDS result=ok niceness=0
+	if [[ $1 = idle:* ]]; then niceness=19; fi
+	printf '\n== %s\n' "$target"
+	nice -n $niceness make --no-print-directory "$target" </dev/null || result=FAILED
+	printf '%-18s %5d s %5d s  %s\n' "$target" $began $((SECONDS - began)) $result >>"$logs/table"
 }
 
-# meet waits for the target that runs beside the others.
-meet() {
-	if [[ ! $waiting ]]; then return; fi
-	wait "$beside"
-	printf '\n== %s, beside those above\n' "$waiting"
-	cat "$scratch/output"
-	waiting='' beside='' low=()
+# lane TARGET... makes targets, and shows the output of each in one piece.
+lane() {
+	local target log
+	for target; do
+		log=$logs/${target#idle:}
+		run "$target" >"$log.running" 2>&1
+		mv "$log.running" "$log.log"
+		flock "$logs" cat "$log.log"
+	done
 }
 
-while (($#)); do
-	case $1 in
-	--while)
-		waiting=$2 low=(nice -n 19)
-		printf '\n== %s begins, beside what follows\n' "$waiting"
-		# A group of its own can be ended with all that it started.
-		set -m
-		run "$waiting" >"$scratch/output" 2>&1 &
-		beside=$!
-		set +m
-		shift
-		;;
-	--then) meet ;;
-	*)
-		printf '\n== %s\n' "$1"
-		run "$1" "${low[@]}"
-		;;
-	esac
+# progress says every minute what runs, with the last line of each.
+progress() {
+	local log
+	while sleep 60; do
+		for log in "$logs"/*.running; do
+			flock "$logs" printf '%5d s  %-18s %.100s\n' $SECONDS "$(basename "$log" .running)" "$(tail -n 1 "$log")"
+		done
+	done
+}
+
+# beside COMMAND... starts it in a process group of its own, which can be ended
+# with all that it started.
+beside() {
+	set -m
+	"$@" &
+	set +m
+}
+
+stop() {
+	local group
+	for group in $(jobs -pr); do kill -- "-$group"; done
+} 2>/dev/null
+
+shopt -s nullglob
+rm -rf "$bin/reports" "$logs"
+mkdir -p "$logs"
+trap stop EXIT
+
+parts=0 lanes=()
+for ((; $#; parts++)); do
+	[[ $1 != --lane ]] || break
+	run "$1"
 	shift
 done
-meet
+while shift; do
+	targets=()
+	while (($#)) && [[ $1 != --lane ]]; do
+		targets+=("$1")
+		shift
+	done
+	beside lane "${targets[@]}"
+	lanes+=($!) parts=$((parts + ${#targets[@]}))
+done
+if ((${#lanes[@]})); then
+	beside progress
+	wait "${lanes[@]}"
+	{ stop && wait; } 2>/dev/null
+fi
 
-printf '\n%-18s %7s\n' part time
-cat "$scratch/table"
-failed=$(grep -c ' FAILED$' "$scratch/table")
-shopt -s nullglob
+printf '\n%-18s %7s %7s\n' part began time
+sort -s -n -k 2,2 "$logs/table"
+printf '%-26s %5d s\n\n' all $SECONDS
+# A part of a lane that was killed has no row, and has not passed.
+failed=$((parts - $(grep -c ' ok$' "$logs/table")))
 go build -o "$bin/test-report" ./hack/test-report &&
 	"$bin/test-report" -failed-parts "$failed" "$bin"/reports/*.json
