@@ -39,7 +39,7 @@ func compile(ctx context.Context, sources, classes, path string) error {
 	if err != nil {
 		return err
 	}
-	args := append([]string{"--release", "17", "-Xlint:all,-path", "-Werror", "-d", classes, "-cp", path}, files...)
+	args := append([]string{"--release", "17", "-Xlint:all,-path", "-Werror", "-encoding", "UTF-8", "-d", classes, "-cp", path}, files...)
 	if out, err := exec.CommandContext(ctx, "javac", args...).CombinedOutput(); err != nil {
 		return fmt.Errorf("compile %s: %w\n%s", sources, err, out)
 	}

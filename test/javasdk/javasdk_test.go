@@ -59,7 +59,7 @@ func TestTheJavadocIsWhole(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	args := append([]string{"--release", "17", "-Xdoclint:all", "-Werror", "-quiet", "-d", t.TempDir()}, files...)
+	args := append([]string{"--release", "17", "-Xdoclint:all", "-Werror", "-encoding", "UTF-8", "-quiet", "-d", t.TempDir()}, files...)
 	if said, err := exec.CommandContext(t.Context(), "javadoc", args...).CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, said)
 	}
