@@ -2,9 +2,10 @@ module github.com/spawnery/spawnery-operator
 
 go 1.26.0
 
-// Clusters and npm make and remove folders here while go looks for packages.
+// Builds and clusters make and remove folders here while go looks for packages.
 ignore (
 	./bin
+	./catalog
 	node_modules
 )
 

@@ -12,7 +12,9 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$PWD/${BIN:-bin}
 
 scratch=$(mktemp -d)
-api=$(mktemp -d "$bin/api.XXXXXX")
+# In the module, and not in bin, which go.mod hides from operator-sdk too.
+mkdir -p .cache
+api=$(mktemp -d "$PWD/.cache/api.XXXXXX")
 trap 'rm -rf "$scratch" "$api"' EXIT
 log=$scratch/log
 quietly() { "$@" >"$log" 2>&1 || { cat "$log" >&2; return 1; }; }
@@ -36,6 +38,8 @@ cp api/v1alpha1/*.go "$api/"
 rm -f "$api"/*_test.go
 sed -i 's|^\tSpec ScaleBoostSpec .*|&\n\tStatus noStatus `json:"status,omitzero"`|; $a type noStatus struct{}' "$api/scaleboost_types.go"
 quietly "$bin/operator-sdk" generate kustomize manifests --quiet --interactive=false --apis-dir "${api#"$PWD/"}"
+# Where it finds no type it only warns, and keeps the old descriptors.
+if grep 'Skipping definitions parsing' "$log" >&2; then exit 1; fi
 
 cp -r config "$scratch/"
 (cd "$scratch/config/manager" && "$bin/kustomize" edit set image "spawnery-operator=$RELEASE_IMG")
