@@ -65,11 +65,17 @@ func NewFailures(clk clock.PassiveClock, allowed Allowance) *Failures {
 }
 
 // Owed is how long it takes until an address may try again; 0: it may. It counts
-// nothing.
+// nothing, and has nobody forgotten.
 func (f *Failures) Owed(from netip.Addr) time.Duration {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.owed(f.accountsOf(from))
+	owed := func(known any, ok bool) time.Duration {
+		if !ok {
+			return 0
+		}
+		return missing(known.(*account).left, f.clock.Now())
+	}
+	return max(owed(f.own.Get(PrefixOf(from))), owed(f.wide.Get(neighbourhoodOf(from))))
 }
 
 // Try makes an attempt for an address, after waiting for earlier ones that could use
@@ -100,11 +106,12 @@ func (f *Failures) Try(ctx context.Context, from netip.Addr, attempt func() Outc
 func (f *Failures) begin(accounts [2]*account) (<-chan struct{}, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if wait := f.owed(accounts); wait > 0 {
+	now := f.clock.Now()
+	if wait := max(missing(accounts[0].left, now), missing(accounts[1].left, now)); wait > 0 {
 		return nil, &Exhausted{Wait: wait}
 	}
 	for _, a := range accounts {
-		if a.underWay >= int(a.left.TokensAt(f.clock.Now())) {
+		if a.underWay >= int(a.left.TokensAt(now)) {
 			return a.ended, nil
 		}
 	}
@@ -125,11 +132,6 @@ func (f *Failures) end(accounts [2]*account, outcome Outcome) {
 		close(a.ended)
 		a.ended = make(chan struct{})
 	}
-}
-
-func (f *Failures) owed(accounts [2]*account) time.Duration {
-	now := f.clock.Now()
-	return max(missing(accounts[0].left, now), missing(accounts[1].left, now))
 }
 
 // accountsOf are those of an address and of its neighbourhood.

@@ -81,3 +81,16 @@ func TestAnAttemptWaitsForEarlierOnesNoLongerThanItsContext(t *testing.T) {
 		}
 	})
 }
+
+func TestKnockingFromManyAddressesHasNoDebtForgotten(t *testing.T) {
+	failures := NewFailures(clock.RealClock{}, Allowance{PerSecond: 1e-4, Burst: 1})
+	if err := failures.Try(t.Context(), v4(7, 7), func() Outcome { return Failed }); err != nil {
+		t.Fatal(err)
+	}
+	for i := range remembered {
+		failures.Owed(v6(byte(i>>8), byte(i), 1))
+	}
+	if failures.Owed(v4(7, 7)) == 0 {
+		t.Error("the address that failed owes nothing")
+	}
+}

@@ -204,18 +204,11 @@ func (d *Desk) identify(ctx context.Context, client *Client, name string, rules 
 		client.Profile = client.Ticket.Profile
 		return nil
 	}
-	return d.authenticate(ctx, client, name, mcproto.ServerHash("", secret, d.keyDER), rules)
-}
-
-// authenticate sets the profile that the session server names for a client.
-func (d *Desk) authenticate(ctx context.Context, client *Client, name, hash string, rules Rules) error {
 	// Whom nobody has asked about is not let in.
-	err := ErrUnauthenticated
+	err = ErrUnauthenticated
 	refusal := rules.Authenticate(func() guard.Outcome {
-		if client.Profile, err = d.sessions.HasJoined(ctx, name, hash); errors.Is(err, ErrUnauthenticated) {
-			return guard.Failed
-		}
-		return guard.Blameless
+		client.Profile, err = d.sessions.HasJoined(ctx, name, mcproto.ServerHash("", secret, d.keyDER))
+		return blame(ctx, err)
 	})
 	if refusal != nil {
 		return refusal
@@ -224,6 +217,16 @@ func (d *Desk) authenticate(ctx context.Context, client *Client, name, hash stri
 		return d.Reject(client.Conn, client.Handshake.Protocol, reasonOf(err), err)
 	}
 	return nil
+}
+
+// blame says whether a request to the session server counts against the client's
+// address. One that the end of the login cut short does: a client chooses how late
+// it is.
+func blame(ctx context.Context, err error) guard.Outcome {
+	if errors.Is(err, ErrUnauthenticated) || errors.Is(err, ErrSlow) && ctx.Err() != nil {
+		return guard.Failed
+	}
+	return guard.Blameless
 }
 
 // askTicket asks a client that was sent here for its ticket. One without, or

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"k8s.io/utils/clock"
+
+	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 )
 
 const adasID = "069a79f444e94726a5befca90e38aaf5"
@@ -64,15 +66,23 @@ func TestOnlyTheSessionServersOwnWordIsTaken(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			server := httptest.NewServer(test.answer)
 			t.Cleanup(server.Close)
-			sessions, err := NewSessionServer(server.URL, DefaultSessionLimits(), clock.RealClock{})
+			sessions, err := NewSessionServer(server.URL, SessionLimits{Burst: 1, PerSecond: 1}, clock.RealClock{})
 			if err != nil {
 				t.Fatal(err)
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
+			within, blamed := Within, errors.Is(test.want, ErrUnauthenticated)
+			if errors.Is(test.want, ErrSlow) {
+				// The login ends before the session server has had its time.
+				within, blamed = time.Second, true
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), within)
 			defer cancel()
 			who, err := sessions.HasJoined(ctx, "Ada", "-hash")
 			if !errors.Is(err, test.want) {
 				t.Errorf("got %v, want %v", err, test.want)
+			}
+			if got := blame(ctx, err) == guard.Failed; got != blamed {
+				t.Errorf("counted against the address: %t, want %t", got, blamed)
 			}
 			if test.want != nil && who.Name != "" {
 				t.Errorf("got %s beside an error", who.Name)
