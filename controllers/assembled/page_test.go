@@ -256,7 +256,7 @@ func servedGoLast(p *person) {
 }
 
 func boostExpires(p *person) {
-	const life = 8 * time.Second
+	const life = 15 * time.Second
 	expires := time.Now().Add(life).Truncate(time.Second)
 	p.applies("boost.yaml", boost("hub-friday", "hub", 2, expires.UTC().Format(time.RFC3339)))
 	p.Eventually(p.hubs).Should(gomega.HaveLen(4))

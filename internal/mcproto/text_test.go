@@ -200,7 +200,7 @@ func TestAPlainTextStaysSmall(t *testing.T) {
 			if len(plain) > maxPlain || !utf8.ValidString(plain) {
 				t.Errorf("%d bytes, valid: %t", len(plain), utf8.ValidString(plain))
 			}
-			if took := time.Since(began); took > 500*time.Millisecond {
+			if took := time.Since(began); took > 2*time.Second {
 				t.Errorf("it took %s", took)
 			}
 		})

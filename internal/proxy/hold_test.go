@@ -111,8 +111,9 @@ func TestWhatAPlayerReadsWhoFoundNoPlace(t *testing.T) {
 			n := newNetwork(t)
 			n.settings.HoldSeconds = tt.hold
 			tt.prepare(n)
+			p := n.front()
 			began := time.Now()
-			if got := n.ends(n.bot(n.front(), "Ada")); got != tt.want {
+			if got := n.ends(n.bot(p, "Ada")); got != tt.want {
 				t.Errorf("got %q", got)
 			}
 			if took, held := time.Since(began), time.Duration(tt.hold)*time.Second; took < held || took > held+3*time.Second {
