@@ -134,9 +134,10 @@ fingerprint() {
 # compile NAME FILE builds with a sign of life every 30 seconds: the first
 # build of the API server takes minutes.
 compile() {
-	local name=$1 file=$2 log pid compiler beat=1 status=0
+	local name=$1 file=$2 log pid listed compiler beat=1 status=0
 	log=$(mktemp)
-	mapfile -t compiler < <(gcflags 2>"$log")
+	listed=$(gcflags 2>"$log") || { cat "$log" >&2; return 1; }
+	mapfile -t compiler <<<"$listed"
 	"$root/hack/compile.sh" "${flags[@]}" "${compiler[@]}" -ldflags "$(ldflags)" -o "$file" "$package" >"$log" 2>&1 &
 	pid=$!
 	SECONDS=0

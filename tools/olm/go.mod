@@ -213,4 +213,5 @@ require (
 	sigs.k8s.io/yaml v1.6.0 // indirect
 )
 
+// With it, client-go would be compiled a second time: docs/development/ci.md.
 exclude github.com/google/gnostic-models v0.7.1

@@ -254,4 +254,5 @@ require (
 
 replace github.com/operator-framework/ansible-operator-plugins => ./ansible-stub
 
+// With it, client-go would be compiled a second time: docs/development/ci.md.
 exclude github.com/google/gnostic-models v0.7.1
