@@ -29,6 +29,7 @@ help: ## Show this help.
 check: tools ## Format, build, vet, lint and unit-test what changed; before every commit.
 	@hack/check.sh
 
+# A part that is added here needs a lane in .ci/run.
 .PHONY: test
 test: ## Everything that needs no real node, and the bundle.
 	@hack/stages.sh verify lint bundle-validate scorecard-local catalog operatorhub test-released test-olm test-unit test-env test-worlds test-soak test-java test-peers

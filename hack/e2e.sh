@@ -18,6 +18,9 @@ cluster() { "$bin/testcluster" -bin "$bin" -folder "$folder" "$@"; }
 if [[ -z ${KEEP:-} ]]; then
 	cluster down
 	trap 'cluster down' EXIT
+	# make passes a signal on that its whole group has had: the second one must not
+	# keep the cluster from going down.
+	trap 'trap "" TERM; exit 143' TERM
 fi
 cluster -nodes 2 up
 cluster load "$bin"/image/*.tar

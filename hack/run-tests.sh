@@ -23,7 +23,14 @@ unit | race)
 	# Most tests that run in parallel wait for a deadline, not for a processor.
 	flags+=(-parallel $((2 * $(nproc))))
 	;;&
-unit | race | env) mapfile -t packages < <(hack/packages.sh "$kind") ;;
+env | worlds | olm)
+	# API servers make much garbage and keep little.
+	export GOGC=300
+	;;&
+unit | race | env)
+	listed=$(hack/packages.sh "$kind")
+	mapfile -t packages <<<"$listed"
+	;;
 worlds)
 	# Two seconds of two loaded cores for a trial, and time to build.
 	flags=(-timeout $((20 + ${TRIALS:-50} / 15))m -vet=off -count=1 -parallel 6)

@@ -15,19 +15,22 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$PWD/${BIN:-bin}
 logs=$bin/stages
 
+alive() { kill -0 -- "$1" 2>/dev/null; }
+
 # run TARGET makes a target, and writes its row of the table.
 run() {
 	local target=${1#idle:} began=$SECONDS result=ok niceness=0
 	if [[ $1 = idle:* ]]; then niceness=19; fi
 	printf '\n== %s\n' "$target"
 	nice -n $niceness make --no-print-directory "$target" </dev/null || result=FAILED
-	printf '%-18s %5d s %5d s  %s\n' "$target" $began $((SECONDS - began)) $result >>"$logs/table"
+	printf '%-18s %5d s %5d s  %s\n' "$target" $began $((SECONDS - began)) $result >&"$table"
 }
 
 # lane TARGET... makes targets, and shows the output of each in one piece.
 lane() {
 	local target log
 	for target; do
+		alive $$ || return
 		log=$logs/${target#idle:}
 		run "$target" >"$log.running" 2>&1
 		mv "$log.running" "$log.log"
@@ -38,7 +41,7 @@ lane() {
 # progress says every minute what runs, with the last line of each.
 progress() {
 	local log
-	while sleep 60; do
+	while sleep 60 && alive $$; do
 		for log in "$logs"/*.running; do
 			flock "$logs" printf '%5d s  %-18s %.100s\n' $SECONDS "$(basename "$log" .running)" "$(tail -n 1 "$log")"
 		done
@@ -53,14 +56,24 @@ beside() {
 	set +m
 }
 
+# stop ends what runs beside, gives it a minute to take its cluster down, and shows
+# how far it came.
 stop() {
-	local group
-	for group in $(jobs -pr); do kill -- "-$group"; done
+	local groups group log deadline=$((SECONDS + 60))
+	groups=$(jobs -pr)
+	for group in $groups; do kill -- "-$group"; done
+	wait
+	for group in $groups; do
+		while pgrep -g "$group" -r R,S,D >/dev/null && ((SECONDS < deadline)); do sleep 0.2; done
+	done
+	for log in "$logs"/*.running; do cat "$log" && mv "$log" "${log%.running}.log"; done
 } 2>/dev/null
 
 shopt -s nullglob
 rm -rf "$bin/reports" "$logs"
 mkdir -p "$logs"
+# Opened once: what outlives a run that was killed writes to no later one's.
+exec {table}>>"$logs/table"
 trap stop EXIT
 
 parts=0 lanes=()
@@ -81,7 +94,7 @@ done
 if ((${#lanes[@]})); then
 	beside progress
 	wait "${lanes[@]}"
-	{ stop && wait; } 2>/dev/null
+	stop
 fi
 
 printf '\n%-18s %7s %7s\n' part began time
