@@ -236,6 +236,8 @@ func TestPlayersOfAProxyThatIsKilledAreBackByAnother(t *testing.T) {
 		lost = append(lost, bot)
 	}
 	n.eventually("the manager knows of them", func() bool { return m.store.Proxy("front-a").Players == players })
+	// The stand-in for the agent keeps a seat for good whose player it never saw.
+	n.eventually("the agent has seen them", func() bool { return lobby.agent.Pending() == 0 })
 	if err := killed.cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}

@@ -211,6 +211,7 @@ func TestEachSubchannelIsAnsweredByOneProxyAlone(t *testing.T) {
 	}
 	n.on(ben, "survival-0")
 	n.eventually("Ben is in the world", func() bool { via, on := p.player("Ben").Via(); return on && via.Plays() })
+	n.eventually("the lobby has seen Ben go", func() bool { return len(lobby.Players()) == 1 })
 	n.publish()
 	remote := p.player("Ada").Remote()
 	host, text, err := net.SplitHostPort(survival.Address())
