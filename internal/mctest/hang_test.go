@@ -19,6 +19,9 @@ func TestAServerThatHangsAnswersTheServerListAndNothingElse(t *testing.T) {
 	s := startServer(t, Settings{Management: &ManagementSettings{Secret: secret}, KeepAlive: 10 * time.Millisecond})
 	b := joinBot(t, BotSettings{Address: s.Address(), Name: "player"})
 	onServer(t, b)
+	if _, err := b.WaitLine(testContext(t), func(line string) bool { return strings.HasPrefix(line, "This world has seen") }); err != nil {
+		t.Fatal(err)
+	}
 	client, err := msmp.Dial(testContext(t), s.ManagementAddress(), secret, func(msmp.Notification) {})
 	if err != nil {
 		t.Fatal(err)

@@ -113,8 +113,10 @@ func TestALobbySelectorSendsPlayersOnFromItsJoinEvent(t *testing.T) {
 			t.Errorf("%d: %v, %v", number, client.Channels, err)
 		}
 	}
-	if want := len(protocols.Numbers()); lobby.Joins() != want || p.counted(bungee.Connect, pluginDone) != want {
-		t.Errorf("%d joins of the lobby, %d were sent on", lobby.Joins(), p.counted(bungee.Connect, pluginDone))
+	want := len(protocols.Numbers())
+	n.eventually("each is counted as sent on", func() bool { return p.counted(bungee.Connect, pluginDone) == want })
+	if lobby.Joins() != want {
+		t.Errorf("%d joins of the lobby, want %d", lobby.Joins(), want)
 	}
 	n.unharmed()
 }
@@ -283,9 +285,7 @@ func TestEachSubchannelIsAnsweredByOneProxyAlone(t *testing.T) {
 	}
 	n.unharmed()
 	for _, about := range bungee.Subchannels() {
-		if p.counted(about, pluginDone)+p.counted(about, pluginUnreachable) == 0 {
-			t.Errorf("%s was not counted", about)
-		}
+		n.eventually(about.String()+" is counted", func() bool { return p.counted(about, pluginDone)+p.counted(about, pluginUnreachable) > 0 })
 	}
 }
 
