@@ -19,10 +19,6 @@ race)
 	flags+=(-race)
 	export CGO_ENABLED=1
 	;;&
-unit | race)
-	# Most tests that run in parallel wait for a deadline, not for a processor.
-	flags+=(-parallel $((2 * $(nproc))))
-	;;&
 env | worlds | olm)
 	# API servers make much garbage and keep little.
 	export GOGC=300

@@ -5,9 +5,9 @@
 # ends with a table of their times and the number of tests.
 #
 #   hack/stages.sh verify lint test-unit
-#   hack/stages.sh compile --lane e2e --lane test-unit test-env --lane idle:lint
+#   hack/stages.sh compile --lane test-unit --lane idle:lint --then e2e
 #
-# The lanes run beside each other, after the targets before the first of them.
+# Lanes run beside each other; --then waits until all of them have ended.
 # What a target of a lane prints is shown when it has ended, and is in bin/stages
 # meanwhile. One marked idle: gets the processor time that the others leave.
 set -uo pipefail
@@ -69,6 +69,15 @@ stop() {
 	for log in "$logs"/*.running; do cat "$log" && mv "$log" "${log%.running}.log"; done
 } 2>/dev/null
 
+# meet waits for the lanes that run.
+meet() {
+	((${#lanes[@]})) || return 0
+	beside progress
+	wait "${lanes[@]}"
+	stop
+	lanes=()
+}
+
 shopt -s nullglob
 rm -rf "$bin/reports" "$logs"
 mkdir -p "$logs"
@@ -77,25 +86,27 @@ exec {table}>>"$logs/table"
 trap stop EXIT
 
 parts=0 lanes=()
-for ((; $#; parts++)); do
-	[[ $1 != --lane ]] || break
-	run "$1"
+while (($#)); do
+	word=$1
 	shift
+	case $word in
+	--lane)
+		targets=()
+		while (($#)) && [[ $1 != --* ]]; do
+			targets+=("$1")
+			shift
+		done
+		beside lane "${targets[@]}"
+		lanes+=($!) parts=$((parts + ${#targets[@]}))
+		;;
+	--then) meet ;;
+	*)
+		run "$word"
+		parts=$((parts + 1))
+		;;
+	esac
 done
-while shift; do
-	targets=()
-	while (($#)) && [[ $1 != --lane ]]; do
-		targets+=("$1")
-		shift
-	done
-	beside lane "${targets[@]}"
-	lanes+=($!) parts=$((parts + ${#targets[@]}))
-done
-if ((${#lanes[@]})); then
-	beside progress
-	wait "${lanes[@]}"
-	stop
-fi
+meet
 
 printf '\n%-18s %7s %7s\n' part began time
 sort -s -n -k 2,2 "$logs/table"
