@@ -55,6 +55,11 @@ func by(manager string) change {
 	return func(c *corev1.PersistentVolumeClaim) { c.ManagedFields = append(c.ManagedFields, written(manager, 1)) }
 }
 
+// ownsSpec has the spec among what the operator wrote first.
+func ownsSpec(c *corev1.PersistentVolumeClaim) {
+	c.ManagedFields[0].FieldsV1 = metav1.NewFieldsV1(`{"f:spec":{}}`)
+}
+
 func unlabelled(c *corev1.PersistentVolumeClaim) { c.Labels = nil }
 
 // lives tells of a pod that mounts the claim.
@@ -105,6 +110,14 @@ func TestTheLedgerFindsWhatMustNotBe(t *testing.T) {
 			h.claimed(watch.Added, unlabelled)
 			h.claimed(watch.Modified, unlabelled, by("spawnery-server"))
 		}, "not labelled"},
+		"the same within the second of an earlier write": {func(h history) {
+			h.claimed(watch.Added, unlabelled)
+			h.claimed(watch.Modified, unlabelled, ownsSpec)
+		}, "not labelled"},
+		"nothing when a person takes a field over": {func(h history) {
+			h.claimed(watch.Added, unlabelled, ownsSpec)
+			h.claimed(watch.Modified, unlabelled, asks("3Gi"), by(person))
+		}, ""},
 		"two live pods on a claim":     {func(h history) { h.lives(watch.Added, "survival-0", ""); h.lives(watch.Added, "copy", "") }, "two live pods"},
 		"one beside a terminating pod": {func(h history) { h.lives(watch.Added, "survival-0", "", terminating); h.lives(watch.Added, "copy", "") }, "two live pods"},
 		"nothing beside a finished pod": {func(h history) {

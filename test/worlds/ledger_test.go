@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/spawnery/spawnery-operator/internal/podspec"
 )
@@ -99,7 +100,7 @@ func (l *ledger) compare(now time.Time, before, after *corev1.PersistentVolumeCl
 	}
 	for _, entry := range after.ManagedFields {
 		if entry.Manager == person || slices.ContainsFunc(before.ManagedFields, func(old metav1.ManagedFieldsEntry) bool {
-			return sameEntry(old, entry)
+			return noWriteBetween(old, entry)
 		}) {
 			continue
 		}
@@ -112,9 +113,15 @@ func (l *ledger) compare(now time.Time, before, after *corev1.PersistentVolumeCl
 	}
 }
 
-func sameEntry(a, b metav1.ManagedFieldsEntry) bool {
-	return a.Manager == b.Manager && a.Operation == b.Operation && a.Subresource == b.Subresource &&
-		a.FieldsV1.GetRawString() == b.FieldsV1.GetRawString() && a.Time.Equal(b.Time)
+// noWriteBetween reports whether the later entry tells of no new write. It may have
+// lost fields: whoever changes one takes it from its last writer.
+func noWriteBetween(earlier, later metav1.ManagedFieldsEntry) bool {
+	var had, has fieldpath.Set
+	if had.FromJSON(strings.NewReader(earlier.FieldsV1.GetRawString())) != nil || has.FromJSON(strings.NewReader(later.FieldsV1.GetRawString())) != nil {
+		return false
+	}
+	return earlier.Manager == later.Manager && earlier.Operation == later.Operation && earlier.Subresource == later.Subresource &&
+		earlier.Time.Equal(later.Time) && has.Difference(&had).Empty()
 }
 
 func ours(claim *corev1.PersistentVolumeClaim) bool {
