@@ -19,9 +19,7 @@ func TestAServerThatHangsAnswersTheServerListAndNothingElse(t *testing.T) {
 	s := startServer(t, Settings{Management: &ManagementSettings{Secret: secret}, KeepAlive: 10 * time.Millisecond})
 	b := joinBot(t, BotSettings{Address: s.Address(), Name: "player"})
 	onServer(t, b)
-	if _, err := b.WaitLine(testContext(t), func(line string) bool { return strings.HasPrefix(line, "This world has seen") }); err != nil {
-		t.Fatal(err)
-	}
+	awaitLineStarting(t, b, "This world has seen")
 	client, err := msmp.Dial(testContext(t), s.ManagementAddress(), secret, func(msmp.Notification) {})
 	if err != nil {
 		t.Fatal(err)
@@ -51,11 +49,16 @@ func TestAServerThatHangsAnswersTheServerListAndNothingElse(t *testing.T) {
 
 	s.Recover()
 	onServer(t, late)
-	if _, err := b.WaitLine(testContext(t), func(line string) bool { return strings.HasPrefix(line, "There are ") }); err != nil {
-		t.Error(err)
-	}
+	awaitLineStarting(t, b, "There are ")
 	if v := s.Violations(); len(v) > 0 || b.Err() != nil {
 		t.Errorf("after it the player is gone: %v, %v", b.Err(), v)
+	}
+}
+
+func awaitLineStarting(t *testing.T, b *Bot, prefix string) {
+	t.Helper()
+	if _, err := b.WaitLine(testContext(t), func(line string) bool { return strings.HasPrefix(line, prefix) }); err != nil {
+		t.Fatal(err)
 	}
 }
 
