@@ -58,7 +58,7 @@ func TestAServerThatHangsAnswersTheServerListAndNothingElse(t *testing.T) {
 func awaitLineStarting(t *testing.T, b *Bot, prefix string) {
 	t.Helper()
 	if _, err := b.WaitLine(testContext(t), func(line string) bool { return strings.HasPrefix(line, prefix) }); err != nil {
-		t.Fatal(err)
+		t.Fatalf("no line begins with %q: %v", prefix, err)
 	}
 }
 

@@ -43,9 +43,7 @@ func ask(t *testing.T, b *Bot, command, want string) {
 	if err := b.Command(command); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.WaitLine(testContext(t), func(line string) bool { return strings.HasPrefix(line, want) }); err != nil {
-		t.Fatalf("/%s: no %q: %v", command, want, err)
-	}
+	awaitLineStarting(t, b, want)
 }
 
 // saving is a server in the middle of a save of 100 s of its clock.
