@@ -125,7 +125,8 @@ fingerprint() {
 		cat go.mod go.sum
 		# How it is built, and not the whole script: another tool's recipe is no
 		# reason to build this one again.
-		declare -f gcflags ldflags
+		declare -f gcflags ldflags compile
+		cat "$root/hack/compile.sh"
 		echo "$GOFLAGS" "$package" "${flags[@]}"
 		if [[ $package = ./* ]]; then cat "$package"/*.go; fi
 	} | sha256sum | cut -c1-16
