@@ -18,7 +18,7 @@ export BUNDLE_SETTINGS = BIN=$(BIN) VERSION=$(VERSION) IMAGE_TAG_BASE=$(IMAGE_TA
 	BUNDLE_IMG=$(BUNDLE_IMG) CHANNELS=$(CHANNELS) DEFAULT_CHANNEL=$(DEFAULT_CHANNEL)
 
 .PHONY: olm-tools
-olm-tools: ## Build operator-sdk, its scorecard and opm; about two CPU minutes at first, then cached.
+olm-tools: ## Build operator-sdk, its scorecard and opm; about two CPU minutes beyond make compile, then cached.
 	@BIN=$(BIN) hack/binaries.sh $(OLM_BINARIES)
 
 .PHONY: bundle
