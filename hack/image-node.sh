@@ -17,9 +17,13 @@ node=$(readlink -f "$(command -v node)")
 
 files=("$node=/usr/bin/node" "$folder=/app")
 # ldd prints `NAME => FILE (ADDRESS)`, and for the loader just `FILE (ADDRESS)`.
-while read -r library; do
-	files+=("$library=$library")
-done < <(ldd "$node" | grep -o '/[^ ]*')
+mapfile -t libraries < <(ldd "$node" | grep -o '/[^ ]*')
+# Debian's Node.js reads some of its built-in modules from other packages as it
+# starts, by paths that are compiled into it.
+mapfile -t modules < <(LC_ALL=C grep -aohE '/usr/share/nodejs/[[:alnum:]_./@-]+\.(c?js|wasm)' "$node" "${libraries[@]}" | sort -u)
+for file in "${libraries[@]}" "${modules[@]}"; do
+	if [[ -f $file ]]; then files+=("$file=$file"); fi
+done
 
 mkdir -p "$(dirname "$out")"
 "$bin/mkimage" -o "$out" -t "$tag" -workdir "$workdir" -user 65532:65532 \
