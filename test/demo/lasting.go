@@ -84,8 +84,11 @@ func npmServer(ctx context.Context, d *demo) (string, error) {
 // joinGroup lets a bot join a group that joining players are sent to.
 func (d *demo) joinGroup(ctx context.Context, name, group string) (string, error) {
 	server, err := d.crowd.JoinUntilOn(ctx, limit, name, group)
+	if err != nil {
+		return "", err
+	}
 	d.noting(fmt.Sprintf("%s plays on %s", name, server))
-	return server, err
+	return server, nil
 }
 
 func world(ctx context.Context, d *demo) (string, error) {
@@ -129,9 +132,11 @@ func (d *demo) visitWorld(ctx context.Context, bot string, joins int) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	want := fmt.Sprintf("This world has seen %d joins", joins)
-	_, err := d.crowd.Bot(bot).WaitLine(ctx, func(line string) bool { return line == want })
+	if _, err := d.crowd.Bot(bot).WaitLine(ctx, func(line string) bool { return line == want }); err != nil {
+		return fmt.Errorf("%s does not read %q: %w", bot, want, err)
+	}
 	d.noting(bot + " reads: " + want)
-	return err
+	return nil
 }
 
 func (d *demo) claim(ctx context.Context) (*corev1.PersistentVolumeClaim, error) {
@@ -176,9 +181,11 @@ func (d *demo) scaleDown(ctx context.Context) error {
 
 // fallen shows where somebody went whose server went.
 func (d *demo) fallen(ctx context.Context, name string) error {
-	err := d.crowd.AwaitPlaying(ctx, limit, name)
+	if err := d.crowd.AwaitAway(ctx, limit, []string{name}, worldServer); err != nil {
+		return err
+	}
 	d.noting(fmt.Sprintf("%s was on it and plays on %s now", name, d.crowd.Where(name)))
-	return err
+	return nil
 }
 
 func (d *demo) whatNext() {

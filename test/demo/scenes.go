@@ -119,7 +119,7 @@ func drain(ctx context.Context, d *demo) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if err := d.crowd.AwaitPlaying(ctx, limit, moving...); err != nil {
+	if err := d.crowd.AwaitAway(ctx, limit, moving, victim); err != nil {
 		return "", err
 	}
 	d.line(d.crowd.String())
