@@ -32,7 +32,7 @@ demo: $(DEMO_NEEDS) test-images demo-program ## Show everything on a real Kubern
 
 .PHONY: demo-down
 ifeq ($(origin KUBECONFIG),command line)
-demo-down: kubectl demo-program ## Take away all that the demo made.
+demo-down: kubectl demo-program ## Take away all that the demo made (KUBECONFIG=...: only its namespace).
 	@$(DEMO) -down
 else
 demo-down: cluster-down

@@ -33,7 +33,7 @@ type options struct {
 	images string
 	// given says that the cluster is not ours to start.
 	given bool
-	// down takes away what the demo left in a given cluster.
+	// down takes away the demo's network from a given cluster.
 	down bool
 }
 
@@ -44,7 +44,7 @@ func main() {
 	flag.StringVar(&o.images, "images", "bin/image", "folder of the image archives")
 	flag.StringVar(&o.loader, "load", "", "with -given: the command that loads an image archive, which is appended")
 	flag.BoolVar(&o.given, "given", false, "use the cluster of the kubeconfig as it is, instead of starting one")
-	flag.BoolVar(&o.down, "down", false, "with -given: take away what the demo made")
+	flag.BoolVar(&o.down, "down", false, "with -given: take away the demo's network")
 	flag.Parse()
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -62,6 +62,9 @@ func run(ctx context.Context, o options) error {
 	}
 	d := &demo{options: o, screen: newScreen(os.Stdout, clock.RealClock{})}
 	if o.down {
+		if d.cluster, err = stage.Open(d.kubeconfig, d.kubectl); err != nil {
+			return err
+		}
 		return d.takeAway(ctx)
 	}
 	d.crowd = new(stage.Crowd)

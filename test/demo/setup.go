@@ -14,14 +14,9 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/test/stage"
 )
-
-// made is the label of what the demo made, with its value.
-const made, madeValue = "spawnery.test/made-by", "demo"
 
 func (d *demo) banner() {
 	d.line("Spawnery, shown on a real Kubernetes. No step is simulated; the game servers are stand-ins:")
@@ -77,29 +72,7 @@ func startCluster(ctx context.Context, d *demo) (string, error) {
 		return "", errors.New("the cluster has no nodes")
 	}
 	info := nodes.Items[0].Status.NodeInfo
-	return fmt.Sprintf("Kubernetes %s on %d node(s), %s", info.KubeletVersion, len(nodes.Items), info.ContainerRuntimeVersion), d.clear(ctx)
-}
-
-// clear takes away what an earlier showing left, and refuses to touch what
-// somebody else has there.
-func (d *demo) clear(ctx context.Context) error {
-	for _, name := range []string{stage.Namespace, stage.SystemNamespace} {
-		var namespace corev1.Namespace
-		err := d.cluster.Get(ctx, client.ObjectKey{Name: name}, &namespace)
-		switch {
-		case apierrors.IsNotFound(err):
-			continue
-		case err != nil:
-			return err
-		case namespace.Labels[made] != madeValue:
-			return fmt.Errorf("there is a namespace %s that the demo did not make; it wants to have its own", name)
-		}
-		if name == stage.Namespace {
-			d.line("an earlier demo left its network; it goes first")
-			return d.do(ctx, "", "delete", "namespace", stage.Namespace)
-		}
-	}
-	return nil
+	return fmt.Sprintf("Kubernetes %s on %d node(s), %s", info.KubeletVersion, len(nodes.Items), info.ContainerRuntimeVersion), d.makeRoom(ctx)
 }
 
 // images says what the images are.
@@ -173,16 +146,4 @@ func applyNetwork(ctx context.Context, d *demo) (string, error) {
 		return "", err
 	}
 	return "1 proxy, 2 lobbies, 1 world and 1 server from npm are Ready; players type " + address, nil
-}
-
-// takeAway leaves a given cluster as the demo found it.
-func (d *demo) takeAway(ctx context.Context) error {
-	var err error
-	if d.cluster, err = stage.Open(d.kubeconfig, d.kubectl); err != nil {
-		return err
-	}
-	if err := d.clear(ctx); err != nil {
-		return err
-	}
-	return d.do(ctx, "", "delete", "-k", "test/demo/operator", "--ignore-not-found")
 }
