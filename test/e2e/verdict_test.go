@@ -63,6 +63,10 @@ func TestNoCallOfTheManagerWasForbidden(t *testing.T) {
 		if c.Annotations["authorization.k8s.io/decision"] == "forbid" {
 			t.Errorf("forbidden: %s %s: %s", c.Verb, c.RequestURI, c.Annotations["authorization.k8s.io/reason"])
 		}
+		// What an admission policy denies was authorized first.
+		if failure := c.Annotations["validation.policy.admission.k8s.io/validation_failure"]; failure != "" {
+			t.Errorf("denied by a policy: %s %s: %s", c.Verb, c.RequestURI, failure)
+		}
 	}
 }
 
