@@ -227,8 +227,8 @@ func declaredRules(t *testing.T) []declaredRule {
 	return rules
 }
 
-// schemaRules lists CEL rules, enums, patterns and lower bounds of what an
-// owner writes. Upper bounds are the API server's arithmetic, not ours.
+// schemaRules lists CEL rules, enums, patterns and the bounds of numbers in what
+// an owner writes.
 func schemaRules(kind, path string, schema *apiextensionsv1.JSONSchemaProps) []declaredRule {
 	if path == "status" || slices.Contains(embedded, path) {
 		return nil
@@ -242,14 +242,15 @@ func schemaRules(kind, path string, schema *apiextensionsv1.JSONSchemaProps) []d
 		}
 		add(message)
 	}
-	if len(schema.Enum) > 0 {
-		add("Unsupported value")
-	}
-	if schema.Pattern != "" && !schema.XIntOrString {
-		add("should match")
-	}
-	if schema.Minimum != nil {
-		add("greater than or equal to")
+	for message, declared := range map[string]bool{
+		"Unsupported value":        len(schema.Enum) > 0,
+		"should match":             schema.Pattern != "" && !schema.XIntOrString,
+		"greater than or equal to": schema.Minimum != nil,
+		"less than or equal to":    schema.Maximum != nil,
+	} {
+		if declared {
+			add(message)
+		}
 	}
 	for name, property := range schema.Properties {
 		rules = append(rules, schemaRules(kind, strings.TrimPrefix(path+"."+name, "."), &property)...)
