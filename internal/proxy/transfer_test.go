@@ -396,8 +396,6 @@ func TestServersThatAllRefuseLateEndInTheReason(t *testing.T) {
 			if _, ok := errors.AsType[*mctest.Transferred](b.Err()); !ok {
 				n.t.Fatal(b.Err())
 			}
-			// Without a ticket they are a stranger to whoever is still there by their name.
-			n.eventually("the proxy has seen them go", func() bool { return p.roster.size() == 0 })
 			return n.bot(p, b.Name(), func(s *mctest.BotSettings) { s.Intent = mcproto.IntentTransfer })
 		},
 	} {

@@ -153,8 +153,12 @@ func (p *Player) transfer(ctx context.Context, t ticket.Ticket) bool {
 		// They come as everybody does.
 		p.log.Error(err, "a player goes without a ticket")
 	}
-	p.screen.show(p, func(s *screen) error { return s.depart(p, to, sealed) })
-	p.ending.Store(true)
+	p.screen.show(p, func(s *screen) error {
+		// Before the write: the client may be back before it returns, and must not
+		// find itself in its own way.
+		p.ending.Store(true)
+		return s.depart(p, to, sealed)
+	})
 	p.log.Info("a player was sent to another proxy", "to", net.JoinHostPort(to.Host, strconv.Itoa(int(to.Port))),
 		"backTo", t.Server, "hops", t.Hops, "refusals", t.Refusals)
 	timer := p.world.Clock.NewTimer(departWithin)
