@@ -133,8 +133,10 @@ func (p *Player) enter(ctx context.Context, l *link) error {
 	}
 	p.clearWait()
 	p.endWait()
-	p.attach(ctx, l)
+	p.attach(l)
 	p.stand(func(s *Standing) { *s = Standing{Server: l.name, Watches: l.place.Watches()} })
+	// Last: the server may ask where the player is as soon as it is heard.
+	go p.readServer(ctx, l)
 	p.log.Info("a player is on a server", "server", l.name)
 	return nil
 }
@@ -181,7 +183,7 @@ func (p *Player) toConfiguration(ctx context.Context) error {
 
 // attach makes a server that has accepted the player the one they are on. What
 // the client said about itself is told before anything new reaches the server.
-func (p *Player) attach(ctx context.Context, l *link) {
+func (p *Player) attach(l *link) {
 	p.current = l
 	p.habits.mu.Lock()
 	defer p.habits.mu.Unlock()
@@ -197,5 +199,4 @@ func (p *Player) attach(ctx context.Context, l *link) {
 		l.conn.Close()
 	}
 	p.route.Store(l)
-	go p.readServer(ctx, l)
 }
