@@ -50,7 +50,8 @@ func TestADrainMovesEverybodyAndDisconnectsNobody(t *testing.T) {
 	if m := p.progress(); m == nil || m.GetRemaining() != 0 || m.GetWithoutSeat() != 0 {
 		t.Errorf("reported %v", m)
 	}
-	if b, c := len(n.servers["lobby-b"].Players()), len(n.servers["lobby-c"].Players()); b != 50 || c != 50 {
+	// A seat that one move compares is held, and another move at that moment counts it.
+	if b, c := len(n.servers["lobby-b"].Players()), len(n.servers["lobby-c"].Players()); b+c != players || max(b, c) > 52 {
 		t.Errorf("%d and %d", b, c)
 	}
 	for _, b := range bots {
@@ -93,6 +94,25 @@ func TestADrainThatIsCalledOffMovesNobody(t *testing.T) {
 	}
 	if p.progress() != nil {
 		t.Error("progress is reported of what is no drain")
+	}
+}
+
+func TestADrainThatIsCalledOffLeavesThoseWhoWaitForTheirTurn(t *testing.T) {
+	n := newNetwork(t)
+	n.add("lobby-a", rig{})
+	p := n.front()
+	b := n.joined(p, "Ada", "lobby-a")
+	n.add("lobby-b", rig{})
+	for range cap(p.world.Moves) {
+		p.world.Moves <- struct{}{}
+	}
+	n.door("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	p.orderMoves()
+	n.door("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+	<-p.world.Moves
+	time.Sleep(500 * time.Millisecond) // time in which nothing must happen
+	if b.Server() != "lobby-a" {
+		t.Errorf("on %q", b.Server())
 	}
 }
 
@@ -170,7 +190,7 @@ func TestAProxyThatMustGoWaitsForItsPlayers(t *testing.T) {
 			go func() { ended <- p.Run(ctx) }()
 			n.publish()
 			older := n.joined(p, "Ada")
-			if tt.ago == 0 {
+			if tt.leave {
 				told()
 			} else {
 				n.withdraw(p, 0)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/mcproto"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
@@ -33,6 +34,9 @@ type order struct {
 
 // errBusy says that the player is on the way to a server already.
 var errBusy = errors.New("the player is on the way to a server already")
+
+// errCalledOff says that the server that was to be left keeps its players.
+var errCalledOff = errors.New("the server is not emptied any more")
 
 // errDenied says that the player lacks the permission of a group.
 var errDenied = errors.New("the player may not join the group")
@@ -188,6 +192,12 @@ func (p *Player) move(ctx context.Context, o order) error {
 	return nil
 }
 
+// calledOff reports whether a drain has ended while its order waited for its turn.
+func (p *Player) calledOff(o order) bool {
+	from := p.world.Store.View().Server(o.from)
+	return from != nil && from.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_MOVING
+}
+
 // tryOut logs in to servers until one lets the player in. The order's limit holds
 // for no longer than that: the rest takes as long as the client likes.
 func (p *Player) tryOut(ctx context.Context, o order, trial *journey) (*link, error) {
@@ -198,6 +208,9 @@ func (p *Player) tryOut(ctx context.Context, o order, trial *journey) (*link, er
 		case <-ctx.Done():
 			return nil, context.Cause(ctx)
 		}
+	}
+	if p.calledOff(o) {
+		return nil, errCalledOff
 	}
 	var last error
 	for range moveAttempts {
