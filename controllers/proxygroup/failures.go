@@ -5,6 +5,7 @@ package proxygroup
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -15,6 +16,10 @@ import (
 
 // crashLoopRestarts tells a proxy that keeps ending from one that was killed.
 const crashLoopRestarts = 3
+
+// steadyRun is how long a proxy has to run for its earlier ends to count no more.
+// The kubelet resets its back-off after as long, but never the restart count.
+const steadyRun = 10 * time.Minute
 
 // pullFailures are the kubelet's reasons for a container without its image. It
 // alternates between the first two, so a message holds none of its words.
@@ -48,12 +53,17 @@ func failureOf(pod *corev1.Pod) *failure {
 			"the image %s cannot be pulled; check spec.image and the Network's defaults.imagePullSecrets: kubectl describe pod %s -n %s",
 			status.Image, pod.Name, pod.Namespace)}
 	}
-	if last := status.LastTerminationState.Terminated; last != nil && status.RestartCount >= crashLoopRestarts {
+	if last := status.LastTerminationState.Terminated; last != nil && status.RestartCount >= crashLoopRestarts && !ranSteadily(last) {
 		return &failure{v1alpha1.ReasonCrashLoopBackoff, fmt.Sprintf(
 			"a proxy was started again %d times, and last ended with code %d (%s): kubectl logs %s -n %s --previous",
 			status.RestartCount, last.ExitCode, last.Reason, pod.Name, pod.Namespace)}
 	}
 	return nil
+}
+
+func ranSteadily(run *corev1.ContainerStateTerminated) bool {
+	// A container that could not be started at all is said to have begun in 1970.
+	return run.StartedAt.Unix() > 0 && run.FinishedAt.Sub(run.StartedAt.Time) >= steadyRun
 }
 
 func reportFailure(set *conditions.Set, failed *failure) {

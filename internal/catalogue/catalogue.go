@@ -99,7 +99,7 @@ func proxyGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonNoNodeToSurge, "No node has the port free for a replacement; the message names the proxy that makes room, or says what to do."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionDegraded,
-		isTrue(v1alpha1.ReasonCrashLoopBackoff, "A proxy was started again three times or more and is not ready; the message says how it ended, and where its log is."),
+		isTrue(v1alpha1.ReasonCrashLoopBackoff, "A proxy was started again three times or more, last ran for less than ten minutes and is not ready; the message says how it ended, and where its log is."),
 		isTrue(v1alpha1.ReasonImagePullFailed, "A node cannot get the image of a proxy; the message names it."),
 		isFalse(v1alpha1.ReasonNoRecentFailures, "No proxy fails to start."),
 	)...)

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package proxygroup
+
+import (
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/podspec"
+)
+
+func TestRestartsOverALongLifeAreNoCrashLoop(t *testing.T) {
+	ended := time.Date(2026, time.March, 6, 20, 0, 0, 0, time.UTC)
+	for name, row := range map[string]struct {
+		began time.Time
+		loops bool
+	}{
+		"it ran for seconds":      {ended.Add(-3 * time.Second), true},
+		"it could not be started": {time.Unix(0, 0), true},
+		"it ran for a week":       {ended.AddDate(0, 0, -7), false},
+	} {
+		status := corev1.ContainerStatus{Name: podspec.ContainerProxy, RestartCount: 5}
+		status.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{
+			StartedAt: metav1.NewTime(row.began), FinishedAt: metav1.NewTime(ended),
+		}
+		pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{status}}}
+		if got := failureOf(pod); (got != nil) != row.loops {
+			t.Errorf("%s: got %v, want a crash loop: %v", name, got, row.loops)
+		}
+	}
+}
