@@ -228,7 +228,7 @@ func noRoom(w *world) {
 	w.Expect(w.groupCondition("hub", "ScalingLimited")).To(gomega.Equal("True MaxReplicasReached: a changeover wants 3 servers, " +
 		"maxReplicas allows 2; it needs room for one new server before an old one can retire"))
 	w.Expect(w.groupCondition("hub", "Progressing")).To(gomega.Equal(
-		"True RollingOut: 0 of 2 servers are of the new spec; there is no room for a first server of the new spec"))
+		"True RollingOut: 0 of 2 servers are of the new spec; there is no room for a first server of the new spec: raise maxReplicas, or the boost that pins the group"))
 	w.Expect(w.told()).To(gomega.ContainSubstring("Warning MaxReplicasReached a changeover wants 3 servers"))
 	edit(w, "hub", func(g *v1alpha1.ServerGroup) { g.Spec.Scaling.MaxReplicas = 3 })
 	w.settle(aGroup, "hub")

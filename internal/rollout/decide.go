@@ -81,7 +81,7 @@ func (g *group) begin(plan *Plan) {
 		plan.Note = "a first server of the new spec takes the place of one that never was Ready"
 		return
 	}
-	plan.Note = "there is no room for a first server of the new spec"
+	plan.Note = "there is no room for a first server of the new spec: raise maxReplicas, or the boost that pins the group"
 }
 
 // retire picks who goes now, within the budget, and otherwise says what is

@@ -97,7 +97,7 @@ func TestAPinIsTheCeilingOfAChangeover(t *testing.T) {
 	}
 	in.Boosts = boosts.Effect{Pin: boosts.Pin{Name: "event", Replicas: 2}}
 	plan := Decide(in)
-	if want := "there is no room for a first server of the new spec"; len(plan.Create) != 0 || plan.Changeover.Note != want {
+	if want := "there is no room for a first server of the new spec: raise maxReplicas, or the boost that pins the group"; len(plan.Create) != 0 || plan.Changeover.Note != want {
 		t.Errorf("creates %d and says %q, want none and %q", len(plan.Create), plan.Changeover.Note, want)
 	}
 }
