@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
 	"google.golang.org/protobuf/types/known/timestamppb"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -81,7 +82,7 @@ func (o *Office) addBoost(ctx context.Context, by asker, ask *agentv1alpha1.AddB
 		Boosted: seen.added, MadeByServers: len(seen.made), MadeByThis: len(seen.own),
 	}, o.Clock.Now())
 	if denial != nil {
-		return o.denied(ctx, by, fmt.Sprintf("%d servers more", wanted.Replicas), denial), nil
+		return o.denied(ctx, by, servers(wanted.Replicas)+" more", denial), nil
 	}
 	boost := buildBoost(by, name, ask.GetReplicas(), until)
 	made, err := children.Create(ctx, o.Client, o.Live, boost)
@@ -92,7 +93,7 @@ func (o *Office) addBoost(ctx context.Context, by asker, ask *agentv1alpha1.AddB
 		return nil, fmt.Errorf("boost %s exists and does not belong to group %s", name, by.group.Name)
 	case made == children.Created:
 		boosted.Tell(ctx, o.Events, &by.group, boost, fmt.Sprintf(
-			"a plugin of server %s asked for %d servers more until %s", by.server.Name, wanted.Replicas, until.UTC().Format(time.RFC3339)))
+			"a plugin of server %s asked for %s more until %s", by.server.Name, servers(wanted.Replicas), until.UTC().Format(time.RFC3339)))
 	}
 	return granted([]v1alpha1.ScaleBoost{*boost}), nil
 }
@@ -162,3 +163,5 @@ func granted(list []v1alpha1.ScaleBoost) *agentv1alpha1.Answer {
 	}
 	return answer
 }
+
+func servers(n int) string { return english.Plural(n, "server", "") }

@@ -116,10 +116,10 @@ func admit(ask *agentv1alpha1.ScaleGroup, mode v1alpha1.BoostMode, group allowan
 	replicas, lasts := int(ask.GetReplicas()), time.Duration(seconds)*time.Second
 	if mode == v1alpha1.BoostExact {
 		until, denial := allowance.Pin{Replicas: replicas, For: lasts}.Admit(group, now)
-		return fmt.Sprintf("exactly %d servers", replicas), until, denial
+		return "exactly " + servers(replicas), until, denial
 	}
 	until, denial := allowance.Boost{Replicas: replicas, For: lasts}.Admit(group, now)
-	return fmt.Sprintf("%d servers more", replicas), until, denial
+	return servers(replicas) + " more", until, denial
 }
 
 // pausedBy says of a boost that adds servers which pin it waits for.

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -262,7 +263,7 @@ func (r *Reconciler) reportDrain(set *conditions.Set, p *pass) {
 			move.WithoutSeat, move.Remaining))
 	case spoken:
 		set.True(v1alpha1.ConditionDrainProgressing, v1alpha1.ReasonPlayersMoving,
-			fmt.Sprintf("%d players are still to be moved", move.Remaining))
+			english.Plural(move.Remaining, "player is", "players are")+" still to be moved")
 	default:
 		set.True(v1alpha1.ConditionDrainProgressing, v1alpha1.ReasonPlayersMoving, "the proxies are asked to move its players")
 	}

@@ -227,7 +227,10 @@ func TestARestartedServerTakesBackThePlayersItLost(t *testing.T) {
 	lobby.Stop()
 	n.eventually("the player waits", func() bool { return len(p.report().GetReport().GetWaiting()) == 1 })
 	n.door("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_CLOSED)
-	time.Sleep(50 * time.Millisecond) // time in which nothing must happen
+	// A search that knows of limbo has seen the closed door too.
+	n.configure(func(s *agentv1alpha1.ProxySettings) { s.FallbackGroups = []string{"limbo"} })
+	n.eventually("the player has looked again", func() bool { return p.waiting()["limbo"] == 1 })
+	n.configure(func(s *agentv1alpha1.ProxySettings) { s.FallbackGroups = []string{"lobby"} })
 	if b.Err() != nil {
 		t.Fatal(b.Err())
 	}
@@ -340,7 +343,7 @@ func TestCloudIsAnsweredByTheProxyAndEverythingElseByTheServer(t *testing.T) {
 			}
 		}
 	}
-	n.hears(staff, "lobby: 2 players, 10 free seats, 1 servers")
+	n.hears(staff, "lobby: 2 players, 10 free seats, 1 server")
 	n.hears(staff, "lobby-a: 2/20 players, 10 free seats, Ready")
 	n.hears(staff, "There are 2 of a max of 20 players online")
 	n.hears(guest, "Unknown or incomplete command")

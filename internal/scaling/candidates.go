@@ -85,7 +85,7 @@ func (g *group) aboveCeiling() []Removal {
 			continue
 		}
 		removals = append(removals, Removal{s.Name, fmt.Sprintf(
-			"%s is empty, and the group has %d servers where %s", s.Name, g.count, allowed)})
+			"%s is empty, and the group has %s where %s", s.Name, servers(g.count), allowed)})
 	}
 	return removals
 }

@@ -108,8 +108,8 @@ func TestCloud(t *testing.T) {
 		"no such group":    {"cloud list bedwars", []string{"There is no group bedwars."}},
 		"no such command":  {"cloud explode", []string{"There is no command /cloud explode. /cloud help lists them."}},
 		"a group of none":  {"cloud list events", []string{"events: 0 players, 0 free seats, 0 servers"}},
-		"unknown counts":   {"cloud list survival", []string{"survival: 0 players, 0 free seats, 1 servers", "  survival-0: unknown/100 players, Starting"}},
-		"all, with spaces": {"cloud  list ", slices.Concat([]string{"events: 0 players, 0 free seats, 0 servers"}, lobby, []string{"survival: 0 players, 0 free seats, 1 servers", "  survival-0: unknown/100 players, Starting"})},
+		"unknown counts":   {"cloud list survival", []string{"survival: 0 players, 0 free seats, 1 server", "  survival-0: unknown/100 players, Starting"}},
+		"all, with spaces": {"cloud  list ", slices.Concat([]string{"events: 0 players, 0 free seats, 0 servers"}, lobby, []string{"survival: 0 players, 0 free seats, 1 server", "  survival-0: unknown/100 players, Starting"})},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if diff := cmp.Diff(tt.want, run(t, console(t, "spawnery.cloud.read"), &asker{}, tt.line)); diff != "" {

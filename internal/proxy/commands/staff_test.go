@@ -232,7 +232,7 @@ func TestInfoAndStatus(t *testing.T) {
 			"  joined by who has spawnery.join.lobby", "  maxReplicas 8 holds back 2 servers.", grants,
 		},
 		"cloud info survival": {
-			"survival: 0 players, 0 free seats, 1 servers", "  players read survival; persistent, of 1 servers",
+			"survival: 0 players, 0 free seats, 1 server", "  players read survival; persistent, of 1 server",
 			"  joined by all but who is denied spawnery.join.survival", grants,
 		},
 		"cloud info lobby-b": {"  lobby-b: 2/20 players, 0 free seats, Draining", "  of lobby, being emptied"},

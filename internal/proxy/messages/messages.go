@@ -9,6 +9,7 @@ import (
 	_ "embed"
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/mcproto"
 )
@@ -173,5 +174,32 @@ func All() []Message {
 
 // Text is the message as a component, its arguments filled in by the client.
 func Text(key Key, arguments ...mcproto.Text) mcproto.Text {
-	return mcproto.Text{Translate: string(key), Fallback: catalogue[key].Fallback, With: arguments}
+	return mcproto.Text{Translate: string(key), Fallback: inflect(catalogue[key].Fallback, arguments), With: arguments}
+}
+
+// counted is what the fallbacks count, a longer phrase before its beginning.
+var counted = []struct{ plural, singular string }{
+	{" players are", " player is"},
+	{" players", " player"},
+	{" free seats", " free seat"},
+	{" servers", " server"},
+	{" groups", " group"},
+}
+
+// inflect puts what follows an argument of 1 into the singular: the game's
+// translations know no plural forms.
+func inflect(fallback string, arguments []mcproto.Text) string {
+	parts := strings.Split(fallback, "%s")
+	for i, argument := range arguments[:min(len(arguments), len(parts)-1)] {
+		if argument.Text != "1" {
+			continue
+		}
+		for _, noun := range counted {
+			if rest, found := strings.CutPrefix(parts[i+1], noun.plural); found {
+				parts[i+1] = noun.singular + rest
+				break
+			}
+		}
+	}
+	return strings.Join(parts, "%s")
 }

@@ -66,6 +66,20 @@ func TestEveryFallbackUsesAtMostItsArguments(t *testing.T) {
 	}
 }
 
+func TestOneOfAThingIsInTheSingular(t *testing.T) {
+	one, eleven := mcproto.Plain("1"), mcproto.Plain("11")
+	for want, text := range map[string]mcproto.Text{
+		"11: 1 player, 1 free seat, 1 server":    Text(CommandListGroup, eleven, one, one, one),
+		"1: 11 players, 1 free seat, 11 servers": Text(CommandListGroup, one, eleven, one, eleven),
+		"1 player is on this network:":           Text(CommandGlist, one),
+		"Players sent to 11: 1":                  Text(CommandSent, one, eleven),
+	} {
+		if got := text.String(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestTheSeedsWordsForAFullRound(t *testing.T) {
 	got := Text(JoinFull, mcproto.Plain("BedWars"))
 	want := mcproto.Text{Translate: "spawnery.join.full", Fallback: "This round is full.", With: []mcproto.Text{{Text: "BedWars"}}}
