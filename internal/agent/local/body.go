@@ -4,6 +4,7 @@ package local
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -101,16 +102,12 @@ func article(value string) string {
 }
 
 func wanted(kind reflect.Kind) string {
-	switch kind { //nolint:exhaustive // No body holds anything else.
-	case reflect.Int:
-		return fmt.Sprintf("a whole number, at most %d", math.MaxInt32)
-	case reflect.Slice:
-		return "a list"
-	case reflect.Struct:
-		return "an object"
-	default:
-		return "a string"
+	words := map[reflect.Kind]string{
+		reflect.Int:    fmt.Sprintf("a whole number, at most %d", math.MaxInt32),
+		reflect.Slice:  "a list",
+		reflect.Struct: "an object",
 	}
+	return cmp.Or(words[kind], "a string")
 }
 
 // checkNames refuses names that the fields of a body do not have to the letter,
