@@ -33,6 +33,7 @@ func TestAServerIsNotReadyBeforeItsWorldIsLoaded(t *testing.T) {
 	p.startGame(settings)
 	p.startAgent()
 	p.awaitNotReady("the game is loading")
+	p.eventually("the game waits for its world", clk.HasWaiters, new(string))
 	clk.Step(time.Minute)
 	p.awaitReady()
 }
@@ -75,6 +76,7 @@ func TestForwardingIsProvenAnewAfterARestart(t *testing.T) {
 	second := p.startGame(changed)
 	p.awaitNotReady("does not ask for forwarding")
 	second.Stop()
+	<-second.Done()
 	p.awaitNotReady("nothing listens")
 	p.startGame(p.game())
 	p.awaitReady()

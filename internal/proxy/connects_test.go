@@ -66,7 +66,9 @@ func TestThePlayerWhoIsNamedIsMovedOncePerOrder(t *testing.T) {
 func TestAMoveThatIsRefusedSaysWhy(t *testing.T) {
 	n := newNetwork(t)
 	n.add("lobby-a", rig{})
-	n.add("survival-0", rig{}).Stop()
+	survival := n.add("survival-0", rig{})
+	survival.Stop()
+	<-survival.Done()
 	p := n.front()
 	b := n.joined(p, "Ada", "lobby-a")
 	id := p.player("Ada").Profile().ID

@@ -36,6 +36,7 @@ func newApart(t *testing.T) *apart {
 	a.sends("Ben", a.ben, "survival-0")
 	a.sends("Cleo", a.cleo, "survival-1")
 	a.manager.places("lobby-a", 1)
+	n.eventually("the lobby has seen both go", func() bool { return len(a.lobby.Players()) == 1 })
 	a.manager.publish()
 	n.eventually("the proxies know the counts", func() bool { return a.east.store.View().NetworkPlayers == 3 })
 	return a

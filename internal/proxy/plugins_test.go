@@ -333,8 +333,10 @@ func TestMessagesThatCannotBeReadDoNoHarm(t *testing.T) {
 	}
 	n.plugin(lobby, "Ada", spoken("GetServer"))
 	n.learns(lobby, "Ada", spoken("GetServer", "lobby-a").Data)
-	if p.counted(bungee.Forward, pluginRefused) != 1 || p.counted(bungee.Unknown, pluginMalformed) < 5 || b.Err() != nil {
-		t.Errorf("%d refused, %d malformed, %v", p.counted(bungee.Forward, pluginRefused), p.counted(bungee.Unknown, pluginMalformed), b.Err())
+	n.eventually("the large one is refused", func() bool { return p.counted(bungee.Forward, pluginRefused) == 1 })
+	n.eventually("others are malformed", func() bool { return p.counted(bungee.Unknown, pluginMalformed) >= 5 })
+	if err := b.Err(); err != nil {
+		t.Error(err)
 	}
 	n.unharmed()
 }

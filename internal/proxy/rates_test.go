@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	clocktesting "k8s.io/utils/clock/testing"
 
@@ -17,23 +18,24 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/slp"
 )
 
-// shows fails the test unless a metric has that value.
+// shows waits for a metric to have that value: a client often learns of a thing
+// before it is counted.
 func (p *Proxy) shows(t testing.TB, line string) {
 	t.Helper()
-	_, body := p.get(t, "/metrics")
-	for got := range strings.Lines(body) {
-		if strings.TrimSpace(got) == line {
-			return
-		}
-	}
 	name, _, _ := strings.Cut(line, " ")
-	for got := range strings.Lines(body) {
-		if strings.HasPrefix(got, name) {
-			t.Errorf("got %swant %s", got, line)
+	got := "nothing"
+	for deadline := time.Now().Add(shortly); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+		_, body := p.get(t, "/metrics")
+		for sample := range strings.Lines(body) {
+			if strings.HasPrefix(sample, name+" ") {
+				got = strings.TrimSpace(sample)
+			}
+		}
+		if got == line {
 			return
 		}
 	}
-	t.Errorf("there is no %s", name)
+	t.Errorf("got %s, want %s", got, line)
 }
 
 // rationed is a proxy for whose rates no time passes: what an address has used up
