@@ -19,7 +19,8 @@ export GOFLAGS = -trimpath -buildvcs=false
 
 # tools/node asks for the newest Go of all modules. A Go that may fetch it does so here;
 # an older one would fail minutes into a build, or with a syntax error in go.mod.
-ifneq ($(filter-out help,$(MAKECMDGOALS)),)
+WITHOUT_GO = help cluster-down cluster-status demo-down load docker-build docker-push
+ifneq ($(filter-out $(WITHOUT_GO),$(MAKECMDGOALS)),)
 ifneq ($(shell cd tools/node && go list -m >/dev/null && echo ok),ok)
 $(error Go $(shell sed -n 's/^go //p' tools/node/go.mod) or newer must be in PATH; that of a distribution is usually older: https://go.dev/doc/install)
 endif
