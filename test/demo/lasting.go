@@ -192,13 +192,17 @@ func (d *demo) whatNext() {
 	d.line("")
 	d.line("The cluster stays up. What to try next:")
 	d.line("  export KUBECONFIG=" + d.kubeconfig)
+	down := [2]string{"make demo-down", "takes all of this away"}
+	if d.given {
+		down = [2]string{"make demo-down KUBECONFIG=" + d.kubeconfig, "deletes the demo's namespace"}
+	}
 	for _, hint := range [][2]string{
 		{d.kubectl + " get minecraft -n minecraft -w", "everything, as it changes"},
 		{d.kubectl + " delete server -n minecraft NAME", "a server that goes in good order"},
 		{d.kubectl + " explain servergroup.spec.scaling", "every field says unit, default and effect"},
 		{d.kubectl + " logs -n spawnery-system deployment/spawnery-manager -f", "what the manager does, and why"},
 		{"a Minecraft client 1.20.5 or newer at " + d.crowd.Address, "from this machine; no such client was there to try it with"},
-		{"make demo-down", "takes all of this away"},
+		down,
 	} {
 		d.line(fmt.Sprintf("  %-60s # %s", hint[0], hint[1]))
 	}
