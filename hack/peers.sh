@@ -14,6 +14,6 @@ flock "$lock"
 inputs=$(sha256sum <test/peers/package-lock.json && node --version)
 if [[ $(cat "$bin/peers.inputs" 2>/dev/null) != "$inputs" || ! -d test/peers/node_modules ]]; then
 	echo "installing the packages of test/peers"
-	(cd test/peers && npm ci --no-audit --no-fund --silent </dev/null)
+	(cd test/peers && npm ci --no-audit --no-fund --loglevel=error </dev/null)
 	echo "$inputs" >"$bin/peers.inputs"
 fi
