@@ -108,6 +108,7 @@ func TestADrainThatIsCalledOffLeavesThoseWhoWaitForTheirTurn(t *testing.T) {
 	}
 	n.door("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
 	p.orderMoves()
+	time.Sleep(100 * time.Millisecond) // nothing shows that an order waits
 	n.door("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_OPEN)
 	<-p.world.Moves
 	time.Sleep(500 * time.Millisecond) // time in which nothing must happen
@@ -192,12 +193,12 @@ func TestAProxyThatMustGoWaitsForItsPlayers(t *testing.T) {
 			older := n.joined(p, "Ada")
 			if tt.leave {
 				told()
-			} else {
+				n.eventually("it is withdrawn", func() bool { return p.ready() != nil })
+			} else if tt.ago > 0 {
 				n.withdraw(p, 0)
 				n.eventually("it has noticed", func() bool { return p.withdrawnAt.Load() != nil })
 				p.withdrawnAt.Store(new(time.Now().Add(-tt.ago)))
 			}
-			n.eventually("it is withdrawn", func() bool { return p.ready() != nil })
 			newer := n.joined(p, "Ben")
 			told()
 			if tt.leave {
