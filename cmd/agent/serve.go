@@ -14,6 +14,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/dustin/go-humanize/english"
 	"github.com/google/uuid"
 	"k8s.io/utils/clock"
 
@@ -81,7 +82,7 @@ func (a aloud) Ask(ctx context.Context, ask *agentv1alpha1.Ask) (*agentv1alpha1.
 func wished(ask *agentv1alpha1.Ask) string {
 	switch ask := ask.GetAsk().(type) {
 	case *agentv1alpha1.Ask_AddBoost:
-		return fmt.Sprintf("a boost of %d servers", ask.AddBoost.GetReplicas())
+		return "a boost of " + english.Plural(int(ask.AddBoost.GetReplicas()), "server", "")
 	case *agentv1alpha1.Ask_EndBoost:
 		return fmt.Sprintf("the end of boost %q", ask.EndBoost.GetName())
 	case *agentv1alpha1.Ask_Retire:

@@ -191,7 +191,7 @@ var counted = []struct{ plural, singular string }{
 func inflect(fallback string, arguments []mcproto.Text) string {
 	parts := strings.Split(fallback, "%s")
 	for i, argument := range arguments[:min(len(arguments), len(parts)-1)] {
-		if argument.Text != "1" {
+		if argument.Text != "1" || strings.HasSuffix(parts[i], "/") {
 			continue
 		}
 		for _, noun := range counted {

@@ -71,6 +71,7 @@ func TestOneOfAThingIsInTheSingular(t *testing.T) {
 	for want, text := range map[string]mcproto.Text{
 		"11: 1 player, 1 free seat, 1 server":    Text(CommandListGroup, eleven, one, one, one),
 		"1: 11 players, 1 free seat, 11 servers": Text(CommandListGroup, one, eleven, one, eleven),
+		"  11: 1/1 players, 1 free seat, 11":     Text(CommandListServer, eleven, one, one, one, eleven),
 		"1 player is on this network:":           Text(CommandGlist, one),
 		"Players sent to 11: 1":                  Text(CommandSent, one, eleven),
 	} {
