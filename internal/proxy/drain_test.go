@@ -50,8 +50,7 @@ func TestADrainMovesEverybodyAndDisconnectsNobody(t *testing.T) {
 	if m := p.progress(); m == nil || m.GetRemaining() != 0 || m.GetWithoutSeat() != 0 {
 		t.Errorf("reported %v", m)
 	}
-	// A seat that one move compares is held, and another move at that moment counts it.
-	if b, c := len(n.servers["lobby-b"].Players()), len(n.servers["lobby-c"].Players()); b+c != players || max(b, c) > 52 {
+	if b, c := len(n.servers["lobby-b"].Players()), len(n.servers["lobby-c"].Players()); b != 50 || c != 50 {
 		t.Errorf("%d and %d", b, c)
 	}
 	for _, b := range bots {
@@ -191,14 +190,14 @@ func TestAProxyThatMustGoWaitsForItsPlayers(t *testing.T) {
 			go func() { ended <- p.Run(ctx) }()
 			n.publish()
 			older := n.joined(p, "Ada")
-			if tt.leave {
+			if tt.ago == 0 {
 				told()
-				n.eventually("it is withdrawn", func() bool { return p.ready() != nil })
-			} else if tt.ago > 0 {
+			} else {
 				n.withdraw(p, 0)
 				n.eventually("it has noticed", func() bool { return p.withdrawnAt.Load() != nil })
 				p.withdrawnAt.Store(new(time.Now().Add(-tt.ago)))
 			}
+			n.eventually("it is withdrawn", func() bool { return p.ready() != nil })
 			newer := n.joined(p, "Ben")
 			told()
 			if tt.leave {
