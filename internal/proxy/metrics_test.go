@@ -20,18 +20,27 @@ import (
 // value is that of one series.
 func (p *Proxy) value(t testing.TB, series string) float64 {
 	t.Helper()
+	text := p.sample(t, series)
+	if text == "" {
+		t.Fatalf("there is no %s", series)
+	}
+	value, err := strconv.ParseFloat(text, 64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return value
+}
+
+// sample is the value of a series as it is served; empty when there is none.
+func (p *Proxy) sample(t testing.TB, series string) string {
+	t.Helper()
 	_, body := p.get(t, "/metrics")
 	for line := range strings.Lines(body) {
 		if text, ok := strings.CutPrefix(strings.TrimSpace(line), series+" "); ok {
-			value, err := strconv.ParseFloat(text, 64)
-			if err != nil {
-				t.Fatal(err)
-			}
-			return value
+			return text
 		}
 	}
-	t.Fatalf("there is no %s", series)
-	return 0
+	return ""
 }
 
 func TestWhatPlayersDoIsCounted(t *testing.T) {

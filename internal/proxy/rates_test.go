@@ -22,20 +22,14 @@ import (
 // before it is counted.
 func (p *Proxy) shows(t testing.TB, line string) {
 	t.Helper()
-	name, _, _ := strings.Cut(line, " ")
-	got := "nothing"
+	series, want, _ := strings.Cut(line, " ")
+	var got string
 	for deadline := time.Now().Add(shortly); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		_, body := p.get(t, "/metrics")
-		for sample := range strings.Lines(body) {
-			if strings.HasPrefix(sample, name+" ") {
-				got = strings.TrimSpace(sample)
-			}
-		}
-		if got == line {
+		if got = p.sample(t, series); got == want {
 			return
 		}
 	}
-	t.Errorf("got %s, want %s", got, line)
+	t.Errorf("%s is %q, want %s", series, got, want)
 }
 
 // rationed is a proxy for whose rates no time passes: what an address has used up
@@ -62,11 +56,7 @@ func TestLoginsOfAnAddressAreRationed(t *testing.T) {
 		t.Errorf("got %q, want %q", got, why)
 	}
 	p.shows(t, `spawnery_proxy_refused_connections_total{limit="login_rate"} 1`)
-	// The client may read why before the proxy counts it.
-	n.eventually("it is counted", func() bool {
-		_, body := p.get(t, "/metrics")
-		return strings.Contains(body, `spawnery_proxy_logins_total{outcome="rate_limited"} 1`)
-	})
+	p.shows(t, `spawnery_proxy_logins_total{outcome="rate_limited"} 1`)
 	n.configure(func(s *agentv1alpha1.ProxySettings) { s.RateLimits.ExemptCidrs = []string{"127.0.0.1/32"} })
 	for i := range 30 {
 		n.bot(p, fmt.Sprint("Eve", i))
