@@ -123,14 +123,12 @@ func gatherOnline(t *testing.T) *stage.Crowd {
 	_, err := cluster.Kubectl(t.Context(), "", "apply", "-f", "testdata/online.yaml")
 	must(t, err)
 	t.Cleanup(func() {
-		ctx := context.WithoutCancel(t.Context())
 		if t.Failed() {
-			dump(ctx, online)
+			dump(context.WithoutCancel(t.Context()), online)
 		}
 		crowd.Leave()
 		complain(t, online)
-		_, err := cluster.Kubectl(ctx, "", "delete", "namespace", online, "--timeout="+soon.String())
-		must(t, err)
+		removeNetwork(t, online)
 	})
 	_, err = cluster.In(online).AwaitSize(t.Context(), hub, 3, soon)
 	must(t, err)
@@ -146,6 +144,24 @@ func gatherOnline(t *testing.T) *stage.Crowd {
 		return "it does", true
 	}))
 	return crowd
+}
+
+// removeNetwork deletes a namespace after its proxies. Kubernetes waits half the
+// grace period of a pod that takes five seconds to end, as an empty proxy does:
+// docs/explanation/drains.md.
+func removeNetwork(t *testing.T, namespace string) {
+	t.Helper()
+	ctx := context.WithoutCancel(t.Context())
+	for _, command := range [][]string{
+		{"delete", "proxygroups", "--all", "-n", namespace},
+		{"wait", "--for=delete", "pod", "-l", podspec.LabelRole + "=" + string(podspec.RoleProxy), "-n", namespace},
+		{"delete", "namespace", namespace},
+	} {
+		if _, err := cluster.Kubectl(ctx, "", append(command, "--timeout="+soon.String())...); err != nil {
+			left, _ := cluster.Kubectl(ctx, "", "get", "minecraft,pods", "-n", namespace)
+			t.Fatalf("%v; this is left:\n%s", err, left)
+		}
+	}
 }
 
 // clusterAddress is that of the proxies' Service.
