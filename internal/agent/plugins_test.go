@@ -73,13 +73,14 @@ func TestWhatAPluginSetsIsReportedAndTakenBack(t *testing.T) {
 
 func TestWhatAPluginSetOutlivesTheAgentAndEndsWithTheGame(t *testing.T) {
 	p := newPod(t)
-	manager := p.startManager()
 	game := p.startGame(p.game())
 	p.startAgent()
 	p.awaitReady()
 	p.plugin("PUT", local.PlayableSlotsPath, twelve)
 	p.stop()
 	<-p.ended
+	// Only now, so that no report is the first agent's.
+	manager := p.startManager()
 	p.startAgent()
 	restated := func(r *agentv1alpha1.ServerReport) bool { return r.GetPlayableSlots() == 12 && isReady(r) }
 	manager.awaitReport("another agent restates it", restated)
