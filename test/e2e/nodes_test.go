@@ -20,6 +20,8 @@ import (
 func TestADrainedNodeMovesItsPlayersAndDisconnectsNobody(t *testing.T) {
 	lendNodes(t)
 	crowd := gather(t)
+	// A proxy on that node leaves too, and the demo's waits only 20 seconds for its players.
+	patchProxies(t, edge, `{"spec":{"drain":{"timeoutSeconds":300}}}`)
 	_, err := crowd.JoinPeer(t.Context(), soon, "Nora")
 	must(t, err)
 	must(t, crowd.JoinBots(t.Context(), soon, bots(3)...))
