@@ -29,11 +29,12 @@ func TestAWorldOutlivesTheOperator(t *testing.T) {
 	})
 	for _, command := range [][]string{
 		{"delete", "servergroups,proxygroups,networks", "--all", "-n", stage.Namespace},
-		{"wait", "--for=delete", "pod", "--all", "-n", stage.Namespace, "--timeout=" + soon.String()},
+		// A Server outlasts its pod, and only the manager takes its finalizer away.
+		{"wait", "--for=delete", "pods,servers", "--all", "-n", stage.Namespace, "--timeout=" + soon.String()},
 		// It would go on asking for what it may no longer see.
 		{"delete", "deployment", stage.Manager, "-n", stage.SystemNamespace},
 		{"wait", "--for=delete", "pod", "--all", "-n", stage.SystemNamespace, "--timeout=" + soon.String()},
-		{"delete", "--ignore-not-found", "-k", filepath.Join(root, "test/demo/operator")},
+		{"delete", "--ignore-not-found", "-k", filepath.Join(root, "test/demo/operator"), "--timeout=" + soon.String()},
 	} {
 		_, err := cluster.Kubectl(t.Context(), "", command...)
 		must(t, err)
