@@ -157,9 +157,8 @@ func TestAWithdrawnProxyServesOnAndIsNotReady(t *testing.T) {
 	if status, _ := p.get(t, "/readyz"); status != http.StatusOK {
 		t.Errorf("taken back: %d", status)
 	}
-	if _, body := p.get(t, "/metrics"); !strings.Contains(body, "spawnery_proxy_players 1") || !strings.Contains(body, `spawnery_proxy_logins_total{outcome="in"} 1`) {
-		t.Errorf("metrics:\n%s", body)
-	}
+	p.shows(t, "spawnery_proxy_players 1")
+	p.shows(t, `spawnery_proxy_logins_total{outcome="in"} 1`)
 }
 
 // A proxy that is told to end, as Run's context says it.
