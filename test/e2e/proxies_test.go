@@ -127,9 +127,7 @@ func proxies(t *testing.T) []corev1.Pod {
 
 func scaleProxies(t *testing.T, replicas int) {
 	t.Helper()
-	patch := fmt.Sprintf(`{"spec":{"replicas":%d,"drain":{"timeoutSeconds":300}}}`, replicas)
-	_, err := cluster.Kubectl(t.Context(), "", "patch", "proxygroup", edge, "-n", stage.Namespace, "--type=merge", "-p", patch)
-	must(t, err)
+	patchProxies(t, edge, fmt.Sprintf(`{"spec":{"replicas":%d,"drain":{"timeoutSeconds":300}}}`, replicas))
 }
 
 func awaitProxies(ctx context.Context, ready int32) error {

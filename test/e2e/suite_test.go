@@ -92,16 +92,15 @@ func install(ctx context.Context) error {
 		return err
 	}
 	overlay := filepath.Join(root, "test/demo/operator")
-	for _, command := range [][]string{
+	err = kubectlInOrder(ctx, [][]string{
 		{"apply", "-k", overlay},
 		// A cluster that was kept may run another image of the same name.
 		{"rollout", "restart", "-n", stage.SystemNamespace, "deployment/" + stage.Manager},
 		{"rollout", "status", "-n", stage.SystemNamespace, "deployment/" + stage.Manager, "--timeout=90s"},
 		{"apply", "-k", filepath.Join(root, "test/demo")},
-	} {
-		if _, err := cluster.Kubectl(ctx, "", command...); err != nil {
-			return err
-		}
+	})
+	if err != nil {
+		return err
 	}
 	_, err = cluster.AwaitDoor(ctx, edge, soon)
 	return errors.Join(err, settle(ctx))
@@ -141,10 +140,15 @@ func settle(ctx context.Context) error {
 
 // settleAround makes everything as the overlay says, under those who play.
 func settleAround(ctx context.Context) error {
-	for _, command := range [][]string{
+	return kubectlInOrder(ctx, [][]string{
 		{"delete", "boosts", "-n", stage.Namespace, "--all"},
 		{"apply", "-k", filepath.Join(root, "test/demo")},
-	} {
+	})
+}
+
+// kubectlInOrder runs commands until one fails.
+func kubectlInOrder(ctx context.Context, commands [][]string) error {
+	for _, command := range commands {
 		if _, err := cluster.Kubectl(ctx, "", command...); err != nil {
 			return err
 		}

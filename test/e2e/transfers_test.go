@@ -152,15 +152,15 @@ func gatherOnline(t *testing.T) *stage.Crowd {
 func removeNetwork(t *testing.T, namespace string) {
 	t.Helper()
 	ctx := context.WithoutCancel(t.Context())
-	for _, command := range [][]string{
-		{"delete", "proxygroups", "--all", "-n", namespace},
-		{"wait", "--for=delete", "pod", "-l", podspec.LabelRole + "=" + string(podspec.RoleProxy), "-n", namespace},
-		{"delete", "namespace", namespace},
-	} {
-		if _, err := cluster.Kubectl(ctx, "", append(command, "--timeout="+soon.String())...); err != nil {
-			left, _ := cluster.Kubectl(ctx, "", "get", "minecraft,pods", "-n", namespace)
-			t.Fatalf("%v; this is left:\n%s", err, left)
-		}
+	timeout := "--timeout=" + soon.String()
+	err := kubectlInOrder(ctx, [][]string{
+		{"delete", "proxygroups", "--all", "-n", namespace, timeout},
+		{"wait", "--for=delete", "pod", "-l", podspec.LabelRole + "=" + string(podspec.RoleProxy), "-n", namespace, timeout},
+		{"delete", "namespace", namespace, timeout},
+	})
+	if err != nil {
+		left, _ := cluster.Kubectl(ctx, "", "get", "minecraft,pods", "-n", namespace)
+		t.Fatalf("%v; this is left:\n%s", err, left)
 	}
 }
 

@@ -27,7 +27,7 @@ func TestAWorldOutlivesTheOperator(t *testing.T) {
 			}
 		}
 	})
-	for _, command := range [][]string{
+	must(t, kubectlInOrder(t.Context(), [][]string{
 		{"delete", "servergroups,proxygroups,networks", "--all", "-n", stage.Namespace},
 		// A Server outlasts its pod, and only the manager takes its finalizer away.
 		{"wait", "--for=delete", "pods,servers", "--all", "-n", stage.Namespace, "--timeout=" + soon.String()},
@@ -35,10 +35,7 @@ func TestAWorldOutlivesTheOperator(t *testing.T) {
 		{"delete", "deployment", stage.Manager, "-n", stage.SystemNamespace},
 		{"wait", "--for=delete", "pod", "--all", "-n", stage.SystemNamespace, "--timeout=" + soon.String()},
 		{"delete", "--ignore-not-found", "-k", filepath.Join(root, "test/demo/operator"), "--timeout=" + soon.String()},
-	} {
-		_, err := cluster.Kubectl(t.Context(), "", command...)
-		must(t, err)
-	}
+	}))
 	sameClaim(t, claim)
 	must(t, install(t.Context()))
 	sameClaim(t, claim)
