@@ -2,7 +2,11 @@
 
 package mcproto
 
-import "fmt"
+import (
+	"bytes"
+	"fmt"
+	"slices"
+)
 
 // Node flags and parser of the command tree.
 const (
@@ -22,38 +26,95 @@ const (
 )
 
 // InjectCommands adds literals to the root of a command tree, each with one
-// greedy argument whose suggestions the client asks for. Only the root node is
-// parsed, which makes this work whatever argument types a version has; servers
-// write the root first, and a tree that does not is ErrMalformed.
+// greedy argument whose suggestions the client asks for. Only the root is parsed,
+// so this works with the argument types of any version or mod. The root must be
+// the first node, as vanilla writes it, or the last, as Minestom df979d6 does
+// (GraphConverter.java). Any other tree is ErrMalformed.
 func InjectCommands(tree []byte, literals ...string) ([]byte, error) {
 	r := NewReader(tree)
-	count := r.Count(1)
+	count := int32(r.Count(1))
+	if count == 0 || count > maxCommandNodes {
+		return nil, fmt.Errorf("%w: a command tree of %d nodes in %d bytes", ErrMalformed, count, len(tree))
+	}
+	added, indexes := commandNodes(count, literals)
+	total := count + int32(2*len(literals))
+	if children, others, ok := leadingRoot(r.Rest()); ok {
+		w := NewWriter().VarInt(total).Raw(rootNode(append(children, indexes...))...)
+		return w.Raw(others...).Raw(added...).VarInt(0).Bytes(), nil
+	}
+	if children, nodes, ok := trailingRoot(r.Rest(), count-1); ok {
+		// The old root keeps its index, because other nodes may redirect to it.
+		w := NewWriter().VarInt(total + 1).Raw(nodes...).Raw(added...)
+		return w.Raw(rootNode(append(children, indexes...))...).VarInt(total).Bytes(), nil
+	}
+	return nil, fmt.Errorf("%w: the command tree neither begins nor ends with its root", ErrMalformed)
+}
+
+// commandNodes encodes an argument and a literal for each command, numbered from
+// first, and returns the indexes of the literals.
+func commandNodes(first int32, literals []string) ([]byte, []int32) {
+	w, indexes := NewWriter(), make([]int32, len(literals))
+	for i, literal := range literals {
+		argument := first + int32(2*i)
+		w.Raw(nodeArgument | nodeExecutable | nodeHasSuggestions).VarInt(0).String("args")
+		w.VarInt(parserString).VarInt(stringGreedy).String(suggestionsServer)
+		w.Raw(nodeLiteral | nodeExecutable).VarInt(1).VarInt(argument).String(literal)
+		indexes[i] = argument + 1
+	}
+	return w.Bytes(), indexes
+}
+
+func rootNode(children []int32) []byte {
+	w := NewWriter().Raw(nodeRoot).VarInt(int32(len(children)))
+	for _, child := range children {
+		w.VarInt(child)
+	}
+	return w.Bytes()
+}
+
+// leadingRoot takes the nodes of a tree with the root's index after them. If the
+// root is the first node, it returns its children and the other nodes.
+func leadingRoot(body []byte) ([]int32, []byte, bool) {
+	nodes, isFirst := bytes.CutSuffix(body, []byte{0})
+	r := NewReader(nodes)
 	flags := r.Byte()
 	children := make([]int32, r.Count(1))
 	for i := range children {
 		children[i] = r.VarInt()
 	}
-	nodes := r.Rest()
-	if err := r.Err(); err != nil {
-		return nil, err
-	}
-	if flags&(nodeTypeMask|nodeRedirect) != nodeRoot || count == 0 || count > maxCommandNodes || len(nodes) == 0 || nodes[len(nodes)-1] != 0 {
-		return nil, fmt.Errorf("%w: the command tree does not begin with its root", ErrMalformed)
-	}
-	nodes = nodes[:len(nodes)-1]
+	return children, r.Rest(), isFirst && r.Err() == nil && flags&(nodeTypeMask|nodeRedirect) == nodeRoot
+}
 
-	w := NewWriter().VarInt(int32(count + 2*len(literals))).Raw(flags).VarInt(int32(len(children) + len(literals)))
-	for _, child := range children {
-		w.VarInt(child)
+// trailingRoot takes the same. If the root is the last node, it returns its
+// children and all nodes. It reads backwards: every node of such a tree follows
+// its children, so their indexes ascend. The children 0, 1, 2 also read as a root
+// with the one child 2, which is why the longest reading wins.
+func trailingRoot(body []byte, last int32) ([]int32, []byte, bool) {
+	nodes, isLast := bytes.CutSuffix(body, AppendVarInt(nil, last))
+	var children []int32
+	longest := -1
+	for unread, above := nodes, last; ; {
+		rest, value, ok := cutLastVarInt(unread)
+		if ok && int(value) == len(children) && bytes.HasSuffix(rest, []byte{nodeRoot}) {
+			longest = len(children)
+		}
+		if !ok || value < 0 || value >= above {
+			break
+		}
+		children, unread, above = append(children, value), rest, value
 	}
-	for i := range literals {
-		w.VarInt(int32(count + 2*i))
+	children = children[:max(longest, 0)]
+	slices.Reverse(children)
+	return children, nodes, isLast && last > 0 && longest >= 0
+}
+
+// cutLastVarInt splits off the varint at the end of b. The byte before that varint
+// must have its high bit clear, as the last byte of another varint has.
+func cutLastVarInt(b []byte) ([]byte, int32, bool) {
+	start := max(len(b)-1, 0)
+	for start > 0 && b[start-1]&0x80 != 0 {
+		start--
 	}
-	w.Raw(nodes...)
-	for i, literal := range literals {
-		w.Raw(nodeLiteral | nodeExecutable).VarInt(1).VarInt(int32(count + 2*i + 1)).String(literal)
-		w.Raw(nodeArgument | nodeExecutable | nodeHasSuggestions).VarInt(0).String("args")
-		w.VarInt(parserString).VarInt(stringGreedy).String(suggestionsServer)
-	}
-	return w.VarInt(0).Bytes(), nil
+	value, n := ParseVarInt(b[start:])
+	return b[:start], value, n > 0
 }

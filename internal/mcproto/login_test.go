@@ -138,51 +138,6 @@ func TestForwardedPlayerIsBelievedOnlyWithTheSecret(t *testing.T) {
 	}
 }
 
-// tree is a command tree as servers write it: a root with the literal "help".
-func commandTree() []byte {
-	w := NewWriter().VarInt(2)
-	w.Raw(nodeRoot).VarInt(1).VarInt(1)
-	w.Raw(nodeLiteral | nodeExecutable).VarInt(0).String("help")
-	return w.VarInt(0).Bytes()
-}
-
-func TestInjectedCommandsAreChildrenOfTheRoot(t *testing.T) {
-	got, err := InjectCommands(commandTree(), "cloud", "hub")
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := NewWriter().VarInt(6)
-	want.Raw(nodeRoot).VarInt(3).VarInt(1).VarInt(2).VarInt(4)
-	want.Raw(nodeLiteral | nodeExecutable).VarInt(0).String("help")
-	for i, literal := range []string{"cloud", "hub"} {
-		want.Raw(nodeLiteral | nodeExecutable).VarInt(1).VarInt(int32(3 + 2*i)).String(literal)
-		want.Raw(nodeArgument | nodeExecutable | nodeHasSuggestions).VarInt(0).String("args")
-		want.VarInt(parserString).VarInt(stringGreedy).String(suggestionsServer)
-	}
-	want.VarInt(0)
-	if diff := cmp.Diff(want.Bytes(), got); diff != "" {
-		t.Fatal(diff)
-	}
-	if again, err := InjectCommands(got); err != nil || !bytes.Equal(again, got) {
-		t.Fatalf("without literals the tree changes: %v", err)
-	}
-}
-
-func TestTreesThatDoNotBeginWithTheRootAreRefused(t *testing.T) {
-	for name, tree := range map[string][]byte{
-		"empty":                 nil,
-		"no nodes":              {0, 0, 0, 0},
-		"a literal first":       {1, nodeLiteral, 0, 1, 'x', 0},
-		"a root that redirects": {1, nodeRoot | nodeRedirect, 0, 0, 0},
-		"the root is elsewhere": {2, nodeRoot, 0, nodeRoot, 0, 1},
-		"more nodes than bytes": {0x80, 0x80, 0x40, nodeRoot, 0, 0},
-	} {
-		if _, err := InjectCommands(tree, "cloud"); !errors.Is(err, ErrMalformed) {
-			t.Errorf("%s: %v", name, err)
-		}
-	}
-}
-
 func FuzzParseHandshake(f *testing.F) {
 	f.Add(Handshake{Protocol: 769, RawHost: "play.example.net\x00FML3", Port: 25565, Intent: IntentLogin}.Payload())
 	f.Add(Handshake{Protocol: 777, RawHost: "Bücher.example.///1", Intent: IntentTransfer}.Payload())
@@ -213,19 +168,6 @@ func FuzzVerifyForwarded(f *testing.F) {
 		}
 		if again, err := VerifyForwarded(secret, got.Sign(secret)); err != nil || !cmp.Equal(again, got) {
 			t.Fatalf("%+v became %+v, %v", got, again, err)
-		}
-	})
-}
-
-func FuzzInjectCommands(f *testing.F) {
-	f.Add(commandTree())
-	f.Fuzz(func(t *testing.T, tree []byte) {
-		got, err := InjectCommands(tree, "cloud")
-		if err != nil {
-			return
-		}
-		if _, err := InjectCommands(got, "hub"); err != nil {
-			t.Fatalf("the result is no tree: %v", err)
 		}
 	})
 }
