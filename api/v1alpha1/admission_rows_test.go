@@ -638,6 +638,12 @@ func gameServerRows() map[string]admissionRow {
 			reject: `spec: {server: {properties: {management-server-port: "1"}}}`,
 			want:   "spec.server.properties: Invalid value: server-port, server-ip, online-mode, max-players, enable-status, prevent-proxy-connections, accepts-transfers, network-compression-threshold and management-server-* belong to the operator",
 		},
+		"the management server is enabled or disabled": {
+			base:   "ephemeral",
+			accept: `spec: {server: {managementServer: Disabled}}`,
+			reject: `spec: {server: {managementServer: Paused}}`,
+			want:   `spec.server.managementServer: Unsupported value: "Paused": supported values: "Enabled", "Disabled"`,
+		},
 		"a user has a known policy": {
 			base:   "ephemeral",
 			accept: `spec: {server: {user: {policy: Namespace}}}`,
@@ -685,7 +691,7 @@ func environmentRows() map[string]admissionRow {
 			base:   "ephemeral",
 			accept: `spec: {env: [{name: RCON_PASSWORD}]}`,
 			reject: `spec: {env: [{name: MANAGEMENT_SERVER_SECRET}]}`,
-			want:   "spec.env[0]: Invalid value: names beginning MANAGEMENT_SERVER_ belong to the operator: its agent uses the management protocol",
+			want:   "spec.env[0]: Invalid value: names beginning MANAGEMENT_SERVER_ belong to the operator: its agent uses the management protocol; spec.server.managementServer turns it off",
 		},
 		"a variable with a field of its own is refused": {
 			base:   "ephemeral",

@@ -170,6 +170,19 @@ const (
 	ForwardingNone Forwarding = "None"
 )
 
+// ManagementServer says whether the game runs Minecraft's management server.
+//
+// +kubebuilder:validation:Enum=Enabled;Disabled
+type ManagementServer string
+
+const (
+	// ManagementServerEnabled lets the agent count players, save the world and
+	// stop the game through the management server.
+	ManagementServerEnabled ManagementServer = "Enabled"
+	// ManagementServerDisabled turns the management server off.
+	ManagementServerDisabled ManagementServer = "Disabled"
+)
+
 // TemplateMode says what becomes of files that are there already.
 //
 // +kubebuilder:validation:Enum=IfMissing;Always
@@ -278,6 +291,15 @@ type GameServer struct {
 	// +optional
 	// +default="Velocity"
 	Forwarding Forwarding `json:"forwarding,omitempty"`
+
+	// managementServer is Enabled or Disabled. The agent uses the management
+	// server of Minecraft 1.21.9 and later to count players, save the world and
+	// stop the game. With Disabled it counts by server list ping, and the game
+	// must save and stop on SIGTERM. Use Disabled for Folia. A change replaces
+	// the servers. Default: Enabled.
+	//
+	// +optional
+	ManagementServer ManagementServer `json:"managementServer,omitempty"`
 
 	// acceptEula accepts Minecraft's end user licence agreement
 	// (https://aka.ms/MinecraftEULA) in the owner's name. Without it only an

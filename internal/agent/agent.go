@@ -102,8 +102,12 @@ func New(cfg Config) (*Agent, error) {
 	a.state.recall(kept)
 	a.beyond = newBeyond(a.clock, a.changed)
 	a.ledger = ledger.New(cfg.Spec.Server, a.state.limits())
+	managementPort := cfg.Spec.ManagementPort()
+	if cfg.Spec.ManagementDisabled {
+		managementPort = 0
+	}
 	a.watcher = players.New(players.Config{
-		Host: cfg.GameHost, Port: cfg.Spec.Port, ManagementPort: cfg.Spec.ManagementPort(),
+		Host: cfg.GameHost, Port: cfg.Spec.Port, ManagementPort: managementPort,
 		Secret: cfg.ManagementSecret, Protocol: protocols.Newest().Number,
 		Clock: a.clock, OnObservation: a.observed,
 	})

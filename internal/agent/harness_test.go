@@ -10,10 +10,13 @@ import (
 	"net/http"
 	"os"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr"
+	"github.com/go-logr/logr/funcr"
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/agent"
@@ -47,11 +50,31 @@ type pod struct {
 	channel channelclient.Config
 	// runDir outlives an agent.
 	runDir string
+	// log holds the messages that the agent has logged.
+	log *logLines
 	// base of the agent's own port.
 	base string
 	// stop ends the agent, ended is closed when it has.
 	stop  context.CancelFunc
 	ended chan struct{}
+}
+
+// logLines collects a log.
+type logLines struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (l *logLines) add(_, line string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.text.WriteString(line + "\n")
+}
+
+func (l *logLines) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.String()
 }
 
 func newPod(t *testing.T) *pod {
@@ -60,6 +83,7 @@ func newPod(t *testing.T) *pod {
 	return &pod{
 		t: t, clock: clock.RealClock{}, managementSecret: managementSecret, runDir: t.TempDir(),
 		forwardingSecrets: []string{forwardingSecret},
+		log:               &logLines{},
 		ip:                fmt.Sprintf("127.%d.%d.%d", 60+os.Getpid()%100, n/250, n%250+1),
 		spec: serverspec.Spec{
 			Server: "lobby-ab2c", Group: "lobby", Flavor: serverspec.FlavorPaper,
@@ -123,7 +147,7 @@ func (p *pod) startAgent() {
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(logr.NewContext(context.Background(), funcr.New(p.log.add, funcr.Options{})))
 	p.base, p.stop, p.ended = "http://"+listener.Addr().String(), cancel, make(chan struct{})
 	go func() {
 		defer close(p.ended)

@@ -121,15 +121,16 @@ func (s *state) forwardingProblem() string {
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_ONLINE_MODE:
 		return "the game authenticates players by itself: set online-mode to false in server.properties; " + changed
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_ACTIVE:
-		const anybody = "the game does not ask for forwarding, so that anybody could be anybody: "
+		const cause = "the game does not ask for forwarding"
+		const setType = cause + ". With itzg/minecraft-server, whose default is vanilla, set TYPE in spec.env, for example to "
 		switch s.spec.Flavor {
 		case serverspec.FlavorPaper:
-			return anybody + "set proxies.velocity.enabled to true in config/paper-global.yml; " + changed
+			return setType + "PAPER. Otherwise the image changed a prepared file: set proxies.velocity.enabled to true in config/paper-global.yml"
 		case serverspec.FlavorFabric:
-			return anybody + "install the mod FabricProxy-Lite in the image or its volume; prepare wrote the secret to config/FabricProxy-Lite.toml"
+			return setType + "FABRIC. Then install the mod FabricProxy-Lite; prepare wrote the secret to config/FabricProxy-Lite.toml"
 		case serverspec.FlavorVanilla, serverspec.FlavorCustom:
 		}
-		return anybody + "switch Velocity's forwarding on in the game's own settings, or set spec.server.forwarding to None"
+		return cause + ": switch Velocity's forwarding on in the game's own settings, or set spec.server.forwarding to None"
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_UNSPECIFIED:
 	}
 	if s.forwarding.refusal != "" {

@@ -183,3 +183,15 @@ func TestAReportOfNothingKnownHasNoSample(t *testing.T) {
 		t.Errorf("forwarding %v, want %v", got, notWanted)
 	}
 }
+
+func TestAGameWithoutForwardingIsAdvisedToSetTheImagesType(t *testing.T) {
+	// The manager cuts a longer message off.
+	const maxDetail = 256
+	for flavor, want := range map[serverspec.Flavor]string{serverspec.FlavorPaper: "PAPER", serverspec.FlavorFabric: "FABRIC"} {
+		s := state{spec: lobby(), forwarding: forwarding{state: notActive}}
+		s.spec.Flavor = flavor
+		if got := s.forwardingProblem(); !strings.Contains(got, "set TYPE in spec.env, for example to "+want) || len(got) > maxDetail {
+			t.Errorf("%s: the message has %d characters: %s", flavor, len(got), got)
+		}
+	}
+}

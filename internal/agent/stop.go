@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/subtle"
 	"errors"
-	"fmt"
 	"net/http"
 	"sync"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/agent/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
+	"github.com/spawnery/spawnery-operator/internal/msmp"
 )
 
 // saveWithin bounds a save that the manager ordered: it waits 30 s.
@@ -63,12 +63,15 @@ func (a *Agent) stopGame(ctx context.Context) {
 	a.change(func(s *state) { s.stopping = true })
 	// A game that does not finish its save in half of the time is told to stop
 	// all the same: it does both in order, and saves again as it stops.
-	err := a.save(ctx, budget/2)
-	if errors.Is(err, players.ErrNoManagement) && !a.watcher.Managed() {
+	switch err := a.save(ctx, budget/2); {
+	case err == nil:
+		log.Info("the world was saved before the stop")
+	case errors.Is(err, players.ErrNoManagement) && !a.watcher.Managed():
 		log.Info("the game is stopped by its signal", "cause", err.Error())
 		return
+	default:
+		log.Info("the world was not saved before the stop", "cause", err.Error())
 	}
-	log.Info("the world was saved before the stop", "error", fmt.Sprint(err))
 	if err := a.tellToStop(ctx); err != nil {
 		log.Info("the game is stopped by its signal", "cause", err.Error())
 		return
@@ -82,13 +85,17 @@ func (a *Agent) stopGame(ctx context.Context) {
 
 // tellToStop tells the game until it has understood or gone: a connection that
 // waits long for a game that saves may be taken for dead, and made anew, and an
-// image whose first process hears no signal has no other way to stop.
+// image whose first process hears no signal has no other way to stop. It
+// gives up on a game that refuses: the signal then leaves it the most time to save.
 func (a *Agent) tellToStop(ctx context.Context) error {
 	for {
 		s, moved := a.look()
 		err := a.watcher.Stop(ctx)
 		if err == nil || s.game.Presence == players.Absent {
 			return nil
+		}
+		if msmp.IsRefused(err) || !a.watcher.Managed() {
+			return err
 		}
 		select {
 		case <-ctx.Done():

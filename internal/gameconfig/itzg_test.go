@@ -74,6 +74,7 @@ func TestAnImageThatSetsPropertiesFromVariablesUndoesNothing(t *testing.T) {
 		"as it comes":        func(*serverspec.Spec) {},
 		"another port":       func(s *serverspec.Spec) { s.Port, s.MaxPlayers = 25585, 7 },
 		"without forwarding": func(s *serverspec.Spec) { s.Forwarding = serverspec.ForwardingNone },
+		"without management": func(s *serverspec.Spec) { s.ManagementDisabled = true },
 	} {
 		t.Run(name, func(t *testing.T) {
 			spec := lobby()

@@ -69,7 +69,7 @@ func fixedProperties(spec serverspec.Spec, secrets Secrets) []setting {
 		{"prevent-proxy-connections", "false"},
 		{"accepts-transfers", "false"},
 		{"network-compression-threshold", strconv.Itoa(CompressionThreshold)},
-		{"management-server-enabled", "true"},
+		{"management-server-enabled", strconv.FormatBool(!spec.ManagementDisabled)},
 		{"management-server-host", managementHost},
 		{"management-server-port", strconv.Itoa(int(spec.ManagementPort()))},
 		{"management-server-secret", secrets.Management},

@@ -22,7 +22,7 @@ func RefusedProperties() []Refusal {
 		{"prevent-proxy-connections", "players come through proxies"},
 		{"accepts-transfers", "players come through proxies"},
 		{"network-compression-threshold", "proxies and servers share one"},
-		{"management-server-*", "the agent counts, saves and stops with it"},
+		{"management-server-*", "the agent uses it; spec.server.managementServer turns it off"},
 	}
 }
 
@@ -56,7 +56,7 @@ func RefusedVariables() []Refusal {
 		{"PREVENT_PROXY_CONNECTIONS", "players come through proxies"},
 		{"ACCEPTS_TRANSFERS", "players come through proxies"},
 		{"NETWORK_COMPRESSION_THRESHOLD", "proxies and servers share one"},
-		{"MANAGEMENT_SERVER_*", "the agent counts, saves and stops with it"},
+		{"MANAGEMENT_SERVER_*", "the agent uses it; spec.server.managementServer turns it off"},
 		{"STOP_DURATION", "use spec.terminationGracePeriodSeconds"},
 		{"ENABLE_AUTOPAUSE", "a paused process answers nobody; use scaling.minReplicas"},
 		{"ENABLE_AUTOSTOP", "servers are stopped by the operator; use scaling"},

@@ -8,6 +8,7 @@ package gameconfig
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/serverspec"
 )
@@ -40,7 +41,7 @@ func Variables(spec serverspec.Spec, memory Memory) []Variable {
 		{"ONLINE_MODE", "FALSE"},
 		{"MAX_PLAYERS", strconv.Itoa(int(spec.MaxPlayers))},
 		{"ENABLE_STATUS", "TRUE"},
-		{"MANAGEMENT_SERVER_ENABLED", "TRUE"},
+		{"MANAGEMENT_SERVER_ENABLED", strings.ToUpper(strconv.FormatBool(!spec.ManagementDisabled))},
 		{"MANAGEMENT_SERVER_HOST", managementHost},
 		{"MANAGEMENT_SERVER_PORT", strconv.Itoa(int(spec.ManagementPort()))},
 		{"MANAGEMENT_SERVER_TLS_ENABLED", "FALSE"},

@@ -95,3 +95,14 @@ func TestNoOwnerCanSetWhatWePass(t *testing.T) {
 		}
 	}
 }
+
+func TestTheManagementServerCanBeTurnedOff(t *testing.T) {
+	spec := lobby()
+	spec.ManagementDisabled = true
+	if got := passed(spec, gameconfig.Memory{})["MANAGEMENT_SERVER_ENABLED"]; got != "FALSE" {
+		t.Errorf("MANAGEMENT_SERVER_ENABLED = %q, want FALSE", got)
+	}
+	if file := render(t, spec, t.TempDir())["server.properties"]; !strings.Contains(file, "management-server-enabled=false\n") {
+		t.Errorf("server.properties leaves the management server on:\n%s", file)
+	}
+}

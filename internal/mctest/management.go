@@ -13,6 +13,7 @@ import (
 	"log"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -36,6 +37,11 @@ type management struct {
 
 	mu    sync.Mutex
 	peers map[*managementPeer]struct{}
+	// refusal is the answer to the methods in refused.
+	refusal *jsonrpc2.Error
+	refused []msmp.Method
+	// calls counts the requests for each method.
+	calls map[msmp.Method]int
 }
 
 // managementPeer is one client. Notifications wait in a queue: a client that
@@ -63,6 +69,7 @@ func startManagement(ctx context.Context, s *Server, settings ManagementSettings
 	m := &management{
 		server: s, secret: settings.Secret, listener: listener,
 		closing: make(chan struct{}), peers: make(map[*managementPeer]struct{}),
+		calls: make(map[msmp.Method]int),
 	}
 	ctx = context.WithoutCancel(ctx)
 	m.http = &http.Server{
@@ -158,13 +165,47 @@ func (m *management) Handle(ctx context.Context, conn *jsonrpc2.Conn, req *jsonr
 	default:
 		_ = conn.Reply(ctx, req.ID, result)
 	}
-	if msmp.Method(req.Method) == msmp.MethodStop {
+	if msmp.Method(req.Method) == msmp.MethodStop && err == nil {
 		// Only now: the stop closes this connection.
 		m.server.Stop()
 	}
 }
 
+// RefuseManagement answers the methods with a JSON-RPC error from now on, in
+// place of those of an earlier call. Folia answers with CodeInternalError, and
+// Minecraft 26.2 with CodeInvalidRequest until its server is created.
+func (s *Server) RefuseManagement(code int64, methods ...msmp.Method) {
+	s.admin.mu.Lock()
+	defer s.admin.mu.Unlock()
+	s.admin.refusal, s.admin.refused = &jsonrpc2.Error{Code: code, Message: "Refused"}, methods
+}
+
+// ManagementCalls is the number of requests for a method so far.
+func (s *Server) ManagementCalls(method msmp.Method) int {
+	s.admin.mu.Lock()
+	defer s.admin.mu.Unlock()
+	return s.admin.calls[method]
+}
+
+// admit counts a request and returns its error if the method is refused.
+func (m *management) admit(method msmp.Method) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.calls[method]++
+	if slices.Contains(m.refused, method) {
+		return m.refusal
+	}
+	return nil
+}
+
 func (m *management) call(method msmp.Method, params *json.RawMessage) (any, error) {
+	if err := m.admit(method); err != nil {
+		return nil, err
+	}
+	return m.execute(method, params)
+}
+
+func (m *management) execute(method msmp.Method, params *json.RawMessage) (any, error) {
 	if method != msmp.MethodSave && method != msmp.MethodDiscover {
 		// The save waits for its turn by itself.
 		m.server.thread.Lock()

@@ -101,6 +101,20 @@ func (c *Client) call(ctx context.Context, method Method, params, result any) er
 	return nil
 }
 
+// IsRefused reports whether the server answered a call with an error.
+func IsRefused(err error) bool {
+	_, refused := errors.AsType[*jsonrpc2.Error](err)
+	return refused
+}
+
+// IsTooEarly reports whether a call was refused because the game is still
+// starting. Minecraft 26.2 opens the port before it creates its server, and
+// answers "invalid request" until then (jsonrpc/Connection.java).
+func IsTooEarly(err error) bool {
+	refusal, refused := errors.AsType[*jsonrpc2.Error](err)
+	return refused && refusal.Code == jsonrpc2.CodeInvalidRequest
+}
+
 // notifier turns requests of the server into notifications. jsonrpc2 handles
 // one message after the other, which keeps the order.
 type notifier func(Notification)

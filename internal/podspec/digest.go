@@ -42,6 +42,8 @@ func Digest(in Inputs) string {
 		Ports:        in.ports,
 		GraceSeconds: unless(in.graceSeconds, defaultGraceSeconds),
 		RestartedAt:  in.restartedAt,
+
+		ManagementServer: unless(in.managementServer, v1alpha1.ManagementServerEnabled),
 	}
 	return document.sum()
 }
@@ -102,6 +104,8 @@ type serverDigest struct {
 	Ports        []v1alpha1.ServerPort    `json:"ports,omitempty"`
 	GraceSeconds int32                    `json:"graceSeconds,omitempty"`
 	RestartedAt  string                   `json:"restartedAt,omitempty"`
+
+	ManagementServer v1alpha1.ManagementServer `json:"managementServer,omitempty"`
 }
 
 func newSharedDigest(in shared) digestDocument {

@@ -94,6 +94,9 @@ func serverChoices() map[string]choice {
 		"server.dataDir":                reaches(func(s *v1alpha1.ServerGroupSpec) { s.Server.DataDir = "/changed" }),
 		"server.port":                   reaches(func(s *v1alpha1.ServerGroupSpec) { s.Server.Port = 4321 }),
 		"server.forwarding":             reaches(func(s *v1alpha1.ServerGroupSpec) { s.Server.Forwarding = "Changed" }),
+		"server.managementServer": reaches(func(s *v1alpha1.ServerGroupSpec) {
+			s.Server.ManagementServer = v1alpha1.ManagementServerDisabled
+		}),
 		"server.acceptEula": reaches(func(s *v1alpha1.ServerGroupSpec) {
 			s.Server.AcceptEULA = new(s.Server.AcceptEULA == nil || !*s.Server.AcceptEULA)
 		}),
@@ -384,4 +387,11 @@ func TestAnAnnotationThatIsNotChosenAnyMoreIsTakenOff(t *testing.T) {
 		"metallb.io/address-pool", "service.beta.kubernetes.io/aws-load-balancer-type", "spawnery.cloud/chosen-annotations",
 	})
 	compare(t, podspec.Unchosen(podspec.BuildService(group), podspec.BuildService(group)), nil)
+}
+
+func TestAnEnabledManagementServerIsTheDefaultOfTheDigest(t *testing.T) {
+	network, group := load[v1alpha1.Network](t, "network"), load[v1alpha1.ServerGroup](t, "lobby")
+	unset := podspec.Digest(podspec.ResolveServer(network, group))
+	group.Spec.Server.ManagementServer = v1alpha1.ManagementServerEnabled
+	compare(t, unset, podspec.Digest(podspec.ResolveServer(network, group)))
 }

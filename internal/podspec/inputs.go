@@ -38,6 +38,8 @@ type Inputs struct {
 	forwarding v1alpha1.Forwarding
 	acceptEULA bool
 	properties map[string]string
+	// managementServer is Enabled where the owner chose nothing.
+	managementServer v1alpha1.ManagementServer
 	// template has every layer's mode filled in.
 	template []v1alpha1.TemplateLayer
 	// user is complete: with the policy Fixed no number in it is 0.
@@ -106,6 +108,8 @@ func ResolveServer(network *v1alpha1.Network, group *v1alpha1.ServerGroup) Input
 		ports:        declaredPorts(spec.Ports),
 		graceSeconds: cmp.Or(spec.TerminationGracePeriodSeconds, defaultGraceSeconds),
 		restartedAt:  group.Annotations[v1alpha1.AnnotationRestartedAt],
+
+		managementServer: cmp.Or(server.ManagementServer, v1alpha1.ManagementServerEnabled),
 	}
 }
 

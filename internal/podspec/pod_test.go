@@ -281,3 +281,17 @@ func encode(t *testing.T, object any) string {
 
 func isTrue(value *bool) bool  { return value != nil && *value }
 func isFalse(value *bool) bool { return value != nil && !*value }
+
+func TestADisabledManagementServerReachesTheGameAndTheAgent(t *testing.T) {
+	group := load[v1alpha1.ServerGroup](t, "lobby")
+	group.Spec.Server.ManagementServer = v1alpha1.ManagementServerDisabled
+	pod := serverPod(t, load[v1alpha1.Network](t, "network"), group)
+	if want := (corev1.EnvVar{Name: "MANAGEMENT_SERVER_ENABLED", Value: "FALSE"}); !slices.Contains(pod.Spec.Containers[0].Env, want) {
+		t.Errorf("the game has the variables %v, want %v", pod.Spec.Containers[0].Env, want)
+	}
+	for _, container := range pod.Spec.InitContainers {
+		if spec, err := serverspec.Decode([]byte(container.Env[0].Value)); err != nil || !spec.ManagementDisabled {
+			t.Errorf("%s gets the spec %+v, %v", container.Name, spec, err)
+		}
+	}
+}

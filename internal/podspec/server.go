@@ -93,6 +93,8 @@ func agentSpec(in Inputs, runtime Runtime) serverspec.Spec {
 		GraceSeconds: in.graceSeconds,
 		StopToken:    runtime.StopToken,
 		Layers:       agentLayers(in.template),
+
+		ManagementDisabled: in.managementServer == v1alpha1.ManagementServerDisabled,
 	}
 }
 

@@ -259,7 +259,8 @@ spec:
                   - message: names beginning SPAWNERY_ belong to the operator
                     rule: '!self.name.startsWith(''SPAWNERY_'')'
                   - message: 'names beginning MANAGEMENT_SERVER_ belong to the operator:
-                      its agent uses the management protocol'
+                      its agent uses the management protocol; spec.server.managementServer
+                      turns it off'
                     rule: '!self.name.startsWith(''MANAGEMENT_SERVER_'')'
                   - messageExpression: 'self.name + '' is not yours to set: '' + {''EULA'':
                       ''use server.acceptEula'', ''SERVER_PORT'': ''use server.port'',
@@ -1173,6 +1174,17 @@ spec:
                     enum:
                     - Velocity
                     - None
+                    type: string
+                  managementServer:
+                    description: |-
+                      managementServer is Enabled or Disabled. The agent uses the management
+                      server of Minecraft 1.21.9 and later to count players, save the world and
+                      stop the game. With Disabled it counts by server list ping, and the game
+                      must save and stop on SIGTERM. Use Disabled for Folia. A change replaces
+                      the servers. Default: Enabled.
+                    enum:
+                    - Enabled
+                    - Disabled
                     type: string
                   overlayEnv:
                     description: |-

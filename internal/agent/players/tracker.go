@@ -67,6 +67,8 @@ const (
 	managementConnected
 	managementUnreachable
 	managementUnauthorized
+	// managementFailing: the game is connected and answers its status with an error.
+	managementFailing
 )
 
 // tracker makes one picture of what two ways of asking bring in. It has no
@@ -89,7 +91,7 @@ type tracker struct {
 // connected and silent a ping proves nothing: the game's network threads
 // answer it long after the game itself hangs.
 func (t *tracker) mayPing() bool {
-	return t.management == managementUnreachable || t.management == managementUnauthorized
+	return t.management == managementUnreachable || t.management == managementUnauthorized || t.management == managementFailing
 }
 
 func (t *tracker) managementOpened() {
@@ -107,6 +109,14 @@ func (t *tracker) managementLost() { t.management = managementUntried }
 
 func (t *tracker) managementRefused(how management) { t.management = how }
 
+// statusRefused lets pings count although the connection is open. A game that
+// is stopping is watched on the connection: its port closes before its last save.
+func (t *tracker) statusRefused(how management) {
+	if t.presence != Stopping {
+		t.management = how
+	}
+}
+
 // managementTimedOut: the port takes connections and says nothing. Where the
 // protocol worked in this run, that is a game that hangs and not one without.
 func (t *tracker) managementTimedOut() {
@@ -121,7 +131,7 @@ func (t *tracker) managementTimedOut() {
 func (t *tracker) asking() { t.roster.since = nil }
 
 func (t *tracker) answered(asked time.Time, status msmp.Status) {
-	t.protocol = status.Version.Protocol
+	t.management, t.protocol = managementConnected, status.Version.Protocol
 	t.roster.replace(status.Players)
 	t.source, t.sample = fromManagement, t.roster.sample(asked)
 	switch {
@@ -141,7 +151,10 @@ func (t *tracker) notified(at time.Time, n msmp.Notification) {
 			t.sample = t.roster.sample(at)
 		}
 	case msmp.EventStopping:
-		t.presence = Stopping
+		// While pings count, the next one would take the game for a new run.
+		if !t.mayPing() {
+			t.presence = Stopping
+		}
 	case msmp.EventStarted, msmp.EventStatus, msmp.EventSaving, msmp.EventSaved:
 	}
 }
@@ -203,6 +216,9 @@ func (t *tracker) observe(now time.Time) Observation {
 	}
 }
 
+const failingDetail = "the game's management server answers with errors, so players are counted by ping: " +
+	"set spec.server.managementServer to Disabled"
+
 func (t *tracker) detail() string {
 	switch t.presence {
 	case Absent:
@@ -218,6 +234,9 @@ func (t *tracker) detail() string {
 	if t.management == managementUnauthorized {
 		return "the game does not accept our management secret, so players are counted by ping: " +
 			"management-server-secret in server.properties was changed after prepare wrote it"
+	}
+	if t.management == managementFailing {
+		return failingDetail
 	}
 	return ""
 }

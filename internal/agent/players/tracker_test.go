@@ -319,3 +319,35 @@ func TestWhatAPluginSaysCountsInPlaceOfPings(t *testing.T) {
 		})
 	}
 }
+
+func TestARefusedStatusLetsPingsCountUntilOneSucceeds(t *testing.T) {
+	tracked := connected(alice)
+	tracked.statusRefused(managementFailing)
+	if !tracked.mayPing() {
+		t.Error("pings do not count after a refused status")
+	}
+	tracked.answered(at(30), started(alice))
+	if got := tracked.observe(at(30)); tracked.mayPing() || got.Detail != "" {
+		t.Errorf("after a status that succeeded: mayPing() = %t, detail %q", tracked.mayPing(), got.Detail)
+	}
+}
+
+func TestAStopNotificationDoesNotEndTheRunOfAPingedGame(t *testing.T) {
+	tracked := connected()
+	tracked.statusRefused(managementFailing)
+	tracked.pinged(at(1), slp.Status{})
+	tracked.notified(at(2), msmp.Notification{Event: msmp.EventStopping})
+	tracked.pinged(at(2), slp.Status{})
+	if got := tracked.observe(at(2)); got.Run != 0 {
+		t.Errorf("run %d, want 0", got.Run)
+	}
+}
+
+func TestAStoppingGameThatRefusesItsStatusIsNotPinged(t *testing.T) {
+	tracked := connected()
+	tracked.notified(at(1), msmp.Notification{Event: msmp.EventStopping})
+	tracked.statusRefused(managementFailing)
+	if tracked.mayPing() {
+		t.Error("a refused ping would report the game as gone while it saves")
+	}
+}

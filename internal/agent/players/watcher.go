@@ -7,7 +7,6 @@ package players
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"strconv"
 	"sync"
@@ -15,7 +14,6 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
-	"github.com/sourcegraph/jsonrpc2"
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/ledger"
@@ -37,6 +35,10 @@ const (
 	redialLost         = 250 * time.Millisecond
 	redialUnreachable  = 2 * time.Second
 	redialUnauthorized = 15 * time.Second
+	// The wait after a status that failed doubles between these bounds: the game
+	// logs a stack trace for each.
+	minStatusBackoff = 30 * time.Second
+	maxStatusBackoff = 30 * time.Minute
 )
 
 // errSilent ends a connection that is open and answers nothing.
@@ -51,7 +53,7 @@ var ErrManaged = errors.New("the game's management protocol tells who is online:
 // Config says which game is watched.
 type Config struct {
 	// Host and Port are where the game listens, ManagementPort its management
-	// protocol on the same host.
+	// protocol on the same host, or 0 where that is turned off.
 	Host           string
 	Port           int32
 	ManagementPort int32
@@ -74,7 +76,7 @@ type Watcher struct {
 	mu      sync.Mutex
 	tracker tracker
 	client  *msmp.Client
-	// managed is true once the management protocol was connected.
+	// managed is true from a status that succeeded until one is refused.
 	managed bool
 	// saving counts saves under way: a game that writes its world may answer
 	// nothing else for minutes, and its connection must stand until it has.
@@ -94,7 +96,11 @@ func New(cfg Config) *Watcher {
 // Run watches until ctx ends.
 func (w *Watcher) Run(ctx context.Context) {
 	var running sync.WaitGroup
-	running.Go(func() { w.manage(ctx) })
+	if w.cfg.ManagementPort == 0 {
+		w.learn(func(t *tracker) { t.managementRefused(managementUnreachable) })
+	} else {
+		running.Go(func() { w.manage(ctx) })
+	}
 	running.Go(func() { w.ping(ctx) })
 	running.Wait()
 }
@@ -134,8 +140,8 @@ func (w *Watcher) Stop(ctx context.Context) error {
 	return client.Stop(ctx)
 }
 
-// Managed reports whether the game has a management protocol: it was connected
-// once, though it may not be now.
+// Managed reports whether the game has a management protocol that works: it
+// answered the last status, though it may not be connected now.
 func (w *Watcher) Managed() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -154,9 +160,13 @@ func (w *Watcher) isSaving() bool {
 	return w.saving > 0
 }
 
+// connected is nil without a connection, and while the game refuses its status.
 func (w *Watcher) connected() *msmp.Client {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if w.tracker.mayPing() {
+		return nil
+	}
 	return w.client
 }
 
@@ -215,7 +225,7 @@ func (w *Watcher) converse(ctx context.Context) error {
 		_ = client.Close()
 	}()
 	w.learn(func(t *tracker) {
-		connection.open, w.client, w.managed = true, client, true
+		connection.open, w.client = true, client
 		t.managementOpened()
 	})
 	logr.FromContextOrDiscard(ctx).Info("connected to the game's management protocol")
@@ -232,31 +242,62 @@ func (w *Watcher) address(port int32) string {
 	return net.JoinHostPort(w.cfg.Host, strconv.Itoa(int(port)))
 }
 
-// poll asks for the status, in intervals and when there is reason to.
+// poll asks for the status, in intervals and when there is reason to. A refusal
+// keeps the connection: a new one would count as a new contact with the game.
 func (w *Watcher) poll(ctx context.Context, client *msmp.Client) error {
 	ticker := w.cfg.Clock.NewTicker(statusEvery)
 	defer ticker.Stop()
 	answered := w.cfg.Clock.Now()
+	var backoff time.Duration
 	for {
 		asked := w.cfg.Clock.Now()
 		status, err := w.status(ctx, client)
-		var refusal *jsonrpc2.Error
 		switch {
 		case err == nil:
-			answered = asked
-			w.learn(func(t *tracker) { t.answered(asked, status) })
-		case errors.As(err, &refusal):
-			return fmt.Errorf("asking the game for its status: %w", err)
+			answered, backoff = asked, 0
+			w.learn(func(t *tracker) {
+				w.managed = true
+				t.answered(asked, status)
+			})
+		case msmp.IsTooEarly(err):
+			answered, backoff = asked, 0
+			w.fallBackToPing(managementUnreachable)
+		case msmp.IsRefused(err):
+			answered, backoff = asked, min(max(2*backoff, minStatusBackoff), maxStatusBackoff)
+			w.fallBackToPing(managementFailing)
+			logr.FromContextOrDiscard(ctx).Info(failingDetail, "cause", err.Error(), "retryIn", backoff.String())
 		case w.cfg.Clock.Since(answered) >= redialSilent && !w.isSaving():
 			return errSilent
 		}
+		if err := w.awaitNextStatus(ctx, client, ticker, asked.Add(backoff)); err != nil {
+			return err
+		}
+	}
+}
+
+func (w *Watcher) fallBackToPing(how management) {
+	w.learn(func(t *tracker) {
+		w.managed = false
+		t.statusRefused(how)
+	})
+	poke(w.pingNow)
+}
+
+// awaitNextStatus returns nil at the first tick from notBefore on, or when the
+// game says that it has started.
+func (w *Watcher) awaitNextStatus(ctx context.Context, client *msmp.Client, ticker clock.Ticker, notBefore time.Time) error {
+	for {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case <-client.Done():
 			return errLost
-		case <-ticker.C():
 		case <-w.statusNow:
+			return nil
+		case <-ticker.C():
+			if !w.cfg.Clock.Now().Before(notBefore) {
+				return nil
+			}
 		}
 	}
 }

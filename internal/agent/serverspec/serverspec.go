@@ -145,6 +145,8 @@ type Spec struct {
 	// OnlineMode is the Network's mode in force: true when the proxies
 	// authenticate players.
 	OnlineMode bool `json:"onlineMode"`
+	// ManagementDisabled turns the game's management server off.
+	ManagementDisabled bool `json:"managementDisabled,omitempty"`
 	// AcceptEULA says that the owner accepts Minecraft's EULA.
 	AcceptEULA bool `json:"acceptEula,omitempty"`
 	// Properties are the owner's additions to server.properties.

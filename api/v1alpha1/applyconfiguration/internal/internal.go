@@ -203,6 +203,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Forwarding
       default: Velocity
+    - name: managementServer
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ManagementServer
     - name: overlayEnv
       type:
         list:
@@ -263,6 +266,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ManagementServer
+  scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.MessageSource
   map:
     fields:

@@ -28,6 +28,12 @@ type GameServerApplyConfiguration struct {
 	// the proxy; None lets the server believe any name, and is what Vanilla
 	// demands. Default: Velocity.
 	Forwarding *apiv1alpha1.Forwarding `json:"forwarding,omitempty"`
+	// managementServer is Enabled or Disabled. The agent uses the management
+	// server of Minecraft 1.21.9 and later to count players, save the world and
+	// stop the game. With Disabled it counts by server list ping, and the game
+	// must save and stop on SIGTERM. Use Disabled for Folia. A change replaces
+	// the servers. Default: Enabled.
+	ManagementServer *apiv1alpha1.ManagementServer `json:"managementServer,omitempty"`
 	// acceptEula accepts Minecraft's end user licence agreement
 	// (https://aka.ms/MinecraftEULA) in the owner's name. Without it only an
 	// image that accepts for itself starts. Default: false.
@@ -84,6 +90,14 @@ func (b *GameServerApplyConfiguration) WithPort(value int32) *GameServerApplyCon
 // If called multiple times, the Forwarding field is set to the value of the last call.
 func (b *GameServerApplyConfiguration) WithForwarding(value apiv1alpha1.Forwarding) *GameServerApplyConfiguration {
 	b.Forwarding = &value
+	return b
+}
+
+// WithManagementServer sets the ManagementServer field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ManagementServer field is set to the value of the last call.
+func (b *GameServerApplyConfiguration) WithManagementServer(value apiv1alpha1.ManagementServer) *GameServerApplyConfiguration {
+	b.ManagementServer = &value
 	return b
 }
 

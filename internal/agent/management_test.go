@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package agent_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/sourcegraph/jsonrpc2"
+	clocktesting "k8s.io/utils/clock/testing"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/agent/local"
+	"github.com/spawnery/spawnery-operator/internal/mctest"
+	"github.com/spawnery/spawnery-operator/internal/msmp"
+)
+
+const savedMessage = "the world was saved"
+
+// startFolia starts a game that answers every management call with an internal
+// error, as Folia 1.21.11 does (PaperMC/Folia, issue 416).
+func (p *pod) startFolia() *mctest.Server {
+	p.t.Helper()
+	game := p.startGame(p.game())
+	game.RefuseManagement(jsonrpc2.CodeInternalError, msmp.MethodStatus, msmp.MethodSave, msmp.MethodStop)
+	return game
+}
+
+// stepUntil advances the agent's clock until the condition holds.
+func (p *pod) stepUntil(clk *clocktesting.FakeClock, what string, holds func() bool) {
+	p.t.Helper()
+	p.eventually(what, func() bool {
+		clk.Step(time.Second)
+		return holds()
+	}, new(string))
+}
+
+func (p *pod) isReady() bool {
+	ready, _ := p.ready()
+	return ready
+}
+
+func TestAGameThatFailsItsStatusIsAskedRarelyOnOneConnection(t *testing.T) {
+	p := newPod(t)
+	clk := clocktesting.NewFakeClock(time.Now())
+	p.clock = clk
+	game := p.startFolia()
+	began := clk.Now()
+	p.startAgent()
+	p.stepUntil(clk, "the server is ready", p.isReady)
+	p.stepUntil(clk, "the status is requested a third time", func() bool { return game.ManagementCalls(msmp.MethodStatus) >= 3 })
+	if passed := clk.Since(began); passed < time.Minute {
+		t.Errorf("the status was requested three times within %s of the agent's clock", passed)
+	}
+	if connections := strings.Count(p.log.String(), "connected to the game's management protocol"); connections != 1 {
+		t.Errorf("the agent connected %d times, and each time costs a probe login:\n%s", connections, p.log)
+	}
+}
+
+func TestAGameThatFailsItsStatusIsCountedByPingOrPlugin(t *testing.T) {
+	p := newPod(t)
+	manager := p.startManager()
+	p.startFolia()
+	p.startAgent()
+	p.awaitReady()
+	p.plugin("PUT", local.PlayersPath, `{"players": [{"name": "Ada"}, {"name": "Ben"}]}`)
+	manager.awaitReport("the plugin's count and the remedy are reported", func(r *agentv1alpha1.ServerReport) bool {
+		return r.GetOnline() == 2 && isReady(r) && strings.Contains(r.GetDetail(), "spec.server.managementServer")
+	})
+}
+
+func TestTheHookAnswersWhenTheGameRefusesToStop(t *testing.T) {
+	tests := map[string]struct {
+		refused   []msmp.Method
+		wantSaved bool
+	}{
+		"it refuses every call":        {[]msmp.Method{msmp.MethodStatus, msmp.MethodSave, msmp.MethodStop}, false},
+		"it refuses to save and stop":  {[]msmp.Method{msmp.MethodSave, msmp.MethodStop}, false},
+		"it saves and refuses to stop": {[]msmp.Method{msmp.MethodStop}, true},
+	}
+	for name, test := range tests {
+		t.Run(name, func(t *testing.T) {
+			p := newPod(t)
+			// The hook can only answer in time if it does not wait for the grace period.
+			p.spec.GraceSeconds = 3600
+			game := p.startGame(p.game())
+			game.RefuseManagement(jsonrpc2.CodeInternalError, test.refused...)
+			p.startAgent()
+			p.awaitReady()
+			wantAnswer(t, p.callStop(t.Context(), "stop-token"), http.StatusNoContent)
+			if calls := game.ManagementCalls(msmp.MethodStop); calls > 1 {
+				t.Errorf("the stop was requested %d times", calls)
+			}
+			if saved := strings.Contains(p.log.String(), savedMessage); saved != test.wantSaved {
+				t.Errorf("the log reports a save: %t, want %t\n%s", saved, test.wantSaved, p.log)
+			}
+		})
+	}
+}
+
+func TestAFailedSaveIsLoggedAndTheGameIsStillStopped(t *testing.T) {
+	p := newPod(t)
+	game := p.startGame(p.game())
+	game.RefuseManagement(jsonrpc2.CodeInternalError, msmp.MethodSave)
+	p.startAgent()
+	p.awaitReady()
+	wantAnswer(t, p.callStop(t.Context(), "stop-token"), http.StatusNoContent)
+	log := p.log.String()
+	if strings.Contains(log, savedMessage) || !strings.Contains(log, "the world was not saved") || !strings.Contains(log, "the game has stopped") {
+		t.Errorf("want a failed save and a stop in the log:\n%s", log)
+	}
+}
+
+// Minecraft 26.2 opens its management port first, and refuses every call until
+// its server is created.
+func TestAGameThatRefusesCallsWhileItStartsIsManagedAfterwards(t *testing.T) {
+	p := newPod(t)
+	clk := clocktesting.NewFakeClock(time.Now())
+	p.clock = clk
+	game := p.startGame(p.game())
+	game.RefuseManagement(jsonrpc2.CodeInvalidRequest, msmp.MethodStatus, msmp.MethodSave, msmp.MethodStop)
+	p.startAgent()
+	p.stepUntil(clk, "the status is refused often", func() bool { return game.ManagementCalls(msmp.MethodStatus) >= 3 })
+	game.RefuseManagement(0)
+	refused := game.ManagementCalls(msmp.MethodStatus)
+	p.stepUntil(clk, "the status is answered", func() bool { return game.ManagementCalls(msmp.MethodStatus) > refused+1 })
+	p.callStop(t.Context(), "stop-token")
+	p.eventually("the game is saved and stopped", func() bool {
+		return game.ManagementCalls(msmp.MethodSave) == 1 && game.ManagementCalls(msmp.MethodStop) > 0
+	}, new(string))
+	if strings.Contains(p.log.String(), "spec.server.managementServer") {
+		t.Errorf("the log advises to turn off a management server that works:\n%s", p.log)
+	}
+}
+
+func TestADisabledManagementServerIsNotCalled(t *testing.T) {
+	p := newPod(t)
+	p.spec.ManagementDisabled = true
+	game := p.startGame(p.game())
+	p.startAgent()
+	p.awaitReady()
+	wantAnswer(t, p.callStop(t.Context(), "stop-token"), http.StatusNoContent)
+	for _, method := range []msmp.Method{msmp.MethodStatus, msmp.MethodSave, msmp.MethodStop} {
+		if calls := game.ManagementCalls(method); calls != 0 {
+			t.Errorf("%s was called %d times", method, calls)
+		}
+	}
+}
