@@ -12,5 +12,5 @@ cache=${XDG_CACHE_HOME:-$HOME/.cache}/spawnery
 "$(dirname "${BASH_SOURCE[0]}")/debian-packages.sh" default-jdk-headless maven >&2
 mkdir -p "$cache"
 # Maven's own runs are short, so the optimizing compiler only costs time.
-export MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}"
+export MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djansi.noreset=true ${MAVEN_OPTS:-}"
 exec flock "$cache/maven.lock" mvn --batch-mode --quiet --strict-checksums "$@"

@@ -7,6 +7,7 @@
 #   spawnery.test/double        our double of Paper, with two tags to change between,
 #                               and one that is started by a shell
 #   spawnery.test/content       nothing but files
+#   spawnery.test/minestom      the lobby and the minigame of examples/minestom
 #   spawnery.test/npm-server    the server of the npm package minecraft-protocol
 #   spawnery.test/flying-squid  the server of that name from npm, as it is
 #
@@ -44,6 +45,8 @@ digest=$("$bin/mkimage" -o "$folder/double-shell.tar" -t spawnery.test/double:sh
 	"$(command -v busybox)=/bin/busybox" "$work/double=/double" test/double/start.sh=/start)
 echo "spawnery.test/double:shell $digest"
 
+hack/image-minestom.sh "$folder/minestom.tar"
+
 peers=test/peers
 hack/peers.sh
 
@@ -55,6 +58,7 @@ inputs=$({
 } | sha256sum)
 if [[ $(cat "$bin/npm.inputs" 2>/dev/null) != "$inputs" || ! -f $folder/npm-server.tar || ! -f $folder/flying-squid.tar ]]; then
 	node $peers/pack.js "$work/app" 1.21.4
+	node $peers/pack.js "$work/app" 26.1
 	node_image() {
 		local name=$1 digest
 		digest=$(hack/image-node.sh "$folder/$name.tar" "spawnery.test/$name:dev" "$work/app" "${@:2}")

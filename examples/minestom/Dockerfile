@@ -1,0 +1,9 @@
+# SPDX-License-Identifier: Apache-2.0
+#
+# Run `mvn package` first: this image takes the jars from target/app.
+FROM eclipse-temurin:25-jre
+COPY target/app /app
+COPY start.sh /start.sh
+USER 1000:1000
+WORKDIR /data
+ENTRYPOINT ["/bin/sh", "/start.sh"]

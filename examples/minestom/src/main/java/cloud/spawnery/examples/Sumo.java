@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package cloud.spawnery.examples;
+
+import cloud.spawnery.api.Joins;
+import cloud.spawnery.api.Spawnery;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import net.kyori.adventure.text.Component;
+import net.minestom.server.MinecraftServer;
+import net.minestom.server.coordinate.Pos;
+import net.minestom.server.entity.GameMode;
+import net.minestom.server.entity.Player;
+import net.minestom.server.event.entity.EntityAttackEvent;
+import net.minestom.server.event.player.PlayerMoveEvent;
+import net.minestom.server.event.player.PlayerSpawnEvent;
+import net.minestom.server.instance.Instance;
+import net.minestom.server.instance.block.Block;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A minigame: players push each other off a platform, and the last one on it wins.
+ *
+ * <p>A server plays one round and exits. Its group then starts a fresh one.
+ */
+public final class Sumo {
+    private static final Logger LOG = LoggerFactory.getLogger(Sumo.class);
+    private static final int PLATFORM_RADIUS = 5;
+    private static final float KNOCKBACK = 0.4f;
+
+    private enum Phase { WAITING, COUNTDOWN, FIGHT, OVER }
+
+    private final int seats = Settings.number("ROUND_PLAYERS", 4, 2);
+    private final int countdownSeconds = Settings.number("COUNTDOWN_SECONDS", 10, 1);
+    private final int roundSeconds = Settings.number("ROUND_SECONDS", 120, 1);
+    private final String lobby = Settings.text("LOBBY_GROUP", "lobby");
+
+    private final Instance world;
+    // Minestom calls listeners and scheduled tasks on different threads.
+    private final Set<Player> fighters = ConcurrentHashMap.newKeySet();
+    private volatile Phase phase = Phase.WAITING;
+    private int secondsLeft;
+
+    private Sumo(Instance world) {
+        this.world = world;
+    }
+
+    /**
+     * Runs one round.
+     *
+     * @param args not used; the settings are environment variables
+     */
+    public static void main(String[] args) {
+        GameServer server = new GameServer(unit -> {});
+        Sumo game = new Sumo(server.world());
+        game.buildPlatform();
+        game.listen();
+        // The server is full at this many players, so its group orders the next one
+        // during the countdown. Seats beyond these, up to maxPlayers, are for spectators.
+        Spawnery.api().playableSlots(game.seats).join();
+        GameServer.everySecond(game::advance);
+        server.start();
+    }
+
+    private void buildPlatform() {
+        for (int x = -PLATFORM_RADIUS; x <= PLATFORM_RADIUS; x++) {
+            for (int z = -PLATFORM_RADIUS; z <= PLATFORM_RADIUS; z++) {
+                world.setBlock(x, GameServer.FLOOR - 1, z, Block.SMOOTH_SANDSTONE);
+            }
+        }
+    }
+
+    private void listen() {
+        MinecraftServer.getGlobalEventHandler()
+                .addListener(PlayerSpawnEvent.class, event -> {
+                    if (phase == Phase.FIGHT || phase == Phase.OVER) {
+                        event.getPlayer().setGameMode(GameMode.SPECTATOR);
+                    }
+                })
+                .addListener(PlayerMoveEvent.class, event -> {
+                    if (event.getNewPosition().y() < GameServer.FLOOR - 5) {
+                        fall(event.getPlayer());
+                    }
+                })
+                .addListener(EntityAttackEvent.class, event -> {
+                    if (event.getEntity() instanceof Player attacker && event.getTarget() instanceof Player target) {
+                        push(attacker, target);
+                    }
+                });
+    }
+
+    private void push(Player attacker, Player target) {
+        if (fighters.contains(attacker) && fighters.contains(target)) {
+            Pos from = attacker.getPosition();
+            double yaw = Math.toRadians(from.yaw());
+            target.takeKnockback(KNOCKBACK, Math.sin(yaw), -Math.cos(yaw));
+        }
+    }
+
+    private void fall(Player player) {
+        if (fighters.remove(player)) {
+            player.setGameMode(GameMode.SPECTATOR);
+            announce(player.getUsername() + " is out.");
+        }
+        player.teleport(GameServer.SPAWN);
+    }
+
+    private void advance() {
+        secondsLeft--;
+        fighters.removeIf(player -> !player.isOnline());
+        boolean full = world.getPlayers().size() >= seats;
+        phase = switch (phase) {
+            case WAITING -> full ? startCountdown() : phase;
+            case COUNTDOWN -> {
+                if (!full) {
+                    announce("A player left. Waiting for another one.");
+                    yield Phase.WAITING;
+                }
+                yield secondsLeft > 0 ? phase : startFight();
+            }
+            case FIGHT -> fighters.size() > 1 && secondsLeft > 0 ? phase : finish();
+            case OVER -> phase;
+        };
+    }
+
+    private Phase startCountdown() {
+        secondsLeft = countdownSeconds;
+        announce("The round starts in " + countdownSeconds + " seconds.");
+        return Phase.COUNTDOWN;
+    }
+
+    private Phase startFight() {
+        secondsLeft = roundSeconds;
+        // With the door closed, the seat of a player who leaves is not given to another.
+        logFailure("close the door", Spawnery.api().joins(Joins.CLOSED));
+        Set<Player> players = new HashSet<>(world.getPlayers());
+        players.stream().limit(seats).forEach(fighters::add);
+        players.removeAll(fighters);
+        players.forEach(spectator -> spectator.setGameMode(GameMode.SPECTATOR));
+        announce("Fight!");
+        return Phase.FIGHT;
+    }
+
+    private Phase finish() {
+        announce(fighters.size() == 1 ? fighters.iterator().next().getUsername() + " wins." : "The round is a draw.");
+        fighters.clear();
+        // After endRound, the exit counts as a finished round and not as a crash.
+        logFailure("end the round", Spawnery.api().endRound())
+                .thenCompose(ended -> sendPlayersToLobby())
+                .thenRun(() -> System.exit(0));
+        return Phase.OVER;
+    }
+
+    /** If a move fails, the proxy takes that player to a fallback group when the server exits. */
+    private CompletableFuture<Void> sendPlayersToLobby() {
+        return CompletableFuture.allOf(world.getPlayers().stream()
+                .map(player -> logFailure("move " + player.getUsername(), Spawnery.api().connect(player.getUuid(), lobby)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void announce(String text) {
+        LOG.info("{}", text);
+        world.sendMessage(Component.text(text));
+    }
+
+    /** The game goes on when a call fails, so the returned future always succeeds. */
+    private static CompletableFuture<?> logFailure(String action, CompletableFuture<?> call) {
+        return call.exceptionally(failure -> {
+            LOG.warn("Cannot {}: {}", action, failure.getMessage());
+            return null;
+        });
+    }
+}

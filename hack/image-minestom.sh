@@ -1,0 +1,45 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: Apache-2.0
+#
+# Builds the image spawnery.test/minestom:dev without Docker. It holds the jars
+# of examples/minestom, a Java runtime made from this machine's JDK, and the
+# libraries that the runtime is linked with. It runs like the image of
+# examples/minestom/Dockerfile.
+#
+#   hack/image-minestom.sh OUT.tar
+set -euo pipefail
+out=$(realpath -m "$1")
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+bin=$(realpath "${BIN:-bin}")
+app=$bin/minestom/app
+tag=spawnery.test/minestom:dev
+
+hack/minestom.sh "$app"
+jdk=$(hack/jdk.sh)
+inputs=$({
+	cat "$app.inputs" "$jdk/release" hack/image-minestom.sh examples/minestom/start.sh
+	readlink -f "$bin/mkimage"
+} | sha256sum)
+if [[ -f $out && $(cat "$bin/minestom/image.inputs" 2>/dev/null) = "$inputs" ]]; then
+	echo "$tag is up to date"
+	exit 0
+fi
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+"$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 --output "$work/java" --no-header-files --no-man-pages \
+	--add-modules java.desktop,java.logging,java.management,java.net.http,java.sql,jdk.jfr,jdk.unsupported
+
+# ldd prints `NAME => FILE (ADDRESS)`, and for the loader just `FILE (ADDRESS)`.
+# Libraries go to /usr/lib, wherever this machine's JDK finds them.
+linked=$(ldd "$jdk/bin/java" "$jdk/lib/server/libjvm.so" "$jdk"/lib/lib{java,jimage,net,nio,zip}.so)
+mapfile -t libraries < <(awk '
+	$2 == "=>" && $3 ~ /^\// { library[$1] = $3 "=/usr/lib/" $1 }
+	$1 ~ /^\// && $2 ~ /^\(/ { library[$1] = $1 "=" $1 }
+	END { for (name in library) print library[name] }' <<<"$linked" | grep -vE '/lib(jli|jvm|java|net)\.so$' | sort)
+
+digest=$("$bin/mkimage" -o "$out" -t "$tag" -entrypoint '/bin/sh /start.sh' -workdir /data -user 1000:1000 \
+	-env PATH=/opt/java/bin -link /bin/sh=busybox "$(command -v busybox)=/bin/busybox" \
+	examples/minestom/start.sh=/start.sh "$work/java=/opt/java" "$app=/app" "${libraries[@]}")
+echo "$inputs" >"$bin/minestom/image.inputs"
+echo "$tag $digest"
