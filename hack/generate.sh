@@ -6,6 +6,7 @@
 #   hack/generate.sh code       deep copies, apply configurations, the channel
 #   hack/generate.sh manifests  CRDs and roles
 #   hack/generate.sh docs       docs/reference
+#   hack/generate.sh java       the version of the Java API in pom.xml files
 #   hack/generate.sh bundle     bundle, with make's BUNDLE_SETTINGS
 #   hack/generate.sh catalog    the catalog of the stored bundles
 set -euo pipefail
@@ -39,6 +40,11 @@ docs() {
 	rm -f "$log"
 	go run ./hack/reference-docs docs/reference
 	go run ./hack/lifecycle-docs docs/reference/server-lifecycle.md
+}
+
+java() {
+	sed -i -E "/<artifactId>spawnery-api</{n;s|<version>.*<|<version>$(<VERSION)<|}" sdk/java/pom.xml
+	sed -i -E "s|<spawnery.version>.*</|<spawnery.version>$(<VERSION)</|" examples/minestom/pom.xml
 }
 
 bundle() { env $BUNDLE_SETTINGS hack/bundle.sh; }

@@ -86,7 +86,7 @@ release-bundle: tools olm-tools ## Store the bundle of the release at COMMIT (de
 next-version: tools protoc olm-tools ## Begin work on VERSION=x.y.z; commits nothing.
 	@$(named_version)
 	@go run ./hack/release open $(VERSION)
-	@hack/generate.sh bundle docs
+	@hack/generate.sh java bundle docs
 
 .PHONY: released
 released: ## Build the last stored version again, or RELEASED=x.y.z, in bin/released.
