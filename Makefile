@@ -2,7 +2,7 @@
 #
 # `make` or `make help` lists what can be done. Tools, Kubernetes and the test
 # cluster are in hack/*.mk. Nothing is downloaded but Go modules, Debian
-# packages and npm packages.
+# packages, npm packages, Maven artifacts and, where it is missing, a JDK.
 
 SHELL = /usr/bin/env bash
 .SHELLFLAGS = -euo pipefail -c
@@ -38,10 +38,16 @@ help: ## Show this help.
 check: tools ## Format, build, vet, lint and unit-test what changed; before every commit.
 	@hack/check.sh
 
-# A part that is added here needs a lane in .ci/run.
+# docs/development/ci.md says which lane a new part belongs in.
 .PHONY: test
 test: ## Everything that needs no real node, and the bundle.
-	@hack/stages.sh verify lint bundle-validate scorecard-local catalog operatorhub test-released test-olm test-unit test-env test-worlds test-soak test-java test-peers
+	@hack/stages.sh compile \
+		--lane tools test-unit \
+		--lane idle:kube-api-binaries \
+		--then \
+		--lane test-peers test-java test-env test-worlds \
+		--lane idle:{lint,lint-scripts,olm-tools,verify,bundle-validate,scorecard-local,catalog,operatorhub,test-released,image-check} \
+			test-soak test-olm
 
 .PHONY: verify
 verify: tools protoc olm-tools ## Fail when generated files differ from what their sources make.
@@ -52,6 +58,10 @@ lint: tools ## Lint the whole tree.
 	@GOGC=300 GOMEMLIMIT=4GiB $(BIN)/lint run --allow-serial-runners ./...
 	@# The types of the one function there would mean to compile all linters again.
 	@cd tools && ../$(BIN)/lint run --fast-only --disable logcheck --allow-serial-runners --config ../.golangci.yml ./...
+
+.PHONY: lint-scripts
+lint-scripts: ## Check shell with ShellCheck, JavaScript with ESLint and Java with Checkstyle.
+	@BIN=$(BIN) hack/lint-scripts.sh
 
 .PHONY: test-unit
 test-unit: tools ## Unit tests; those of concurrent packages again with the race detector.
@@ -82,14 +92,19 @@ soak: tools ## The same for ten minutes; before a release (TIME=10m, SEED=…).
 	@TIME=$(TIME) SEED=$(SEED) hack/run-tests.sh soak
 
 .PHONY: test-java
-test-java: tools ## Compile the Java API and test it against an agent.
+test-java: tools ## Build the Java API and test it against an agent.
 	@hack/debian-packages.sh default-jdk-headless junit5
 	@hack/run-tests.sh javasdk
 
+# The examples use the newest Minestom that npm's client can join. This one is newer.
+NEWEST_MINESTOM = 2026.08.28-26.2
+
 .PHONY: test-peers
-test-peers: tools ## Tests against clients and servers that nobody here wrote.
+test-peers: tools ## Test against third-party clients and servers.
 	@hack/debian-packages.sh nodejs npm
 	@hack/promtool.sh
+	@hack/minestom.sh $(BIN)/minestom/app
+	@hack/minestom.sh $(BIN)/minestom/newest -Dminestom.version=$(NEWEST_MINESTOM)
 	@hack/run-tests.sh peers
 
 .PHONY: simulate
@@ -113,8 +128,8 @@ bench: ## Benchmarks of every package that has some; RUN=proxy: the proxy's figu
 ##@ Generated code
 
 .PHONY: generate
-generate: tools protoc ## Generate deep copies, apply configurations and the channel's code.
-	@hack/generate.sh code
+generate: tools protoc ## Generate deep copies, apply configurations, the channel's code and the Java API's version.
+	@hack/generate.sh code java
 
 .PHONY: manifests
 manifests: tools ## Generate CRDs and roles.
@@ -143,6 +158,11 @@ compile: ## Fill Go's cache with the project and its libraries, which the tools 
 build: ## Build manager, agent, proxy and kubectl plugin to bin/.
 	@go build -o $(BIN)/manager .
 	@go build -o $(BIN)/ ./cmd/...
+
+.PHONY: java-api
+java-api: ## Build the Java API's jar, sources and Javadoc to sdk/java/target.
+	@hack/mvn.sh -f sdk/java package
+	@ls sdk/java/target/*.jar
 
 .PHONY: run
 run: install ## Run the manager here, against the cluster of the current kubeconfig.

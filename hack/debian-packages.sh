@@ -29,6 +29,9 @@ if ((EUID)); then
 	exit 1
 fi
 
+# Parts of `make test` run side by side, and apt-get update does not wait for a lock.
+exec {lock}<"${BASH_SOURCE[0]}"
+flock "$lock"
 echo "installing ${missing[*]}"
 export DEBIAN_FRONTEND=noninteractive
 # Another apt-get (unattended upgrades) may hold the lock for a while.
