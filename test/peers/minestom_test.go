@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package peers
+
+import (
+	"bufio"
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/mcproto"
+	"github.com/spawnery/spawnery-operator/internal/mctest"
+)
+
+// The builds of examples/minestom that `make test-peers` puts into bin.
+const (
+	exampleMinestom        = "minestom/app"
+	newestMinestom         = "minestom/newest"
+	newestMinestomProtocol = 776
+)
+
+// minestom is a running lobby of examples/minestom.
+type minestom struct {
+	t   *testing.T
+	log <-chan string
+}
+
+// serveMinestom starts a lobby that expects the given forwarding secret, and
+// announces it to the proxy.
+func (f *front) serveMinestom(name, build, secret string) *minestom {
+	f.t.Helper()
+	jdk, err := exec.CommandContext(f.t.Context(), filepath.Join(project, "hack/jdk.sh")).Output()
+	if err != nil {
+		f.t.Fatalf("finding a JDK: %v", err)
+	}
+	java := exec.CommandContext(f.t.Context(), filepath.Join(strings.TrimSpace(string(jdk)), "bin/java"),
+		"-XX:TieredStopAtLevel=1", "-Xmx256m", "-Dspawnery.api=http://127.0.0.1:1",
+		"-cp", filepath.Join(tool(f.t, build), "*"), "cloud.spawnery.examples.Lobby")
+	java.Env = append(os.Environ(), "SERVER_IP=127.0.0.1", "SERVER_PORT=0", "SPAWNERY_SERVER="+name, "FORWARDING_SECRET="+secret)
+	output, err := java.StderrPipe()
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	if err := java.Start(); err != nil {
+		f.t.Fatal(err)
+	}
+	log := make(chan string, 1000)
+	go func() {
+		defer close(log)
+		for lines := bufio.NewScanner(output); lines.Scan(); {
+			log <- lines.Text()
+		}
+	}()
+	f.t.Cleanup(func() {
+		for line := range log {
+			f.t.Log(name, line)
+		}
+		_ = java.Wait()
+	})
+	server := &minestom{t: f.t, log: log}
+	port := server.awaitLog("listens on port ")
+	f.announce(&agentv1alpha1.DirectoryServer{Name: name, Address: "127.0.0.1:" + port, Forwarding: true})
+	return server
+}
+
+// awaitLog waits for the next log line that contains text, and returns the rest of that line.
+func (m *minestom) awaitLog(text string) string {
+	m.t.Helper()
+	ctx := testContext(m.t)
+	for {
+		select {
+		case line, running := <-m.log:
+			if !running {
+				m.t.Fatalf("Minestom exited before it logged %q", text)
+			}
+			m.t.Log(line)
+			if _, rest, found := strings.Cut(line, text); found {
+				return rest
+			}
+		case <-ctx.Done():
+			m.t.Fatalf("Minestom did not log %q: %v", text, context.Cause(ctx))
+		}
+	}
+}
+
+func TestTheClientFromNpmPlaysOnMinestomThroughOurProxy(t *testing.T) {
+	f := startProxy(t, &agentv1alpha1.ProxySettings{Network: "production"}, "http://127.0.0.1:1")
+	lobby := f.serveMinestom("lobby-1", exampleMinestom, forwardingSecret)
+	f.serveMinestom("survival-0", exampleMinestom, forwardingSecret)
+	client := startClient(t, f.address, "26.1", "npmplayer")
+	welcomed(t, client, "lobby-1", 1)
+	lobby.awaitLog("npmplayer (" + mcproto.OfflineUUID("npmplayer").String() + ") joined")
+	if tree := sees(t, client, "commands", ""); !slices.Contains(tree.Names, "play") || !slices.Contains(tree.Names, "server") {
+		t.Errorf("the client knows the commands %v, want Minestom's /play and the proxy's /server", tree.Names)
+	}
+	says(t, client, "/server survival", "Welcome to survival-0")
+	f.door("survival-0", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	welcomed(t, client, "lobby-1", 2)
+	for _, e := range client.Events() {
+		if e.Kind == "error" || e.Kind == "disconnect" {
+			t.Errorf("the client reports %+v", e)
+		}
+	}
+}
+
+func TestMinestomRefusesAProxyWithAnotherSecret(t *testing.T) {
+	f := startProxy(t, &agentv1alpha1.ProxySettings{Network: "production"}, "http://127.0.0.1:1")
+	f.serve("lobby-1", "26.1")
+	f.serveMinestom("survival-0", exampleMinestom, "another secret")
+	client := startClient(t, f.address, "26.1", "npmplayer")
+	welcomed(t, client, "lobby-1", 1)
+	says(t, client, "/server survival", "Invalid proxy response!")
+}
+
+// No client on npm speaks this protocol, so the player is our bot.
+func TestAnAuthenticatedPlayerPlaysOnTheNewestMinestomThroughOurProxy(t *testing.T) {
+	sessions, err := mctest.StartSessionServer(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	who := mcproto.Profile{ID: uuid.New(), Name: "Premium", Properties: []mcproto.Property{{Name: "textures", Value: "ZmFrZQ==", Signature: "c2ln"}}}
+	account := &mctest.Account{Profile: who, Token: sessions.Register(who), SessionServer: sessions.URL()}
+	f := startProxy(t, &agentv1alpha1.ProxySettings{Network: "production", OnlineMode: true}, sessions.URL())
+	lobby := f.serveMinestom("lobby-1", newestMinestom, forwardingSecret)
+	f.serveMinestom("survival-0", newestMinestom, forwardingSecret)
+	bot, err := mctest.Join(t.Context(), mctest.BotSettings{Address: f.address, Account: account, Protocol: newestMinestomProtocol})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(bot.Leave)
+	arrives := func(server string) {
+		t.Helper()
+		if _, err := bot.WaitServer(testContext(t), server); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	arrives("lobby-1")
+	lobby.awaitLog("Premium (" + who.ID.String() + ") joined")
+	if names := bot.Commands(); !slices.Contains(names, "play") || !slices.Contains(names, "server") {
+		t.Errorf("the client knows the commands %v, want Minestom's /play and the proxy's /server", names)
+	}
+	if err := bot.Command("server survival"); err != nil {
+		t.Fatal(err)
+	}
+	arrives("survival-0")
+	f.door("survival-0", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	arrives("lobby-1")
+}
