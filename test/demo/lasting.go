@@ -201,7 +201,7 @@ func (d *demo) whatNext() {
 		{d.kubectl + " delete server -n minecraft NAME", "a server that goes in good order"},
 		{d.kubectl + " explain servergroup.spec.scaling", "every field says unit, default and effect"},
 		{d.kubectl + " logs -n spawnery-system deployment/spawnery-manager -f", "what the manager does, and why"},
-		{"a Minecraft client 1.20.5 or newer at " + d.crowd.Address, "from this machine; no such client was there to try it with"},
+		{"a Minecraft 26.1 client at " + d.crowd.Address, "from this machine; no such client was there to try it with"},
 		down,
 	} {
 		d.line(fmt.Sprintf("  %-60s # %s", hint[0], hint[1]))

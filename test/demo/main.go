@@ -67,7 +67,7 @@ func run(ctx context.Context, o options) error {
 		}
 		return d.takeAway(ctx)
 	}
-	d.crowd = new(stage.Crowd)
+	d.crowd = &stage.Crowd{Version: stage.MinestomVersion}
 	defer d.crowd.Leave()
 	d.banner()
 	if err := d.play(ctx); err != nil {

@@ -24,7 +24,7 @@ func firstPlayer(ctx context.Context, d *demo) (string, error) {
 	if d.nora, err = d.crowd.JoinPeer(ctx, limit, "Nora"); err != nil {
 		return "", err
 	}
-	return "Nora plays on " + d.crowd.Where("Nora"), nil
+	return "Nora plays on " + d.crowd.Where("Nora") + ", a Minestom server", nil
 }
 
 // bots are names of bots of ours, which behave as the game's client does.
@@ -59,7 +59,9 @@ func grow(ctx context.Context, d *demo) (string, error) {
 }
 
 func boost(ctx context.Context, d *demo) (string, error) {
-	expires := d.clock.Now().Add(12 * time.Second).UTC().Format(time.RFC3339)
+	// Long enough for a JVM to start on a busy machine.
+	const lasts = 30 * time.Second
+	expires := d.clock.Now().Add(lasts).UTC().Format(time.RFC3339)
 	manifest := fmt.Sprintf(`apiVersion: spawnery.cloud/v1alpha1
 kind: ScaleBoost
 metadata:
@@ -71,7 +73,7 @@ spec:
   replicas: 2
   expiresAt: "%s"
 `, stage.Namespace, hub, expires)
-	d.line("Two more lobbies than the 2 of minReplicas, for 12 seconds:")
+	d.line(fmt.Sprintf("Two more lobbies than the 2 of minReplicas, for %.0f seconds:", lasts.Seconds()))
 	d.block(manifest)
 	if err := d.do(ctx, manifest, "apply", "-f", "-"); err != nil {
 		return "", err

@@ -1,20 +1,18 @@
-# Our server double. It takes its settings from the files that Paper reads.
+# The lobby of examples/minestom.
 apiVersion: spawnery.cloud/v1alpha1
 kind: ServerGroup
 metadata:
   name: hub
   namespace: minecraft
 spec:
-  image: spawnery.test/double:dev
-  maxPlayers: 4
-  drain:
-    timeoutSeconds: 30
-  scaling:
-    minReplicas: 2
-    maxReplicas: 5
-    spareSlots: 3
-    scaleDownStabilizationSeconds: 5
+  image: spawnery.test/minestom:dev
   server:
-    acceptEula: true
-  terminationGracePeriodSeconds: 20
-  failedRetentionSeconds: 10
+    flavor: Custom
+    acceptEula: null
+  env:
+  - name: FORWARDING_SECRET
+    valueFrom:
+      secretKeyRef: {name: production-forwarding, key: secret}
+  resources:
+    limits:
+      memory: 512Mi

@@ -19,8 +19,8 @@ import (
 )
 
 func (d *demo) banner() {
-	d.line("Spawnery, shown on a real Kubernetes. No step is simulated; the game servers are stand-ins:")
-	d.line("no Mojang server or client is distributed with this project. It says which is which.")
+	d.line("Spawnery, shown on a real Kubernetes. No step is simulated. The lobbies run Minestom, a real server.")
+	d.line("The world runs our stand-in for Paper, because this project distributes no software of Mojang.")
 	ambient := os.Getenv("KUBECONFIG")
 	switch {
 	case d.given:
@@ -78,6 +78,7 @@ func startCluster(ctx context.Context, d *demo) (string, error) {
 // images says what the images are.
 var images = [][2]string{
 	{"spawnery.test/operator:dev", "Spawnery itself: manager, agent and proxy"},
+	{"spawnery.test/minestom:dev", "the lobby of examples/minestom: Minestom for Minecraft 26.1, on Java 25"},
 	{"spawnery.test/double:dev", "our stand-in for Paper: as strict, reads the files Paper reads, has no world to walk in"},
 	{"spawnery.test/npm-server:dev", "a server of the npm package minecraft-protocol, not written here"},
 }
@@ -145,5 +146,5 @@ func applyNetwork(ctx context.Context, d *demo) (string, error) {
 	if err := d.do(ctx, "", "get", "minecraft", "-n", stage.Namespace); err != nil {
 		return "", err
 	}
-	return "1 proxy, 2 lobbies, 1 world and 1 server from npm are Ready; players type " + address, nil
+	return "1 proxy, 2 Minestom lobbies, 1 world and 1 server from npm are Ready; players type " + address, nil
 }

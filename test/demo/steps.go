@@ -65,7 +65,7 @@ var steps = []step{
 		look: []string{"get lease -n spawnery-system -o yaml", "describe pods -n spawnery-system"},
 	},
 	{
-		title: "A server that nobody here wrote", play: npmServer,
+		title: "A server from npm", play: npmServer,
 		look: []string{"describe server -l spawnery.cloud/group=npm -n minecraft", "logs -n minecraft -l spawnery.cloud/group=npm -c agent"},
 	},
 	{

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 	"strings"
@@ -49,21 +50,7 @@ spec:
   failedRetentionSeconds: 5
 %s`, name, stage.Namespace, lines)
 	}
-	t.Cleanup(func() {
-		ctx := context.WithoutCancel(t.Context())
-		for name := range special {
-			_, err := cluster.Kubectl(ctx, "", "delete", "servergroup", name, "-n", stage.Namespace, "--wait=false")
-			if err != nil {
-				t.Error(err)
-			}
-		}
-		for name := range special {
-			_, err := cluster.AwaitSize(ctx, name, 0, soon)
-			if err != nil {
-				t.Error(err)
-			}
-		}
-	})
+	deleteGroupsAtEnd(t, slices.Collect(maps.Keys(special))...)
 	_, err := cluster.Kubectl(t.Context(), manifest.String(), "apply", "-f", "-")
 	must(t, err)
 	servers := make(map[string]string)
@@ -73,6 +60,24 @@ spec:
 		servers[name] = ready[0]
 	}
 	return servers
+}
+
+// deleteGroupsAtEnd deletes groups when the test ends, and waits until their servers are gone.
+func deleteGroupsAtEnd(t *testing.T, groups ...string) {
+	t.Helper()
+	t.Cleanup(func() {
+		ctx := context.WithoutCancel(t.Context())
+		for _, name := range groups {
+			if _, err := cluster.Kubectl(ctx, "", "delete", "servergroup", name, "-n", stage.Namespace, "--wait=false"); err != nil {
+				t.Error(err)
+			}
+		}
+		for _, name := range groups {
+			if _, err := cluster.AwaitSize(ctx, name, 0, soon); err != nil {
+				t.Error(err)
+			}
+		}
+	})
 }
 
 // The main thread of two games hangs. Both still answer the server list, one has

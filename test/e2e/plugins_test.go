@@ -31,9 +31,9 @@ func TestAPluginsFigureChangesTheFreeSeatsOfItsGroup(t *testing.T) {
 	enablePlugin(t, api, 2)
 	awaitFree(t, func(free int32) bool { return free == 2 })
 	put(t, api+local.JoinsPath, `{"joins": "Closed"}`)
-	awaitJoins(t, false)
+	awaitJoins(t, world, false)
 	put(t, api+local.JoinsPath, `{"joins": "Open"}`)
-	awaitJoins(t, true)
+	awaitJoins(t, world, true)
 	send(t, http.MethodDelete, api+local.PlayableSlotsPath, "")
 	awaitFree(t, func(free int32) bool { return free == all })
 }
@@ -159,10 +159,10 @@ func awaitFree(t *testing.T, wanted func(int32) bool) int32 {
 	return free
 }
 
-func awaitJoins(t *testing.T, open bool) {
+func awaitJoins(t *testing.T, name string, open bool) {
 	t.Helper()
 	must(t, cluster.Await(t.Context(), fmt.Sprintf("joins open: %v", open), counted, func(ctx context.Context) (string, bool) {
-		server, err := cluster.Server(ctx, world)
+		server, err := cluster.Server(ctx, name)
 		if err != nil || server == nil {
 			return fmt.Sprintf("no server: %v", err), false
 		}

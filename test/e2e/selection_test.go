@@ -24,7 +24,7 @@ var front = []string{
 // themes are the names that `make e2e RUN=` knows, and the files whose tests
 // each of them runs. Every file with tests is in a theme.
 var themes = map[string][]string{
-	"agent":      {"games_test.go", "plugins_test.go"},
+	"agent":      {"games_test.go", "minigame_test.go", "plugins_test.go"},
 	"content":    {"content_test.go"},
 	"network":    front,
 	"persistent": {"persistent_test.go", "uninstall_test.go"},

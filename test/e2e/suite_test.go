@@ -97,7 +97,7 @@ func install(ctx context.Context) error {
 		// A cluster that was kept may run another image of the same name.
 		{"rollout", "restart", "-n", stage.SystemNamespace, "deployment/" + stage.Manager},
 		{"rollout", "status", "-n", stage.SystemNamespace, "deployment/" + stage.Manager, "--timeout=90s"},
-		{"apply", "-k", filepath.Join(root, "test/demo")},
+		{"apply", "-k", filepath.Join(root, "test/demo/base")},
 	})
 	if err != nil {
 		return err
@@ -142,7 +142,7 @@ func settle(ctx context.Context) error {
 func settleAround(ctx context.Context) error {
 	return kubectlInOrder(ctx, [][]string{
 		{"delete", "boosts", "-n", stage.Namespace, "--all"},
-		{"apply", "-k", filepath.Join(root, "test/demo")},
+		{"apply", "-k", filepath.Join(root, "test/demo/base")},
 	})
 }
 

@@ -3,6 +3,7 @@
 package stage
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,12 +24,26 @@ type connection interface {
 	Leave()
 }
 
+// Version is a version of Minecraft.
+type Version struct {
+	Name     string
+	Protocol int32
+}
+
+var (
+	defaultVersion = Version{Name: "1.21.4", Protocol: 769}
+	// MinestomVersion is the only version that the servers of examples/minestom accept.
+	MinestomVersion = Version{Name: "26.1", Protocol: 775}
+)
+
 // Crowd is everybody who joins the network through one address. It is used by
 // one goroutine.
 type Crowd struct {
 	Watcher
 	// Address is where everybody joins, host:port.
 	Address string
+	// Version is what the clients speak. The default is 1.21.4.
+	Version Version
 
 	players map[string]connection
 }
@@ -62,7 +77,7 @@ func (c *Crowd) JoinUntilOn(ctx context.Context, limit time.Duration, name, grou
 // SendBots lets bots dial, and does not wait for what becomes of them.
 func (c *Crowd) SendBots(ctx context.Context, names ...string) error {
 	for _, name := range names {
-		bot, err := mctest.Join(ctx, mctest.BotSettings{Address: c.Address, Name: name})
+		bot, err := mctest.Join(ctx, mctest.BotSettings{Address: c.Address, Name: name, Protocol: c.version().Protocol})
 		if err != nil {
 			return err
 		}
@@ -73,13 +88,15 @@ func (c *Crowd) SendBots(ctx context.Context, names ...string) error {
 
 // JoinPeer lets a client from npm join, and returns when it is on a server.
 func (c *Crowd) JoinPeer(ctx context.Context, limit time.Duration, name string) (*Peer, error) {
-	peer, err := joinPeer(ctx, c.Address, name)
+	peer, err := joinPeer(ctx, c.Address, name, c.version().Name)
 	if err != nil {
 		return nil, err
 	}
 	c.add(name, peer)
 	return peer, c.AwaitPlaying(ctx, limit, name)
 }
+
+func (c *Crowd) version() Version { return cmp.Or(c.Version, defaultVersion) }
 
 func (c *Crowd) add(name string, player connection) {
 	if c.players == nil {

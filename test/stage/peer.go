@@ -16,9 +16,6 @@ import (
 	"github.com/spawnery/spawnery-operator/test/peers"
 )
 
-// peerVersion is the game version that the client from npm speaks.
-const peerVersion = "1.21.4"
-
 // Peer is a player with the client of the npm package minecraft-protocol.
 type Peer struct {
 	Watcher
@@ -27,14 +24,14 @@ type Peer struct {
 	leaving atomic.Bool
 }
 
-func joinPeer(ctx context.Context, address, name string) (*Peer, error) {
+func joinPeer(ctx context.Context, address, name, version string) (*Peer, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
 	}
 	// It stays until it leaves, as bots do: a test's context ends before its
 	// cleanups ask who was lost.
-	client, err := peers.StartClient(context.WithoutCancel(ctx), peers.ClientSettings{Host: host, Port: port, Version: peerVersion, Name: name})
+	client, err := peers.StartClient(context.WithoutCancel(ctx), peers.ClientSettings{Host: host, Port: port, Version: version, Name: name})
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,20 @@
+# Our server double. It takes its settings from the files that Paper reads.
+apiVersion: spawnery.cloud/v1alpha1
+kind: ServerGroup
+metadata:
+  name: hub
+  namespace: minecraft
+spec:
+  image: spawnery.test/double:dev
+  maxPlayers: 4
+  drain:
+    timeoutSeconds: 30
+  scaling:
+    minReplicas: 2
+    maxReplicas: 5
+    spareSlots: 3
+    scaleDownStabilizationSeconds: 5
+  server:
+    acceptEula: true
+  terminationGracePeriodSeconds: 20
+  failedRetentionSeconds: 10
