@@ -4,6 +4,8 @@ package gameconfig
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/serverspec"
@@ -32,6 +34,9 @@ type File struct {
 	// Overlaid is true when an owner chose the path: a link on the way to it
 	// would lead to a file that is not the owner's to choose.
 	Overlaid bool
+	// Optional is true for a file that an owner may mount or link in from
+	// elsewhere. If it cannot be prepared, the server starts with a warning.
+	Optional bool
 }
 
 // Overlays are what an owner lays over the prepared files.
@@ -40,6 +45,9 @@ type Overlays struct {
 	Files []Overlay
 	// Values of their placeholders.
 	Values Values
+	// Warn is called by File.Merge with what the owner should know although the
+	// server starts. It may be nil.
+	Warn func(message string)
 }
 
 // merger is File.Merge for a file whose name the caller adds to errors.
@@ -64,23 +72,41 @@ func Files(spec serverspec.Spec, secrets Secrets, overlays Overlays) ([]File, er
 	}
 	files := make([]File, 0, len(paths))
 	for _, path := range paths {
-		files = append(files, File{Path: path, Overlaid: chosen[path] != nil, Merge: func(existing []byte) ([]byte, error) {
-			content, err := existing, error(nil)
-			if merge := mergers[path]; merge != nil {
-				content, err = merge(existing)
-			}
-			if err != nil {
-				return nil, fmt.Errorf("%s: %w", path, err)
-			}
-			for _, overlay := range chosen[path] {
-				if content, err = overlay.over(content, overlays.Values, rulesOf(spec, path)); err != nil {
-					return nil, err
+		rules := rulesOf(spec, secrets, path)
+		rules.warn = overlays.Warn
+		files = append(files, File{
+			Path: path, Overlaid: chosen[path] != nil,
+			Optional: chosen[path] == nil && (path == spigotPath || path == bukkitPath),
+			Merge: func(existing []byte) ([]byte, error) {
+				content, err := existing, error(nil)
+				if merge := mergers[path]; merge != nil {
+					content, err = merge(existing)
 				}
-			}
-			return content, nil
-		}})
+				if err != nil {
+					return nil, fmt.Errorf("%s: %w", path, err)
+				}
+				return layAll(content, chosen[path], overlays.Values, rules)
+			},
+		})
 	}
 	return files, nil
+}
+
+// layAll lays overlays over a file in their order, and reports the problems of all.
+func layAll(content []byte, overlays []Overlay, values Values, rules fileRules) ([]byte, error) {
+	var problems []error
+	for _, overlay := range overlays {
+		merged, err := overlay.over(content, values, rules)
+		if err != nil {
+			problems = append(problems, err)
+			continue
+		}
+		content = merged
+	}
+	if len(problems) > 0 {
+		return nil, JoinProblems(problems)
+	}
+	return content, nil
 }
 
 // prepared are the files of the flavor, in the order to write them.
@@ -91,9 +117,10 @@ func prepared(spec serverspec.Spec, secrets Secrets) ([]string, map[string]merge
 	}}
 	switch spec.Flavor {
 	case serverspec.FlavorPaper:
-		paths = append(paths, paperGlobalPath)
-		mergers[paperGlobalPath] = func(existing []byte) ([]byte, error) {
-			return mergePaperGlobal(spec, secrets, existing)
+		paper := paperFiles(spec, secrets)
+		for _, path := range slices.Sorted(maps.Keys(paper)) {
+			paths = append(paths, path)
+			mergers[path] = paper[path].merge
 		}
 	case serverspec.FlavorFabric:
 		paths = append(paths, fabricProxyPath)
@@ -129,8 +156,8 @@ func mergeEULA(existing []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if value, found := merged.Get(key); found && strings.EqualFold(value, "true") {
-		return existing, nil
+	if value, found := merged.get(key); found && strings.EqualFold(value, "true") {
+		return merged.write()
 	}
 	return setProperties(merged, []setting{{key, "true"}})
 }

@@ -217,7 +217,7 @@ func TestEveryFixedPropertyIsRefusedFromTheOwner(t *testing.T) {
 	fresh := render(t, lobby(), t.TempDir())["server.properties"]
 	for line := range strings.Lines(fresh) {
 		key, _, _ := strings.Cut(line, "=")
-		free := key == "motd" || key == "enforce-secure-profile"
+		free := key == "motd" || key == "enforce-secure-profile" || key == "white-list"
 		err := gameconfig.CheckProperties(map[string]string{key: "1"})
 		if free != (err == nil) {
 			t.Errorf("CheckProperties(%s) = %v", key, err)

@@ -17,6 +17,9 @@ func FuzzOverlay(f *testing.F) {
 		{"config/x.yaml", "", "a: &x 1\nb: *x\n"},
 		{"mods/x.toml", "[a]\nb = 1\n", "a.b = \"2\"\n"},
 		{"ops.json", "[]", "{\"a\": {\"b\": 1e3}}"},
+		{"a.yml", "a: &x {b: , c: [12:30]}\nd: {<<: *x}\ne: >\n  f\n", "d: {b: \"\\uD83C\\uDF32\"} # why\n"},
+		{"a.json", "{ // why\n a: 'b', c: {},\n}", "{\"c\": {\"d\": [1,]}, \"e\": null}"},
+		{"a.properties", "a=1\\\r\n 2\r\nb=\\", "c=\\uD83C\\uDF32"},
 		{"motd.txt", "x", "${SPAWNERY_SERVER}"},
 	} {
 		f.Add(seed.path, []byte(seed.under), []byte(seed.over))

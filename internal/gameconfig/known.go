@@ -4,11 +4,8 @@ package gameconfig
 
 import (
 	_ "embed" // The lists of known keys.
-	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/spawnery/spawnery-operator/internal/agent/serverspec"
 )
 
 var (
@@ -20,36 +17,13 @@ var (
 	knownFabricProxy string
 )
 
-// fileRules say which keys of a file an owner may set. Without any, all.
-type fileRules struct {
-	// operational keys are the operator's.
-	operational []Refusal
-	// known are all keys of the file in any version; a trailing * stands for
-	// whatever follows. Empty: nobody knows, and none is refused.
-	known []string
-}
-
-// rulesOf are those of a file that the server's flavor prepares; all others
-// are the owner's.
-func rulesOf(spec serverspec.Spec, path string) fileRules {
-	switch {
-	case path == serverPropertiesPath:
-		return fileRules{RefusedProperties(), knownKeys(knownProperties)}
-	case path == paperGlobalPath && spec.Flavor == serverspec.FlavorPaper:
-		return fileRules{refusedPaperGlobal(), knownKeys(knownPaperGlobal)}
-	case path == fabricProxyPath && spec.Flavor == serverspec.FlavorFabric:
-		rules := fileRules{known: knownKeys(knownFabricProxy)}
-		if spec.Forwarding == serverspec.ForwardingVelocity {
-			rules.operational = refusedFabricProxy()
-		}
-		return rules
-	}
-	return fileRules{}
-}
+// keyList holds the keys of a file in every version that this release knows. A
+// trailing * stands for any ending.
+type keyList []string
 
 // knownKeys reads a list: a key a line, comments after #.
-func knownKeys(list string) []string {
-	var keys []string
+func knownKeys(list string) keyList {
+	var keys keyList
 	for line := range strings.Lines(list) {
 		key, _, _ := strings.Cut(line, "#")
 		if key = strings.TrimSpace(key); key != "" {
@@ -59,23 +33,36 @@ func knownKeys(list string) []string {
 	return keys
 }
 
-// check reports a key that the owner may not set, or that no version of the
-// file has: it would be a typing error that nobody notices. existing are the
-// keys of the file itself, which the game wrote and so knows.
-func (r fileRules) check(path, existing []string, unknown serverspec.UnknownKeys) error {
-	key := strings.Join(path, ".")
-	for _, refusal := range r.operational {
-		// Something else in the place of a section would take the key with it.
-		if refusal.matches(key) || strings.HasPrefix(refusal.Name, key+".") || strings.HasPrefix(key, refusal.Name+".") {
-			return fmt.Errorf("%s cannot be set by spec.configOverlay: %s", key, refusal.Instead)
+func (l keyList) has(key string) bool {
+	return slices.ContainsFunc(l, func(name string) bool { return Refusal{Name: name}.matches(key) })
+}
+
+// misspelled returns the known key that key differs from by one typing error,
+// apart from case and separators. Two errors are too many: min and max, for
+// example, would be taken for each other.
+func (l keyList) misspelled(key string) (string, bool) {
+	typed := letters(key)
+	for _, name := range l {
+		if !strings.HasSuffix(name, "*") && withinOneEdit(typed, letters(name)) {
+			return name, true
 		}
 	}
-	if len(r.known) == 0 || unknown == serverspec.UnknownKeysAllow || slices.Contains(existing, key) {
-		return nil
+	return "", false
+}
+
+var separators = strings.NewReplacer("-", "", "_", "", ".", "")
+
+func letters(key string) string { return separators.Replace(strings.ToLower(key)) }
+
+// withinOneEdit allows one letter that is added, missing, wrong, or swapped with
+// its neighbour.
+func withinOneEdit(a, b string) bool {
+	for a != "" && b != "" && a[0] == b[0] {
+		a, b = a[1:], b[1:]
 	}
-	if slices.ContainsFunc(r.known, func(name string) bool { return Refusal{Name: name}.matches(key) }) {
-		return nil
+	for a != "" && b != "" && a[len(a)-1] == b[len(b)-1] {
+		a, b = a[:len(a)-1], b[:len(b)-1]
 	}
-	return fmt.Errorf("%s is a key of no version of the file that this release knows: correct it, "+
-		"or set unknownKeys: Allow at its item of spec.configOverlay if the game has it", key)
+	swapped := len(a) == 2 && len(b) == 2 && a[0] == b[1] && a[1] == b[0]
+	return swapped || len(a) <= 1 && len(b) <= 1
 }

@@ -3,9 +3,6 @@
 package gameconfig
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -51,30 +48,35 @@ func (o Overlay) check() error {
 // over lays the file over what exists: properties, YAML, TOML and JSON key by
 // key, where lists are replaced as any value is; everything else whole.
 func (o Overlay) over(existing []byte, values Values, rules fileRules) ([]byte, error) {
-	var merged []byte
-	var err error
-	switch path.Ext(o.Path) {
-	case ".properties":
-		merged, err = o.overProperties(existing, values, rules)
-	case ".yml", ".yaml":
-		merged, err = o.overYAML(existing, values, rules)
-	case ".toml":
-		merged, err = o.overTOML(existing, values, rules)
-	case ".json":
-		merged, err = o.overJSON(existing, values, rules)
-	default:
-		merged, err = values.replaceText(o.Content)
-	}
+	merged, err := o.merge(existing, values, rules)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", o.name(), err)
 	}
 	return merged, nil
 }
 
-func (o Overlay) overProperties(existing []byte, values Values, rules fileRules) ([]byte, error) {
+func (o Overlay) merge(existing []byte, values Values, rules fileRules) ([]byte, error) {
+	var merge func(Overlay, []byte, Values, fileRules) ([]byte, error)
+	switch path.Ext(o.Path) {
+	case ".properties":
+		merge = Overlay.overProperties
+	case ".yml", ".yaml":
+		merge = Overlay.overYAML
+	case ".toml":
+		merge = Overlay.overTOML
+	case ".json":
+		merge = Overlay.overJSON
+	default:
+		return values.replaceText(o.Content)
+	}
+	o.Content = withoutBOM(o.Content)
 	if err := values.check(o.Content); err != nil {
 		return nil, err
 	}
+	return merge(o, existing, values, rules)
+}
+
+func (o Overlay) overProperties(existing []byte, values Values, rules fileRules) ([]byte, error) {
 	over, err := parseProperties(o.Content)
 	if err != nil {
 		return nil, err
@@ -83,36 +85,41 @@ func (o Overlay) overProperties(existing []byte, values Values, rules fileRules)
 	if err != nil {
 		return nil, fmt.Errorf("the file that exists: %w", err)
 	}
-	var settings []setting
-	for _, key := range over.Keys() {
-		if err := rules.check([]string{key}, under.Keys(), o.UnknownKeys); err != nil {
-			return nil, err
+	lines := over.settings()
+	chosen := make([]choice, len(lines))
+	for i, line := range lines {
+		if lines[i].value, err = values.replace(line.value); err != nil {
+			return nil, fmt.Errorf("%s: %w", line.key, err)
 		}
-		written, _ := over.Get(key)
-		value, err := values.replace(written)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", key, err)
-		}
-		if was, found := under.Get(key); !found || was != value {
-			settings = append(settings, setting{key, value})
+		chosen[i].setting = lines[i].setting
+	}
+	if err := rules.review(o, chosen, slices.Collect(maps.Keys(under.last))); err != nil {
+		return nil, err
+	}
+	for _, line := range lines {
+		if _, fixed := valueOf(rules.fixed, line.key); !fixed {
+			under.set(line)
 		}
 	}
-	if len(settings) == 0 && existing != nil {
-		return existing, nil
-	}
-	return setProperties(under, settings)
+	return under.write()
 }
 
 func (o Overlay) overTOML(existing []byte, values Values, rules fileRules) ([]byte, error) {
-	over, err := o.parse(values, parseTOML)
+	parsed, err := parseTOML(o.Content)
 	if err != nil {
 		return nil, err
 	}
+	// Values are put into what was read, so that none can be taken for syntax.
+	replaced, err := values.replaceIn(parsed)
+	if err != nil {
+		return nil, err
+	}
+	over, _ := replaced.(map[string]any)
 	under, err := parseTOML(existing)
 	if err != nil {
 		return nil, fmt.Errorf("the file that exists: %w", err)
 	}
-	if err := o.checkKeys(over, under, rules); err != nil {
+	if err := o.reviewTOML(over, under, rules); err != nil {
 		return nil, err
 	}
 	if existing != nil {
@@ -130,92 +137,20 @@ func (o Overlay) overTOML(existing []byte, values Values, rules fileRules) ([]by
 	return mergeTOML(nil, over)
 }
 
-func (o Overlay) overJSON(existing []byte, values Values, rules fileRules) ([]byte, error) {
-	over, err := o.parse(values, parseJSON)
-	if errors.Is(err, errNoObject) {
-		// A list has no keys to merge by.
-		return values.replaceText(o.Content)
-	}
-	if err != nil {
-		return nil, err
-	}
-	under, err := parseJSON(existing)
-	if err != nil && !errors.Is(err, errNoObject) {
-		return nil, fmt.Errorf("the file that exists: %w", err)
-	}
-	if err := o.checkKeys(over, under, rules); err != nil {
-		return nil, err
-	}
-	merged := overlaid(under, over)
-	if existing != nil && reflect.DeepEqual(merged, under) {
-		return existing, nil
-	}
-	var out bytes.Buffer
-	encoder := json.NewEncoder(&out)
-	encoder.SetEscapeHTML(false)
-	encoder.SetIndent("", "  ")
-	if err := encoder.Encode(merged); err != nil {
-		return nil, fmt.Errorf("writing it: %w", err)
-	}
-	return out.Bytes(), nil
-}
-
-// parse reads the owner's file and puts the values in. They are put into what
-// was read, so that no value can be taken for syntax.
-func (o Overlay) parse(values Values, parser func([]byte) (map[string]any, error)) (map[string]any, error) {
-	if err := values.check(o.Content); err != nil {
-		return nil, err
-	}
-	parsed, err := parser(o.Content)
-	if err != nil {
-		return nil, err
-	}
-	replaced, err := values.replaceIn(parsed)
-	if err != nil {
-		return nil, err
-	}
-	over, _ := replaced.(map[string]any)
-	return over, nil
-}
-
-func (o Overlay) checkKeys(over, under map[string]any, rules fileRules) error {
+// reviewTOML checks the overlay's keys, and removes the operator's from it.
+func (o Overlay) reviewTOML(over, under map[string]any, rules fileRules) error {
 	var existing []string
 	for _, found := range leaves(nil, under) {
 		existing = append(existing, strings.Join(found.path, "."))
 	}
+	var chosen []choice
 	for _, found := range leaves(nil, over) {
-		if err := rules.check(found.path, existing, o.UnknownKeys); err != nil {
-			return err
-		}
+		chosen = append(chosen, choice{setting: setting{strings.Join(found.path, "."), fmt.Sprint(found.value)}})
 	}
-	return nil
-}
-
-var errNoObject = errors.New("it is valid JSON, but no object")
-
-func parseJSON(content []byte) (map[string]any, error) {
-	if len(bytes.TrimSpace(content)) == 0 {
-		return map[string]any{}, nil
+	for _, s := range rules.fixed {
+		delete(over, s.key)
 	}
-	decoder := json.NewDecoder(bytes.NewReader(content))
-	decoder.UseNumber()
-	var parsed any
-	err := decoder.Decode(&parsed)
-	if wrong, ok := errors.AsType[*json.SyntaxError](err); ok {
-		line := bytes.Count(content[:min(int(wrong.Offset), len(content))], []byte("\n")) + 1
-		return nil, fmt.Errorf("it is not valid JSON in line %d: %w", line, err)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("it is not valid JSON: %w", err)
-	}
-	if decoder.More() {
-		return nil, errors.New("it is not valid JSON: something follows its end")
-	}
-	object, ok := parsed.(map[string]any)
-	if !ok {
-		return map[string]any{}, errNoObject
-	}
-	return object, nil
+	return rules.review(o, chosen, existing)
 }
 
 // replaceIn puts values into every string, keys included.

@@ -93,12 +93,12 @@ func TestAnOverlayIsMergedByWhatTheFileIs(t *testing.T) {
 		"TOML: a quoted key": {"a.toml", "\"a b\" = 1 # one\n", "\"a b\" = 2\n\"c.d\" = 3\n", "\"a b\" = 2 # one\n'c.d' = 3\n"},
 		"JSON: objects merge, arrays replace": {
 			"config/mod.json", `{"a": {"b": 1, "c": [1, 2]}, "big": 12345678901234567890}`, `{"a": {"c": [3], "d": "<x>"}}`,
-			"{\n  \"a\": {\n    \"b\": 1,\n    \"c\": [\n      3\n    ],\n    \"d\": \"<x>\"\n  },\n  \"big\": 12345678901234567890\n}\n",
+			`{"a": {"b": 1, "c": [3], "d": "<x>"}, "big": 12345678901234567890}`,
 		},
 		"JSON that says the same changes no byte": {"a.json", `{"a":1, "b": [ ]}`, `{"b": []}`, `{"a":1, "b": [ ]}`},
 		"JSON: a list is replaced whole":          {"ops.json", `[{"name": "a"}]`, `[]`, `[]`},
 		"properties: key by key": {
-			"config/x.properties", "# mine\na=1\nb=2\n", "b = 3\nc=${SPAWNERY_SERVER}\n", "#mine\na=1\nb=3\nc=survival-2\n",
+			"config/x.properties", "# mine\na=1\nb=2\n", "b = 3\nc=${SPAWNERY_SERVER}\n", "# mine\na=1\nb=3\nc=survival-2\n",
 		},
 		"anything else is replaced whole": {"motd.txt", "old\n", "Welcome to ${SPAWNERY_GROUP} $${x}!", "Welcome to survival ${x}!"},
 		"what is no text is left alone":   {"server-icon.png", "", "\x89PNG\x00${FOO}", "\x89PNG\x00${FOO}"},
@@ -227,19 +227,15 @@ func TestAFaultOfAnOverlayIsNamedWithFileKeyAndLine(t *testing.T) {
 		},
 		"YAML that is none": {"a.yml", "", "a: [\n", "a.yml (key file of the ConfigMap tuning): it is not valid YAML: "},
 		"TOML that is none": {"a.toml", "", "a = 1\nb\n", "a.toml (key file of the ConfigMap tuning): it is not valid TOML in line 2: "},
-		"JSON that is none": {"a.json", "", "{\n\"a\": 1,\n}\n", "a.json (key file of the ConfigMap tuning): it is not valid JSON in line 3: "},
+		"JSON that is none": {"a.json", "", "{\n\"a\": 1\n\"b\": 2}\n", "a.json (key file of the ConfigMap tuning): it is not valid JSON in line 3: "},
 		"JSON with more behind it": {
-			"a.json", "", "{} {}", "a.json (key file of the ConfigMap tuning): it is not valid JSON: something follows its end",
+			"a.json", "", "{} {}", "a.json (key file of the ConfigMap tuning): it is not valid JSON in line 1: something follows its end",
 		},
 		"an existing file that cannot be read": {
-			"a.json", "// JSON5\n{}", "{}", "a.json (key file of the ConfigMap tuning): the file that exists: it is not valid JSON",
+			"a.json", "{ /* no end", "{}", "a.json (key file of the ConfigMap tuning): the file that exists: it is not valid JSON",
 		},
 		"several documents": {
 			"a.yml", "a: 1\n---\nb: 1\n", "a: 2\n", "a.yml (key file of the ConfigMap tuning): the file that exists: a file of several documents cannot be merged",
-		},
-		"an anchor": {"a.yml", "", "a: &x 1\nb: *x\n", "a.yml (key file of the ConfigMap tuning): line 1: anchors and aliases are not merged; write the values out"},
-		"an alias that exists": {
-			"a.yml", "a: &x {b: 1}\nc: *x\n", "c: {b: 2}\n", "a.yml (key file of the ConfigMap tuning): line 2 of the file that exists is an alias, which cannot be merged into",
 		},
 		"a key of several words": {"a.yml", "", "? [a]\n: 1\n", "a.yml (key file of the ConfigMap tuning): line 1: a key must be one word"},
 		"the EULA":               {"eula.txt", "", "eula=true", "configOverlay: eula.txt belongs to the operator: use spec.server.acceptEula"},
@@ -273,28 +269,24 @@ func TestAVariableThatIsMissingIsNamed(t *testing.T) {
 }
 
 func TestOperationalKeysAreNotOverlaid(t *testing.T) {
-	tests := map[string]struct {
+	type row struct {
 		flavor           serverspec.Flavor
 		path, over, want string
-	}{
-		"the secret of Paper":     {serverspec.FlavorPaper, "config/paper-global.yml", "proxies: {velocity: {secret: a}}", "proxies.velocity.secret cannot be set by spec.configOverlay: use forwardingSecretRef of the Network"},
-		"the mode of Paper":       {serverspec.FlavorPaper, "config/paper-global.yml", "proxies: {velocity: {online-mode: true}}", "proxies.velocity.online-mode cannot be set by spec.configOverlay: use onlineMode of the Network"},
-		"forwarding of Paper":     {serverspec.FlavorPaper, "config/paper-global.yml", "proxies: {velocity: {enabled: true}}", "proxies.velocity.enabled cannot be set by spec.configOverlay: use spec.server.forwarding"},
-		"its section, emptied":    {serverspec.FlavorPaper, "config/paper-global.yml", "proxies: {velocity: }", "proxies.velocity cannot be set by spec.configOverlay"},
+	}
+	tests := map[string]row{
+		"the PROXY protocol":      {serverspec.FlavorPaper, "config/paper-global.yml", "proxies: {proxy-protocol: yes}", "proxies.proxy-protocol cannot be set by spec.configOverlay: the proxies do not speak it"},
 		"what its section is in":  {serverspec.FlavorPaper, "config/paper-global.yml", "proxies: []", "proxies cannot be set by spec.configOverlay"},
 		"something below the key": {serverspec.FlavorPaper, "config/paper-global.yml", "proxies: {velocity: {secret: {a: 1}}}", "proxies.velocity.secret.a cannot be set by spec.configOverlay"},
-		"a key that stands twice": {serverspec.FlavorPaper, "config/paper-global.yml", "proxies: {bungee-cord: {online-mode: true}, velocity: {enabled: false}}", "proxies.velocity.enabled cannot be set"},
+		"a section for the value": {serverspec.FlavorPaper, "config/paper-global.yml", "proxies: {velocity: {enabled: {}}}", "proxies.velocity.enabled cannot be set by spec.configOverlay"},
+		"a key that is repeated":  {serverspec.FlavorPaper, "config/paper-global.yml", "proxies: {proxy-protocol: false, proxy-protocol: true}", "proxies.proxy-protocol cannot be set"},
 		"the whole file":          {serverspec.FlavorPaper, "config/paper-global.yml", "- a\n", "it must hold settings of its own, found something else in line 1"},
-		"a merge key":             {serverspec.FlavorPaper, "config/paper-global.yml", "<<: {proxies: {velocity: {enabled: false}}}", "<<.proxies.velocity.enabled is a key of no version"},
-		"the secret of Fabric":    {serverspec.FlavorFabric, "config/FabricProxy-Lite.toml", "secret = 'a'", "secret cannot be set by spec.configOverlay: use forwardingSecretRef of the Network"},
-		"an escaped property":     {serverspec.FlavorPaper, "server.properties", "online\\-mode=true", "online-mode cannot be set by spec.configOverlay"},
+		"a merge key":             {serverspec.FlavorPaper, "config/paper-global.yml", "<<: {proxies: {proxy-protocol: true}}", "proxies.proxy-protocol cannot be set"},
+		"below Fabric's secret":   {serverspec.FlavorFabric, "config/FabricProxy-Lite.toml", "secret.a = 'a'", "secret.a cannot be set by spec.configOverlay: use forwardingSecretRef of the Network"},
+		"an escaped property":     {serverspec.FlavorPaper, "server.properties", "max\\-players=7", "max-players cannot be set by spec.configOverlay"},
 	}
 	for _, refusal := range gameconfig.RefusedProperties() {
 		key := strings.ReplaceAll(refusal.Name, "*", "port")
-		tests["the property "+key] = struct {
-			flavor           serverspec.Flavor
-			path, over, want string
-		}{serverspec.FlavorVanilla, "server.properties", key + "=1", key + " cannot be set by spec.configOverlay: " + refusal.Instead}
+		tests["the property "+key] = row{serverspec.FlavorVanilla, "server.properties", key + "=1", key + " cannot be set by spec.configOverlay: " + refusal.Instead}
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -330,24 +322,24 @@ func TestAFileThatTheFlavorDoesNotPrepareIsTheOwners(t *testing.T) {
 	}
 }
 
-func TestAKeyThatNoVersionHasIsRefusedUnlessItIsAllowedOrThereAlready(t *testing.T) {
+func TestALikelyTypingErrorIsRefusedUnlessItIsAllowedOrThereAlready(t *testing.T) {
 	fabric := lobby()
 	fabric.Flavor = serverspec.FlavorFabric
 	tests := map[string]struct {
 		spec                       serverspec.Spec
 		path, over, existing, want string
 	}{
-		"server.properties": {lobby(), "server.properties", "view-distnace=8\n", "view-distnace=6\n", "view-distnace"},
+		"server.properties": {lobby(), "server.properties", "view-distnace=8\n", "view-distnace=6\n", "view-distnace looks like a typing error for view-distance"},
 		"Paper": {
-			lobby(), "config/paper-global.yml", "watchdog: {early-warning: 1}\n", "watchdog: {early-warning: 2}\n", "watchdog.early-warning",
+			lobby(), "config/paper-global.yml", "spark: {enable: true}\n", "spark: {enable: false}\n", "spark.enable looks like a typing error for spark.enabled",
 		},
-		"Fabric": {fabric, "config/FabricProxy-Lite.toml", "hackonlinemode = true\n", "hackonlinemode = false\n", "hackonlinemode"},
+		"Fabric": {fabric, "config/FabricProxy-Lite.toml", "hackonlinemode = true\n", "hackonlinemode = false\n", "hackonlinemode looks like a typing error for hackOnlineMode"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			file := overlay(test.path, test.over)
 			_, err := overlaid(t, test.spec, []gameconfig.Overlay{file}, nil)
-			want := test.path + " (key file of the ConfigMap tuning): " + test.want + " is a key of no version of the file that this release knows: " +
+			want := test.path + " (key file of the ConfigMap tuning): " + test.want + ": " +
 				"correct it, or set unknownKeys: Allow at its item of spec.configOverlay if the game has it"
 			if err == nil || err.Error() != want {
 				t.Errorf("got %v, want %q", err, want)
@@ -360,28 +352,6 @@ func TestAKeyThatNoVersionHasIsRefusedUnlessItIsAllowedOrThereAlready(t *testing
 				t.Errorf("the owner allowed the key: %v", err)
 			}
 		})
-	}
-}
-
-// Folia's file and what prepare itself writes are real, and must be known.
-func TestTheListsKnowTheKeysOfRealFiles(t *testing.T) {
-	folia, err := os.ReadFile("testdata/folia/existing/config/paper-global.yml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	files := []gameconfig.Overlay{overlay("config/paper-global.yml", string(folia))}
-	properties, err := os.ReadFile("testdata/vanilla/want/server.properties")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(properties)) {
-		files = append(files, overlay("server.properties", line))
-	}
-	for _, file := range files {
-		_, err := overlaid(t, lobby(), []gameconfig.Overlay{file}, nil)
-		if err != nil && !strings.Contains(err.Error(), "cannot be set by spec.configOverlay") {
-			t.Error(err)
-		}
 	}
 }
 

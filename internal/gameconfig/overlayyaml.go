@@ -3,10 +3,8 @@
 package gameconfig
 
 import (
-	"bytes"
-	"errors"
+	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -15,63 +13,45 @@ import (
 
 // overYAML merges mappings; comments and order of what exists stay.
 func (o Overlay) overYAML(existing []byte, values Values, rules fileRules) ([]byte, error) {
-	if err := values.check(o.Content); err != nil {
-		return nil, err
-	}
-	over, err := parseOneYAML(o.Content)
+	over, err := parseYAML(o.Content)
 	if err != nil {
 		return nil, err
 	}
-	under, err := parseOneYAML(existing)
+	if err := replaceInYAML(over, values); err != nil {
+		return nil, err
+	}
+	if err := expandYAML(over); err != nil {
+		return nil, err
+	}
+	under, err := readYAML(existing)
 	if err != nil {
 		return nil, fmt.Errorf("the file that exists: %w", err)
-	}
-	if err := prepareYAML(over, values); err != nil {
-		return nil, err
 	}
 	if len(over.Content) == 0 {
 		return existing, nil
 	}
-	if err := o.checkYAML(over.Content[0], under, rules); err != nil {
+	if err := o.reviewYAML(over, under, rules); err != nil {
 		return nil, err
 	}
 	if len(under.Content) == 0 {
 		return writeYAML(over)
 	}
-	changed, err := layYAML(under.Content[0], over.Content[0])
-	if err != nil || !changed {
-		return existing, err
+	if !layYAML(under.Content[0], over.Content[0]) {
+		return existing, nil
 	}
 	return writeYAML(under)
 }
 
-// parseOneYAML refuses what would be lost: documents behind the first.
-func parseOneYAML(content []byte) (*yaml.Node, error) {
-	document, err := parseYAML(content)
-	if err != nil || len(document.Content) == 0 {
-		return document, err
-	}
-	decoder := yaml.NewDecoder(bytes.NewReader(content))
-	for range 2 {
-		err = decoder.Decode(&yaml.Node{})
-	}
-	if !errors.Is(err, io.EOF) {
-		return nil, errors.New("a file of several documents cannot be merged")
-	}
-	return document, nil
-}
-
-// prepareYAML puts the values into an owner's file, and refuses what cannot be
+// replaceInYAML puts the values into an owner's file, and refuses what cannot be
 // merged by keys.
-func prepareYAML(node *yaml.Node, values Values) error {
-	if node.Kind == yaml.AliasNode || node.Anchor != "" {
-		return fmt.Errorf("line %d: anchors and aliases are not merged; write the values out", node.Line)
-	}
-	for i, inner := range node.Content {
-		if node.Kind == yaml.MappingNode && i%2 == 0 && inner.Kind != yaml.ScalarNode {
-			return fmt.Errorf("line %d: a key must be one word", inner.Line)
+func replaceInYAML(node *yaml.Node, values Values) error {
+	for key := range entries(node) {
+		if cmp.Or(key.Alias, key).Kind != yaml.ScalarNode {
+			return fmt.Errorf("line %d: a key must be one word", key.Line)
 		}
-		if err := prepareYAML(inner, values); err != nil {
+	}
+	for _, inner := range node.Content {
+		if err := replaceInYAML(inner, values); err != nil {
 			return err
 		}
 	}
@@ -91,7 +71,7 @@ func replaceScalar(node *yaml.Node, values Values) error {
 	if replaced == node.Value {
 		return nil
 	}
-	plain := node.Style == 0 && node.ShortTag() == "!!str"
+	plain := node.Style == 0 && node.ShortTag() == stringTag
 	node.Value = replaced
 	if plain {
 		node.Tag = scalarTag(replaced)
@@ -105,89 +85,102 @@ func scalarTag(value string) string {
 	if slices.Contains([]string{"!!int", "!!float", "!!bool"}, tag) {
 		return tag
 	}
-	return "!!str"
+	return stringTag
 }
 
-// checkYAML holds the owner's keys against what may be set in the file.
-func (o Overlay) checkYAML(over, under *yaml.Node, rules fileRules) error {
-	if over.Kind != yaml.MappingNode {
-		if len(rules.operational) > 0 {
-			return fmt.Errorf("it must hold settings of its own, found something else in line %d", over.Line)
+// reviewYAML checks the overlay's keys, and gives the operator's keys in it the
+// operator's values.
+func (o Overlay) reviewYAML(over, under *yaml.Node, rules fileRules) error {
+	if root := over.Content[0]; root.Kind != yaml.MappingNode && len(rules.operational) > 0 {
+		return fmt.Errorf("it must hold settings of its own, found something else in line %d", root.Line)
+	}
+	var chosen []choice
+	for _, found := range yamlLeaves(over) {
+		if rules.isSection(found.key) && isNull(found.node) {
+			// A section whose keys are commented out must not remove the operator's.
+			replaceValue(found.node, &yaml.Node{Kind: yaml.MappingNode})
 		}
-		return nil
+		chosen = append(chosen, choice{
+			setting: setting{found.key, plainValue(found.node)}, emptySection: found.node.Kind == yaml.MappingNode,
+		})
 	}
 	var existing []string
-	if len(under.Content) > 0 {
-		for _, path := range yamlLeaves(nil, under.Content[0]) {
-			existing = append(existing, strings.Join(path, "."))
-		}
+	for _, found := range yamlLeaves(under) {
+		existing = append(existing, found.key)
 	}
-	for _, path := range yamlLeaves(nil, over) {
-		if err := rules.check(path, existing, o.UnknownKeys); err != nil {
-			return err
-		}
+	if err := rules.review(o, chosen, existing); err != nil {
+		return err
 	}
+	setPresent(over, rules.fixed)
 	return nil
 }
 
-// yamlLeaves are the paths to everything that is no mapping.
-func yamlLeaves(under []string, node *yaml.Node) [][]string {
-	if node.Kind != yaml.MappingNode {
-		return [][]string{under}
+// plainValue spells the booleans of YAML 1.1 as true and false.
+func plainValue(node *yaml.Node) string {
+	switch value := strings.ToLower(node.Value); {
+	case tagOf(node) != "!!bool":
+		return node.Value
+	case value == "yes" || value == "on" || value == "true":
+		return "true"
 	}
-	var paths [][]string
-	for i := 0; i+1 < len(node.Content); i += 2 {
-		paths = append(paths, yamlLeaves(append(slices.Clone(under), node.Content[i].Value), node.Content[i+1])...)
+	return "false"
+}
+
+// yamlLeaf is a value that has no keys of its own.
+type yamlLeaf struct {
+	// key holds the sections too, joined by dots.
+	key  string
+	node *yaml.Node
+}
+
+func yamlLeaves(document *yaml.Node) []yamlLeaf {
+	var found []yamlLeaf
+	var visit func(prefix string, mapping *yaml.Node)
+	visit = func(prefix string, mapping *yaml.Node) {
+		for key, value := range entries(mapping) {
+			if value.Kind == yaml.MappingNode && len(value.Content) > 0 {
+				visit(prefix+key.Value+".", value)
+			} else {
+				found = append(found, yamlLeaf{prefix + key.Value, value})
+			}
+		}
 	}
-	return paths
+	for _, root := range document.Content {
+		visit("", root)
+	}
+	return found
 }
 
 // layYAML reports whether anything of under had to be changed.
-func layYAML(under, over *yaml.Node) (bool, error) {
-	if under.Kind == yaml.AliasNode && over.Kind == yaml.MappingNode {
-		return false, fmt.Errorf("line %d of the file that exists is an alias, which cannot be merged into", under.Line)
-	}
+func layYAML(under, over *yaml.Node) bool {
 	if under.Kind != yaml.MappingNode || over.Kind != yaml.MappingNode {
 		if sameYAML(under, over) {
-			return false, nil
+			return false
 		}
-		// Comments hang on the node and belong to whoever wrote them first.
-		under.Kind, under.Tag, under.Value, under.Style = over.Kind, over.Tag, over.Value, over.Style
-		under.Content, under.Alias, under.Anchor = over.Content, nil, ""
-		return true, nil
+		replaceValue(under, over)
+		return true
+	}
+	// Bukkit reads the keys 1 and '1' alike and saves them with quotes.
+	exact, alike := map[keyID]*yaml.Node{}, map[string]*yaml.Node{}
+	for key, value := range entries(under) {
+		exact[idOf(key)], alike[key.Value] = value, value
 	}
 	changed := false
-	for i := 0; i+1 < len(over.Content); i += 2 {
-		key, value := over.Content[i], over.Content[i+1]
-		below := find(under, key.Value)
-		if below == nil {
-			if len(under.Content) == 0 {
-				under.Style = 0
-			}
-			under.Content = append(under.Content, key, value)
-			changed = true
+	for key, value := range entries(over) {
+		if below := cmp.Or(exact[idOf(key)], alike[key.Value]); below != nil {
+			changed = layYAML(below, value) || changed
 			continue
 		}
-		inner, err := layYAML(below, value)
-		if err != nil {
-			return false, err
-		}
-		changed = changed || inner
+		appendEntry(under, key, value)
+		changed = true
 	}
-	return changed, nil
+	return changed
 }
 
-func find(mapping *yaml.Node, key string) *yaml.Node {
-	for i := 0; i+1 < len(mapping.Content); i += 2 {
-		if mapping.Content[i].Value == key {
-			return mapping.Content[i+1]
-		}
+func appendEntry(mapping, key, value *yaml.Node) {
+	// A flow mapping such as {} would put everything into one line.
+	if len(mapping.Content) == 0 {
+		mapping.Style &^= yaml.FlowStyle
 	}
-	return nil
-}
-
-// sameYAML compares what two nodes mean, not how they are written.
-func sameYAML(a, b *yaml.Node) bool {
-	return a.Kind == b.Kind && a.ShortTag() == b.ShortTag() && a.Value == b.Value &&
-		slices.EqualFunc(a.Content, b.Content, sameYAML)
+	mapping.Content = append(mapping.Content, key, value)
 }

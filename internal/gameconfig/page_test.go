@@ -79,7 +79,9 @@ func keyTable() string {
 		refusals []Refusal
 	}{
 		{serverPropertiesPath, RefusedProperties()},
-		{paperGlobalPath, refusedPaperGlobal()},
+		{paperGlobalPath, refusedByPaperFile()[paperGlobalPath]},
+		{spigotPath, refusedByPaperFile()[spigotPath]},
+		{bukkitPath, refusedByPaperFile()[bukkitPath]},
 		{fabricProxyPath, refusedFabricProxy()},
 	} {
 		for _, refusal := range rules.refusals {

@@ -3,10 +3,8 @@
 package gameconfig
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
-	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -15,89 +13,99 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/serverspec"
 )
 
-// paperGlobalPath is where Paper and its descendants since 1.19 look.
-const paperGlobalPath = "config/paper-global.yml"
+const (
+	// paperGlobalPath is where Paper and its descendants since 1.19 look.
+	paperGlobalPath = "config/paper-global.yml"
+	spigotPath      = "spigot.yml"
+	bukkitPath      = "bukkit.yml"
 
-// velocityPath leads to the section that makes Paper trust our proxies.
-var velocityPath = []string{"proxies", "velocity"}
+	paperSecret = "proxies.velocity.secret"
+)
 
-// mergePaperGlobal makes Paper ask for forwarding, or stop asking for it; the
-// rest of the file, comments included, is the owner's.
-func mergePaperGlobal(spec serverspec.Spec, secrets Secrets, existing []byte) ([]byte, error) {
-	document, err := parseYAML(existing)
-	if err != nil {
-		return nil, err
-	}
-	settings := []yamlSetting{}
+// paperFile holds the operator's values for one of Paper's YAML files.
+type paperFile struct {
+	// always are added where they are missing.
+	always []setting
+	// present are Paper's defaults. They only replace other values.
+	present []setting
+}
+
+// paperFiles follow PaperMC/Paper 6c8d413 (26.2). With bungeecord or
+// proxy-protocol on, Paper refuses every login of our proxies. Without
+// forwarding it throttles logins by address, and all come from a few proxies.
+func paperFiles(spec serverspec.Spec, secrets Secrets) map[string]paperFile {
+	global := paperFile{present: []setting{{"proxies.proxy-protocol", "false"}}}
+	files := map[string]paperFile{spigotPath: {present: []setting{{"settings.bungeecord", "false"}}}}
 	switch spec.Forwarding {
 	case serverspec.ForwardingNone:
-		if len(document.Content) == 0 {
-			return nil, nil
-		}
-		settings = append(settings, yamlSetting{"enabled", "!!bool", "false"})
+		global.present = append(global.present, setting{"proxies.velocity.enabled", "false"})
+		files[bukkitPath] = paperFile{always: []setting{{"settings.connection-throttle", "-1"}}}
 	case serverspec.ForwardingVelocity:
-		settings = append(settings,
-			yamlSetting{"enabled", "!!bool", "true"},
-			yamlSetting{"online-mode", "!!bool", strconv.FormatBool(spec.OnlineMode)},
-			yamlSetting{"secret", "!!str", secrets.Forwarding},
-		)
+		global.always = []setting{
+			{"proxies.velocity.enabled", "true"},
+			{"proxies.velocity.online-mode", strconv.FormatBool(spec.OnlineMode)},
+			{paperSecret, secrets.Forwarding},
+		}
 	}
-	changed, err := applyYAML(document, settings)
+	files[paperGlobalPath] = global
+	return files
+}
+
+func (f paperFile) fixed() []setting { return slices.Concat(f.always, f.present) }
+
+// merge sets the operator's values; the rest of the file, comments included, is
+// the owner's.
+func (f paperFile) merge(existing []byte) ([]byte, error) {
+	document, err := readYAML(existing)
 	if err != nil {
 		return nil, err
 	}
-	if !changed {
+	for _, s := range f.always {
+		if err := addKey(document, strings.Split(s.key, ".")); err != nil {
+			return nil, err
+		}
+	}
+	if !setPresent(document, f.fixed()) {
 		return existing, nil
 	}
 	return writeYAML(document)
 }
 
-// yamlSetting is one scalar of the section at velocityPath.
-type yamlSetting struct{ key, tag, value string }
-
-// applyYAML reports whether anything had to be changed.
-func applyYAML(document *yaml.Node, settings []yamlSetting) (bool, error) {
-	if len(document.Content) == 0 {
-		document.Kind = yaml.DocumentNode
-		document.Content = []*yaml.Node{{Kind: yaml.MappingNode, Tag: "!!map"}}
-	}
-	section, err := descend(document.Content[0], velocityPath)
-	if err != nil {
-		return false, err
-	}
+// setPresent changes the keys that the document has, and reports whether any
+// had another value. Like Bukkit, it takes the key a.b for b in the section a.
+func setPresent(document *yaml.Node, settings []setting) bool {
 	changed := false
-	for _, s := range settings {
-		value := child(section, s.key)
-		if value.Kind == yaml.ScalarNode && value.ShortTag() == s.tag && value.Value == s.value {
+	for _, found := range yamlLeaves(document) {
+		value, fixed := valueOf(settings, found.key)
+		if !fixed {
 			continue
 		}
-		changed = true
-		// Only the value is replaced: comments hang on the node.
-		value.Kind, value.Tag, value.Value, value.Style = yaml.ScalarNode, s.tag, s.value, 0
-		value.Content, value.Alias, value.Anchor = nil, nil, ""
-		if s.tag == "!!str" {
-			value.Style = yaml.DoubleQuotedStyle
+		want := &yaml.Node{Kind: yaml.ScalarNode, Value: value}
+		if found.key == paperSecret {
+			want.Tag, want.Style = stringTag, yaml.DoubleQuotedStyle
 		}
+		changed = layYAML(found.node, want) || changed
 	}
-	return changed, nil
+	return changed
 }
 
-// descend follows keys through mappings, making those that are missing.
-func descend(node *yaml.Node, keys []string) (*yaml.Node, error) {
-	for depth := 0; ; depth++ {
-		switch {
-		case node.Kind == yaml.MappingNode:
-		case node.Kind == yaml.ScalarNode && node.ShortTag() == "!!null":
-			node.Kind, node.Tag, node.Value, node.Style = yaml.MappingNode, "!!map", "", 0
-		default:
-			return nil, fmt.Errorf("%s must hold settings of its own, found something else in line %d",
-				keyName(keys[:depth]), node.Line)
-		}
-		if depth == len(keys) {
-			return node, nil
-		}
-		node = child(node, keys[depth])
+// addKey makes sure that path leads to a single value, and adds what is missing.
+func addKey(document *yaml.Node, path []string) error {
+	if len(document.Content) == 0 {
+		document.Kind, document.Content = yaml.DocumentNode, []*yaml.Node{{Kind: yaml.MappingNode}}
 	}
+	node := document.Content[0]
+	for depth, key := range path {
+		if isNull(node) {
+			replaceValue(node, &yaml.Node{Kind: yaml.MappingNode})
+		}
+		if node.Kind != yaml.MappingNode {
+			return fmt.Errorf("%s must hold settings of its own, found something else in line %d", keyName(path[:depth]), node.Line)
+		}
+		node = child(node, key)
+	}
+	node.Content = nil
+	return nil
 }
 
 func keyName(keys []string) string {
@@ -108,37 +116,13 @@ func keyName(keys []string) string {
 }
 
 // child finds the value of a key in a mapping, or adds an empty one.
-func child(mapping *yaml.Node, key string) *yaml.Node {
-	for i := 0; i+1 < len(mapping.Content); i += 2 {
-		if mapping.Content[i].Value == key {
-			return mapping.Content[i+1]
+func child(mapping *yaml.Node, name string) *yaml.Node {
+	for key, value := range entries(mapping) {
+		if key.Value == name {
+			return value
 		}
 	}
-	// A flow mapping such as {} would put everything into one line.
-	if len(mapping.Content) == 0 {
-		mapping.Style = 0
-	}
-	value := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null", Value: ""}
-	mapping.Content = append(mapping.Content, &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: key}, value)
+	value := &yaml.Node{Kind: yaml.ScalarNode, Tag: nullTag}
+	appendEntry(mapping, &yaml.Node{Kind: yaml.ScalarNode, Tag: stringTag, Value: name}, value)
 	return value
-}
-
-// parseYAML returns a document without content for a file without any.
-func parseYAML(content []byte) (*yaml.Node, error) {
-	document := &yaml.Node{}
-	err := yaml.NewDecoder(bytes.NewReader(content)).Decode(document)
-	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("it is not valid YAML: %w", err)
-	}
-	return document, nil
-}
-
-func writeYAML(document *yaml.Node) ([]byte, error) {
-	var out bytes.Buffer
-	encoder := yaml.NewEncoder(&out)
-	encoder.SetIndent(2)
-	if err := errors.Join(encoder.Encode(document), encoder.Close()); err != nil {
-		return nil, fmt.Errorf("writing it: %w", err)
-	}
-	return out.Bytes(), nil
 }

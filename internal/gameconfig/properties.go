@@ -3,16 +3,12 @@
 package gameconfig
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
-
-	"github.com/magiconair/properties"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/serverspec"
 )
@@ -23,7 +19,7 @@ const serverPropertiesPath = "server.properties"
 // on both sides of a proxy, so that nothing is compressed twice.
 const CompressionThreshold = 256
 
-// setting is one line of a properties file.
+// setting is a key and its value. Sections of a key are joined by dots.
 type setting struct{ key, value string }
 
 // mergeServerProperties lays defaults under what exists, the owner's
@@ -38,7 +34,7 @@ func mergeServerProperties(spec serverspec.Spec, secrets Secrets, existing []byt
 	}
 	var settings []setting
 	for _, s := range defaultProperties(spec) {
-		if _, found := merged.Get(s.key); !found {
+		if _, found := merged.get(s.key); !found {
 			settings = append(settings, s)
 		}
 	}
@@ -55,6 +51,9 @@ func defaultProperties(spec serverspec.Spec) []setting {
 		{"motd", spec.Server},
 		// Players that nobody authenticated cannot sign what they say.
 		{"enforce-secure-profile", strconv.FormatBool(spec.OnlineMode)},
+		// The game's default is true since 26.3 (PaperMC/Paper de813c9), and an
+		// empty whitelist refuses every player.
+		{"white-list", "false"},
 	}
 }
 
@@ -78,20 +77,21 @@ func fixedProperties(spec serverspec.Spec, secrets Secrets) []setting {
 	}
 }
 
-// CheckProperties reports the first of an owner's properties that is the
+// CheckProperties reports those of an owner's properties that are the
 // operator's to set, and what to use instead.
 func CheckProperties(owner map[string]string) error {
+	var problems []error
 	for _, key := range slices.Sorted(maps.Keys(owner)) {
 		if strings.TrimSpace(key) == "" {
-			return errors.New("spec.server.properties has an entry without a name")
+			problems = append(problems, errors.New("spec.server.properties has an entry without a name"))
 		}
 		for _, refusal := range RefusedProperties() {
 			if refusal.matches(key) {
-				return fmt.Errorf("%s cannot be set in spec.server.properties: %s", key, refusal.Instead)
+				problems = append(problems, fmt.Errorf("%s cannot be set in spec.server.properties: %s", key, refusal.Instead))
 			}
 		}
 	}
-	return nil
+	return JoinProblems(problems)
 }
 
 func (r Refusal) matches(name string) bool {
@@ -101,30 +101,9 @@ func (r Refusal) matches(name string) bool {
 	return name == r.Name
 }
 
-// parseProperties reads a file as the game does: UTF-8, or ISO 8859-1 when it
-// is not. Placeholders stay what they are; images replace them later.
-func parseProperties(content []byte) (*properties.Properties, error) {
-	loader := properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}
-	if !utf8.Valid(content) {
-		loader.Encoding = properties.ISO_8859_1
-	}
-	parsed, err := loader.LoadBytes(content)
-	if err != nil {
-		return nil, fmt.Errorf("it cannot be read: %w", err)
-	}
-	parsed.WriteSeparator = "="
-	return parsed, nil
-}
-
-func setProperties(into *properties.Properties, settings []setting) ([]byte, error) {
+func setProperties(into *propertiesFile, settings []setting) ([]byte, error) {
 	for _, s := range settings {
-		if _, _, err := into.Set(s.key, s.value); err != nil {
-			return nil, fmt.Errorf("setting %s: %w", s.key, err)
-		}
+		into.set(propertyLine{setting: s})
 	}
-	var out bytes.Buffer
-	if _, err := into.WriteComment(&out, "#", properties.UTF8); err != nil {
-		return nil, fmt.Errorf("writing it: %w", err)
-	}
-	return out.Bytes(), nil
+	return into.write()
 }

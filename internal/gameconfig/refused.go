@@ -26,13 +26,17 @@ func RefusedProperties() []Refusal {
 	}
 }
 
-// refusedPaperGlobal are the keys of Paper's file that no overlay may set.
-func refusedPaperGlobal() []Refusal {
-	return []Refusal{
-		{"proxies.velocity.enabled", "use spec.server.forwarding"},
-		{"proxies.velocity.online-mode", "use onlineMode of the Network"},
-		{"proxies.velocity.secret", "use forwardingSecretRef of the Network"},
-		{"proxies.proxy-protocol", "the proxies do not speak it to servers"},
+// refusedByPaperFile are the operator's keys in each of Paper's files.
+func refusedByPaperFile() map[string][]Refusal {
+	return map[string][]Refusal{
+		paperGlobalPath: {
+			{"proxies.velocity.enabled", "use spec.server.forwarding"},
+			{"proxies.velocity.online-mode", "use onlineMode of the Network"},
+			{paperSecret, "use forwardingSecretRef of the Network"},
+			{"proxies.proxy-protocol", "the proxies do not speak it to servers"},
+		},
+		spigotPath: {{"settings.bungeecord", "use spec.server.forwarding"}},
+		bukkitPath: {{"settings.connection-throttle", "all players come from the proxies' addresses"}},
 	}
 }
 
@@ -40,6 +44,33 @@ func refusedPaperGlobal() []Refusal {
 // forwarding.
 func refusedFabricProxy() []Refusal {
 	return []Refusal{{fabricSecret, "use forwardingSecretRef of the Network"}}
+}
+
+const anyValue = "*"
+
+// replaceable are the values of the operator's keys that are no conflict in an
+// overlay: the game's defaults (PaperMC/docs 9bca0c0), and the secrets and
+// proxy settings of the place that a file comes from.
+var replaceable = map[string][]string{
+	"server-port":                             {"25565"},
+	"server-ip":                               {"0.0.0.0"},
+	"online-mode":                             {"true"},
+	"max-players":                             {"20"},
+	"management-server-allowed-origins":       {""},
+	"management-server-enabled":               {"false"},
+	"management-server-host":                  {"localhost"},
+	"management-server-port":                  {"0"},
+	"management-server-secret":                {anyValue},
+	"management-server-tls-enabled":           {"true"},
+	"management-server-tls-keystore":          {""},
+	"management-server-tls-keystore-password": {""},
+	"proxies.velocity.enabled":                {"false"},
+	// Each was the default of some versions of Paper.
+	"proxies.velocity.online-mode": {"true", "false"},
+	paperSecret:                    {anyValue},
+	"settings.bungeecord":          {anyValue},
+	"settings.connection-throttle": {anyValue},
+	fabricSecret:                   {anyValue},
 }
 
 // RefusedVariables are the names that spec.env must not contain: images which

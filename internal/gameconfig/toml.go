@@ -28,7 +28,7 @@ func mergeTOML(existing []byte, over map[string]any) ([]byte, error) {
 	if existing != nil && reflect.DeepEqual(before, want) {
 		return existing, nil
 	}
-	edited := existing
+	edited := withoutBOM(existing)
 	for _, leaf := range leaves(nil, over) {
 		if was, found := lookUp(before, leaf.path); !found || !reflect.DeepEqual(was, leaf.value) {
 			edited = setTOML(edited, leaf)
@@ -41,10 +41,18 @@ func mergeTOML(existing []byte, over map[string]any) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("writing it: %w", err)
 	}
+	// The values are compared as text, because NaN does not equal itself.
+	if got, err := parseTOML(written); err != nil || fmt.Sprint(got) != fmt.Sprint(want) {
+		return nil, errChangedByWriting
+	}
 	return written, nil
 }
 
 func parseTOML(content []byte) (map[string]any, error) {
+	content = withoutBOM(content)
+	if err := checkUTF8(content); err != nil {
+		return nil, err
+	}
 	parsed := map[string]any{}
 	err := toml.Unmarshal(content, &parsed)
 	if wrong, ok := errors.AsType[*toml.DecodeError](err); ok {
@@ -110,10 +118,7 @@ func setTOML(content []byte, set leaf) []byte {
 	if at.found {
 		return splice(content, at.start, at.end, written)
 	}
-	newline := "\n"
-	if bytes.Contains(content, []byte("\r\n")) {
-		newline = "\r\n"
-	}
+	newline := newlineOf(string(content))
 	line := tomlKey(set.path[len(set.path)-1]) + " = " + written + newline
 	if !at.tableFound {
 		keys := make([]string, 0, len(set.path))

@@ -4,6 +4,7 @@ package mctest
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/magiconair/properties"
@@ -30,7 +32,10 @@ const (
 	propertiesFile = "server.properties"
 	eulaFile       = "eula.txt"
 	operatorsFile  = "ops.json"
+	whitelistFile  = "whitelist.json"
 	paperFile      = "config/paper-global.yml"
+	spigotFile     = "spigot.yml"
+	bukkitFile     = "bukkit.yml"
 	// forwardingVariable overrides the secret in Paper's file.
 	forwardingVariable = "PAPER_VELOCITY_SECRET"
 )
@@ -67,8 +72,15 @@ func ReadSettings(directory string, getenv func(string) string) (Settings, error
 	if settings.Management, err = props.management(); err != nil {
 		return Settings{}, err
 	}
-	if settings.ForwardingSecret, err = readForwarding(filepath.Join(directory, paperFile), getenv); err != nil {
+	paper, err := readPaper(directory)
+	if err != nil {
 		return Settings{}, err
+	}
+	settings.ForwardingSecret = paper.forwardingSecret(getenv)
+	settings.Admission = paper.admission(settings.ForwardingSecret)
+	// The default since 26.3: PaperMC/Paper de813c9, DedicatedServerProperties.
+	if props.is("white-list", true) {
+		settings.Admission.Whitelist = filepath.Join(directory, whitelistFile)
 	}
 	return settings, props.store()
 }
@@ -195,35 +207,62 @@ func (p *serverProperties) store() error {
 	return nil
 }
 
-// readForwarding returns the secret, or nothing when forwarding is off. As in
-// Paper, forwarding without a secret is no forwarding.
-func readForwarding(path string, getenv func(string) string) (string, error) {
-	data, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return "", nil
-	}
-	if err != nil {
-		return "", fmt.Errorf("read %s: %w", paperFile, err)
-	}
-	var config struct {
+// paperSettings are what the double uses of Paper's three YAML files.
+type paperSettings struct {
+	global struct {
 		Proxies struct {
-			Velocity struct {
+			ProxyProtocol bool `json:"proxy-protocol"`
+			Velocity      struct {
 				Enabled bool   `json:"enabled"`
 				Secret  string `json:"secret"`
 			} `json:"velocity"`
 		} `json:"proxies"`
 	}
-	if err := yaml.Unmarshal(data, &config); err != nil {
-		return "", fmt.Errorf("read %s: %w", paperFile, err)
+	spigot struct {
+		Settings struct {
+			BungeeCord bool `json:"bungeecord"`
+		} `json:"settings"`
 	}
-	velocity := config.Proxies.Velocity
+	bukkit struct {
+		Settings struct {
+			ThrottleMillis int `json:"connection-throttle"`
+		} `json:"settings"`
+	}
+}
+
+func readPaper(directory string) (paperSettings, error) {
+	var paper paperSettings
+	paper.bukkit.Settings.ThrottleMillis = 4000
+	for name, into := range map[string]any{paperFile: &paper.global, spigotFile: &paper.spigot, bukkitFile: &paper.bukkit} {
+		data, err := os.ReadFile(filepath.Join(directory, name))
+		if err == nil {
+			err = yaml.Unmarshal(data, into)
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return paperSettings{}, fmt.Errorf("read %s: %w", name, err)
+		}
+	}
+	return paper, nil
+}
+
+// forwardingSecret is empty when forwarding is off. As in Paper, forwarding
+// without a secret is no forwarding.
+func (p paperSettings) forwardingSecret(getenv func(string) string) string {
+	velocity := p.global.Proxies.Velocity
 	if !velocity.Enabled {
-		return "", nil
+		return ""
 	}
-	if secret := getenv(forwardingVariable); secret != "" {
-		return secret, nil
+	return cmp.Or(getenv(forwardingVariable), velocity.Secret)
+}
+
+// admission has a throttle only without forwarding of either kind, as in
+// CraftServer.getConnectionThrottle of PaperMC/Paper 6c8d413.
+func (p paperSettings) admission(forwardingSecret string) Admission {
+	rules := Admission{BungeeCord: p.spigot.Settings.BungeeCord, ProxyProtocol: p.global.Proxies.ProxyProtocol}
+	if !rules.BungeeCord && forwardingSecret == "" {
+		rules.Throttle = time.Duration(max(0, p.bukkit.Settings.ThrottleMillis)) * time.Millisecond
 	}
-	return velocity.Secret, nil
+	return rules
 }
 
 // Console runs one line typed at the server's console.

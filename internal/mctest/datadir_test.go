@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -55,6 +56,7 @@ func TestDefaultsAreThoseOfTheGame(t *testing.T) {
 	want := Settings{
 		Address: ":25565", MaxPlayers: 20, Threshold: 256, Authentication: Online,
 		Directory: filepath.Join(directory, "world"), Operators: filepath.Join(directory, operatorsFile),
+		Admission: Admission{Whitelist: filepath.Join(directory, whitelistFile), Throttle: 4 * time.Second},
 	}
 	for range 2 {
 		got, err := ReadSettings(directory, noVariables)
@@ -110,6 +112,10 @@ func TestFilesAreUnderstoodAsARealServerDoes(t *testing.T) {
 			want := Settings{Address: ":25565", MaxPlayers: 20, Threshold: 256, Authentication: Online, Directory: "world"}
 			tc.want(&want)
 			want.Directory, want.Operators = filepath.Join(directory, want.Directory), filepath.Join(directory, operatorsFile)
+			want.Admission.Whitelist = filepath.Join(directory, whitelistFile)
+			if want.ForwardingSecret == "" {
+				want.Admission.Throttle = 4 * time.Second
+			}
 			got, err := ReadSettings(directory, func(name string) string {
 				if name == forwardingVariable {
 					return tc.variable

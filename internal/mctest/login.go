@@ -36,6 +36,9 @@ func (p *session) login(ctx context.Context) error {
 		return err
 	}
 	p.profile = mcproto.Profile{ID: mcproto.OfflineUUID(claimed.Name), Name: claimed.Name}
+	if err := p.server.admitHandshake(p.conn.NetConn().RemoteAddr().String(), p.handshake); err != nil {
+		return err
+	}
 	p.address, _, _ = net.SplitHostPort(p.conn.NetConn().RemoteAddr().String())
 	if err := p.identify(ctx); err != nil {
 		return err
@@ -44,7 +47,7 @@ func (p *session) login(ctx context.Context) error {
 		return err
 	}
 	p.server.hang.over()
-	if err := errors.Join(p.server.refusal(AtLogin), p.server.admit(p.profile)); err != nil {
+	if err := errors.Join(p.server.refusal(AtLogin), p.server.admitListed(p.profile), p.server.admit(p.profile)); err != nil {
 		return err
 	}
 	if err := p.server.displace(p.profile.Name); err != nil {

@@ -60,7 +60,7 @@ func TestProgramEndsWithWhatARealServerSays(t *testing.T) {
 func TestProgramKeepsItsWorldHoweverItIsStopped(t *testing.T) {
 	game, admin := freePort(t), freePort(t)
 	directory := dataDirectory(t, map[string]string{eulaFile: "eula=true", propertiesFile: fmt.Sprintf(
-		"server-ip=127.0.0.1\nserver-port=%d\nonline-mode=false\nmanagement-server-enabled=true\nmanagement-server-host=127.0.0.1\n"+
+		"server-ip=127.0.0.1\nserver-port=%d\nonline-mode=false\nwhite-list=false\nmanagement-server-enabled=true\nmanagement-server-host=127.0.0.1\n"+
 			"management-server-port=%d\nmanagement-server-tls-enabled=false\nmanagement-server-secret=%s\n", game, admin, testSecret)})
 	stops := []func(*running) error{
 		func(r *running) error { r.stop(); return nil },

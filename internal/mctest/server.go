@@ -41,6 +41,8 @@ type Server struct {
 	thread sync.Mutex
 	hang   hang
 
+	throttle throttle
+
 	mu         sync.Mutex
 	players    map[string]*session // by lower-case name
 	conns      map[net.Conn]struct{}

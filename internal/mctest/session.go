@@ -64,6 +64,10 @@ func (s *Server) serve(ctx context.Context, nc net.Conn) {
 		given:      make(map[string][]byte),
 		channels:   make(map[string]struct{}),
 	}
+	if s.settings.Admission.ProxyProtocol {
+		s.logf("Closing %s: the connection has no PROXY header", nc.RemoteAddr())
+		return
+	}
 	p.end(p.run(ctx))
 	p.linger()
 }

@@ -53,6 +53,8 @@ type Settings struct {
 	// Threshold is the compression threshold: 256 if 0, none if negative.
 	Threshold int
 
+	Admission Admission
+
 	Management *ManagementSettings // nil: no management protocol
 
 	Rows *mcproto.Protocols // known beside the built-in table; none if nil

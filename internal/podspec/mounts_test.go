@@ -66,7 +66,7 @@ func TestEveryWrongMountIsNamed(t *testing.T) {
 	}
 }
 
-func TestNoFileTheAgentWritesCanBeMountedOver(t *testing.T) {
+func TestOnlyOptionalFilesOfTheAgentCanBeMountedOver(t *testing.T) {
 	spec := serverspec.Spec{Flavor: serverspec.FlavorPaper, Forwarding: serverspec.ForwardingVelocity, AcceptEULA: true}
 	secrets := gameconfig.Secrets{Management: strings.Repeat("x", gameconfig.ManagementSecretLength), Forwarding: "x"}
 	for _, spec.Flavor = range []serverspec.Flavor{serverspec.FlavorPaper, serverspec.FlavorVanilla, serverspec.FlavorFabric, serverspec.FlavorCustom} {
@@ -78,8 +78,8 @@ func TestNoFileTheAgentWritesCanBeMountedOver(t *testing.T) {
 			group := load[v1alpha1.ServerGroup](t, "lobby")
 			group.Spec.Server.Flavor = v1alpha1.Flavor(spec.Flavor)
 			group.Spec.Mounts = []v1alpha1.Mount{{MountPath: "/data/" + file.Path}}
-			if err := podspec.ValidateMounts(group); err == nil {
-				t.Errorf("%s can be mounted over", file.Path)
+			if err := podspec.ValidateMounts(group); (err == nil) != file.Optional {
+				t.Errorf("a mount over %s: %v, but the file is optional: %t", file.Path, err, file.Optional)
 			}
 		}
 	}

@@ -8,6 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/go-logr/logr"
+	"github.com/go-logr/logr/funcr"
+
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
 	"github.com/spawnery/spawnery-operator/internal/agent/serverspec"
 )
@@ -146,4 +149,45 @@ func TestAFaultInAnOverlayEndsPrepareWithItsFileKeyAndLine(t *testing.T) {
 	if err == nil || err.Error() != want {
 		t.Errorf("Run() = %v, want %q", err, want)
 	}
+}
+
+func TestOneMessageNamesTheProblemsOfAllFilesAndNothingIsWritten(t *testing.T) {
+	cfg := withOverlay(t, "server.properties", "server-port=1\nmax-players=1\n")
+	write(t, filepath.Join(cfg.Spec.DataDir, "config/paper-global.yml"), "proxies: no\n", 0o664)
+	spigot := filepath.Join(cfg.Spec.DataDir, "spigot.yml")
+	write(t, spigot, "settings: {bungeecord: true}\n", 0o664)
+	err := prepare.Run(t.Context(), cfg)
+	if err == nil {
+		t.Fatal("Run() succeeded")
+	}
+	wantIn(t, "the error", err.Error(), "server-port cannot be set", "max-players cannot be set", "; config/paper-global.yml: proxies must hold")
+	wantIn(t, "spigot.yml", read(t, spigot), "bungeecord: true")
+}
+
+// runLogged returns the log of a successful run.
+func runLogged(t *testing.T, cfg prepare.Config) string {
+	t.Helper()
+	var log strings.Builder
+	logger := funcr.New(func(_, line string) { log.WriteString(line + "\n") }, funcr.Options{})
+	if err := prepare.Run(logr.NewContext(t.Context(), logger), cfg); err != nil {
+		t.Fatal(err)
+	}
+	return log.String()
+}
+
+func TestWarningsAreLoggedWithoutValues(t *testing.T) {
+	log := runLogged(t, withOverlay(t, "config/paper-global.yml", "proxies: {velocity: {secret: s3cret}}\nnewer: s3cret\n"))
+	wantIn(t, "the log", log, "these keys: proxies.velocity.secret", "check their spelling: newer")
+	if strings.Contains(log, "s3cret") || strings.Contains(log, "hunter2") {
+		t.Errorf("the log holds a secret:\n%s", log)
+	}
+}
+
+// An image may link the file to a place that only the game's container has.
+func TestASpigotFileThatCannotBeReadDoesNotStopTheStart(t *testing.T) {
+	cfg := newConfig(t)
+	if err := os.Symlink("/config/spigot.yml", filepath.Join(cfg.Spec.DataDir, "spigot.yml")); err != nil {
+		t.Fatal(err)
+	}
+	wantIn(t, "the log", runLogged(t, cfg), "a file is left as it is: spigot.yml: reading it")
 }

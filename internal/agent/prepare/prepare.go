@@ -50,6 +50,8 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
+	log := logr.FromContextOrDiscard(ctx)
+	overlays.Warn = func(message string) { warn(log, message) }
 	files, err := gameconfig.Files(cfg.Spec, secrets, overlays)
 	if err != nil {
 		return err
@@ -64,14 +66,15 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := dir.checkWritable(); err != nil {
 		return err
 	}
-	for _, file := range files {
-		written, err := dir.merge(file)
-		if err != nil {
-			return err
-		}
-		logr.FromContextOrDiscard(ctx).Info("prepared a file of the game", "path", path.Join(cfg.Spec.DataDir, file.Path), "changed", written)
+	changes, err := dir.plan(log, files)
+	if err != nil {
+		return err
 	}
-	return nil
+	return dir.apply(log, changes)
+}
+
+func warn(log logr.Logger, message string) {
+	log.Info("warning about a file of the game", "warning", message)
 }
 
 func collectSecrets(cfg Config) (gameconfig.Secrets, error) {
@@ -140,33 +143,73 @@ func (d directory) blame(name string, err error) error {
 		os.Getuid(), os.Getgid(), path.Join(d.spec.DataDir, at), d.owner(at), err)
 }
 
-// merge brings one file to the content it must have and reports whether it
-// had to be written.
-func (d directory) merge(file gameconfig.File) (bool, error) {
+// change is the content that a file must have; nil if it has it already.
+type change struct {
+	gameconfig.File
+
+	content []byte
+	mode    fs.FileMode
+}
+
+// plan merges every file before any is written, so that one message names the
+// problems of all and a refused start changes nothing.
+func (d directory) plan(log logr.Logger, files []gameconfig.File) ([]change, error) {
+	var changes []change
+	var problems []error
+	for _, file := range files {
+		planned, err := d.merge(file)
+		switch {
+		case err == nil:
+			changes = append(changes, planned)
+		case file.Optional:
+			warn(log, "a file is left as it is: "+err.Error())
+		default:
+			problems = append(problems, err)
+		}
+	}
+	return changes, gameconfig.JoinProblems(problems)
+}
+
+func (d directory) merge(file gameconfig.File) (change, error) {
 	if file.Overlaid {
 		if err := d.refuseLinks(file.Path); err != nil {
-			return false, err
+			return change{}, err
 		}
 	}
 	existing, mode, err := d.read(file.Path)
 	if err != nil {
-		return false, fmt.Errorf("%s: reading it: %w", file.Path, d.blame(file.Path, err))
+		return change{}, fmt.Errorf("%s: reading it: %w", file.Path, d.blame(file.Path, err))
 	}
 	merged, err := file.Merge(existing)
-	if err != nil {
-		return false, err
+	switch {
+	case err != nil:
+		return change{}, err
+	case len(merged) > maxFile:
+		return change{}, fmt.Errorf("%s: the merged file would be larger than %d MiB", file.Path, maxFile>>20)
+	case existing != nil && bytes.Equal(existing, merged):
+		merged = nil
 	}
-	if merged == nil || existing != nil && bytes.Equal(existing, merged) {
-		return false, nil
-	}
-	if err := d.replace(file.Path, merged, mode); err != nil {
-		if !errors.Is(err, fs.ErrPermission) {
-			return false, fmt.Errorf("%s: writing it: %w", file.Path, d.blameVolume(err))
+	return change{File: file, content: merged, mode: mode}, nil
+}
+
+func (d directory) apply(log logr.Logger, changes []change) error {
+	for _, c := range changes {
+		if c.content != nil {
+			if err := d.replace(c.Path, c.content, c.mode); err != nil {
+				return fmt.Errorf("%s: writing it: %w", c.Path, d.blameWrite(c.Path, err))
+			}
 		}
-		// A file is replaced, which is up to its directory.
-		return false, fmt.Errorf("%s: writing it: %w", file.Path, d.blame(path.Dir(file.Path), err))
+		log.Info("prepared a file of the game", "path", path.Join(d.spec.DataDir, c.Path), "changed", c.content != nil)
 	}
-	return true, nil
+	return nil
+}
+
+func (d directory) blameWrite(name string, err error) error {
+	if !errors.Is(err, fs.ErrPermission) {
+		return d.blameVolume(err)
+	}
+	// A file is replaced, which is up to its directory.
+	return d.blame(path.Dir(name), err)
 }
 
 // read returns nil for a file that does not exist.

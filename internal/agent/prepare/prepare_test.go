@@ -117,7 +117,7 @@ func TestWhatTheOwnerWroteIsKept(t *testing.T) {
 	if err := prepare.Run(t.Context(), cfg); err != nil {
 		t.Fatal(err)
 	}
-	wantIn(t, "server.properties", read(t, path), "#mine\n", "level-name=old world\n", "online-mode=false\n")
+	wantIn(t, "server.properties", read(t, path), "# mine\n", "level-name=old world\n", "online-mode=false\n")
 }
 
 func TestPrepareRefusesWhatItWouldHaveToGuess(t *testing.T) {

@@ -31,6 +31,7 @@ properties:
   management-server-tls-enabled: MANAGEMENT_SERVER_TLS_ENABLED
   max-players: MAX_PLAYERS
   motd: MOTD
+  white-list: WHITELIST_PROP
   network-compression-threshold: NETWORK_COMPRESSION_THRESHOLD
   online-mode: ONLINE_MODE
   prevent-proxy-connections: PREVENT_PROXY_CONNECTIONS

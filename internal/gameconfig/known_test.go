@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package gameconfig
+
+import (
+	"slices"
+	"testing"
+)
+
+// Every key was new once. A release without it must not have refused it.
+func TestNoKnownKeyLooksLikeATypingErrorForAnother(t *testing.T) {
+	for _, list := range []string{knownProperties, knownPaperGlobal, knownFabricProxy} {
+		keys := knownKeys(list)
+		for i, key := range keys {
+			if name, similar := slices.Delete(slices.Clone(keys), i, i+1).misspelled(key); similar {
+				t.Errorf("%s would be taken for %s", key, name)
+			}
+		}
+	}
+}
+
+func TestTypingErrorsAreRecognized(t *testing.T) {
+	for typed, want := range map[string]string{
+		"whitelist": "white-list", "View_Distance": "view-distance", "hardcre": "hardcore", "gamemodes": "gamemode",
+		"mtod": "motd", "rcon-port": "rcon.port", "online-node": "online-mode", "min-tick-time": "", "": "",
+	} {
+		if got, _ := knownKeys(knownProperties).misspelled(typed); got != want {
+			t.Errorf("misspelled(%q) = %q, want %q", typed, got, want)
+		}
+	}
+}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package gameconfig
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// overJSON changes values in place, so that the comments, order and layout of
+// the existing file stay.
+func (o Overlay) overJSON(existing []byte, values Values, _ fileRules) ([]byte, error) {
+	if err := checkUTF8(o.Content); err != nil {
+		return nil, err
+	}
+	written, err := parseJSON(string(o.Content))
+	if err != nil {
+		return nil, err
+	}
+	written = cmp.Or(written, &jsonNode{value: map[string]any{}})
+	replaced, err := values.replaceIn(written.value)
+	if err != nil {
+		return nil, err
+	}
+	switch over := replaced.(type) {
+	case map[string]any:
+		return mergeJSON(existing, over)
+	case []any:
+		// A list has no keys to merge by.
+		if json.Valid(o.Content) && reflect.DeepEqual(over, written.value) {
+			return o.Content, nil
+		}
+	default:
+		if !json.Valid(o.Content) {
+			return nil, errors.New("it is not valid JSON: it must begin with { or [")
+		}
+	}
+	return checkedJSON(formatJSON(replaced, "\n")+"\n", replaced)
+}
+
+func mergeJSON(existing []byte, over map[string]any) ([]byte, error) {
+	editor := &jsonEditor{text: string(withoutBOM(existing))}
+	editor.newline = newlineOf(editor.text)
+	root, err := parseJSON(editor.text)
+	if err != nil {
+		return nil, fmt.Errorf("the file that exists: %w", err)
+	}
+	if root == nil || root.members == nil {
+		return checkedJSON(formatJSON(over, "\n")+"\n", over)
+	}
+	editor.lay(root, over)
+	if len(editor.edits) == 0 {
+		return existing, nil
+	}
+	under, _ := root.value.(map[string]any)
+	return checkedJSON(editor.result(), overlaid(under, over))
+}
+
+// checkedJSON returns the text if it is read as want.
+func checkedJSON(text string, want any) ([]byte, error) {
+	if read, err := parseJSON(text); err != nil || read == nil || !reflect.DeepEqual(read.value, want) {
+		return nil, errChangedByWriting
+	}
+	return []byte(text), nil
+}
+
+// formatJSON writes strict JSON. lineBreak is a line ending with the indentation
+// that follows it; if it is empty, the value takes one line.
+func formatJSON(value any, lineBreak string) string {
+	var out strings.Builder
+	encoder := json.NewEncoder(&out)
+	encoder.SetEscapeHTML(false)
+	if lineBreak != "" {
+		encoder.SetIndent("", "  ")
+	}
+	// Values that were parsed can be encoded, and the result is read again.
+	_ = encoder.Encode(value)
+	return strings.ReplaceAll(strings.TrimSuffix(out.String(), "\n"), "\n", lineBreak)
+}
+
+// jsonEditor collects replacements of parts of a text.
+type jsonEditor struct {
+	text, newline string
+	edits         []jsonEdit
+}
+
+type jsonEdit struct {
+	start, end int
+	with       string
+}
+
+func (e *jsonEditor) lay(object *jsonNode, over map[string]any) {
+	lineBreak := e.lineBreak(object)
+	var added []string
+	for _, name := range slices.Sorted(maps.Keys(over)) {
+		below, value := object.members[name], over[name]
+		inner, isObject := value.(map[string]any)
+		switch {
+		case below == nil:
+			added = append(added, cmp.Or(lineBreak, " ")+formatJSON(name, "")+": "+formatJSON(value, lineBreak))
+		case isObject && below.members != nil:
+			e.lay(below, inner)
+		case !reflect.DeepEqual(below.value, value):
+			e.edits = append(e.edits, jsonEdit{below.start, below.end, formatJSON(value, lineBreak)})
+		}
+	}
+	if len(added) == 0 {
+		return
+	}
+	if last := object.lastValue; last != nil && !object.trailingComma {
+		e.edits = append(e.edits, jsonEdit{last.end, last.end, ","})
+	}
+	// New members follow the comment of the last one.
+	end := len(strings.TrimRight(e.text[:object.end-1], " \t\r\n"))
+	members := strings.Join(added, ",")
+	if end == object.start+1 {
+		members = strings.TrimPrefix(members, " ")
+	}
+	e.edits = append(e.edits, jsonEdit{end, end, members})
+}
+
+// lineBreak is what comes before a member of the object: nothing if the object
+// takes one line, otherwise a line ending and the members' indentation.
+func (e *jsonEditor) lineBreak(object *jsonNode) string {
+	if !strings.ContainsAny(e.text[object.start:object.end], "\r\n") {
+		return ""
+	}
+	at, deeper := object.lastName, ""
+	if object.lastValue == nil {
+		at, deeper = object.start, "  "
+	}
+	line := e.text[strings.LastIndexAny(e.text[:at], "\r\n")+1 : at]
+	return e.newline + line[:len(line)-len(strings.TrimLeft(line, " \t"))] + deeper
+}
+
+func (e *jsonEditor) result() string {
+	slices.SortStableFunc(e.edits, func(a, b jsonEdit) int { return a.start - b.start })
+	var out strings.Builder
+	done := 0
+	for _, edit := range e.edits {
+		out.WriteString(e.text[done:edit.start] + edit.with)
+		done = edit.end
+	}
+	return out.String() + e.text[done:]
+}

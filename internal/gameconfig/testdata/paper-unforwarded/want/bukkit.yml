@@ -1,0 +1,2 @@
+settings:
+  connection-throttle: -1

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package gameconfig
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"unicode/utf16"
+	"unicode/utf8"
+)
+
+// errChangedByWriting stops a file from being replaced by a wrong one.
+var errChangedByWriting = errors.New("the merged file would be read with other values, so it was not written: " +
+	"bring this file with spec.server.template instead")
+
+// withoutBOM removes a byte-order mark and converts UTF-16 to UTF-8. Editors on
+// Windows write both, and several of the game's readers understand neither.
+func withoutBOM(content []byte) []byte {
+	var order binary.ByteOrder
+	switch {
+	case len(content)%2 == 0 && bytes.HasPrefix(content, []byte{0xFF, 0xFE}):
+		order = binary.LittleEndian
+	case len(content)%2 == 0 && bytes.HasPrefix(content, []byte{0xFE, 0xFF}):
+		order = binary.BigEndian
+	default:
+		return bytes.TrimPrefix(content, []byte("\uFEFF"))
+	}
+	units := make([]uint16, 0, len(content)/2)
+	for at := 2; at < len(content); at += 2 {
+		units = append(units, order.Uint16(content[at:]))
+	}
+	return []byte(string(utf16.Decode(units)))
+}
+
+// checkUTF8 names the first line in another encoding. The encoding cannot be
+// told from the bytes, so it is not guessed.
+func checkUTF8(content []byte) error {
+	number := 0
+	for line := range bytes.Lines(content) {
+		number++
+		if !utf8.Valid(line) || bytes.IndexByte(line, 0) >= 0 {
+			return fmt.Errorf("line %d is not UTF-8: save the file as UTF-8", number)
+		}
+	}
+	return nil
+}
+
+// newlineOf is the line ending that a file uses.
+func newlineOf(text string) string {
+	if strings.Contains(text, "\r\n") {
+		return "\r\n"
+	}
+	return "\n"
+}
+
+// cutUnicodeEscape reads \uXXXX at the start of text. Java writes a character
+// above U+FFFF, such as an emoji, as two of them.
+func cutUnicodeEscape(text string) (rune, string, bool) {
+	first, rest, ok := cutCodeUnit(text)
+	if second, after, paired := cutCodeUnit(rest); ok && paired {
+		if char := utf16.DecodeRune(first, second); char != utf8.RuneError {
+			return char, after, true
+		}
+	}
+	return first, rest, ok
+}
+
+func cutCodeUnit(text string) (rune, string, bool) {
+	if len(text) < len(`\uXXXX`) || !strings.HasPrefix(text, `\u`) {
+		return 0, text, false
+	}
+	unit, err := strconv.ParseUint(text[2:6], 16, 16)
+	return rune(unit), text[6:], err == nil
+}

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package gameconfig
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+)
+
+const (
+	nullTag   = "!!null"
+	stringTag = "!!str"
+)
+
+// parseYAML returns a document without content for a file without values. The
+// game cannot read a file of several documents, so such a file is refused.
+func parseYAML(content []byte) (*yaml.Node, error) {
+	content = withoutBOM(content)
+	if err := checkUTF8(content); err != nil {
+		return nil, err
+	}
+	// With CRLF the library puts a blank line after every comment.
+	text := strings.ReplaceAll(string(content), "\r\n", "\n")
+	hidden := hidePairs(text)
+	decoder := yaml.NewDecoder(strings.NewReader(hidden))
+	document := &yaml.Node{}
+	err := decoder.Decode(document)
+	if err == nil {
+		if err = decoder.Decode(&yaml.Node{}); err == nil {
+			return nil, errors.New("a file of several documents cannot be merged")
+		}
+	}
+	if !errors.Is(err, io.EOF) {
+		return nil, fmt.Errorf("it is not valid YAML: %w", err)
+	}
+	if hidden != text {
+		restorePairs(document)
+	}
+	if len(document.Content) > 0 && isNull(document.Content[0]) {
+		document.Content = nil
+	}
+	return document, nil
+}
+
+// readYAML returns the values that the game reads from a file.
+func readYAML(content []byte) (*yaml.Node, error) {
+	document, err := parseYAML(content)
+	if err != nil {
+		return nil, err
+	}
+	return document, expandYAML(document)
+}
+
+func isNull(node *yaml.Node) bool {
+	return node.Kind == yaml.ScalarNode && node.ShortTag() == nullTag
+}
+
+// SnakeYAML reads "\uD83C\uDF32" as one character, and our library refuses it.
+// Only the parser knows whether a pair is within double quotes. So the
+// backslashes of pairs are replaced by a private character while it runs.
+const pairMark = "\U0010FFFD"
+
+var (
+	escapedPair = regexp.MustCompile(`\\\\|\\u[dD][89abAB][[:xdigit:]]{2}\\u[dD][c-fC-F][[:xdigit:]]{2}`)
+	hiddenPair  = regexp.MustCompile(`(?:` + pairMark + `u[[:xdigit:]]{4}){2}`)
+)
+
+func hidePairs(text string) string {
+	if strings.Contains(text, pairMark) {
+		return text
+	}
+	return escapedPair.ReplaceAllStringFunc(text, func(match string) string {
+		return strings.ReplaceAll(match, `\u`, pairMark+"u")
+	})
+}
+
+func restorePairs(node *yaml.Node) {
+	for _, text := range []*string{&node.Value, &node.HeadComment, &node.LineComment, &node.FootComment} {
+		*text = hiddenPair.ReplaceAllStringFunc(*text, func(match string) string {
+			pair := strings.ReplaceAll(match, pairMark, `\`)
+			if text != &node.Value || node.Style&yaml.DoubleQuotedStyle == 0 {
+				return pair
+			}
+			char, _, _ := cutUnicodeEscape(pair)
+			return string(char)
+		})
+	}
+	for _, inner := range node.Content {
+		restorePairs(inner)
+	}
+}
+
+// writeYAML returns a file that is read with the document's values. The library
+// changes some values in some styles, such as an empty value within braces. If
+// that happens, it tries simpler styles, and then leaves the comments out too.
+func writeYAML(document *yaml.Node) ([]byte, error) {
+	for _, restyle := range []func(*yaml.Node){moveLineComments, simplifyStyle, removeComments} {
+		walkYAML(document, restyle)
+		var out bytes.Buffer
+		encoder := yaml.NewEncoder(&out)
+		encoder.SetIndent(2)
+		if errors.Join(encoder.Encode(document), encoder.Close()) != nil {
+			continue
+		}
+		if read, err := readYAML(out.Bytes()); err == nil && slices.EqualFunc(read.Content, document.Content, sameYAML) {
+			return out.Bytes(), nil
+		}
+	}
+	return nil, errChangedByWriting
+}
+
+func walkYAML(node *yaml.Node, visit func(*yaml.Node)) {
+	visit(node)
+	for _, inner := range node.Content {
+		walkYAML(inner, visit)
+	}
+}
+
+// moveLineComments keeps a comment beside its key when the value became a block.
+func moveLineComments(node *yaml.Node) {
+	for key, value := range entries(node) {
+		if len(value.Content) > 0 && value.Style&yaml.FlowStyle == 0 && key.LineComment == "" {
+			key.LineComment, value.LineComment = value.LineComment, ""
+		}
+	}
+}
+
+func simplifyStyle(node *yaml.Node) {
+	node.Style &^= yaml.FlowStyle
+	if node.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0 || strings.Contains(node.Value, "\n") {
+		node.Style = node.Style&yaml.TaggedStyle | yaml.DoubleQuotedStyle
+	}
+}
+
+func removeComments(node *yaml.Node) {
+	node.HeadComment, node.LineComment, node.FootComment = "", "", ""
+}
+
+// sameYAML compares what two nodes mean, not how they are written.
+func sameYAML(a, b *yaml.Node) bool {
+	return a.Kind == b.Kind && tagOf(a) == tagOf(b) && a.Value == b.Value && slices.EqualFunc(a.Content, b.Content, sameYAML)
+}
+
+// Without quotes, these are text for our library and no text for SnakeYAML,
+// which follows YAML 1.1 (snakeyaml/snakeyaml e6eb1b7, Resolver).
+var (
+	oldBoolean = regexp.MustCompile(`^(?:yes|Yes|YES|no|No|NO|on|On|ON|off|Off|OFF)$`)
+	baseSixty  = regexp.MustCompile(`^[-+]?(?:[1-9][0-9_]*(?::[0-5]?[0-9])+|[0-9][0-9_]*(?::[0-5]?[0-9])+\.[0-9_]*)$`)
+)
+
+// tagOf is the type that the game gives a node.
+func tagOf(node *yaml.Node) string {
+	switch {
+	case node.Style == 0 && oldBoolean.MatchString(node.Value):
+		return "!!bool"
+	case node.Style == 0 && baseSixty.MatchString(node.Value):
+		return "!!float"
+	}
+	return node.ShortTag()
+}

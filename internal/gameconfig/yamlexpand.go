@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package gameconfig
+
+import (
+	"fmt"
+	"iter"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// A few lines of aliases can stand for billions of values. These limits keep
+// prepare within its memory.
+const (
+	maxAliasNodes = 50_000
+	maxAliasBytes = 2 << 20
+	// maxYAMLDepth is the limit of Paper's YamlConfiguration.
+	maxYAMLDepth = 100
+)
+
+// expandYAML rewrites a document to the values that SnakeYAML reads from it
+// (snakeyaml/snakeyaml e6eb1b7, SafeConstructor). Afterwards it has no anchor,
+// alias, merge key or repeated key, so a change affects one place only.
+func expandYAML(document *yaml.Node) error {
+	return (&expansion{open: map[*yaml.Node]bool{}}).expand(document, 0)
+}
+
+type expansion struct {
+	// open are the anchored nodes that contain the current one.
+	open map[*yaml.Node]bool
+	// What aliases have added so far.
+	nodes, bytes int
+}
+
+// expand works in the order of the file, so an alias finds its anchor expanded.
+func (e *expansion) expand(node *yaml.Node, depth int) error {
+	if depth > maxYAMLDepth {
+		return fmt.Errorf("line %d: values are nested more than %d deep", node.Line, maxYAMLDepth)
+	}
+	if node.Kind == yaml.AliasNode {
+		return e.replaceAlias(node)
+	}
+	if node.Anchor != "" {
+		e.open[node], node.Anchor = true, ""
+		defer delete(e.open, node)
+	}
+	for _, inner := range node.Content {
+		if err := e.expand(inner, depth+1); err != nil {
+			return err
+		}
+	}
+	if node.Kind == yaml.MappingNode {
+		return flatten(node)
+	}
+	return nil
+}
+
+func (e *expansion) replaceAlias(alias *yaml.Node) error {
+	if e.open[alias.Alias] {
+		return fmt.Errorf("line %d: an alias is part of its own anchor: write the values out", alias.Line)
+	}
+	copied, ok := e.clone(alias.Alias)
+	if !ok {
+		return fmt.Errorf("line %d: aliases add more than %d keys and values or %d MiB: use fewer aliases",
+			alias.Line, maxAliasNodes, maxAliasBytes>>20)
+	}
+	replaceValue(alias, copied)
+	return nil
+}
+
+// clone copies a node without its comments, or reports that a limit is reached.
+func (e *expansion) clone(node *yaml.Node) (*yaml.Node, bool) {
+	e.nodes++
+	e.bytes += len(node.Value) + len(node.Tag)
+	ok := e.nodes <= maxAliasNodes && e.bytes <= maxAliasBytes
+	copied := &yaml.Node{Kind: node.Kind, Style: node.Style, Tag: node.Tag, Value: node.Value, Line: node.Line}
+	for i := 0; ok && i < len(node.Content); i++ {
+		var inner *yaml.Node
+		inner, ok = e.clone(node.Content[i])
+		copied.Content = append(copied.Content, inner)
+	}
+	return copied, ok
+}
+
+// replaceValue keeps the node's comments.
+func replaceValue(node, with *yaml.Node) {
+	node.Kind, node.Tag, node.Value, node.Style = with.Kind, with.Tag, with.Value, with.Style
+	node.Content, node.Alias = with.Content, nil
+}
+
+// flatten leaves each key once. The last of a repeated key wins. The mapping's
+// own keys win over merged ones, and an earlier merge wins over a later one.
+func flatten(mapping *yaml.Node) error {
+	winners := map[keyID]*yaml.Node{}
+	for key := range entries(mapping) {
+		winners[idOf(key)] = key
+	}
+	var content []*yaml.Node
+	for key, value := range entries(mapping) {
+		if key.Tag != "!!merge" {
+			if winners[idOf(key)] == key {
+				content = append(content, key, value)
+			}
+			continue
+		}
+		sources := []*yaml.Node{value}
+		if value.Kind == yaml.SequenceNode {
+			sources = value.Content
+		}
+		for _, source := range sources {
+			if source.Kind != yaml.MappingNode {
+				return fmt.Errorf("line %d: << takes a map or a list of maps", key.Line)
+			}
+			content = appendMissing(content, source, winners)
+		}
+	}
+	mapping.Content = content
+	return nil
+}
+
+func appendMissing(content []*yaml.Node, source *yaml.Node, winners map[keyID]*yaml.Node) []*yaml.Node {
+	for key, value := range entries(source) {
+		if winners[idOf(key)] == nil {
+			winners[idOf(key)] = key
+			content = append(content, key, value)
+		}
+	}
+	return content
+}
+
+// keyID is equal for keys that repeat each other. The number 1 and the text "1"
+// are two keys. Lists and maps as keys are not compared.
+type keyID struct {
+	tag, value string
+	collection *yaml.Node
+}
+
+func idOf(key *yaml.Node) keyID {
+	if key.Kind != yaml.ScalarNode {
+		return keyID{collection: key}
+	}
+	return keyID{tag: tagOf(key), value: key.Value}
+}
+
+// entries yields the keys and values of a mapping, and nothing for other nodes.
+func entries(node *yaml.Node) iter.Seq2[*yaml.Node, *yaml.Node] {
+	return func(yield func(*yaml.Node, *yaml.Node) bool) {
+		for i := 0; node.Kind == yaml.MappingNode && i+1 < len(node.Content); i += 2 {
+			if !yield(node.Content[i], node.Content[i+1]) {
+				return
+			}
+		}
+	}
+}
