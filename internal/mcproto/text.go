@@ -93,7 +93,7 @@ func (t Text) tree(protocol int32) map[string]any {
 	} else {
 		m["text"] = t.Text
 	}
-	put("color", t.Color)
+	put("color", decodableColor(t.Color))
 	for _, f := range formatNames {
 		if t.Format&f.format != 0 {
 			m[f.name] = true
@@ -120,10 +120,10 @@ func (t Text) putEvents(m map[string]any, protocol int32) {
 	if protocol < snakeCaseEvents {
 		clickKey, hoverKey, hoverValue = "clickEvent", "hoverEvent", "contents"
 	}
-	if t.Click.Action != "" {
+	if click := t.Click.decodable(); click.Action != "" {
 		m[clickKey] = map[string]any{
-			"action":                             string(t.Click.Action),
-			clickValue(t.Click.Action, protocol): t.Click.Value,
+			"action":                           string(click.Action),
+			clickValue(click.Action, protocol): click.Value,
 		}
 	}
 	if t.Hover != nil {

@@ -61,20 +61,24 @@ func Serve(conn *mcproto.Conn, protocols *mcproto.Protocols, client int32, list 
 	}
 }
 
-// json is the answer, without the picture where that would make it longer than
-// clients read.
+// json is the answer. Where it would be longer than clients read, the picture is
+// left out, and then the formatting of the MOTD.
 func (l List) json(protocols *mcproto.Protocols, client int32) string {
-	answer := l.whole(protocols, client)
+	motd := messages.Markup(l.MOTD)
+	answer := l.whole(protocols, client, motd)
 	if len(answer) > maxAnswer && l.Favicon != "" {
 		l.Favicon = ""
-		return l.whole(protocols, client)
+		answer = l.whole(protocols, client, motd)
+	}
+	if len(answer) > maxAnswer {
+		return l.whole(protocols, client, mcproto.Plain(motd.String()))
 	}
 	return answer
 }
 
 // whole is the answer. A client we speak with is told its own version; others are
 // told ours, so that their list marks this network as another version.
-func (l List) whole(protocols *mcproto.Protocols, client int32) string {
+func (l List) whole(protocols *mcproto.Protocols, client int32, motd mcproto.Text) string {
 	oldest, newest := protocols.Oldest(), protocols.Newest()
 	shown := newest.Number
 	if _, ok := protocols.Lookup(client); ok {
@@ -96,7 +100,7 @@ func (l List) whole(protocols *mcproto.Protocols, client int32) string {
 	}{
 		Version:     version{Name: oldest.Versions[0] + " - " + newest.Versions[len(newest.Versions)-1], Protocol: shown},
 		Players:     players{Max: l.Limit, Online: l.Online},
-		Description: json.RawMessage(messages.Markup(l.MOTD).JSON(client)),
+		Description: json.RawMessage(motd.JSON(client)),
 		Favicon:     l.Favicon,
 	})
 	if err != nil {

@@ -29,3 +29,16 @@ func TestAPictureForWhichThereIsNoRoomIsLeftOut(t *testing.T) {
 		}
 	}
 }
+
+func TestAMOTDWithTooMuchFormattingIsSentPlain(t *testing.T) {
+	table, err := mcproto.DefaultProtocols()
+	if err != nil {
+		t.Fatal(err)
+	}
+	// 1,024 characters, the most that config.motd takes.
+	motd := "§d§k§l§m§n§o" + strings.Repeat("x§k", 337) + "x"
+	answer := List{MOTD: motd}.json(table, 769)
+	if len(answer) > maxAnswer || !strings.Contains(answer, strings.Repeat("x", 338)) {
+		t.Errorf("an answer of %d bytes: %.200s", len(answer), answer)
+	}
+}
