@@ -111,6 +111,7 @@ var handlers = map[bungee.Subchannel]func(*plugins, session.Via, bungee.Request)
 	bungee.ServerIP:        (*plugins).serverIP,
 	bungee.KickPlayer:      (*plugins).kick,
 	bungee.KickPlayerRaw:   (*plugins).kick,
+	bungee.GetPlayerServer: (*plugins).getPlayerServer,
 }
 
 // Hear implements session.Plugins.
@@ -124,9 +125,10 @@ func (d *plugins) Hear(via session.Via, data []byte) {
 	d.count(request.Subchannel, handlers[request.Subchannel](d, via, request))
 }
 
-// answer sends to the server that asked.
+// answer sends to the server that asked. An answer that repeats a very long name is
+// dropped, because the server would disconnect the player who carries it.
 func (d *plugins) answer(via session.Via, data []byte) outcome {
-	if !via.Send(data) {
+	if len(data) > bungee.MaxMessage || !via.Send(data) {
 		return pluginRefused
 	}
 	return pluginDone

@@ -121,6 +121,15 @@ func (d *plugins) uuidOther(via session.Via, r bungee.Request) outcome {
 	})
 }
 
+func (d *plugins) getPlayerServer(via session.Via, r bungee.Request) outcome {
+	if player := d.proxy.roster.named(r.Player); player != nil {
+		return d.answer(via, bungee.AnswerGetPlayerServer(r.Player, player.Standing().Server))
+	}
+	return d.elsewhere(via, r, func(ctx context.Context) outcome {
+		return d.answer(via, bungee.AnswerGetPlayerServer(r.Player, d.named(ctx, r.Player).GetServer()))
+	})
+}
+
 // named finds a player of another proxy.
 func (d *plugins) named(ctx context.Context, name string) *agentv1alpha1.RosterEntry {
 	for _, entry := range d.proxy.errands.elsewhere(ctx) {

@@ -72,6 +72,8 @@ func TestEachSubchannelReachesPlayersOfOtherProxies(t *testing.T) {
 		{spoken("PlayerList", "ALL"), spoken("PlayerList", "ALL", "Ada, Ben, Cleo").Data},
 		{spoken("PlayerList", "survival-0"), spoken("PlayerList", "survival-0", "Ben").Data},
 		{spoken("PlayerList", "survival"), spoken("PlayerList", "survival", "Ben, Cleo").Data},
+		{spoken("GetPlayerServer", "cleo"), spoken("GetPlayerServer", "cleo", "survival-1").Data},
+		{spoken("GetPlayerServer", "Zoe"), spoken("GetPlayerServer", "Zoe", "").Data},
 		{spoken("UUIDOther", "cleo"), spoken("UUIDOther", "Cleo", undashed("Cleo")).Data},
 	} {
 		a.plugin(a.lobby, "Ada", tt.ask)

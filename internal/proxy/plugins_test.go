@@ -246,6 +246,8 @@ func TestEachSubchannelIsAnsweredByOneProxyAlone(t *testing.T) {
 		{spoken("PlayerList", "survival-1"), spoken("PlayerList", "survival-1", "").Data},
 		{spoken("GetServers"), spoken("GetServers", "lobby-a, survival-0, survival-1").Data},
 		{spoken("GetServer"), spoken("GetServer", "lobby-a").Data},
+		{spoken("GetPlayerServer", "BEN"), spoken("GetPlayerServer", "BEN", "survival-0").Data},
+		{spoken("GetPlayerServer", "Zoe"), spoken("GetPlayerServer", "Zoe", "").Data},
 		{spoken("UUID"), spoken("UUID", undashed("Ada")).Data},
 		{spoken("UUIDOther", "BEN"), spoken("UUIDOther", "Ben", undashed("Ben")).Data},
 		{spoken("ServerIP", "survival-0"), mcproto.NewWriter().JavaString("ServerIP").JavaString("survival-0").JavaString(host).Uint16(uint16(port)).Bytes()},
@@ -286,6 +288,20 @@ func TestEachSubchannelIsAnsweredByOneProxyAlone(t *testing.T) {
 	n.unharmed()
 	for _, about := range bungee.Subchannels() {
 		n.eventually(about.String()+" is counted", func() bool { return p.counted(about, pluginDone)+p.counted(about, pluginUnreachable) > 0 })
+	}
+}
+
+func TestAnAnswerThatTheServerWouldRejectIsDropped(t *testing.T) {
+	n := newNetwork(t)
+	lobby := n.add("lobby-a", rig{})
+	p := n.front()
+	n.joined(p, "Ada", "lobby-a")
+	n.plugin(lobby, "Ada", spoken("GetPlayerServer", strings.Repeat("x", bungee.MaxMessage)))
+	n.eventually("the request is counted", func() bool {
+		return p.counted(bungee.GetPlayerServer, pluginRefused)+p.counted(bungee.GetPlayerServer, pluginDone) == 1
+	})
+	if p.counted(bungee.GetPlayerServer, pluginDone) > 0 {
+		t.Error("the answer was sent")
 	}
 }
 

@@ -76,6 +76,12 @@ func fitting(names []string, room int) string {
 // AnswerGetServer names the server that asks.
 func AnswerGetServer(server string) []byte { return begin(GetServer).JavaString(server).Bytes() }
 
+// AnswerGetPlayerServer names a player's server. The player is spelled as in the
+// request, and the server is empty for a player who is on none.
+func AnswerGetPlayerServer(player, server string) []byte {
+	return begin(GetPlayerServer).JavaString(player).JavaString(server).Bytes()
+}
+
 // AnswerUUID is the UUID of the player whose connection carries it.
 func AnswerUUID(id uuid.UUID) []byte { return begin(UUID).JavaString(undashed(id)).Bytes() }
 

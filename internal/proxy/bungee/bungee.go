@@ -31,7 +31,7 @@ const (
 // Subchannel is what a message is about: its first word.
 type Subchannel int
 
-// The subchannels.
+// The subchannels: all that DownstreamBridge.java of BungeeCord df0f3db handles.
 const (
 	Unknown Subchannel = iota
 	ForwardToPlayer
@@ -51,11 +51,13 @@ const (
 	ServerIP
 	KickPlayer
 	KickPlayerRaw
+	GetPlayerServer
 )
 
 var subchannelNames = [...]string{
 	"unknown", "ForwardToPlayer", "Forward", "Connect", "ConnectOther", "IP", "IPOther", "PlayerCount", "PlayerList",
 	"GetServers", "GetServer", "Message", "MessageRaw", "UUID", "UUIDOther", "ServerIP", "KickPlayer", "KickPlayerRaw",
+	"GetPlayerServer",
 }
 
 // String is the name that plugins use.
@@ -64,7 +66,7 @@ func (s Subchannel) String() string { return subchannelNames[s] }
 // Subchannels are all that are known.
 func Subchannels() []Subchannel {
 	known := make([]Subchannel, 0, len(subchannelNames)-1)
-	for s := ForwardToPlayer; s <= KickPlayerRaw; s++ {
+	for s := ForwardToPlayer; int(s) < len(subchannelNames); s++ {
 		known = append(known, s)
 	}
 	return known
@@ -104,6 +106,7 @@ var layouts = map[Subchannel][]field{
 	ServerIP:        {fieldTarget},
 	KickPlayer:      {fieldPlayer, fieldText},
 	KickPlayerRaw:   {fieldPlayer, fieldText},
+	GetPlayerServer: {fieldPlayer},
 }
 
 // Request is one message of a plugin. What its subchannel has no field for is

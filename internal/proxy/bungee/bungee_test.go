@@ -47,6 +47,7 @@ func TestWhatPluginsWriteIsRead(t *testing.T) {
 		"ServerIP":             {said("ServerIP", "lobby"), Request{Subchannel: ServerIP, Target: "lobby"}},
 		"KickPlayer":           {said("KickPlayer", "Ada", "out"), Request{Subchannel: KickPlayer, Player: "Ada", Text: "out"}},
 		"KickPlayerRaw":        {said("KickPlayerRaw", "Ada", `"out"`), Request{Subchannel: KickPlayerRaw, Player: "Ada", Text: `"out"`}},
+		"GetPlayerServer":      {said("GetPlayerServer", "Ada"), Request{Subchannel: GetPlayerServer, Player: "Ada"}},
 		"more than is needed":  {said("IP", "and more"), Request{Subchannel: IP}},
 		"NUL and a clef":       {[]byte("\x00\x07Connect\x00\x08\xc0\x80\xed\xa0\xb4\xed\xb4\x9e"), Request{Subchannel: Connect, Target: "\x00𝄞"}},
 		"a name without bytes": {said("Connect", ""), Request{Subchannel: Connect}},
@@ -72,7 +73,7 @@ func TestWhatCannotBeReadIsRefused(t *testing.T) {
 		"a field too few":      {said("ConnectOther", "Ada"), mcproto.ErrMalformed, "reading ConnectOther"},
 		"half a field":         {append(said("Connect"), 0, 9, 'x'), mcproto.ErrMalformed, "reading Connect"},
 		"another case":         {said("connect", "lobby"), ErrUnknown, `"connect"`},
-		"what nobody knows":    {said("GetPlayerServer", "Ada"), ErrUnknown, `no such subchannel: "GetPlayerServer"`},
+		"what nobody knows":    {said("GetWeather", "Ada"), ErrUnknown, `no such subchannel: "GetWeather"`},
 		"the name of nothing":  {said("unknown"), ErrUnknown, `"unknown"`},
 		"more than is allowed": {append(said("Forward", "ALL"), make([]byte, maxRequest)...), mcproto.ErrMalformed, "at most 163840"},
 	} {
