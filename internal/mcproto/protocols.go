@@ -241,6 +241,9 @@ func (row *protocolRow) protocol() (*Protocol, error) {
 			return nil, fmt.Errorf("%s: %w", group.name, err)
 		}
 	}
+	if err := p.checkLogin(); err != nil {
+		return nil, err
+	}
 	return p, nil
 }
 

@@ -103,6 +103,7 @@ func TestRowOfAConfigurationWinsOverTheEmbeddedOne(t *testing.T) {
 		t.Fatal(err)
 	}
 	rows := strings.Replace(string(embeddedProtocols), `"protocol": 777`, `"protocol": 778`, 1)
+	rows = strings.Replace(rows, `"26.3"`, `"26.3.1"`, 1)
 	rows = strings.Replace(rows, `"keep_alive": "0x2d"`, `"keep_alive": "0x2f"`, 1)
 	extra, err := ParseProtocols([]byte(rows))
 	if err != nil {

@@ -72,7 +72,7 @@ func TestThePictureOfTheServerListIsShownAndAnEditFollowed(t *testing.T) {
 // unknownProtocol is a version that this release does not know.
 const unknownProtocol = 778
 
-// rowOf is the built-in row of 1.21.4 under another number.
+// rowOf is the built-in row of 1.21.4 as a patch release with another number.
 func rowOf(t *testing.T, number string) []byte {
 	t.Helper()
 	table, err := os.ReadFile("../mcproto/protocols.json")
@@ -83,6 +83,7 @@ func rowOf(t *testing.T, number string) []byte {
 	end := begin + bytes.Index(table[begin:], []byte(`"protocol": 770`))
 	row := table[begin:end]
 	row = row[:bytes.LastIndexByte(row, '}')+1]
+	row = bytes.Replace(row, []byte(`"1.21.4"`), []byte(`"26.3.1"`), 1)
 	return append([]byte("{"), bytes.Replace(row, []byte("769"), []byte(number), 1)...)
 }
 

@@ -165,12 +165,18 @@ func TestWhatIsNotMountedIsNotMissed(t *testing.T) {
 // row is the newest built-in one under another number.
 func row(t *testing.T, number string) string {
 	t.Helper()
+	return rowOfVersion(t, number, "26.3.1")
+}
+
+func rowOfVersion(t *testing.T, number, version string) string {
+	t.Helper()
 	content, err := os.ReadFile("../../mcproto/protocols.json")
 	if err != nil {
 		t.Fatal(err)
 	}
 	last := string(content[bytes.LastIndex(content, []byte(`"protocol":`)):])
 	last = "{" + strings.TrimSuffix(strings.TrimSpace(last), "]")
+	last = strings.Replace(last, `"26.3"`, `"`+version+`"`, 1)
 	return strings.Replace(last, `"protocol": 777`, `"protocol": `+number, 1)
 }
 
@@ -222,6 +228,37 @@ func TestRowsOfProtocolsAreTakenOneByOne(t *testing.T) {
 				}
 			}
 			if diff := cmp.Diff(tc.known, known); diff != "" {
+				t.Error(diff)
+			}
+		})
+	}
+}
+
+func TestARowCannotClaimAVersionWithAnotherLogin(t *testing.T) {
+	const upgrade = " is not supported, because it changes after 26.3; remove the row and upgrade to a release of Spawnery that supports this version"
+	const noPatch = " is not a patch release such as 26.3.1; a row can add no other version after protocol 777, because the login changes after 26.3"
+	for name, tc := range map[string]struct{ number, version, want string }{
+		"the next release":             {"778", "26.4", "versions: the login of Minecraft 26.4" + upgrade},
+		"a later year":                 {"790", "27.1.2", "versions: the login of Minecraft 27.1.2" + upgrade},
+		"a new name for an old number": {"777", "26.10", "versions: the login of Minecraft 26.10" + upgrade},
+		"an old name for a new number": {"778", "26.3", `versions: "26.3"` + noPatch},
+		"a name that is no release":    {"778", "latest", `versions: "latest"` + noPatch},
+		"a release before 1.20.5":      {"765", "1.20.4", "the login of protocols before 766 (Minecraft 1.20.5) is not supported; remove the row"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			put(t, dir, "protocols", map[string]string{"a": "[" + rowOfVersion(t, tc.number, tc.version) + ", " + row(t, "779") + "]"})
+			content := reader(t, dir).Content()
+			if diff := cmp.Diff([]string{"protocols a: row 1 is left out: protocol " + tc.number + ": " + tc.want}, said(content)); diff != "" {
+				t.Error(diff)
+			}
+			var versions []string
+			for _, number := range content.Protocols.Numbers() {
+				if protocol, _ := content.Protocols.Lookup(number); number < 766 || number >= 777 {
+					versions = append(versions, protocol.Versions...)
+				}
+			}
+			if diff := cmp.Diff([]string{"26.3", "26.3.1"}, versions); diff != "" {
 				t.Error(diff)
 			}
 		})
