@@ -75,8 +75,9 @@ type SessionLimits struct {
 	RetryFor time.Duration
 }
 
-// DefaultSessionLimits keep one proxy at about what is reported to be allowed: some
-// 600 calls in ten minutes.
+// DefaultSessionLimits keep one proxy near the strictest limit that is reported for
+// an address: 600 calls in ten minutes (minecraft.wiki, "Mojang API", December 2024).
+// Later reports allow more: 200 in two minutes (apis.io, "Mojang Rate Limits").
 func DefaultSessionLimits() SessionLimits {
 	return SessionLimits{Burst: 60, PerSecond: 1, RetryFor: 10 * time.Second}
 }
