@@ -8,7 +8,7 @@ import (
 	"slices"
 )
 
-// Node flags and parser of the command tree.
+// Node flags and argument properties of the command tree.
 const (
 	nodeTypeMask       = 0x03
 	nodeRoot           = 0x00
@@ -18,7 +18,6 @@ const (
 	nodeRedirect       = 0x08
 	nodeHasSuggestions = 0x10
 
-	parserString      = 5 // brigadier:string, in every supported version
 	stringGreedy      = 2
 	suggestionsServer = "minecraft:ask_server"
 

@@ -61,7 +61,7 @@ func TestTreesWhoseRootCannotBeFoundAreRefused(t *testing.T) {
 // (GraphConverter.java): every node after its children. The nodes that are not
 // children of the root are integer arguments, whose bounds end in zero bytes.
 func rootLastNodes(children ...int32) ([]byte, int32) {
-	const parserInteger, hasMinimum = 3, 0x01
+	const hasMinimum = 0x01
 	w, next := NewWriter(), int32(0)
 	for _, child := range children {
 		for ; next < child; next++ {

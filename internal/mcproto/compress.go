@@ -52,6 +52,19 @@ func inflateID(compressed []byte, size int) (int32, error) {
 	return packetID(z.head[:n])
 }
 
+// inflateHead fills head with the start of a compressed packet.
+func inflateHead(head, compressed []byte) error {
+	z := inflaters.Get().(*inflater)
+	defer inflaters.Put(z)
+	if err := z.open(compressed); err != nil {
+		return err
+	}
+	if _, err := io.ReadFull(z.zr, head); err != nil {
+		return malformed("inflate", err)
+	}
+	return nil
+}
+
 // inflateInto decompresses a packet whose size was announced, into dst's
 // memory if it is large enough. A packet of any other size is an error: the
 // game rejects it too.

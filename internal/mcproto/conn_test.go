@@ -152,6 +152,52 @@ func TestPacketTooLargeForAFrameIsRefused(t *testing.T) {
 	}
 }
 
+// The sizes are those of Varint21FrameDecoder and CompressionEncoder in Minecraft
+// 1.21.4, less one byte for the packet id.
+func TestTheLargestPacketsOfTheGameAreRelayed(t *testing.T) {
+	noise := make([]byte, 2097151)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(noise)
+	for name, tc := range map[string]struct {
+		from, to int
+		payload  []byte
+	}{
+		"a full frame":            {NoCompression, NoCompression, noise[1:]},
+		"8 MiB once decompressed": {256, 256, make([]byte, 8388608-1)},
+		"noise that compression would grow beyond a frame": {NoCompression, 256, noise[2:]},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var f Frame
+			wire := &memConn{}
+			in, out, receiver := reading(mustFrame(t, tc.from, 1, tc.payload)), NewConn(wire), NewConn(&memConn{in: &wire.out})
+			in.SetCompression(tc.from, AcceptBelowThreshold)
+			out.SetCompression(tc.to, AcceptBelowThreshold)
+			receiver.SetCompression(tc.to, RejectBelowThreshold)
+			if err := errors.Join(in.ReadFrame(&f), out.Relay(&f), out.Flush(), receiver.ReadFrame(&f)); err != nil {
+				t.Fatal(err)
+			}
+			if got, err := f.Payload(); err != nil || !bytes.Equal(got, tc.payload) {
+				t.Fatalf("%d of %d bytes arrived: %v", len(got), len(tc.payload), err)
+			}
+		})
+	}
+}
+
+func TestTheHeadOfAFrameIsTheStartOfItsPayload(t *testing.T) {
+	for _, threshold := range []int{NoCompression, 0, 256} {
+		for payload, want := range map[string]string{"": "", "ab": "ab", "abcdefghijklmnop": "abcd"} {
+			c := reading(mustFrame(t, threshold, 200, []byte(payload)))
+			c.SetCompression(threshold, AcceptBelowThreshold)
+			var f Frame
+			if err := c.ReadFrame(&f); err != nil {
+				t.Fatal(err)
+			}
+			if got, err := f.Head(4); string(got) != want || err != nil {
+				t.Errorf("%q at threshold %d: got %q, %v", payload, threshold, got, err)
+			}
+		}
+	}
+}
+
 func TestRelayGivesEachReceiverAFrameItAccepts(t *testing.T) {
 	for _, from := range []int{NoCompression, 0, 64, 256, 1024} {
 		for _, to := range []int{NoCompression, 0, 64, 256, 1024} {

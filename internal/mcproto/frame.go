@@ -61,6 +61,20 @@ func (f *Frame) Payload() ([]byte, error) {
 	return packet[n:], nil
 }
 
+// Head returns at most the first n bytes of the payload. It decompresses no more
+// than those.
+func (f *Frame) Head(n int) ([]byte, error) {
+	packet := f.body
+	if f.format == formatCompressed {
+		packet = make([]byte, min(f.size, maxVarInt+n))
+		if err := inflateHead(packet, f.body); err != nil {
+			return nil, err
+		}
+	}
+	_, id := ParseVarInt(packet)
+	return packet[id:min(len(packet), id+n)], nil
+}
+
 // fits reports whether a receiver with this threshold accepts the frame's
 // bytes unchanged. Peers reject a packet compressed below the threshold, and
 // some also one above it that is not compressed.
@@ -131,7 +145,11 @@ func AppendFrame(dst []byte, threshold int, id int32, payload []byte) ([]byte, e
 		return dst, fmt.Errorf("packet of %d bytes is larger than %d", size, MaxInflated)
 	}
 	if threshold >= 0 && size >= threshold {
-		return appendCompressed(dst, head, payload)
+		// Data that does not compress grows. If it then exceeds a frame, it is
+		// stored: the game accepts that at any size (CompressionDecoder, 26.1.2).
+		if frame, err := appendCompressed(dst, head, payload); err == nil || size >= MaxFrame {
+			return frame, err
+		}
 	}
 	length := size
 	if threshold >= 0 {

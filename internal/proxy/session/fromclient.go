@@ -72,7 +72,7 @@ func (p *Player) fromClient(f *mcproto.Frame) error {
 	}
 	if handle := table.of(f.ID); handle != nil {
 		if f.Size() > maxOpened {
-			return fmt.Errorf("%w: packet %#x of %d bytes", mcproto.ErrMalformed, f.ID, f.Size())
+			return p.onOversized(f)
 		}
 		return handle(p, f)
 	}

@@ -3,6 +3,7 @@
 package session
 
 import (
+	"bytes"
 	"fmt"
 
 	"github.com/spawnery/spawnery-operator/internal/mcproto"
@@ -179,19 +180,23 @@ func (p *Player) onPackPush(l *link, f *mcproto.Frame) error {
 	return p.relayQuestion(l, question{topic: topicPack, pack: pack.ID}, f)
 }
 
-// onCommandTree adds the proxy's commands for those who may use them. A tree
-// that cannot be read is the server's own and stays as it is.
+// onCommandTree unwraps the argument types of mods, and adds the proxy's commands
+// for those who may use them. A step that cannot read the tree leaves it as it is.
 func (p *Player) onCommandTree(_ *link, f *mcproto.Frame) error {
-	literals := p.world.Commands.Literals(p.identity)
-	if len(literals) == 0 {
-		return p.relay(f)
-	}
 	payload, err := f.Payload()
 	if err != nil {
 		return err
 	}
-	tree, err := mcproto.InjectCommands(payload, literals...)
+	tree, err := mcproto.UnwrapModArguments(p.client.Protocol.Number, payload)
 	if err != nil {
+		tree = payload
+	}
+	if literals := p.world.Commands.Literals(p.identity); len(literals) > 0 {
+		if extended, err := mcproto.InjectCommands(tree, literals...); err == nil {
+			tree = extended
+		}
+	}
+	if bytes.Equal(tree, payload) {
 		return p.relay(f)
 	}
 	if err := p.conn.QueuePacket(f.ID, tree); err != nil {

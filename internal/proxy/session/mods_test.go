@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package session
+
+import (
+	"bytes"
+	"errors"
+	"testing"
+
+	"github.com/spawnery/spawnery-operator/internal/mcproto"
+)
+
+func TestALargeMessageIsRelayedOnlyOnAChannelOfAMod(t *testing.T) {
+	ids := map[mcproto.State]int32{
+		mcproto.StateConfiguration: protocol(t).ConfigServer.PluginMessage,
+		mcproto.StatePlay:          protocol(t).PlayServer.PluginMessage,
+	}
+	for channel, wantRelayed := range map[string]bool{
+		"neoforge:register": true, "neoforge:split": true,
+		"minecraft:register": false, "register": false, ":register": false,
+		"bungeecord:main": false, "BungeeCord": false, "spawnery:any": false,
+	} {
+		for state, id := range ids {
+			frame := framed(t, id, mcproto.PluginMessage{Channel: channel, Data: make([]byte, 2*maxOpened)}.Payload())
+			server := &tape{keep: true}
+			p, _ := playing(t, &tape{in: frame, again: 1}, server)
+			p.state = state
+			refused := errors.Is(p.readClient(), mcproto.ErrMalformed)
+			p.flushServer()
+			if relayed := bytes.Equal(server.written.Bytes(), frame); relayed != wantRelayed || refused == wantRelayed {
+				t.Errorf("%s in %s: relayed %t, refused %t", channel, state, relayed, refused)
+			}
+		}
+	}
+}
+
+func TestAClientGetsTheCommandArgumentsOfModsUnwrapped(t *testing.T) {
+	const root, argument, wrapper, modType = 0, 2, -256, 200
+	tree := func() *mcproto.Writer {
+		return mcproto.NewWriter().VarInt(2).Raw(root).VarInt(1).VarInt(1).Raw(argument).VarInt(0).String("mod")
+	}
+	id := protocol(t).PlayClient.Commands
+	sent := framed(t, id, tree().VarInt(wrapper).VarInt(modType).ByteArray([]byte{7}).VarInt(0).Bytes())
+	client := &tape{keep: true}
+	p, l := playing(t, client, &tape{in: sent, again: 1})
+	_ = p.relayServer(l)
+	_ = p.conn.Flush()
+	if want := framed(t, id, tree().VarInt(modType).Raw(7).VarInt(0).Bytes()); !bytes.Equal(client.written.Bytes(), want) {
+		t.Errorf("the client got % x, want % x", client.written.Bytes(), want)
+	}
+}
