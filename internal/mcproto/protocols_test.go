@@ -63,17 +63,18 @@ func TestEmbeddedTableHasTheKnownIDs(t *testing.T) {
 	}
 }
 
-// The tests of peers compare rows of this source with published data; nobody
-// else has checked the others.
-func TestTheFirstPageSaysWhichVersionsNobodyElseHasChecked(t *testing.T) {
+// The tests of peers run the versions that minecraft-data has. The others are
+// only read.
+func TestTheCompatibilityPageHasEveryBuiltInVersion(t *testing.T) {
 	table, err := DefaultProtocols()
 	if err != nil {
 		t.Fatal(err)
 	}
-	readme, err := os.ReadFile("../../README.md")
+	page, err := os.ReadFile("../../docs/reference/compatibility.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+	var rows []string
 	oldest, published := table.Oldest(), table.Oldest()
 	for _, number := range table.Numbers() {
 		row, _ := table.Lookup(number)
@@ -81,18 +82,16 @@ func TestTheFirstPageSaysWhichVersionsNobodyElseHasChecked(t *testing.T) {
 			published = row
 			continue
 		}
-		want := fmt.Sprintf("| %s (protocol %d) | no: nothing is published |", strings.Join(row.Versions, ", "), number)
-		if !strings.Contains(string(readme), want) {
-			t.Errorf("README.md has no row %q", want)
-		}
+		rows = append(rows, fmt.Sprintf("| %s | %d | read |", strings.Join(row.Versions, ", "), number))
 	}
 	last := published.Versions[len(published.Versions)-1]
-	for _, want := range []string{
-		fmt.Sprintf("clients from **%s** on", oldest.Versions[0]),
-		fmt.Sprintf("| %s to %s (protocols %d to %d) | yes: `minecraft-data` |", oldest.Versions[0], last, oldest.Number, published.Number),
-	} {
-		if !strings.Contains(string(readme), want) {
-			t.Errorf("README.md does not say %q", want)
+	for _, want := range append(rows,
+		fmt.Sprintf("| before %s | below %d | unsupported |", oldest.Versions[0], oldest.Number),
+		fmt.Sprintf("| %s to %s | %d to %d | run |", oldest.Versions[0], last, oldest.Number, published.Number),
+		fmt.Sprintf("| above %d | unsupported |", table.Newest().Number),
+	) {
+		if !strings.Contains(string(page), want) {
+			t.Errorf("compatibility.md has no row %q", want)
 		}
 	}
 }
