@@ -2,7 +2,11 @@
 
 package mcproto
 
-import "github.com/google/uuid"
+import (
+	"slices"
+
+	"github.com/google/uuid"
+)
 
 // Bounds of single packets.
 const (
@@ -295,4 +299,20 @@ func ParseSuggestions(payload []byte) (Suggestions, error) {
 		}
 	}
 	return s, r.Err()
+}
+
+// onlineModeSince is the first protocol whose Login packet of play has the
+// online mode flag.
+const onlineModeSince = 776
+
+// WithOnlineMode returns a copy of a Login packet of play with the online mode
+// flag set. From 26.2 on the packet ends in that flag and in "enforces secure
+// chat" (BungeeCord df0f3db, Login). Older packets are returned unchanged.
+func WithOnlineMode(protocol int32, login []byte) []byte {
+	if protocol < onlineModeSince || len(login) < 2 {
+		return login
+	}
+	login = slices.Clone(login)
+	login[len(login)-2] = 1
+	return login
 }

@@ -151,3 +151,32 @@ func FuzzParsePackets(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlineModeIsSetOnlyInLoginPacketsThatHaveTheFlag(t *testing.T) {
+	for name, tc := range map[string]struct {
+		protocol    int32
+		login, want string
+	}{
+		"26.1 has no flag":                  {775, "\x3f\x00\x01", "\x3f\x00\x01"},
+		"26.2 with secure chat enforced":    {776, "\x3f\x00\x01", "\x3f\x01\x01"},
+		"26.3 without secure chat enforced": {777, "\x3f\x00\x00", "\x3f\x01\x00"},
+		"a packet that is too short":        {776, "\x00", "\x00"},
+	} {
+		if got := WithOnlineMode(tc.protocol, []byte(tc.login)); string(got) != tc.want {
+			t.Errorf("%s: got % x, want % x", name, got, tc.want)
+		}
+	}
+}
+
+// 26.3 adds Punch before the resource pack response and removes Swing after it
+// (ViaVersion 58ab3cd, ServerboundPackets26_3).
+func TestPunchMovesOnlyTheIDsBeforeTheRemovedSwing(t *testing.T) {
+	table, err := DefaultProtocols()
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, _ := table.Lookup(777)
+	if ids := p.PlayServer; ids.ResourcePack != 0x32 || ids.CustomClick != 0x44 {
+		t.Errorf("resource pack %#x, custom click %#x", ids.ResourcePack, ids.CustomClick)
+	}
+}

@@ -105,6 +105,7 @@ type Bot struct {
 	profile     mcproto.Profile
 	cookies     map[string][]byte
 	server      string // from the welcome; empty while on none
+	onlineMode  bool
 	lines       []string
 	heard       []mcproto.PluginMessage
 	suggestions map[int32]mcproto.Suggestions

@@ -256,7 +256,7 @@ func (b *Bot) play(id int32, payload []byte) error {
 	case ids.Bundle:
 		b.inBundle = !b.inBundle
 	case ids.Login:
-		return b.joined()
+		return b.joined(payload)
 	case ids.StartConfiguration:
 		return b.reconfigure()
 	case ids.Disconnect:
@@ -275,10 +275,15 @@ func (b *Bot) play(id int32, payload []byte) error {
 	return nil
 }
 
-func (b *Bot) joined() error {
+func (b *Bot) joined(payload []byte) error {
+	onlineMode, err := parseLoginPacket(b.protocol.Number, payload)
+	if err != nil {
+		return unfaithful("%w", err)
+	}
 	now := b.settings.Clock.Now()
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	b.onlineMode = onlineMode
 	switch {
 	case b.stats.Join == 0:
 		b.stats.Join = now.Sub(b.dialled)
@@ -351,16 +356,10 @@ func (b *Bot) mayRun(payload []byte) error {
 
 // teleported confirms the position the server has put the player to.
 func (b *Bot) teleported(payload []byte) error {
-	const idFirstSince = 768
-	r := mcproto.NewReader(payload)
-	if b.protocol.Number < idFirstSince {
-		r.Bytes(3*8 + 2*4 + 1)
-	}
-	teleport := r.VarInt()
-	if err := r.Err(); err != nil {
+	confirm, err := teleportConfirmation(b.protocol.Number, payload)
+	if err != nil {
 		return err
 	}
-	confirm := mcproto.NewWriter().VarInt(teleport).Bytes()
 	return b.send(mcproto.StatePlay, b.protocol.PlayServer.TeleportConfirm, confirm)
 }
 

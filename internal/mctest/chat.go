@@ -2,11 +2,7 @@
 
 package mctest
 
-import (
-	"fmt"
-
-	"github.com/spawnery/spawnery-operator/internal/mcproto"
-)
+import "github.com/spawnery/spawnery-operator/internal/mcproto"
 
 const (
 	maxChatChars  = 256
@@ -45,11 +41,5 @@ func parseChat(protocol int32, payload []byte) (string, error) {
 	if protocol >= chatChecksumSince {
 		r.Byte()
 	}
-	if err := r.Err(); err != nil {
-		return "", err
-	}
-	if r.Len() > 0 {
-		return "", fmt.Errorf("%w: %d bytes after a chat message", mcproto.ErrMalformed, r.Len())
-	}
-	return text, nil
+	return text, readToEnd(r, "a chat message")
 }

@@ -22,7 +22,7 @@ import (
 var gameFiles embed.FS
 
 // newestGameData is the newest version whose packets are known byte for byte.
-// Later ones are served with them: nothing here can tell the difference.
+// Later ones get its registries and tags, and a Login packet in their own layout.
 const newestGameData = 775
 
 // gameData is what a server of one version sends while a player joins.

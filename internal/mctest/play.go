@@ -3,7 +3,6 @@
 package mctest
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"maps"
@@ -51,13 +50,11 @@ func (p *session) play() error {
 // they are, the second line shows whether a world was kept.
 func (p *session) spawn(joins int) error {
 	ids := p.protocol.PlayClient
-	login := slices.Clone([]byte(p.game.Login))
-	binary.BigEndian.PutUint32(login, uint32(p.server.entity()))
 	for _, packet := range []struct {
 		id      int32
 		payload []byte
 	}{
-		{ids.Login, login},
+		{ids.Login, p.loginPacket()},
 		{ids.Commands, commandTree(p.commands()...)},
 		{ids.PlayerPosition, p.game.Position},
 	} {
@@ -113,6 +110,8 @@ func (p *session) playPacket(id int32, payload []byte) error {
 			p.server.Broadcast(fmt.Sprintf("<%s> %s", p.profile.Name, text))
 		}
 		return err
+	case ids.TeleportConfirm:
+		return checkTeleportConfirmation(p.protocol.Number, payload)
 	case ids.ConfigurationAck:
 		return p.reconfigure()
 	}

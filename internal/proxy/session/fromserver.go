@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/spawnery/spawnery-operator/internal/mcproto"
+	"github.com/spawnery/spawnery-operator/internal/permissions"
 )
 
 // relay passes a server's packet on.
@@ -92,10 +93,27 @@ func (p *Player) onJoin(l *link, f *mcproto.Frame) error {
 	}
 	p.screen.mu.Lock()
 	defer p.screen.mu.Unlock()
-	if err := p.relay(f); err != nil {
+	if err := p.relayLogin(f); err != nil {
 		return err
 	}
 	return p.screen.land(p)
+}
+
+// relayLogin tells an authenticated client that the network is in online mode.
+// A server reports its own mode, which is off behind a proxy, and the 26.2 client
+// then signs no chat (ClientPacketListener.handleLogin).
+func (p *Player) relayLogin(f *mcproto.Frame) error {
+	if p.identity.Authentication != permissions.Authenticated {
+		return p.relay(f)
+	}
+	payload, err := f.Payload()
+	if err != nil {
+		return err
+	}
+	if err := p.conn.QueuePacket(f.ID, mcproto.WithOnlineMode(p.Protocol(), payload)); err != nil {
+		return p.clientFailed(err)
+	}
+	return nil
 }
 
 func (p *Player) onBundle(l *link, f *mcproto.Frame) error {
