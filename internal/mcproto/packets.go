@@ -169,6 +169,9 @@ const (
 	PackDiscarded
 )
 
+// Final reports whether the result is the last one of its pack.
+func (r PackResult) Final() bool { return r != PackAccepted && r != PackDownloaded }
+
 // ResourcePackStatus is the client's word on a pack.
 type ResourcePackStatus struct {
 	ID     uuid.UUID
@@ -252,6 +255,29 @@ func ParseCommand(payload []byte) (string, error) {
 	r := NewReader(payload)
 	command := r.String(maxCommandChars)
 	return command, r.Err()
+}
+
+// SignedCommand is the start of a signed command packet.
+type SignedCommand struct {
+	Line string // without its slash
+	// Signatures counts the signed arguments.
+	Signatures int32
+	// Seen counts the chat messages that the packet acknowledges. It is read only
+	// from a packet without signatures.
+	Seen int32
+}
+
+// ParseSignedCommand reads a signed command packet (Velocity 69ee655,
+// SessionPlayerCommandPacket).
+func ParseSignedCommand(payload []byte) (SignedCommand, error) {
+	r := NewReader(payload)
+	c := SignedCommand{Line: r.String(maxCommandChars)}
+	r.Int64() // time
+	r.Int64() // salt
+	if c.Signatures = r.VarInt(); c.Signatures == 0 {
+		c.Seen = r.VarInt()
+	}
+	return c, r.Err()
 }
 
 // SuggestionsRequest asks how a command line may go on.

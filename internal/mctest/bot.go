@@ -14,7 +14,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/uuid"
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/mcproto"
@@ -35,6 +34,9 @@ type BotSettings struct {
 	Locale  string        // en_us if empty
 	Packs   PackAnswer
 	Moves   int // packets sent per second in play
+
+	// ModChannels make the client one with Fabric API whose mods listen on them.
+	ModChannels []string
 
 	Clock clock.WithTicker
 
@@ -81,6 +83,7 @@ type BotStats struct {
 	Switches []time.Duration // from leaving play to being back, each
 	Packets  int
 	Bytes    int
+	Packs    int // resource packs pushed; the client reloads its resources for each
 }
 
 // Bot is a client that behaves as the game's: it keeps its connection alive,
@@ -97,6 +100,7 @@ type Bot struct {
 	registries map[string]struct{}
 	configured bool // has been through one configuration
 	introduced bool // has sent its information, which happens once
+	registered bool // has listed its channels in this configuration
 	inBundle   bool
 
 	mu          sync.Mutex
@@ -106,6 +110,8 @@ type Bot struct {
 	cookies     map[string][]byte
 	server      string // from the welcome; empty while on none
 	onlineMode  bool
+	dialog      dialogState
+	ignorePack  bool
 	lines       []string
 	heard       []mcproto.PluginMessage
 	suggestions map[int32]mcproto.Suggestions
@@ -350,18 +356,6 @@ func (b *Bot) Command(line string) error {
 	return b.send(mcproto.StatePlay, b.protocol.PlayServer.ChatCommand, mcproto.NewWriter().String(line).Bytes())
 }
 
-// CommandSigned runs a command as the game's client does when one of its
-// arguments is a message, which it signs.
-func (b *Bot) CommandSigned(line string) error {
-	w := mcproto.NewWriter().String(line)
-	w.Int64(b.settings.Clock.Now().UnixMilli()).Int64(0).VarInt(0)
-	w.VarInt(0).Raw(make([]byte, seenMessages)...)
-	if b.protocol.Number >= chatChecksumSince {
-		w.Raw(0)
-	}
-	return b.send(mcproto.StatePlay, b.protocol.PlayServer.ChatCommandSigned, w.Bytes())
-}
-
 // Commands are the names that the server last told the client it may run.
 func (b *Bot) Commands() []string {
 	b.mu.Lock()
@@ -447,27 +441,4 @@ func (b *Bot) advance(id int32, next mcproto.State) error {
 
 func unfaithful(format string, args ...any) error {
 	return fmt.Errorf("%w: "+format, append([]any{errUnfaithful}, args...)...)
-}
-
-// packStatus answers the push of a pack.
-func (b *Bot) packStatuses(payload []byte, state mcproto.State, answer int32) error {
-	push, err := mcproto.ParseResourcePackPush(payload)
-	if err != nil {
-		return err
-	}
-	results := []mcproto.PackResult{mcproto.PackAccepted, mcproto.PackDownloaded, mcproto.PackLoaded}
-	if b.settings.Packs == DeclinePacks {
-		results = []mcproto.PackResult{mcproto.PackDeclined}
-	}
-	return b.answerPack(push.ID, results, state, answer)
-}
-
-func (b *Bot) answerPack(pack uuid.UUID, results []mcproto.PackResult, state mcproto.State, answer int32) error {
-	for _, result := range results {
-		status := mcproto.ResourcePackStatus{ID: pack, Result: result}
-		if err := b.send(state, answer, status.Payload()); err != nil {
-			return err
-		}
-	}
-	return nil
 }

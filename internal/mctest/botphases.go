@@ -164,6 +164,7 @@ func (b *Bot) asked(state mcproto.State, q questions, id int32, payload []byte) 
 
 func (b *Bot) configuration(id int32, payload []byte) error {
 	ids, answers := b.protocol.ConfigClient, b.protocol.ConfigServer
+	b.trackDialog(id)
 	handled, err := b.asked(mcproto.StateConfiguration, questions{
 		cookie: ids.CookieRequest, cookieAnswer: answers.CookieResponse,
 		keepAlive: ids.KeepAlive, keepAliveEcho: answers.KeepAlive,
@@ -176,7 +177,7 @@ func (b *Bot) configuration(id int32, payload []byte) error {
 	}
 	switch id {
 	case ids.Disconnect:
-		return disconnected(mcproto.StateConfiguration, payload)
+		return b.dismissed(mcproto.StateConfiguration, payload)
 	case ids.Finish:
 		return b.finish()
 	case ids.RegistryData:
@@ -184,7 +185,7 @@ func (b *Bot) configuration(id int32, payload []byte) error {
 	case ids.KnownPacks:
 		return b.knownPacks(payload)
 	case ids.PluginMessage:
-		return b.pluginMessage(payload)
+		return errors.Join(b.pluginMessage(payload), b.answerRegistration(payload))
 	case ids.CodeOfConduct:
 		return b.send(mcproto.StateConfiguration, answers.AcceptCodeOfConduct, nil)
 	}
@@ -260,7 +261,7 @@ func (b *Bot) play(id int32, payload []byte) error {
 	case ids.StartConfiguration:
 		return b.reconfigure()
 	case ids.Disconnect:
-		return disconnected(mcproto.StatePlay, payload)
+		return b.dismissed(mcproto.StatePlay, payload)
 	case ids.SystemChat:
 		return b.chat(payload)
 	case ids.PluginMessage:
@@ -302,7 +303,7 @@ func (b *Bot) reconfigure() error {
 	if b.inBundle {
 		return unfaithful("the configuration was started inside a bundle")
 	}
-	b.registries = make(map[string]struct{})
+	b.registries, b.registered = make(map[string]struct{}), false
 	b.mu.Lock()
 	b.left, b.server = b.settings.Clock.Now(), ""
 	b.mu.Unlock()

@@ -19,11 +19,44 @@ const (
 func (b *Bot) Chat(line string) error {
 	w := mcproto.NewWriter().String(line)
 	w.Int64(b.settings.Clock.Now().UnixMilli()).Int64(0).Bool(false)
-	w.VarInt(0).Raw(make([]byte, seenMessages)...)
+	return b.send(mcproto.StatePlay, b.protocol.PlayServer.ChatMessage, b.withSeenMessages(w, 0))
+}
+
+// CommandSigned runs a command as the game's client does when one of its
+// arguments is a message, which it signs. The signature is all zeros.
+func (b *Bot) CommandSigned(line string) error {
+	w := b.signedCommand(line).VarInt(1).String("message").Raw(make([]byte, chatSignature)...)
+	return b.send(mcproto.StatePlay, b.protocol.PlayServer.ChatCommandSigned, b.withSeenMessages(w, 0))
+}
+
+// CommandWithoutSignatures runs a command in the signed packet with no signature,
+// as Geyser 6e70ba2 sends every command. It acknowledges seen chat messages.
+func (b *Bot) CommandWithoutSignatures(line string, seen int32) error {
+	w := b.signedCommand(line).VarInt(0)
+	return b.send(mcproto.StatePlay, b.protocol.PlayServer.ChatCommandSigned, b.withSeenMessages(w, seen))
+}
+
+// signedCommand is a signed command packet up to its signatures.
+func (b *Bot) signedCommand(line string) *mcproto.Writer {
+	return mcproto.NewWriter().String(line).Int64(b.settings.Clock.Now().UnixMilli()).Int64(0)
+}
+
+// withSeenMessages ends a packet with the acknowledgement of seen messages.
+func (b *Bot) withSeenMessages(w *mcproto.Writer, seen int32) []byte {
+	w.VarInt(seen).Raw(make([]byte, seenMessages)...)
 	if b.protocol.Number >= chatChecksumSince {
 		w.Raw(0)
 	}
-	return b.send(mcproto.StatePlay, b.protocol.PlayServer.ChatMessage, w.Bytes())
+	return w.Bytes()
+}
+
+// chatAcknowledged keeps the count of a Chat Acknowledgement packet.
+func (p *session) chatAcknowledged(payload []byte) error {
+	r := mcproto.NewReader(payload)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.chatAcks = append(p.chatAcks, r.VarInt())
+	return readToEnd(r, "a chat acknowledgement")
 }
 
 // parseChat reads a chat message to its end, as servers do: a byte too many is

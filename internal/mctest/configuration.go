@@ -41,6 +41,7 @@ const (
 // configure ends with the client's acknowledgement, in play.
 func (p *session) configure() error {
 	steps := []func() error{
+		p.negotiateChannels,
 		func() error { return p.server.refusal(AtConfiguration) },
 		p.sendBrand,
 		p.synchronizeRegistries,
@@ -108,7 +109,9 @@ func (p *session) pushConfigurationPack() error {
 	if !p.server.settings.on(PushPack) {
 		return nil
 	}
-	push := mcproto.ResourcePackPush{ID: uuid.New(), URL: packURL, Hash: strings.Repeat("0", 40)}
+	// Like the pack of server.properties it has the same id at every join.
+	id := uuid.NewMD5(uuid.NameSpaceURL, []byte(p.server.settings.Name))
+	push := mcproto.ResourcePackPush{ID: id, URL: packURL, Hash: strings.Repeat("0", 40)}
 	err := p.sendAfter(mcproto.StateConfiguration, p.protocol.ConfigClient.ResourcePackPush, push.Payload(), func() {
 		p.packs[push.ID] = struct{}{}
 	})
@@ -122,14 +125,18 @@ func (p *session) pingConfiguration() error {
 	if !p.server.settings.on(PingClient) {
 		return nil
 	}
-	ping := mcproto.NewWriter().Int32(configurePing).Bytes()
-	err := p.sendAfter(mcproto.StateConfiguration, p.protocol.ConfigClient.Ping, ping, func() {
-		p.pings[configurePing] = struct{}{}
-	})
-	if err != nil {
+	if err := p.sendPing(configurePing); err != nil {
 		return err
 	}
 	return p.await(taskPong)
+}
+
+// sendPing pings the client in the configuration phase.
+func (p *session) sendPing(id int32) error {
+	ping := mcproto.NewWriter().Int32(id).Bytes()
+	return p.sendAfter(mcproto.StateConfiguration, p.protocol.ConfigClient.Ping, ping, func() {
+		p.pings[id] = struct{}{}
+	})
 }
 
 // await reads until the client has done the task; the packet that did it is in
@@ -263,7 +270,7 @@ func (p *session) packStatus(payload []byte) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	final := status.Result != mcproto.PackAccepted && status.Result != mcproto.PackDownloaded
+	final := status.Result.Final()
 	p.mu.Lock()
 	_, asked := p.packs[status.ID]
 	if final {

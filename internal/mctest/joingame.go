@@ -64,7 +64,7 @@ func (p *session) loginPacket() []byte {
 
 // parseLoginPacket reads a Login packet of play to its end, as the client does,
 // and returns its online mode flag.
-func parseLoginPacket(protocol int32, payload []byte) (onlineMode bool, err error) {
+func parseLoginPacket(protocol int32, payload []byte) (bool, error) {
 	r := mcproto.NewReader(payload)
 	skipToGameModes(r)
 	if protocol >= varIntGameModesSince {
@@ -82,9 +82,7 @@ func parseLoginPacket(protocol int32, payload []byte) (onlineMode bool, err erro
 	if protocol >= seaLevelSince {
 		r.VarInt()
 	}
-	if protocol >= onlineModeSince {
-		onlineMode = r.Bool()
-	}
+	onlineMode := protocol >= onlineModeSince && r.Bool()
 	r.Bool() // enforces secure chat
 	return onlineMode, readToEnd(r, "Login")
 }

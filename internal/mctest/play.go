@@ -110,6 +110,8 @@ func (p *session) playPacket(id int32, payload []byte) error {
 			p.server.Broadcast(fmt.Sprintf("<%s> %s", p.profile.Name, text))
 		}
 		return err
+	case ids.ChatAck:
+		return p.chatAcknowledged(payload)
 	case ids.TeleportConfirm:
 		return checkTeleportConfirmation(p.protocol.Number, payload)
 	case ids.ConfigurationAck:
@@ -200,6 +202,15 @@ func (s *Server) Kick(name string, reason mcproto.Text) error {
 	}
 	player.kick(reason)
 	return nil
+}
+
+// OpenBundle sends a player the start of a bundle and not its end.
+func (s *Server) OpenBundle(name string) error {
+	player, err := s.player(name)
+	if err != nil {
+		return err
+	}
+	return player.send(mcproto.StatePlay, player.protocol.PlayClient.Bundle, nil)
 }
 
 // Cut drops a player's connection without a word, as a crash does.
@@ -300,6 +311,7 @@ type Client struct {
 	Channels  []string                // registered, sorted
 	Messages  []mcproto.PluginMessage // all that came, oldest first
 	Cookies   map[string][]byte       // as answered since the login; nil: it has none
+	ChatAcks  []int32                 // the count of each Chat Acknowledgement packet
 }
 
 // ClientOf tells what is known of the client of a player in play.
@@ -312,7 +324,7 @@ func (s *Server) ClientOf(name string) (Client, error) {
 	defer player.mu.Unlock()
 	c := Client{
 		Handshake: player.handshake, Address: player.address, Brand: player.brand, Locale: player.locale,
-		Messages: slices.Clone(player.received), Cookies: maps.Clone(player.given),
+		Messages: slices.Clone(player.received), Cookies: maps.Clone(player.given), ChatAcks: slices.Clone(player.chatAcks),
 	}
 	for channel := range player.channels {
 		c.Channels = append(c.Channels, channel)

@@ -51,6 +51,8 @@ type Server struct {
 	most       int // players there ever were at once
 	nextEntity int32
 	failure    error
+
+	requiredChannel string // see RequireChannel
 }
 
 // Violation is a breach of one of the rules by a peer.

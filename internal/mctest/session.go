@@ -45,6 +45,7 @@ type session struct {
 	brand      string
 	locale     string
 	received   []mcproto.PluginMessage
+	chatAcks   []int32
 }
 
 func (s *Server) serve(ctx context.Context, nc net.Conn) {

@@ -3,8 +3,10 @@
 package proxy
 
 import (
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -101,4 +103,34 @@ func TestASignedCommandIsTheServers(t *testing.T) {
 		t.Errorf("the player is on %q", b.Server())
 	}
 	n.unharmed()
+}
+
+// Geyser sends every command in this form.
+func TestASignedCommandWithoutSignaturesIsAnsweredByTheProxy(t *testing.T) {
+	for _, protocol := range []int32{766, 770, 777} {
+		t.Run(fmt.Sprint("protocol ", protocol), func(t *testing.T) {
+			n := newNetwork(t)
+			lobby := n.add("lobby-a", rig{})
+			b := n.bot(n.front(), "Ada", speaking(protocol))
+			n.on(b, "lobby-a")
+			err := errors.Join(
+				b.CommandWithoutSignatures("server nowhere", 0),
+				b.CommandWithoutSignatures("hub", 3),
+				b.CommandWithoutSignatures("list", 5),
+			)
+			if err != nil {
+				t.Fatal(err)
+			}
+			n.hears(b, "players online")
+			if slices.ContainsFunc(b.Lines(), func(line string) bool { return strings.HasPrefix(line, "Unknown") }) {
+				t.Fatalf("the server got a command of the proxy: %q", b.Lines())
+			}
+			n.hears(b, "There is no server or group nowhere.")
+			n.hears(b, "You are already on lobby.")
+			if client, err := lobby.ClientOf("Ada"); err != nil || !slices.Equal(client.ChatAcks, []int32{3}) {
+				t.Errorf("the server got the acknowledgements %v, want [3]; %v", client.ChatAcks, err)
+			}
+			n.unharmed()
+		})
+	}
 }

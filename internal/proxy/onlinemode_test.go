@@ -18,7 +18,7 @@ func speaking(protocol int32) func(*mctest.BotSettings) {
 // server that enforces secure chat refuses every line.
 func TestEveryLoginPacketTellsAnAuthenticatedClientOfOnlineMode(t *testing.T) {
 	for _, protocol := range []int32{776, 777} {
-		t.Run(fmt.Sprint(protocol), func(t *testing.T) {
+		t.Run(fmt.Sprint("protocol ", protocol), func(t *testing.T) {
 			n := newNetwork(t)
 			sessions, online := n.sessionServer()
 			n.add("lobby-a", rig{})

@@ -186,23 +186,6 @@ func TestAKickOrCrashLeadsToTheFallbackGroupsWithTheReason(t *testing.T) {
 	}
 }
 
-func TestNobodyIsSentBackToTheServerThatKickedThem(t *testing.T) {
-	n := newNetwork(t)
-	lobby := n.add("lobby-a", rig{})
-	n.settings.HoldSeconds = 1
-	p := n.front()
-	b := n.joined(p, "Ada", "lobby-a")
-	if err := lobby.Kick("Ada", mcproto.Plain("AFK")); err != nil {
-		t.Fatal(err)
-	}
-	if got := n.ends(b); got != "You were disconnected from lobby-a: AFK" {
-		t.Errorf("got %q", got)
-	}
-	if lobby.Joins() != 1 {
-		t.Errorf("%d joins", lobby.Joins())
-	}
-}
-
 func TestAPlayerWhoseOnlyServerCrashedIsHeldUntilThereIsAnother(t *testing.T) {
 	n := newNetwork(t)
 	lobby := n.add("lobby-a", rig{})
@@ -356,7 +339,7 @@ func TestCloudIsAnsweredByTheProxyAndEverythingElseByTheServer(t *testing.T) {
 
 func TestServersThatAllKickOnArrivalAreEachJoinedOnce(t *testing.T) {
 	n := newNetwork(t)
-	n.settings.HoldSeconds = 1
+	n.settings.HoldSeconds = longHold
 	n.add("lobby-a", rig{})
 	n.add("lobby-b", rig{})
 	b := n.joined(n.front(), "Ada")

@@ -78,9 +78,11 @@ func (d *dialect) fromClient(p *mcproto.Protocol) {
 	d.playFromClient.set(play.ResourcePack, (*Player).onPackStatus)
 	d.playFromClient.set(play.ConfigurationAck, (*Player).onConfigurationAck)
 	d.playFromClient.set(play.ChatCommand, (*Player).onCommand)
+	d.playFromClient.set(play.ChatCommandSigned, (*Player).onSignedCommand)
 	d.playFromClient.set(play.Suggestions, (*Player).onSuggestionsRequest)
 }
 
+//nolint:dupl // A table of packets; each state has its own.
 func (d *dialect) fromServerInConfiguration(p *mcproto.Protocol) {
 	ids := p.ConfigClient
 	d.configFromServer.set(ids.Disconnect, (*Player).onConfigDisconnect)
@@ -93,8 +95,11 @@ func (d *dialect) fromServerInConfiguration(p *mcproto.Protocol) {
 	d.configFromServer.set(ids.CookieRequest, (*Player).onCookieRequest)
 	d.configFromServer.set(ids.StoreCookie, (*Player).onStoreCookie)
 	d.configFromServer.set(ids.ResourcePackPush, (*Player).onPackPush)
+	d.configFromServer.set(ids.ResourcePackPop, (*Player).onPackPop)
+	d.configFromServer.set(ids.ShowDialog, (*Player).onShowDialog)
 }
 
+//nolint:dupl // A table of packets; each state has its own.
 func (d *dialect) fromServerInPlay(p *mcproto.Protocol) {
 	ids := p.PlayClient
 	d.playFromServer.set(ids.Disconnect, (*Player).onPlayDisconnect)
@@ -108,4 +113,5 @@ func (d *dialect) fromServerInPlay(p *mcproto.Protocol) {
 	d.playFromServer.set(ids.CookieRequest, (*Player).onCookieRequest)
 	d.playFromServer.set(ids.StoreCookie, (*Player).onStoreCookie)
 	d.playFromServer.set(ids.ResourcePackPush, (*Player).onPackPush)
+	d.playFromServer.set(ids.ResourcePackPop, (*Player).onPackPop)
 }

@@ -3,10 +3,13 @@
 package session
 
 import (
+	"math/rand/v2"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/mcproto"
+	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
@@ -16,6 +19,8 @@ const (
 	dialogAfter = time.Second
 	// dialogEvery is how often the dialog is replaced by one with the present time.
 	dialogEvery = 5 * time.Second
+	// clearWithin is how long a disconnect waits for the client to close a dialog.
+	clearWithin = 2 * time.Second
 	// leaveAction is what its button sends.
 	leaveAction = "spawnery:leave"
 )
@@ -49,12 +54,67 @@ func (p *Player) clearWait() {
 }
 
 func (p *Player) toDialog(id int32, payload []byte) {
-	p.screen.show(p, func(*screen) error {
+	p.screen.show(p, func(s *screen) error {
 		if p.ending.Load() {
 			return nil
 		}
+		s.dialog = true
 		return p.conn.WritePacket(id, payload)
 	})
+}
+
+// onShowDialog notes a server's dialog of the configuration phase.
+func (p *Player) onShowDialog(_ *link, f *mcproto.Frame) error {
+	p.screen.mu.Lock()
+	defer p.screen.mu.Unlock()
+	p.screen.dialog = true
+	return p.relay(f)
+}
+
+// afterDialog calls hangUp once no dialog hides the disconnect, and does not wait.
+// In the configuration phase only the screen behind a dialog notices a closed
+// connection. The client drops a Clear Dialog that it has not handled when Disconnect
+// arrives, and a pong proves that it has (1.21.11, ClientCommonPacketListenerImpl).
+func (p *Player) afterDialog(nc *guard.Conn, hangUp func()) {
+	pong := p.clearDialog()
+	if pong == nil {
+		hangUp()
+		return
+	}
+	nc.Hurry(clearWithin + goodbye)
+	once := sync.OnceFunc(hangUp)
+	p.hangUp.Store(&once)
+	timer := p.world.Clock.NewTimer(clearWithin)
+	go func() {
+		defer timer.Stop()
+		select {
+		case <-pong:
+		case <-timer.C():
+		case <-p.gone:
+		}
+		once()
+	}()
+}
+
+// clearDialog sends Clear Dialog and a ping, and returns where the pong arrives.
+// It returns nil when there is no dialog.
+func (p *Player) clearDialog() <-chan []byte {
+	var pong chan []byte
+	ids := p.client.Protocol.ConfigClient
+	p.screen.show(p, func(s *screen) error {
+		configuring := s.phase == phaseFresh || s.phase == phaseFilled
+		if !s.dialog || !configuring || ids.ClearDialog == mcproto.Absent {
+			return nil
+		}
+		pong = make(chan []byte, 1)
+		number := rand.Int32()
+		p.questions.ask(question{topic: topicPing, number: int64(number)}, asker{reply: pong})
+		if err := p.conn.QueuePacket(ids.ClearDialog, nil); err != nil {
+			return err
+		}
+		return p.conn.WritePacket(ids.Ping, mcproto.NewWriter().Int32(number).Bytes())
+	})
+	return pong
 }
 
 // hasDialogs wants all three packets: an owner's row may leave any of them out.

@@ -84,6 +84,10 @@ func (p *Player) onLost(l *link) {
 		p.journey.resume(p.before, p.world.Clock.Now())
 	}
 	p.journey.avoid(l.name)
+	p.journey.kickedBy = ""
+	if l.end.spoken && reason.Translate != serverFull {
+		p.journey.kickedBy = l.name
+	}
 	p.journey.explain(messages.Text(messages.Lost, name, reason))
 	if p.screen.travelled() {
 		p.onLanding(messages.Text(messages.Fallback, name, reason))
@@ -119,7 +123,7 @@ func (p *Player) settle(ctx context.Context) bool {
 		if !ok {
 			return false
 		}
-		if p.journey.over(lack, p.world.Clock.Now()) {
+		if p.searchIsOver(ctx, lack) {
 			p.Disconnect(p.journey.farewell(lack, p.groupName(lack.Group)))
 			return false
 		}
@@ -150,6 +154,8 @@ func (p *Player) awaitWorld(ctx context.Context) bool {
 	case l := <-p.lost:
 		p.onLost(l)
 		if p.current == nil && p.screen.now() == phaseFilled {
+			// The ticket carries the result to the proxy that goes on searching.
+			p.checkKick(ctx)
 			p.giveUp(ctx, errFilled)
 		}
 	case d := <-p.leaves:

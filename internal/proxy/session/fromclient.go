@@ -52,6 +52,7 @@ func (p *Player) readClient() error {
 			return fmt.Errorf("reading from the client: %w", err)
 		}
 		if p.ending.Load() {
+			p.whileLeaving(&frame)
 			continue
 		}
 		if p.rate.Exceeded() {
@@ -62,6 +63,14 @@ func (p *Player) readClient() error {
 			p.Disconnect(messages.Text(messages.LimitProtocol))
 			return fmt.Errorf("reading from the client: %w", err)
 		}
+	}
+}
+
+// whileLeaving drops what a disconnected client still sends, except for the pong
+// that tells that its dialog is closed.
+func (p *Player) whileLeaving(f *mcproto.Frame) {
+	if p.state == mcproto.StateConfiguration && f.ID == p.client.Protocol.ConfigServer.Pong {
+		_ = p.fromClient(f)
 	}
 }
 
@@ -160,27 +169,6 @@ func (p *Player) onCookieResponse(f *mcproto.Frame) error {
 	return nil
 }
 
-// onPackStatus: a pack has several answers, of which the last settles it.
-func (p *Player) onPackStatus(f *mcproto.Frame) error {
-	payload, err := f.Payload()
-	if err != nil {
-		return err
-	}
-	status, err := mcproto.ParseResourcePackStatus(payload)
-	if err != nil {
-		return err
-	}
-	what := question{topic: topicPack, pack: status.ID}
-	if status.Result == mcproto.PackAccepted || status.Result == mcproto.PackDownloaded {
-		who, asked := p.questions.peek(what)
-		p.answer(who, asked, f)
-		return nil
-	}
-	who, asked := p.questions.settle(what)
-	p.answer(who, asked, f)
-	return nil
-}
-
 func (p *Player) onKnownPacks(f *mcproto.Frame) error {
 	who, asked := p.questions.settle(question{topic: topicKnownPacks})
 	p.answer(who, asked, f)
@@ -208,6 +196,7 @@ func (p *Player) onConfigurationAck(f *mcproto.Frame) error {
 	}
 	p.state = mcproto.StateConfiguration
 	p.rate.Reset(guard.RateBeforePlay)
+	p.habits.beginConfiguration()
 	p.screen.left()
 	p.turn(mcproto.StateConfiguration, who, asked, f)
 	return nil
@@ -263,8 +252,7 @@ func (p *Player) queueTo(l *link, id int32, payload []byte) {
 	}
 }
 
-// onCommand answers our own commands; a signed one never comes here, for to
-// swallow it would break the chain of the player's chat.
+// onCommand answers our own commands and passes the others on.
 func (p *Player) onCommand(f *mcproto.Frame) error {
 	payload, err := f.Payload()
 	if err != nil {
@@ -274,16 +262,46 @@ func (p *Player) onCommand(f *mcproto.Frame) error {
 	if err != nil {
 		return err
 	}
+	if !p.runCommand(line) {
+		p.toServer(p.route.Load(), f)
+	}
+	return nil
+}
+
+// onSignedCommand answers our own commands when they carry no signature, which is
+// how Geyser sends them. A signature must reach the server, or the chain of the
+// player's chat breaks. So must the count of seen messages (Velocity 69ee655,
+// SessionCommandHandler.consumeCommand).
+func (p *Player) onSignedCommand(f *mcproto.Frame) error {
+	payload, err := f.Payload()
+	if err != nil {
+		return err
+	}
+	command, err := mcproto.ParseSignedCommand(payload)
+	if err != nil {
+		return err
+	}
+	// Read before the command runs: the count is not for the next server.
+	l := p.route.Load()
+	if command.Signatures != 0 || !p.runCommand(command.Line) {
+		p.toServer(l, f)
+	} else if l != nil && command.Seen != 0 {
+		p.queueTo(l, p.client.Protocol.PlayServer.ChatAck, mcproto.NewWriter().VarInt(command.Seen).Bytes())
+	}
+	return nil
+}
+
+// runCommand runs a command of the proxy. It returns false for any other.
+func (p *Player) runCommand(line string) bool {
 	reply, ours := p.world.Commands.Run(p, line)
 	if !ours {
-		p.toServer(p.route.Load(), f)
-		return nil
+		return false
 	}
 	p.Tell(reply.Lines...)
 	if reply.Later != nil {
 		p.finish(reply.Later)
 	}
-	return nil
+	return true
 }
 
 // finish carries a command out beside the reader. A player has one of them at a

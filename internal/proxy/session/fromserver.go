@@ -73,11 +73,10 @@ func (p *Player) onFinish(l *link, f *mcproto.Frame) error {
 // nothing more until the client has acknowledged.
 func (p *Player) onStartConfiguration(l *link, f *mcproto.Frame) error {
 	l.state = mcproto.StateConfiguration
-	l.bundled = false
 	p.questions.ask(question{topic: topicConfiguration}, asker{link: l})
 	p.screen.mu.Lock()
 	defer p.screen.mu.Unlock()
-	p.screen.phase, p.screen.acked = phaseLeaving, make(chan struct{})
+	p.screen.phase, p.screen.acked, p.screen.bundled = phaseLeaving, make(chan struct{}), false
 	if err := p.relay(f); err != nil {
 		return err
 	}
@@ -116,8 +115,14 @@ func (p *Player) relayLogin(f *mcproto.Frame) error {
 	return nil
 }
 
-func (p *Player) onBundle(l *link, f *mcproto.Frame) error {
-	l.bundled = !l.bundled
+// onBundle opens or closes a bundle, but never around the reason of a disconnect.
+func (p *Player) onBundle(_ *link, f *mcproto.Frame) error {
+	p.screen.mu.Lock()
+	defer p.screen.mu.Unlock()
+	if p.ending.Load() {
+		return nil
+	}
+	p.screen.bundled = !p.screen.bundled
 	return p.relay(f)
 }
 
@@ -184,18 +189,6 @@ func (p *Player) onStoreCookie(_ *link, f *mcproto.Frame) error {
 		return nil
 	}
 	return p.relay(f)
-}
-
-func (p *Player) onPackPush(l *link, f *mcproto.Frame) error {
-	payload, err := f.Payload()
-	if err != nil {
-		return err
-	}
-	pack, err := mcproto.ParseResourcePackPush(payload)
-	if err != nil {
-		return err
-	}
-	return p.relayQuestion(l, question{topic: topicPack, pack: pack.ID}, f)
 }
 
 // onCommandTree unwraps the argument types of mods, and adds the proxy's commands

@@ -24,6 +24,7 @@ func FuzzFromClient(f *testing.F) {
 	information := mcproto.ClientInformation{Locale: "de_de", ViewDistance: 10}.Payload(769)
 	register := mcproto.PluginMessage{Channel: mcproto.RegisterChannel, Data: []byte("a:b\x00c:d")}.Payload()
 	f.Add(true, play.ChatCommand, mcproto.NewWriter().String("cloud list").Bytes())
+	f.Add(true, play.ChatCommandSigned, mcproto.NewWriter().String("hub").Int64(1).Int64(0).VarInt(0).VarInt(2).Bytes())
 	f.Add(true, play.Suggestions, mcproto.SuggestionsRequest{ID: 1, Text: "/cloud l"}.Payload())
 	f.Add(true, play.PluginMessage, register)
 	f.Add(true, play.ClientInformation, information)

@@ -29,12 +29,16 @@ const (
 // server is attached: nothing is missed, nothing said twice.
 type habits struct {
 	mu          sync.Mutex
-	information []byte   // payload of the last client information
-	brand       []byte   // payload of the brand
-	channels    []string // registered, in order
-	early       [][]byte // plugin messages that no server has had yet
+	information []byte // payload of the last client information
+	brand       []byte // payload of the brand
+	channels    channelList
+	recent      channelList // registered since the current configuration began
+	early       [][]byte    // plugin messages that no server has had yet
 	earlyBytes  int
 }
+
+// channelList holds registered plugin channels, in order.
+type channelList []string
 
 // reserved reports whether a channel, or a cookie, belongs to the proxies: a
 // client that sends on it claims to be one.
@@ -67,22 +71,49 @@ func (h *habits) hear(m mcproto.PluginMessage, payload []byte) bool {
 			h.brand = bytes.Clone(payload)
 		}
 	case m.Channel == mcproto.RegisterChannel:
-		h.register(m.Data)
+		h.channels.register(m.Data)
+		h.recent.register(m.Data)
 	case m.Channel == mcproto.UnregisterChannel:
-		gone := channelsIn(m.Data)
-		h.channels = slices.DeleteFunc(h.channels, func(c string) bool { return slices.Contains(gone, c) })
+		h.channels.unregister(m.Data)
+		h.recent.unregister(m.Data)
 	}
 	return true
 }
 
-func (h *habits) register(list []byte) {
+func (c *channelList) register(list []byte) {
 	for _, channel := range channelsIn(list) {
-		if channel == "" || len(channel) > maxChannelLength || len(h.channels) == maxChannels || slices.Contains(h.channels, channel) {
+		if channel == "" || len(channel) > maxChannelLength || len(*c) == maxChannels || slices.Contains(*c, channel) {
 			continue
 		}
 		// A part of the list would keep all of it in memory.
-		h.channels = append(h.channels, strings.Clone(channel))
+		*c = append(*c, strings.Clone(channel))
 	}
+}
+
+func (c *channelList) unregister(list []byte) {
+	gone := channelsIn(list)
+	*c = slices.DeleteFunc(*c, func(channel string) bool { return slices.Contains(gone, channel) })
+}
+
+// registration is the payload of the plugin message that registers the channels.
+func (c *channelList) registration() []byte {
+	return mcproto.PluginMessage{Channel: mcproto.RegisterChannel, Data: []byte(strings.Join(*c, "\x00"))}.Payload()
+}
+
+// beginConfiguration is called when the client has left play.
+func (h *habits) beginConfiguration() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.recent = nil
+}
+
+// registration registers the proxy's channel and all of the client's. Bukkit drops
+// a plugin's message on a channel that is not registered.
+func (h *habits) registration() []byte {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	all := append(channelList{bungee.Channel}, h.channels...)
+	return all.registration()
 }
 
 // channelsIn are the channels that a message lists. Each is compared with all
@@ -120,10 +151,12 @@ func (h *habits) tell(conn *mcproto.Conn, p *mcproto.Protocol) error {
 	if h.brand != nil {
 		packets = append(packets, packet{p.ConfigServer.PluginMessage, h.brand})
 	}
-	// The proxy's own channel first, for the servers' plugins to talk to it on.
-	channels := strings.Join(append([]string{bungee.Channel}, h.channels...), "\x00")
-	m := mcproto.PluginMessage{Channel: mcproto.RegisterChannel, Data: []byte(channels)}
-	packets = append(packets, packet{p.ConfigServer.PluginMessage, m.Payload()})
+	// Fabric takes the first registration as the client's answer to its own, and the
+	// client answers once per configuration (FabricMC/fabric 3a1ceae,
+	// ServerConfigurationNetworkAddon). So only that answer is repeated here.
+	if len(h.recent) > 0 {
+		packets = append(packets, packet{p.ConfigServer.PluginMessage, h.recent.registration()})
+	}
 	for _, payload := range h.early {
 		packets = append(packets, packet{p.ConfigServer.PluginMessage, payload})
 	}

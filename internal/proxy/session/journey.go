@@ -48,6 +48,8 @@ type journey struct {
 	why     mcproto.Text
 	told    bool // why was set
 	refused bool // a server refused the player themselves
+	// kickedBy is the server whose kick checkKick has yet to look at; empty: none.
+	kickedBy string
 	// switching is when the player was told to go elsewhere; zero: they were not.
 	switching time.Time
 	// shown is when the dialog of the hold was sent last; zero: none is open.

@@ -43,11 +43,10 @@ type link struct {
 	plays atomic.Bool
 
 	// Of its reader, and of the director once done is closed.
-	state   mcproto.State // of what it sends
-	bundled bool          // a bundle is open
-	joined  bool          // the player was in its world
-	heard   *rate.Limiter // messages of its plugins
-	end     ending
+	state  mcproto.State // of what it sends
+	joined bool          // the player was in its world
+	heard  *rate.Limiter // messages of its plugins
+	end    ending
 }
 
 // ending is why a server's stream ended.

@@ -121,6 +121,7 @@ type Player struct {
 	questions questions
 	habits    habits
 	screen    screen
+	pack      topPack
 	lines     mailbox[mcproto.Text] // of others, for the chat
 	route     atomic.Pointer[link]  // the server that gets what the client sends
 	state     mcproto.State         // of what the client sends; its reader's own
@@ -134,7 +135,6 @@ type Player struct {
 	journey  *journey // the director's own
 	before   *journey // the director's own: the last that led into a world
 	held     bool     // the director's own: counted in World.Held
-	bundled  bool     // the director's own: a bundle is open at the client
 
 	locale atomic.Pointer[string] // nil until the client says it
 
@@ -149,6 +149,8 @@ type Player struct {
 	endOnce sync.Once
 	ended   chan struct{} // closed with the first word to go
 	gone    chan struct{}
+	// hangUp sends the reason of a disconnect that waits for a dialog to close.
+	hangUp atomic.Pointer[func()]
 }
 
 // New begins the stay of a client whose login has been accepted.
@@ -221,6 +223,9 @@ func (p *Player) Run(ctx context.Context) error {
 		p.direct(ctx)
 	}()
 	err := p.readClient()
+	if hangUp := p.hangUp.Load(); hangUp != nil {
+		(*hangUp)()
+	}
 	cancel(errOver)
 	p.conn.Close()
 	<-directed
@@ -265,10 +270,12 @@ func (p *Player) Disconnect(reason mcproto.Text) {
 		}
 		if nc, ok := p.conn.NetConn().(*guard.Conn); ok {
 			nc.Hurry(goodbye)
-			p.screen.show(p, func(s *screen) error { return s.disconnect(p, reason) })
-			// Half-closed and then read to its end: a close with unread input
-			// would take the reason with it.
-			_ = nc.CloseWrite()
+			p.afterDialog(nc, func() {
+				p.screen.show(p, func(s *screen) error { return s.disconnect(p, reason) })
+				// Half-closed and then read to its end: a close with unread input
+				// would take the reason with it.
+				_ = nc.CloseWrite()
+			})
 			return
 		}
 		p.conn.Close()

@@ -79,10 +79,6 @@ func (p *Player) Remote() netip.AddrPort {
 	return netip.AddrPortFrom(p.address, 0)
 }
 
-// registration has a server's plugins send to the proxy: a message on a channel
-// that nobody has registered is dropped there without a word.
-var registration = mcproto.PluginMessage{Channel: mcproto.RegisterChannel, Data: []byte(bungee.Channel)}.Payload()
-
 // mailbox is what the proxy itself has to say to somebody who may take it slowly:
 // whoever has something to say does not wait.
 type mailbox[T any] struct {
@@ -157,20 +153,29 @@ func (l *link) pluginMessage(p *mcproto.Protocol) int32 {
 	return p.PlayServer.PluginMessage
 }
 
-// turn passes on the client's word that begins a state, as answer does, and has
-// the server's plugins know in that state too that the proxy listens.
+// turn passes on the client's packet that begins a state, as answer does.
+//
+// Channels are registered on both sides of the end of the configuration. Before it,
+// Fabric has finished its negotiation and Paper has not fired its join event yet.
+// After it, Fabric begins with no channels.
 func (p *Player) turn(to mcproto.State, who asker, asked bool, f *mcproto.Frame) {
 	l := who.link
 	if l == nil {
 		p.answer(who, asked, f)
 		return
 	}
+	registration, plays := p.habits.registration(), to == mcproto.StatePlay
 	l.hearing.Lock()
 	defer l.hearing.Unlock()
+	if plays {
+		p.queueTo(l, p.client.Protocol.ConfigServer.PluginMessage, registration)
+	}
 	p.answer(who, asked, f)
 	l.hears = to
-	l.plays.Store(to == mcproto.StatePlay)
-	p.queueTo(l, l.pluginMessage(p.client.Protocol), registration)
+	l.plays.Store(plays)
+	if plays {
+		p.queueTo(l, p.client.Protocol.PlayServer.PluginMessage, registration)
+	}
 }
 
 // onServerPluginMessage keeps from the client what plugins say to the proxy.

@@ -67,6 +67,13 @@ func (q *questions) ask(what question, who asker) {
 	q.open = append(q.open, openQuestion{question: what, asker: who})
 }
 
+// dropOthers forgets that servers other than l have asked the question.
+func (q *questions) dropOthers(what question, l *link) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.open = slices.DeleteFunc(q.open, func(o openQuestion) bool { return o.question == what && o.asker.link != l })
+}
+
 // settle returns who asked, and forgets the question; false when nobody did.
 func (q *questions) settle(what question) (asker, bool) {
 	q.mu.Lock()

@@ -46,6 +46,10 @@ type screen struct {
 	acked   chan struct{}  // closed when the client is in configuration again
 	landing []mcproto.Text // told when the player is in a world
 	worlds  int            // how many the player has entered
+	bundled bool           // a bundle is open
+	// dialog is set when a dialog was shown in this configuration. Clearing it does
+	// not reset this: the client may not have got that far.
+	dialog bool
 }
 
 // show lets write send something. An error ends the stay: the client's reader
@@ -110,11 +114,13 @@ func (s *screen) chat(p *Player, lines []mcproto.Text) error {
 	return p.conn.Flush()
 }
 
-// land is called when the player has entered a world: what waited is told, and
-// what the last world left on the screen is cleared.
+// land is called when the player has entered a world: what waited is told, and the
+// last world's title is cleared. The client has dropped boss bars, scoreboards,
+// teams and the tab list by itself on its way through the configuration, but 1.21.3
+// and older keep a title (Gui.onDisconnected).
 func (s *screen) land(p *Player) error {
 	s.phase = phasePlaying
-	if s.worlds++; s.worlds > 1 {
+	if s.worlds++; s.worlds > 1 || p.sent != nil {
 		reset := mcproto.NewWriter().Bool(true).Bytes()
 		if err := p.conn.QueuePacket(p.client.Protocol.PlayClient.ClearTitles, reset); err != nil {
 			return err
@@ -164,6 +170,9 @@ func (s *screen) disconnect(p *Player, reason mcproto.Text) error {
 	case phaseFresh, phaseFilled, phaseLeaving:
 	case phaseEntering, phasePlaying:
 		id = protocol.PlayClient.Disconnect
+		if err := s.closeBundle(p); err != nil {
+			return err
+		}
 	case phaseGone:
 		return errGone
 	}
@@ -184,23 +193,19 @@ func (s *screen) leave(p *Player) (<-chan struct{}, error) {
 		return nil, errGone
 	case phaseEntering, phasePlaying:
 	}
-	ids := p.client.Protocol.PlayClient
-	if err := s.closeBundle(p); err != nil {
-		return nil, err
-	}
 	p.questions.ask(question{topic: topicConfiguration}, asker{})
 	s.phase, s.acked = phaseLeaving, make(chan struct{})
-	return s.acked, p.conn.WritePacket(ids.StartConfiguration, nil)
+	return s.acked, p.conn.WritePacket(p.client.Protocol.PlayClient.StartConfiguration, nil)
 }
 
 // closeBundle ends a bundle that a server left open: what is in one is looked at
 // when it ends.
 func (s *screen) closeBundle(p *Player) error {
-	if !p.bundled {
+	if !s.bundled {
 		return nil
 	}
-	p.bundled = false
-	return p.conn.QueuePacket(p.client.Protocol.PlayClient.Bundle, nil)
+	s.bundled = false
+	return p.conn.WritePacket(p.client.Protocol.PlayClient.Bundle, nil)
 }
 
 // depart sends the client to another address, with a ticket unless that is
@@ -211,9 +216,6 @@ func (s *screen) depart(p *Player, to mcproto.Transfer, sealed []byte) error {
 	case phaseFresh, phaseFilled:
 	case phaseEntering, phasePlaying:
 		store, transfer = p.client.Protocol.PlayClient.StoreCookie, p.client.Protocol.PlayClient.Transfer
-		if err := s.closeBundle(p); err != nil {
-			return err
-		}
 	case phaseLeaving, phaseGone:
 		return errGone
 	}
@@ -232,7 +234,7 @@ func (s *screen) left() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.phase == phaseLeaving {
-		s.phase = phaseFresh
+		s.phase, s.dialog = phaseFresh, false
 		close(s.acked)
 	}
 }

@@ -3,10 +3,12 @@
 package session
 
 import (
+	"bytes"
 	"strconv"
 	"testing"
 
 	"github.com/spawnery/spawnery-operator/internal/mcproto"
+	"github.com/spawnery/spawnery-operator/internal/proxy/ticket"
 )
 
 func TestOnlyTheLastLinesWaitForTheNextWorld(t *testing.T) {
@@ -19,5 +21,28 @@ func TestOnlyTheLastLinesWaitForTheNextWorld(t *testing.T) {
 	}
 	if len(s.landing) != maxLanding || s.landing[maxLanding-1].Text != strconv.Itoa(told-1) {
 		t.Errorf("%d lines wait, the last is %q", len(s.landing), s.landing[len(s.landing)-1].Text)
+	}
+}
+
+func TestTheTitleOfTheLastWorldIsClearedInTheNext(t *testing.T) {
+	reset := framed(t, protocol(t).PlayClient.ClearTitles, []byte{1})
+	for name, tt := range map[string]struct {
+		worlds int
+		sent   *ticket.Ticket
+		want   []byte
+	}{
+		"not at the first join": {},
+		"after a switch":        {worlds: 1, want: reset},
+		"after a transfer":      {sent: &ticket.Ticket{}, want: reset},
+	} {
+		client := &tape{keep: true}
+		p, _ := playing(t, client, &tape{})
+		p.screen.worlds, p.sent = tt.worlds, tt.sent
+		if err := p.screen.land(p); err != nil {
+			t.Fatal(err)
+		}
+		if got := client.written.Bytes(); !bytes.Equal(got, tt.want) {
+			t.Errorf("%s: the client got % x, want % x", name, got, tt.want)
+		}
 	}
 }

@@ -277,7 +277,9 @@ func TestASwitchClosesAnOpenBundleFirst(t *testing.T) {
 	client := &tape{keep: true}
 	p, l := playing(t, client, &tape{in: framed(t, ids.Bundle, nil), again: 1})
 	_ = p.relayServer(l)
-	p.bundled = l.bundled
+	p.current = l
+	close(l.done)
+	p.leaveCurrent()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := p.toConfiguration(ctx); err == nil {
@@ -322,9 +324,9 @@ func TestWhatAClientSaysTooEarlyIsKeptWithinBounds(t *testing.T) {
 		t.Errorf("%d large messages are kept", len(h.early))
 	}
 	for i := range 2 * maxChannels {
-		h.register([]byte{byte('a' + i%26), byte('a' + i/26), 0})
+		h.channels.register([]byte{byte('a' + i%26), byte('a' + i/26), 0})
 	}
-	h.register(bytes.Repeat([]byte{'x'}, maxChannelLength+1))
+	h.channels.register(bytes.Repeat([]byte{'x'}, maxChannelLength+1))
 	if len(h.channels) != maxChannels {
 		t.Errorf("%d channels are kept", len(h.channels))
 	}

@@ -152,7 +152,7 @@ func (p *Player) leaveCurrent() {
 	p.route.CompareAndSwap(l, nil)
 	l.leave()
 	<-l.done
-	p.bundled = l.bundled
+	p.screen.show(p, func(s *screen) error { return s.closeBundle(p) })
 	p.stand(func(s *Standing) { s.Server, s.Watches, s.Stuck = "", false, false })
 }
 

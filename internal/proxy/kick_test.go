@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package proxy
+
+import (
+	"fmt"
+	"testing"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/mcproto"
+	"github.com/spawnery/spawnery-operator/internal/mctest"
+)
+
+// longHold outlasts every test, in seconds.
+const longHold = 3600
+
+// heldOrEnded waits until the player is held or disconnected, and returns the
+// reason of the disconnect. It is empty for a held player.
+func (n *network) heldOrEnded(p *Proxy, b *mctest.Bot) string {
+	n.t.Helper()
+	n.eventually("the player is held or disconnected", func() bool { return b.Err() != nil || len(p.waiting()) > 0 })
+	if b.Err() == nil {
+		return ""
+	}
+	return n.ends(b)
+}
+
+func TestAKickFromTheOnlyServerDisconnectsWithoutAHold(t *testing.T) {
+	banned := mcproto.Plain("You are banned")
+	for name, kicked := range map[string]func(n *network, p *Proxy, lobby *server) *mctest.Bot{
+		"in play": func(n *network, p *Proxy, lobby *server) *mctest.Bot {
+			b := n.joined(p, "Ada", "lobby-a")
+			if err := lobby.Kick("Ada", banned); err != nil {
+				n.t.Fatal(err)
+			}
+			return b
+		},
+		"before the registries": func(n *network, p *Proxy, lobby *server) *mctest.Bot {
+			lobby.Refuse(mctest.AtConfiguration, banned)
+			return n.bot(p, "Ada")
+		},
+		"after the registries, which takes a transfer": func(n *network, p *Proxy, lobby *server) *mctest.Bot {
+			lobby.Refuse(mctest.AfterRegistries, banned)
+			b, err := n.bot(p, "Ada").Follow(n.ctx)
+			if err != nil {
+				n.t.Fatal(err)
+			}
+			n.t.Cleanup(b.Leave)
+			return b
+		},
+		"at the end of the configuration": func(n *network, p *Proxy, lobby *server) *mctest.Bot {
+			lobby.Refuse(mctest.AtConfigurationEnd, banned)
+			return n.bot(p, "Ada")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNetwork(t)
+			n.settings.HoldSeconds = longHold
+			lobby, p := n.add("lobby-a", rig{}), n.front()
+			if got := n.heldOrEnded(p, kicked(n, p, lobby)); got != "You were disconnected from lobby-a: You are banned" {
+				t.Errorf("got %q", got)
+			}
+			if lobby.Joins() > 1 {
+				t.Errorf("%d joins", lobby.Joins())
+			}
+		})
+	}
+}
+
+func TestAPlayerIsHeldWhenAnotherServerMayTakeThemLater(t *testing.T) {
+	kick := func(s *server) error { return s.Kick("Ada", mcproto.Plain("Goodbye")) }
+	for name, lose := range map[string]func(n *network, lobby *server) error{
+		"the server crashes":    func(_ *network, lobby *server) error { return lobby.Cut("Ada") },
+		"the server shuts down": func(_ *network, lobby *server) error { lobby.Stop(); return nil },
+		"the server is full": func(_ *network, lobby *server) error {
+			return lobby.Kick("Ada", mcproto.Text{Translate: "multiplayer.disconnect.server_full"})
+		},
+		"the server has closed its door": func(n *network, lobby *server) error {
+			n.door("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_BY_NAME)
+			return kick(lobby)
+		},
+		"the server is not in a fallback group": func(n *network, lobby *server) error {
+			n.configure(func(s *agentv1alpha1.ProxySettings) { s.FallbackGroups = []string{"limbo"} })
+			return kick(lobby)
+		},
+		"the other server is full": func(n *network, lobby *server) error {
+			n.add("lobby-b", rig{}).agent.Refuse(fullUp)
+			return kick(lobby)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNetwork(t)
+			n.settings.HoldSeconds = longHold
+			lobby, p := n.add("lobby-a", rig{}), n.front()
+			b := n.joined(p, "Ada", "lobby-a")
+			if err := lose(n, lobby); err != nil {
+				t.Fatal(err)
+			}
+			if got := n.heldOrEnded(p, b); got != "" {
+				t.Errorf("disconnected: %s", got)
+			}
+		})
+	}
+}
+
+func TestAHeldPlayerReadsTheReasonOfADisconnectAndNotTheDialog(t *testing.T) {
+	for _, protocol := range []int32{771, 777} {
+		t.Run(fmt.Sprint("protocol ", protocol), func(t *testing.T) {
+			n := newNetwork(t)
+			n.settings.HoldSeconds = longHold
+			p := n.front()
+			b := n.bot(p, "Ada", speaking(protocol))
+			n.eventually("the dialog is shown", b.ShowsDialog)
+			p.player("Ada").Disconnect(mcproto.Plain("Goodbye"))
+			if got := n.ends(b); got != "Goodbye" {
+				t.Errorf("got %q", got)
+			}
+		})
+	}
+}
+
+func TestAnOpenBundleDoesNotSwallowTheReasonOfADisconnect(t *testing.T) {
+	n := newNetwork(t)
+	lobby, p := n.add("lobby-a", rig{}), n.front()
+	b := n.joined(p, "Ada", "lobby-a")
+	if err := lobby.OpenBundle("Ada"); err != nil {
+		t.Fatal(err)
+	}
+	lobby.Broadcast("in the bundle")
+	n.hears(b, "in the bundle")
+	p.player("Ada").Disconnect(mcproto.Plain("Goodbye"))
+	if got := n.ends(b); got != "Goodbye" {
+		t.Errorf("got %q", got)
+	}
+}

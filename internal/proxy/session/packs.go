@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package session
+
+import (
+	"fmt"
+	"sync"
+
+	"github.com/google/uuid"
+
+	"github.com/spawnery/spawnery-operator/internal/mcproto"
+)
+
+// sha1Chars is the length of a hash that the client checks a pack against.
+const sha1Chars = 40
+
+// topPack is the resource pack that was pushed last, and so overrides all others.
+// The client keeps its packs across a server switch, but reloads all resources for
+// each push (ServerPackManager of 1.21.3). A push of the loaded top pack changes
+// nothing, so the proxy answers it, as Velocity 69ee655 does (ConfigSessionHandler).
+type topPack struct {
+	mu     sync.Mutex
+	id     uuid.UUID
+	hash   string
+	loaded bool
+}
+
+// push reports whether the client needs the pack, which is the top pack from now on.
+func (t *topPack) push(pack mcproto.ResourcePackPush) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	// Without a hash the file behind the URL may have changed.
+	t.loaded = t.loaded && t.id == pack.ID && t.hash == pack.Hash && len(pack.Hash) == sha1Chars
+	t.id, t.hash = pack.ID, pack.Hash
+	return !t.loaded
+}
+
+// report takes in a status of the client. A failure of any pack may unload others.
+func (t *topPack) report(status mcproto.ResourcePackStatus) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if status.Result == mcproto.PackLoaded {
+		t.loaded = t.loaded || status.ID == t.id
+	} else if status.Result.Final() {
+		t.loaded = false
+	}
+}
+
+// forget is called when a server removes packs.
+func (t *topPack) forget() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.id, t.hash, t.loaded = uuid.Nil, "", false
+}
+
+func (p *Player) onPackPush(l *link, f *mcproto.Frame) error {
+	payload, err := f.Payload()
+	if err != nil {
+		return err
+	}
+	pack, err := mcproto.ParseResourcePackPush(payload)
+	if err != nil {
+		return err
+	}
+	if !p.pack.push(pack) {
+		return p.confirmPack(l, pack.ID)
+	}
+	// The client never answers a push whose prompt a switch has closed, or whose
+	// download this push replaces.
+	what := question{topic: topicPack, pack: pack.ID}
+	p.questions.dropOthers(what, l)
+	return p.relayQuestion(l, what, f)
+}
+
+// confirmPack answers a server like a client that loads the pack.
+func (p *Player) confirmPack(l *link, pack uuid.UUID) error {
+	id := p.client.Protocol.ConfigServer.ResourcePack
+	if l.state == mcproto.StatePlay {
+		id = p.client.Protocol.PlayServer.ResourcePack
+	}
+	for _, result := range []mcproto.PackResult{mcproto.PackAccepted, mcproto.PackDownloaded, mcproto.PackLoaded} {
+		if err := l.conn.WritePacket(id, mcproto.ResourcePackStatus{ID: pack, Result: result}.Payload()); err != nil {
+			return fmt.Errorf("answering %s: %w", l.name, err)
+		}
+	}
+	return nil
+}
+
+func (p *Player) onPackPop(_ *link, f *mcproto.Frame) error {
+	p.pack.forget()
+	return p.relay(f)
+}
+
+// onPackStatus: a pack has several answers, of which the last settles it.
+func (p *Player) onPackStatus(f *mcproto.Frame) error {
+	payload, err := f.Payload()
+	if err != nil {
+		return err
+	}
+	status, err := mcproto.ParseResourcePackStatus(payload)
+	if err != nil {
+		return err
+	}
+	p.pack.report(status)
+	find := p.questions.peek
+	if status.Result.Final() {
+		find = p.questions.settle
+	}
+	who, asked := find(question{topic: topicPack, pack: status.ID})
+	p.answer(who, asked, f)
+	return nil
+}
