@@ -45,7 +45,7 @@ peers)
 	;;
 javasdk)
 	flags+=(-count=1)
-	packages=("./test/javasdk")
+	packages=(./test/javasdk ./test/javareaders)
 	;;
 scorecard | operatorhub | released)
 	# These read what lies in bin/: the result of an earlier run proves nothing.
