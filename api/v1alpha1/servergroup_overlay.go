@@ -8,7 +8,7 @@ package v1alpha1
 type UnknownKeys string
 
 const (
-	// UnknownKeysRefuse keeps the server from starting.
+	// UnknownKeysRefuse refuses a likely typing error, and warns of other keys.
 	UnknownKeysRefuse UnknownKeys = "Refuse"
 	// UnknownKeysAllow takes the key.
 	UnknownKeysAllow UnknownKeys = "Allow"
@@ -58,8 +58,9 @@ type ConfigOverlayItem struct {
 
 	// unknownKeys is Refuse or Allow: what becomes of a key that this release
 	// knows from no version of server.properties, of Paper's
-	// config/paper-global.yml or of config/FabricProxy-Lite.toml. Allow is for
-	// keys that a newer game has. Default: Refuse.
+	// config/paper-global.yml or of config/FabricProxy-Lite.toml. With Refuse, a
+	// likely typing error stops the start, and any other key is written with a
+	// warning in the pod's log. Allow writes every key. Default: Refuse.
 	//
 	// +optional
 	// +default="Refuse"

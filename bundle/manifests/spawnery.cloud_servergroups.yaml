@@ -130,8 +130,9 @@ spec:
                             description: |-
                               unknownKeys is Refuse or Allow: what becomes of a key that this release
                               knows from no version of server.properties, of Paper's
-                              config/paper-global.yml or of config/FabricProxy-Lite.toml. Allow is for
-                              keys that a newer game has. Default: Refuse.
+                              config/paper-global.yml or of config/FabricProxy-Lite.toml. With Refuse, a
+                              likely typing error stops the start, and any other key is written with a
+                              warning in the pod's log. Allow writes every key. Default: Refuse.
                             enum:
                             - Refuse
                             - Allow
@@ -258,7 +259,8 @@ spec:
                   - message: names beginning SPAWNERY_ belong to the operator
                     rule: '!self.name.startsWith(''SPAWNERY_'')'
                   - message: 'names beginning MANAGEMENT_SERVER_ belong to the operator:
-                      its agent uses the management protocol'
+                      its agent uses the management protocol; spec.server.managementServer
+                      turns it off'
                     rule: '!self.name.startsWith(''MANAGEMENT_SERVER_'')'
                   - messageExpression: 'self.name + '' is not yours to set: '' + {''EULA'':
                       ''use server.acceptEula'', ''SERVER_PORT'': ''use server.port'',
@@ -1172,6 +1174,17 @@ spec:
                     enum:
                     - Velocity
                     - None
+                    type: string
+                  managementServer:
+                    description: |-
+                      managementServer is Enabled or Disabled. The agent uses the management
+                      server of Minecraft 1.21.9 and later to count players, save the world and
+                      stop the game. With Disabled it counts by server list ping, and the game
+                      must save and stop on SIGTERM. Use Disabled for Folia. A change replaces
+                      the servers. Default: Enabled.
+                    enum:
+                    - Enabled
+                    - Disabled
                     type: string
                   overlayEnv:
                     description: |-

@@ -131,8 +131,9 @@ spec:
                             description: |-
                               unknownKeys is Refuse or Allow: what becomes of a key that this release
                               knows from no version of server.properties, of Paper's
-                              config/paper-global.yml or of config/FabricProxy-Lite.toml. Allow is for
-                              keys that a newer game has. Default: Refuse.
+                              config/paper-global.yml or of config/FabricProxy-Lite.toml. With Refuse, a
+                              likely typing error stops the start, and any other key is written with a
+                              warning in the pod's log. Allow writes every key. Default: Refuse.
                             enum:
                             - Refuse
                             - Allow

@@ -100,7 +100,7 @@ const (
 type UnknownKeys string
 
 const (
-	// UnknownKeysRefuse stops prepare.
+	// UnknownKeysRefuse stops prepare at a likely typing error.
 	UnknownKeysRefuse UnknownKeys = "Refuse"
 	// UnknownKeysAllow writes it.
 	UnknownKeysAllow UnknownKeys = "Allow"
