@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/signal"
 	"strconv"
+	"runtime/debug"
 	"syscall"
 
 	"github.com/go-logr/logr"
@@ -100,6 +101,8 @@ func main() {
 func prepareData(ctx context.Context, at places) error {
 	// Game and agent may be of different users in one group.
 	syscall.Umask(0o002)
+	// The container has 128 MiB, and merging a large file makes much garbage.
+	debug.SetMemoryLimit(96 << 20)
 	spec, err := readSpec(at.specFile)
 	if err == nil {
 		err = prepare.Run(ctx, prepare.Config{

@@ -17,11 +17,20 @@ type jsonNode struct {
 	start, end int
 	// value has the types of encoding/json, with json.Number for numbers.
 	value any
-	// Of an object: the last value of each name, and the last member of all.
-	members       map[string]*jsonNode
-	lastName      int
-	lastValue     *jsonNode
+	// members of an object, in the order of the text.
+	members       []jsonMember
 	trailingComma bool
+}
+
+type jsonMember struct {
+	name  string
+	start int
+	node  *jsonNode
+}
+
+func (n *jsonNode) isObject() bool {
+	_, is := n.value.(map[string]any)
+	return is
 }
 
 // jsonReader reads what Gson reads by default (google/gson 9835b6f, JsonReader
@@ -45,6 +54,10 @@ func parseJSON(text string) (*jsonNode, error) {
 	if r.skipSpace(); r.at == len(text) {
 		return nil, nil
 	}
+	// Without this, any first word would pass for a value.
+	if !strings.ContainsRune("{[", rune(text[r.at])) && !json.Valid([]byte(text)) {
+		return nil, r.fail("it must begin with { or [")
+	}
 	node, err := r.value(0)
 	if err != nil {
 		return nil, err
@@ -60,7 +73,10 @@ func (r *jsonReader) fail(why string) error {
 }
 
 func (r *jsonReader) skipSpace() {
-	r.at += len(jsonSpace.FindString(r.text[r.at:]))
+	r.at = len(r.text) - len(strings.TrimLeft(r.text[r.at:], " \t\r\n"))
+	if r.at < len(r.text) && (r.text[r.at] == '/' || r.text[r.at] == '#') {
+		r.at += len(jsonSpace.FindString(r.text[r.at:]))
+	}
 }
 
 // take skips the first of tokens that comes next.
@@ -96,12 +112,12 @@ func (r *jsonReader) value(depth int) (*jsonNode, error) {
 
 func (r *jsonReader) object(node *jsonNode, depth int) error {
 	values := map[string]any{}
-	node.value, node.members = values, map[string]*jsonNode{}
+	node.value = values
 	for !r.take("}") {
-		if node.lastValue != nil && !node.trailingComma {
+		if len(node.members) > 0 && !node.trailingComma {
 			return r.fail("a comma or } is missing")
 		}
-		node.lastName = r.at
+		start := r.at
 		name, err := r.word("a name")
 		if err != nil {
 			return err
@@ -109,10 +125,12 @@ func (r *jsonReader) object(node *jsonNode, depth int) error {
 		if !r.take(":", "=>", "=") {
 			return r.fail("a colon is missing")
 		}
-		if node.lastValue, err = r.value(depth + 1); err != nil {
+		member, err := r.value(depth + 1)
+		if err != nil {
 			return err
 		}
-		values[name], node.members[name] = node.lastValue.value, node.lastValue
+		values[name] = member.value
+		node.members = append(node.members, jsonMember{name, start, member})
 		node.trailingComma = r.take(",", ";")
 	}
 	return nil

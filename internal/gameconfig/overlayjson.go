@@ -5,7 +5,6 @@ package gameconfig
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"reflect"
@@ -28,18 +27,12 @@ func (o Overlay) overJSON(existing []byte, values Values, _ fileRules) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
-	switch over := replaced.(type) {
-	case map[string]any:
+	if over, isObject := replaced.(map[string]any); isObject {
 		return mergeJSON(existing, over)
-	case []any:
-		// A list has no keys to merge by.
-		if json.Valid(o.Content) && reflect.DeepEqual(over, written.value) {
-			return o.Content, nil
-		}
-	default:
-		if !json.Valid(o.Content) {
-			return nil, errors.New("it is not valid JSON: it must begin with { or [")
-		}
+	}
+	// A list has no keys to merge by.
+	if json.Valid(o.Content) && reflect.DeepEqual(replaced, written.value) {
+		return o.Content, nil
 	}
 	return checkedJSON(formatJSON(replaced, "\n")+"\n", replaced)
 }
@@ -51,7 +44,7 @@ func mergeJSON(existing []byte, over map[string]any) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the file that exists: %w", err)
 	}
-	if root == nil || root.members == nil {
+	if root == nil || !root.isObject() {
 		return checkedJSON(formatJSON(over, "\n")+"\n", over)
 	}
 	editor.lay(root, over)
@@ -97,14 +90,18 @@ type jsonEdit struct {
 
 func (e *jsonEditor) lay(object *jsonNode, over map[string]any) {
 	lineBreak := e.lineBreak(object)
+	counted := map[string]*jsonNode{}
+	for _, member := range object.members {
+		counted[member.name] = member.node
+	}
 	var added []string
 	for _, name := range slices.Sorted(maps.Keys(over)) {
-		below, value := object.members[name], over[name]
+		below, value := counted[name], over[name]
 		inner, isObject := value.(map[string]any)
 		switch {
 		case below == nil:
 			added = append(added, cmp.Or(lineBreak, " ")+formatJSON(name, "")+": "+formatJSON(value, lineBreak))
-		case isObject && below.members != nil:
+		case isObject && below.isObject():
 			e.lay(below, inner)
 		case !reflect.DeepEqual(below.value, value):
 			e.edits = append(e.edits, jsonEdit{below.start, below.end, formatJSON(value, lineBreak)})
@@ -113,7 +110,8 @@ func (e *jsonEditor) lay(object *jsonNode, over map[string]any) {
 	if len(added) == 0 {
 		return
 	}
-	if last := object.lastValue; last != nil && !object.trailingComma {
+	if len(object.members) > 0 && !object.trailingComma {
+		last := object.members[len(object.members)-1].node
 		e.edits = append(e.edits, jsonEdit{last.end, last.end, ","})
 	}
 	// New members follow the comment of the last one.
@@ -131,9 +129,9 @@ func (e *jsonEditor) lineBreak(object *jsonNode) string {
 	if !strings.ContainsAny(e.text[object.start:object.end], "\r\n") {
 		return ""
 	}
-	at, deeper := object.lastName, ""
-	if object.lastValue == nil {
-		at, deeper = object.start, "  "
+	at, deeper := object.start, "  "
+	if len(object.members) > 0 {
+		at, deeper = object.members[len(object.members)-1].start, ""
 	}
 	line := e.text[strings.LastIndexAny(e.text[:at], "\r\n")+1 : at]
 	return e.newline + line[:len(line)-len(strings.TrimLeft(line, " \t"))] + deeper

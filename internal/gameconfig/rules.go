@@ -86,8 +86,9 @@ func (r fileRules) reviewNames(o Overlay, keys, existing []string) []error {
 	}
 	var problems []error
 	var unknown []string
+	existing = slices.Sorted(slices.Values(existing))
 	for _, key := range keys {
-		if r.known.has(key) || slices.Contains(existing, key) {
+		if _, exists := slices.BinarySearch(existing, key); exists || r.known.has(key) {
 			continue
 		}
 		// A file that the game wrote has a new key beside the similar one.

@@ -38,7 +38,7 @@ func parseYAML(content []byte) (*yaml.Node, error) {
 		}
 	}
 	if !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("it is not valid YAML: %w", err)
+		return nil, fmt.Errorf("it is not valid YAML: %w%s", err, invisibleCause(text))
 	}
 	if hidden != text {
 		restorePairs(document)
@@ -47,6 +47,23 @@ func parseYAML(content []byte) (*yaml.Node, error) {
 		document.Content = nil
 	}
 	return document, nil
+}
+
+// invisibleCause names the first character that looks like a space and is none.
+// The parser's message does not, and an editor does not show it.
+func invisibleCause(text string) string {
+	number := 0
+	for line := range strings.Lines(text) {
+		number++
+		line = strings.TrimLeft(line, " ")
+		switch {
+		case strings.HasPrefix(line, "\t"):
+			return fmt.Sprintf(" (line %d is indented with a tab: use spaces)", number)
+		case strings.HasPrefix(line, "\u00A0") || strings.Contains(line, ":\u00A0") || strings.Contains(line, "\u00A0:"):
+			return fmt.Sprintf(" (line %d has a no-break space: use a plain space)", number)
+		}
+	}
+	return ""
 }
 
 // readYAML returns the values that the game reads from a file.
