@@ -95,13 +95,16 @@ func concerns(s *fleet.Server) bool {
 // are once that is taken back; those given stay as they are.
 func TakeBack(servers []fleet.Server) ([]Order, []fleet.Server) {
 	var orders []Order
-	after := slices.Clone(servers)
-	for i := range after {
-		s := &after[i]
+	after := servers
+	for i := range servers {
+		s := &servers[i]
 		if s.Retire != v1alpha1.RetireNodeDraining || s.Node == fleet.NodeDeparting || going(s) {
 			continue
 		}
-		s.Retire = v1alpha1.RetireNone
+		if len(orders) == 0 {
+			after = slices.Clone(servers)
+		}
+		after[i].Retire = v1alpha1.RetireNone
 		orders = append(orders, Order{s.Name, "the node of " + s.Name + " stays, or there is nowhere else to go"})
 	}
 	return orders, after

@@ -90,8 +90,11 @@ type Plan struct {
 }
 
 // After is the group once the plan is carried out, for every further decision
-// of the same pass.
+// of the same pass. Without orders it is the given slice, not a copy.
 func (p Plan) After(servers []fleet.Server) []fleet.Server {
+	if len(p.Retirements)+len(p.Withdrawals)+len(p.Removals) == 0 {
+		return servers
+	}
 	after := slices.Clone(servers)
 	for i := range after {
 		switch s := &after[i]; {

@@ -28,7 +28,7 @@ type group struct {
 }
 
 func survey(in *Input) *group {
-	g := &group{Input: in}
+	g := &group{Input: in, current: make([]*fleet.Server, 0, len(in.Servers))}
 	for i := range in.Servers {
 		s := &in.Servers[i]
 		comesBack := comesBack(s, in.Now)

@@ -155,6 +155,7 @@ func (s seat) compare(other seat) int {
 // says whether there are any the player may be sent to, seats aside.
 func (r *Request) seated(group *Group, found []seat) ([]seat, bool) {
 	open := false
+	found = slices.Grow(found, len(group.Servers))
 	for i := range group.Servers {
 		s := &group.Servers[i]
 		if (s.Door == seating.DoorClosed && r.Claim != ByName) || slices.Contains(r.Exclude, s.Name) {

@@ -32,6 +32,7 @@ type group struct {
 func survey(in *Input) *group {
 	g := &group{
 		Input:   in,
+		alive:   make([]*fleet.Server, 0, len(in.Servers)),
 		floor:   in.Sizes.MinReplicas + in.Boosts.Added,
 		ceiling: in.Sizes.Ceiling(in.Boosts.Pin),
 	}
