@@ -89,10 +89,7 @@ func (p *pod) news() {
 	}
 	s.newsDue = true
 	w := s.group.w
-	w.in(w.pace.News.draw(w.chance), func() {
-		s.newsDue = false
-		w.manager.hear(s)
-	})
+	w.in(w.pace.News.draw(w.chance), s.onNews)
 }
 
 // hear takes in what a server's agent says now, and what the proxies say of

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/spawnery/spawnery-operator/internal/routing"
 )
 
 // telling is the whole story of a scenario, line by line.
@@ -41,6 +43,72 @@ func TestATickThatIsLeftOutWouldHaveDecidedTheSame(t *testing.T) {
 				t.Errorf("a story of %d lines shows little", len(short))
 			}
 		})
+	}
+}
+
+// journal records everything that happens, apart from the passes themselves.
+type journal struct {
+	entries []journalEntry
+	passes  int
+}
+
+type journalEntry struct {
+	At           time.Duration
+	What         what
+	Server, Note string
+}
+
+func (j *journal) see(w *World, h *happening) {
+	if h.what == decided {
+		j.passes++
+	}
+	if h.what == decided || h.what == settled || h.what == passed {
+		return
+	}
+	entry := journalEntry{At: w.queue.now, What: h.what, Note: h.note}
+	if h.server != nil {
+		entry.Server = h.server.name
+	}
+	j.entries = append(j.entries, entry)
+}
+
+func journalOf(s *Scenario) (*journal, *Ledger) {
+	w, j := New(s), &journal{}
+	w.watch(j)
+	return j, w.account(s.Start, time.Hour)
+}
+
+// Each seed runs with its faults and edits, and again without them, as kubectl
+// spawnery simulate would run it. The second run is often at its ceiling.
+func TestSkippingSteadyPassesChangesNothing(t *testing.T) {
+	for seed := uint64(1); seed <= max(1, *allSeeds/3); seed++ {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			s := Week(seed)
+			s.End = s.Start.Add(2 * 24 * time.Hour)
+			compareSkipping(t, *s)
+			s.Turns, s.Pace, s.Strategy = nil, Swift(), routing.Strategy(seed%2)
+			s.Groups[0].Spec.Scaling.MaxReplicas = max(2, s.Groups[0].Spec.Scaling.MaxReplicas/2)
+			compareSkipping(t, *s)
+		})
+	}
+}
+
+func compareSkipping(t *testing.T, s Scenario) {
+	t.Helper()
+	want, wantLedger := journalOf(&s)
+	s.SkipSteady, s.Progress = true, func() {}
+	got, gotLedger := journalOf(&s)
+	for i := range min(len(want.entries), len(got.entries)) {
+		if want.entries[i] != got.entries[i] {
+			t.Fatalf("with every pass: %+v\nwith skipping:   %+v", want.entries[i], got.entries[i])
+		}
+	}
+	if diff := cmp.Diff(wantLedger, gotLedger); diff != "" || len(want.entries) != len(got.entries) {
+		t.Errorf("%d happenings with every pass (-), %d with skipping (+):\n%.4000s", len(want.entries), len(got.entries), diff)
+	}
+	if got.passes >= want.passes {
+		t.Errorf("none of %d passes was skipped", want.passes)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/boosts"
 	"github.com/spawnery/spawnery-operator/internal/expect"
 	"github.com/spawnery/spawnery-operator/internal/fleet"
+	"github.com/spawnery/spawnery-operator/internal/routing"
 	"github.com/spawnery/spawnery-operator/internal/scaling"
 )
 
@@ -35,8 +36,10 @@ type group struct {
 	// images says how an image behaves that is not the plan's.
 	images map[string]Image
 
-	pass alarm
-	made int
+	pass    alarm
+	onAlarm func()
+	steady  steadyGroup
+	made    int
 	// stirred counts what happened to the group or to a part of it.
 	stirred int
 	// waiting are the held players who want this group, and how many of them
@@ -45,9 +48,10 @@ type group struct {
 	lostWrites            int
 	// spareable is what the manager remembers of the last plan.
 	spareable scaling.Spareable
-	// seen and views are room that passes use again.
-	seen  []expect.Seen
-	views []fleet.Server
+	// seen, views and listed are reused by passes and placements.
+	seen   []expect.Seen
+	views  []fleet.Server
+	listed []routing.Server
 }
 
 // Image is how the pods of one image behave.
@@ -82,9 +86,15 @@ func newGroup(w *World, index int) *group {
 		},
 		Spec: *plan.Spec.DeepCopy(),
 	}
-	return &group{
+	g := &group{
 		w: w, index: index, plan: plan, written: object, shown: object, podHash: hash(object), images: map[string]Image{},
 	}
+	g.onAlarm = func() {
+		if g.pass.rings(w.queue.now) && w.manager.leading {
+			w.manager.passGroup(g)
+		}
+	}
+	return g
 }
 
 // hash stands for the digest of what reaches a pod.
@@ -183,7 +193,7 @@ func (g *group) add() *server {
 	g.made++
 	name := fmt.Sprintf("%s-%d", g.plan.Name, g.made)
 	g.w.made++
-	s := &server{group: g, name: name, key: types.NamespacedName{Namespace: namespace, Name: name}}
+	s := newServer(g, name)
 	object := &v1alpha1.Server{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: namespace, Name: name, UID: types.UID(strconv.Itoa(g.w.made)),

@@ -2,7 +2,11 @@
 
 package simulate
 
-import "time"
+import (
+	"time"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
 
 // Ledger is what a run gave its players and what it cost, from an instant on to
 // the end of the scenario.
@@ -37,6 +41,9 @@ type Step struct {
 	Held, Refused int
 }
 
+// ProgressCalls is how often Run calls Scenario.Progress.
+const ProgressCalls = 100
+
 // Run lives a scenario to its end and returns what was seen of it from an
 // instant on, in steps of the given length.
 func Run(scenario *Scenario, from time.Time, step time.Duration) *Ledger {
@@ -44,10 +51,17 @@ func Run(scenario *Scenario, from time.Time, step time.Duration) *Ledger {
 }
 
 func (w *World) account(from time.Time, step time.Duration) *Ledger {
-	b := &bookkeeper{from: from, to: w.scenario.End, step: step, last: from, holds: map[*player]time.Time{}}
+	b := &bookkeeper{start: from, from: w.offset(from), to: w.offset(w.scenario.End), step: step, holds: map[*player]time.Time{}}
+	b.last = b.from
 	w.watch(b)
+	if progress := w.scenario.Progress; progress != nil {
+		for range ProgressCalls {
+			w.runTo(w.now.Add(b.to/ProgressCalls), never)
+			progress()
+		}
+	}
 	w.Run()
-	b.until(w.now)
+	b.until(b.to)
 	for one := range b.holds {
 		if one.away {
 			b.ledger.GaveUp++
@@ -58,12 +72,13 @@ func (w *World) account(from time.Time, step time.Duration) *Ledger {
 
 // bookkeeper is the watcher that writes a ledger.
 type bookkeeper struct {
-	from, to time.Time
-	step     time.Duration
-	ledger   Ledger
+	// start is the first instant that counts. In the time of the queue it is from.
+	start          time.Time
+	from, to, step time.Duration
+	ledger         Ledger
 	// last is up to when everything is written down, and stands is how things
 	// have stood since then.
-	last   time.Time
+	last   time.Duration
 	stands standing
 	// holds are the waits that have not ended in a seat or a refusal.
 	holds map[*player]time.Time
@@ -75,24 +90,28 @@ type standing struct {
 	full, short             bool
 	// stirred is how often the groups had been stirred by then.
 	stirred int
+	// sizes are those of the first group, computed from sizesFor.
+	sizes    sizes
+	sizesFor *v1alpha1.ServerGroup
 }
 
 func (b *bookkeeper) see(w *World, h *happening) {
-	if w.now.Before(b.from) {
+	now := w.queue.now
+	if now < b.from {
 		if h.what == passed {
-			b.stands = w.standing(b.stands)
+			b.stands.update(w)
 		}
 		return
 	}
 	switch h.what {
 	case passed:
-		b.until(w.now)
-		b.stands = w.standing(b.stands)
-		b.note(w.now)
+		b.until(now)
+		b.stands.update(w)
+		b.note(now)
 	case held:
 		b.holds[h.player] = w.now
 		b.ledger.Held++
-		b.at(w.now).Held++
+		b.at(now).Held++
 	case seated:
 		if since, ok := b.holds[h.player]; ok {
 			b.ledger.LongestHold = max(b.ledger.LongestHold, w.now.Sub(since))
@@ -101,7 +120,7 @@ func (b *bookkeeper) see(w *World, h *happening) {
 	case refused:
 		delete(b.holds, h.player)
 		b.ledger.Refused++
-		b.at(w.now).Refused++
+		b.at(now).Refused++
 	case lost:
 		b.ledger.Lost++
 	case decided, settled, created, removed, retired, withdrawn, wrote, podDeleted, gone, podChanged, joined, left, turned:
@@ -109,14 +128,11 @@ func (b *bookkeeper) see(w *World, h *happening) {
 }
 
 // until writes down how things stood up to an instant, step by step.
-func (b *bookkeeper) until(now time.Time) {
-	for b.last.Before(now) {
+func (b *bookkeeper) until(now time.Duration) {
+	for b.last < now {
 		b.note(b.last)
-		end := b.from.Add(time.Duration(len(b.ledger.Steps)) * b.step)
-		if end.After(now) {
-			end = now
-		}
-		length := end.Sub(b.last)
+		end := min(now, b.from+time.Duration(len(b.ledger.Steps))*b.step)
+		length := end - b.last
 		b.ledger.ServerTime += time.Duration(b.stands.servers) * length
 		if b.stands.full {
 			b.ledger.AtCeiling += length
@@ -129,44 +145,47 @@ func (b *bookkeeper) until(now time.Time) {
 }
 
 // note keeps the highest numbers.
-func (b *bookkeeper) note(now time.Time) {
+func (b *bookkeeper) note(now time.Duration) {
 	step, l := b.at(now), &b.ledger
 	step.Servers, l.MostServers = max(step.Servers, b.stands.servers), max(l.MostServers, b.stands.servers)
 	step.Players, l.MostPlayers = max(step.Players, b.stands.players), max(l.MostPlayers, b.stands.players)
 	step.Ready = max(step.Ready, b.stands.ready)
 }
 
-// at is the step of an instant; what is missing before it is added. The end is
-// part of the last step.
-func (b *bookkeeper) at(now time.Time) *Step {
-	index := int(min(now.Sub(b.from), b.to.Sub(b.from)-1) / b.step)
-	for len(b.ledger.Steps) <= index {
-		begins := b.from.Add(time.Duration(len(b.ledger.Steps)) * b.step)
-		b.ledger.Steps = append(b.ledger.Steps, Step{At: begins})
+// at is the step of the present instant; what is missing before it is added. The
+// end is part of the last step.
+func (b *bookkeeper) at(now time.Duration) *Step {
+	for {
+		steps := b.ledger.Steps
+		covered := time.Duration(len(steps)) * b.step
+		if len(steps) > 0 && min(now, b.to-1) < b.from+covered {
+			return &steps[len(steps)-1]
+		}
+		b.ledger.Steps = append(steps, Step{At: b.start.Add(covered)})
 	}
-	return &b.ledger.Steps[index]
 }
 
-// standing looks at servers only when something happened to a group.
-func (w *World) standing(was standing) standing {
-	s := was
+// update looks at servers only when something happened to a group.
+func (s *standing) update(w *World) {
+	before := s.stirred
 	s.servers, s.players, s.stirred = len(w.pods), w.proxy.online-len(w.proxy.held), 0
 	for _, g := range w.groups {
 		s.stirred += g.stirred
 	}
-	if s.stirred == was.stirred {
-		return s
+	if s.stirred == before {
+		return
 	}
 	s.ready = 0
-	for _, p := range w.pods {
+	for _, p := range w.podList {
 		if p.up() {
 			s.ready++
 		}
 	}
 	g := w.groups[0]
-	sizes, _ := g.sizes()
-	truth := g.truth()
-	s.full = s.servers >= sizes.ceiling
-	s.short = truth.free < sizes.spare
-	return s
+	if s.sizesFor != g.written || len(g.boosts) > 0 || s.sizes.pinned {
+		s.sizes, _ = g.sizes()
+		s.sizesFor = g.written
+	}
+	s.full = s.servers >= s.sizes.ceiling
+	s.short = !g.hasFreeSeats(s.sizes.spare)
 }

@@ -15,6 +15,18 @@ import (
 
 // passServer is one pass over a Server.
 func (m *manager) passServer(s *server) {
+	recheck := s.steady.recheck
+	if !s.isSteady() {
+		recheck = m.decideServer(s)
+	}
+	// What a change of phase changes wakes the Server once the cache shows it.
+	if recheck.After(m.w.now) {
+		m.wakeServerAt(s, recheck)
+	}
+}
+
+// decideServer decides, acts, and returns when time alone changes the decision.
+func (m *manager) decideServer(s *server) time.Time {
 	life := sighting.Life{
 		Now:             m.w.now,
 		Group:           s.group.shown,
@@ -29,7 +41,7 @@ func (m *manager) passServer(s *server) {
 	d := phase.Decide(life.Of(s.shown))
 	if d.Effects.Has(phase.Release) {
 		m.release(s)
-		return
+		return time.Time{}
 	}
 	if d.Effects.Has(phase.DeletePod) && s.pod != nil {
 		m.deletePod(s)
@@ -47,10 +59,8 @@ func (m *manager) passServer(s *server) {
 		status.PodUID = string(s.start().uid)
 	}
 	m.recordServer(s, &status, podHash, &d)
-	// What a change of phase changes wakes the Server once the cache shows it.
-	if d.Recheck.After(m.w.now) {
-		m.wakeServerAt(s, d.Recheck)
-	}
+	s.rememberPass(&d)
+	return d.Recheck
 }
 
 // recordServer writes a status that differs. By a cache that is behind the

@@ -23,7 +23,8 @@ type manager struct {
 	// proxiesFrom is when every proxy was connected; zero while they are not.
 	proxiesFrom time.Time
 	writes      *expect.Writes
-	ticksFrom   time.Time
+	// ticksFrom is the time of the queue from which ticks are counted.
+	ticksFrom time.Duration
 
 	channel, channelKnown fleet.Channel
 	network               alarm
@@ -35,7 +36,7 @@ func (m *manager) proxies() []types.UID { return proxyPods }
 
 // lead begins a new leadership: caches are read anew, and nothing was heard.
 func (m *manager) lead() {
-	m.leading, m.leaderSince, m.ticksFrom = true, m.w.now, m.w.now
+	m.leading, m.leaderSince, m.ticksFrom = true, m.w.now, m.w.queue.now
 	m.writes = &expect.Writes{}
 	m.proxiesFrom = time.Time{}
 	for _, p := range m.w.pods {
@@ -158,14 +159,10 @@ func (m *manager) heardOf(s *server) {
 	m.wakeGroup(s.group)
 }
 
-func (m *manager) wakeServer(s *server) { m.wakeServerAt(s, m.w.now) }
+func (m *manager) wakeServer(s *server) { m.w.queue.setAlarm(&s.pass, m.w.queue.now, s.onAlarm) }
 
 func (m *manager) wakeServerAt(s *server, when time.Time) {
-	m.w.wake(&s.pass, when, func() {
-		if m.leading && s.shown != nil {
-			m.passServer(s)
-		}
-	})
+	m.w.queue.setAlarm(&s.pass, m.w.offset(when), s.onAlarm)
 }
 
 func (m *manager) wakeServers(g *group) {
@@ -174,14 +171,10 @@ func (m *manager) wakeServers(g *group) {
 	}
 }
 
-func (m *manager) wakeGroup(g *group) { m.wakeGroupAt(g, m.w.now) }
+func (m *manager) wakeGroup(g *group) { m.w.queue.setAlarm(&g.pass, m.w.queue.now, g.onAlarm) }
 
 func (m *manager) wakeGroupAt(g *group, when time.Time) {
-	m.w.wake(&g.pass, when, func() {
-		if m.leading {
-			m.passGroup(g)
-		}
-	})
+	m.w.queue.setAlarm(&g.pass, m.w.offset(when), g.onAlarm)
 }
 
 // hearNetwork has the Network looked at: whether silence is the channel's fault.

@@ -38,6 +38,10 @@ type groupPass struct {
 }
 
 func (m *manager) passGroup(g *group) {
+	if recheck, steady := g.isSteady(m.trigger()); steady {
+		m.planPass(g, recheck, m.trigger())
+		return
+	}
 	pass := &groupPass{}
 	pass.in, pass.pending = m.observeGroup(g)
 	pass.plan = sizing.Decide(pass.in)
@@ -46,22 +50,34 @@ func (m *manager) passGroup(g *group) {
 	m.carryOut(g, pass)
 	m.recordGroup(g, pass)
 	m.w.tell(&happening{what: settled, group: g, pass: pass})
-	m.planPass(g, pass)
+	g.rememberPass(pass)
+	after := pass.in.Trigger
+	if pass.acted {
+		after = scaling.OnEvent
+	}
+	m.planPass(g, fleet.Earliest(pass.plan.Recheck, pass.pending.Until), after)
+}
+
+// sinceTick is the time since the last tick, zero at a tick.
+func (m *manager) sinceTick() time.Duration { return (m.w.queue.now - m.ticksFrom) % tick }
+
+func (m *manager) trigger() scaling.Trigger {
+	if m.sinceTick() == 0 {
+		return scaling.OnTick
+	}
+	return scaling.OnEvent
 }
 
 func (m *manager) observeGroup(g *group) (sizing.Input, expect.Pending) {
 	in := sizing.Input{
 		Now:         m.w.now,
-		Trigger:     scaling.OnEvent,
+		Trigger:     m.trigger(),
 		Group:       g.shown,
 		Boosts:      boosts.At(m.w.now, g.shown.Spec.Type, g.shownBoosts),
 		Waiting:     g.waitingKnown,
 		Channel:     m.channelKnown,
 		LeaderSince: m.leaderSince,
 		Spareable:   g.spareable,
-	}
-	if m.w.now.Sub(m.ticksFrom)%tick == 0 {
-		in.Trigger = scaling.OnTick
 	}
 	seen := g.seen[:0]
 	for _, s := range g.servers {
@@ -77,9 +93,8 @@ func (m *manager) observeGroup(g *group) (sizing.Input, expect.Pending) {
 	in.Servers = g.views[:0]
 	for _, s := range g.servers {
 		if s.shown != nil {
-			one := s.look(m)
-			sighting.Correct(&one, s.shown, pending)
-			in.Servers = append(in.Servers, one)
+			in.Servers = append(in.Servers, *s.look(m))
+			sighting.Correct(&in.Servers[len(in.Servers)-1], s.shown, pending)
 		}
 	}
 	g.views = in.Servers
@@ -88,19 +103,20 @@ func (m *manager) observeGroup(g *group) (sizing.Input, expect.Pending) {
 
 // planPass says when the group is looked at again. A tick that would change
 // nothing is left out: the plan says until when it stands as long as nothing
-// happens, and whatever happens wakes the group.
-func (m *manager) planPass(g *group, pass *groupPass) {
-	next := m.w.now.Add(tick - m.w.now.Sub(m.ticksFrom)%tick)
-	due := fleet.Earliest(pass.plan.Recheck, pass.pending.Until)
-	quiet := pass.in.Trigger == scaling.OnTick && !pass.acted && m.w.scenario.Ticks == TicksWhenDue
+// happens, and whatever happens wakes the group. A pass that wrote something
+// counts as an event.
+func (m *manager) planPass(g *group, due time.Time, after scaling.Trigger) {
+	q := &m.w.queue
+	next := q.now + tick - m.sinceTick()
+	quiet := after == scaling.OnTick && m.w.scenario.Ticks == TicksWhenDue
 	switch {
 	case quiet && due.IsZero():
 	case quiet:
 		m.wakeGroupAt(g, due)
 	case due.IsZero():
-		m.wakeGroupAt(g, next)
+		q.setAlarm(&g.pass, next, g.onAlarm)
 	default:
-		m.wakeGroupAt(g, fleet.Earliest(due, next))
+		q.setAlarm(&g.pass, min(m.w.offset(due), next), g.onAlarm)
 	}
 }
 

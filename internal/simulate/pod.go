@@ -101,6 +101,7 @@ func (s *server) start() *pod {
 	}
 	s.pod = p
 	w.pods[p.uid] = p
+	w.podList = append(w.podList, p)
 	p.changed(phase.PodWaiting, "")
 	image := s.group.image(spec.Image)
 	p.fate = image.Fate
@@ -230,6 +231,7 @@ func (p *pod) vanish() {
 	p.agent.fall(p)
 	p.loseAll()
 	delete(w.pods, p.uid)
+	w.podList = slices.DeleteFunc(w.podList, func(other *pod) bool { return other == p })
 	p.reveal()
 }
 

@@ -32,6 +32,8 @@ type proxy struct {
 	looking alarm
 	// reporting is true while a report about held players is on its way.
 	reporting bool
+	// lists is reused for every placement.
+	lists []routing.Group
 }
 
 // entry is one server in the directory.
@@ -89,15 +91,16 @@ func (p *proxy) list(s *server) {
 		return
 	}
 	s.entryDue = true
-	w := p.w
-	w.in(w.pace.Directory.draw(w.chance), func() {
-		s.entryDue = false
-		if w.manager.leading && !w.manager.proxiesFrom.IsZero() {
-			p.learn(s)
-		} else if s.written == nil {
-			s.entry = entry{}
-		}
-	})
+	p.w.in(p.w.pace.Directory.draw(p.w.chance), s.onListed)
+}
+
+func (p *proxy) listed(s *server) {
+	s.entryDue = false
+	if m := &p.w.manager; m.leading && !m.proxiesFrom.IsZero() {
+		p.learn(s)
+	} else if s.written == nil {
+		s.entry = entry{}
+	}
 }
 
 func (p *proxy) learn(s *server) {
@@ -121,19 +124,21 @@ func (p *proxy) learn(s *server) {
 
 // place finds a seat by the rules of routing, and asks for it.
 func (p *proxy) place(one *player, claim routing.Claim, groups ...*group) *pod {
-	request := routing.Request{Claim: claim, Strategy: p.w.scenario.Strategy, Exclude: one.shun}
+	lists := p.lists[:0]
 	for i, g := range groups {
 		if slices.Contains(groups[:i], g) {
 			continue
 		}
-		listed := routing.Group{Name: g.plan.Name, Servers: make([]routing.Server, 0, len(g.servers))}
+		g.listed = g.listed[:0]
 		for _, s := range g.servers {
 			if server, ok := p.describe(s); ok {
-				listed.Servers = append(listed.Servers, server)
+				g.listed = append(g.listed, server)
 			}
 		}
-		request.Groups = append(request.Groups, listed)
+		lists = append(lists, routing.Group{Name: g.plan.Name, Servers: g.listed})
 	}
+	p.lists = lists
+	request := routing.Request{Claim: claim, Strategy: p.w.scenario.Strategy, Groups: lists, Exclude: one.shun}
 	for _, candidate := range routing.Rank(request).Candidates {
 		if pod := p.w.named[candidate.Server].pod; pod.seat(claim) {
 			return pod

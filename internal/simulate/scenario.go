@@ -102,6 +102,12 @@ type Scenario struct {
 	Turns  []Turn
 	Pace   Pace
 	Ticks  Ticks
+	// SkipSteady skips the passes whose result is known from earlier ones. The run
+	// is the same and much faster, but watchers do not see those passes.
+	SkipSteady bool
+	// Progress, if set, is called by Run ProgressCalls times, at equal steps of
+	// the simulated time.
+	Progress func()
 	// Nodes is how many nodes the pods spread over.
 	Nodes int
 	// Hold is how long a player without a place waits, Held how many may.

@@ -28,10 +28,15 @@ type server struct {
 	writes, shows  int
 	pod            *pod
 	pass           alarm
+	// onAlarm, onNews and onListed are planned for every join and leave, so they
+	// are made once.
+	onAlarm, onNews, onListed func()
 
 	// view is how decisions see it, while viewed.
 	view   fleet.Server
 	viewed bool
+	pool   pool
+	steady steadyServer
 
 	// there is whom proxies put on it, as the manager knows, and lastThere when
 	// that was last somebody.
@@ -41,6 +46,22 @@ type server struct {
 
 	entry    entry
 	entryDue bool
+}
+
+func newServer(g *group, name string) *server {
+	s := &server{group: g, name: name, key: types.NamespacedName{Namespace: namespace, Name: name}}
+	w := g.w
+	s.onAlarm = func() {
+		if s.pass.rings(w.queue.now) && w.manager.leading && s.shown != nil {
+			w.manager.passServer(s)
+		}
+	}
+	s.onNews = func() {
+		s.newsDue = false
+		w.manager.hear(s)
+	}
+	s.onListed = func() { w.proxy.listed(s) }
+	return s
 }
 
 // put writes a whole Server; nil is the end of it.
@@ -61,6 +82,7 @@ func (s *server) put(object *v1alpha1.Server) {
 func (s *server) showAs(object *v1alpha1.Server, version int) {
 	w := s.group.w
 	s.shown, s.shows, s.viewed = object, version, false
+	s.group.steady.forget()
 	if object == nil && s.written == nil {
 		s.group.drop(s)
 	}
@@ -118,16 +140,16 @@ func (s *server) podView() fleet.PodView {
 }
 
 // look is the server in the words of the decisions about its group.
-func (s *server) look(m *manager) fleet.Server {
+func (s *server) look(m *manager) *fleet.Server {
 	if !s.viewed {
 		spec := &s.group.shown.Spec
 		says := sighting.Group{PodHash: s.group.podHash, PlayableSlots: spec.PlayableSlots, MaxPlayers: spec.MaxPlayers}
-		s.view = sighting.ServerOf(s.shown, says, s.podView(), sighting.PresenceOf(s.shown, m, m.proxies()))
-		s.view.Counts = s.view.Counts.Seating(s.seated(m))
-		s.view.Node = s.outlook()
-		s.viewed = true
+		view := sighting.ServerOf(s.shown, says, s.podView(), sighting.PresenceOf(s.shown, m, m.proxies()))
+		view.Counts = view.Counts.Seating(s.seated(m))
+		view.Node = s.outlook()
+		s.setView(&view)
 	}
-	return s.view
+	return &s.view
 }
 
 // outlook is what the cache shows of the node: it departs while another one

@@ -69,9 +69,24 @@ func (t *truth) add(s *server) {
 	t.hear(s)
 	if s.joinable() {
 		t.joinable++
-		t.free += max(0, s.pod.seats().Playable-len(s.pod.players)-s.pod.coming)
+		t.free += s.pod.freeSeats()
 	}
 }
+
+// hasFreeSeats is the same as truth().free >= wanted, and much faster.
+func (g *group) hasFreeSeats(wanted int) bool {
+	for _, s := range g.servers {
+		if wanted <= 0 {
+			break
+		}
+		if s.written != nil && s.joinable() && !s.leaving() && !s.firstStart() {
+			wanted -= s.pod.freeSeats()
+		}
+	}
+	return wanted <= 0
+}
+
+func (p *pod) freeSeats() int { return max(0, p.seats().Playable-len(p.players)-p.coming) }
 
 func (t *truth) start(s *server) {
 	t.starting++

@@ -47,8 +47,6 @@ func TestEveryPromiseHoldsInEveryWeek(t *testing.T) {
 	}
 }
 
-func never() bool { return false }
-
 // live runs a scenario until a promise is broken.
 func live(s *Scenario) *violation {
 	w := New(s)

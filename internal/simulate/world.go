@@ -31,6 +31,8 @@ type World struct {
 	servers []*server
 	named   map[string]*server
 	pods    map[types.UID]*pod
+	// podList has the same pods; a slice is faster to go through.
+	podList []*pod
 	nodes   []*node
 	proxy   proxy
 	manager manager
@@ -56,6 +58,9 @@ type happening struct {
 	pass   *groupPass
 	note   string
 }
+
+// eventPassed is shared by all events, because watchers change nothing.
+var eventPassed = &happening{what: passed}
 
 type what uint8
 
@@ -95,7 +100,6 @@ func New(scenario *Scenario) *World {
 	w := &World{
 		scenario: scenario,
 		now:      scenario.Start,
-		queue:    queue{start: scenario.Start},
 		chance:   rand.New(rand.NewPCG(scenario.Seed, 1)),
 		pace:     scenario.Pace,
 		named:    map[string]*server{},
@@ -119,44 +123,39 @@ func New(scenario *Scenario) *World {
 func (w *World) watch(watchers ...watcher) { w.watchers = append(w.watchers, watchers...) }
 
 // Run goes on to the end of the scenario.
-func (w *World) Run() { w.runTo(w.scenario.End, func() bool { return false }) }
+func (w *World) Run() { w.runTo(w.scenario.End, never) }
+
+func never() bool { return false }
 
 // runTo goes on to an instant, or until something is over.
 func (w *World) runTo(end time.Time, over func() bool) {
+	last := w.offset(end)
 	for !over() {
-		at, do := w.queue.next(end)
+		before := w.queue.now
+		do := w.queue.next(last)
+		if w.queue.now != before {
+			w.now = w.scenario.Start.Add(w.queue.now)
+		}
 		if do == nil {
-			w.now = end
 			return
 		}
-		w.now = at
 		do()
-		w.tell(&happening{what: passed})
+		w.tell(eventPassed)
 	}
 }
+
+// offset is an instant in the time of the queue.
+func (w *World) offset(at time.Time) time.Duration { return at.Sub(w.scenario.Start) }
 
 // at plans something; what is planned for the past happens now.
-func (w *World) at(when time.Time, do func()) {
-	if when.Before(w.now) {
-		when = w.now
-	}
-	w.queue.add(when, do)
-}
+func (w *World) at(when time.Time, do func()) { w.queue.add(w.offset(when), do) }
 
-func (w *World) in(wait time.Duration, do func()) { w.queue.add(w.now.Add(wait), do) }
+func (w *World) in(wait time.Duration, do func()) { w.queue.add(w.queue.now+wait, do) }
 
 // wake has a pass made at an instant, unless one is due before.
 func (w *World) wake(a *alarm, when time.Time, pass func()) {
-	if when.Before(w.now) {
-		when = w.now
-	}
-	if a.set && !when.Before(a.at) {
-		return
-	}
-	a.at, a.set = when, true
-	w.queue.add(when, func() {
-		if a.set && a.at.Equal(when) {
-			a.set = false
+	w.queue.setAlarm(a, w.offset(when), func() {
+		if a.rings(w.queue.now) {
 			pass()
 		}
 	})
