@@ -5,7 +5,6 @@
 package main
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -40,7 +39,7 @@ const gcPercent = 800
 
 func main() {
 	debug.SetGCPercent(gcPercent)
-	if err := run(os.Args[1:], streams{os.Stdin, os.Stdout}); err != nil {
+	if err := run(os.Args[1:], streams{in: os.Stdin, out: os.Stdout, err: os.Stderr}); err != nil {
 		fmt.Fprintf(os.Stderr, "error: %v\n", err)
 		os.Exit(1)
 	}
@@ -50,6 +49,8 @@ func main() {
 type streams struct {
 	in  io.Reader
 	out io.Writer
+	// err gets notes and progress, so that out has the report alone.
+	err io.Writer
 }
 
 func run(args []string, s streams) error {
@@ -70,6 +71,7 @@ type options struct {
 	file, group, shape, trace string
 	peak                      int
 	question                  whatif.Question
+	traceOptions              whatif.TraceOptions
 	streams
 }
 
@@ -87,6 +89,14 @@ func simulate(args []string, s streams) error {
 	if err := o.read(); err != nil {
 		return err
 	}
+	for _, note := range o.question.Trace.Notes {
+		if _, err := fmt.Fprintf(o.err, "note: %s\n", note); err != nil {
+			return err
+		}
+	}
+	if file, ok := o.err.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
+		o.question.Progress = progressLine(file)
+	}
 	answer, err := whatif.Ask(&o.question)
 	if err != nil {
 		return err
@@ -95,13 +105,29 @@ func simulate(args []string, s streams) error {
 	return err
 }
 
+// progressLine rewrites one line of a terminal, and erases it at the end.
+func progressLine(terminal io.Writer) func(percent int) {
+	return func(percent int) {
+		line := fmt.Sprintf("simulating: %3d%%", percent)
+		if percent == 100 {
+			line = strings.Repeat(" ", len(line))
+		}
+		// The report is still worth printing if progress cannot be shown.
+		_, _ = io.WriteString(terminal, line+"\r")
+	}
+}
+
 func (o *options) flags() *pflag.FlagSet {
 	flags := pflag.NewFlagSet("simulate", pflag.ContinueOnError)
 	flags.SortFlags = false
 	flags.StringVarP(&o.file, "filename", "f", "", "manifest with the ServerGroup; - reads from stdin")
 	flags.StringVar(&o.group, "group", "", "name of the ServerGroup, where the manifest has several")
 	flags.StringVar(&o.shape, "shape", "", "built-in trace: one of those below")
-	flags.StringVar(&o.trace, "trace", "", "CSV file of time,players or of time,joins,leaves")
+	flags.StringVar(&o.trace, "trace", "", "CSV file of time,players or of time,joins,leaves; - reads from stdin")
+	flags.StringVar(&o.traceOptions.TimeColumn, "time-column", "", "column of the trace that has the time")
+	flags.StringArrayVar(&o.traceOptions.PlayersColumns, "players-column", nil, "column of the trace that has the players; repeat the flag to add up columns")
+	flags.StringVar((*string)(&o.traceOptions.TimeFormat), "time-format", "", "how to read ambiguous times: day-first, month-first, seconds or spreadsheet")
+	flags.StringVar((*string)(&o.traceOptions.Decimal), "decimal", "", "decimal mark of ambiguous numbers such as 1.035: point or comma")
 	flags.IntVar(&o.peak, "peak", 200, "players at the peak of a shape")
 	flags.DurationVar(&o.question.Boot, "boot", 40*time.Second, "time a server takes to start; up to a quarter is added by chance")
 	flags.DurationVar(&o.question.Stay, "stay", 40*time.Minute, "how long a player stays on average, where the trace does not say it")
@@ -128,6 +154,9 @@ func (o *options) read() error {
 	if (o.shape == "") == (o.trace == "") {
 		return errors.New("say who plays with either --shape or --trace")
 	}
+	if o.file == "-" && o.trace == "-" {
+		return errors.New("only one of -f and --trace can read from stdin")
+	}
 	content, err := o.contentOf(o.file)
 	if err != nil {
 		return fmt.Errorf("reading the manifest: %w", err)
@@ -145,7 +174,7 @@ func (o *options) read() error {
 	if content, err = o.contentOf(o.trace); err != nil {
 		return fmt.Errorf("reading the trace: %w", err)
 	}
-	o.question.Trace, err = whatif.ReadTrace(o.trace, bytes.NewReader(content))
+	o.question.Trace, err = whatif.ReadTrace(o.trace, content, o.traceOptions)
 	return err
 }
 

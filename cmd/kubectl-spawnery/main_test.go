@@ -4,9 +4,11 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"flag"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -26,7 +28,7 @@ func atRoot(t *testing.T, line, input string) (string, error) {
 	t.Helper()
 	t.Setenv("COLUMNS", "80")
 	out := &bytes.Buffer{}
-	err := run(strings.Fields(line), streams{strings.NewReader(input), out})
+	err := run(strings.Fields(line), streams{in: strings.NewReader(input), out: out, err: out})
 	return out.String(), err
 }
 
@@ -89,8 +91,11 @@ func TestACommandLineThatIsWrongSaysWhy(t *testing.T) {
 			"orphans --kubeconfig no.yaml",
 			"finding the cluster: stat no.yaml: no such file or directory",
 		},
-		"no such context": {"orphans --kubeconfig=/dev/null --context nowhere", `finding the cluster: context "nowhere" does not exist`},
-		"too narrow":      {manifest + "--shape friday --width 10", "--width is 10; it must be from 40 to 240"},
+		"no such context":      {"orphans --kubeconfig=/dev/null --context nowhere", `finding the cluster: context "nowhere" does not exist`},
+		"no such time format":  {manifest + "--trace - --time-format iso", "--time-format is iso; it must be day-first, month-first, seconds or spreadsheet"},
+		"no such decimal mark": {manifest + "--trace - --decimal dot", "--decimal is dot; it must be point or comma"},
+		"stdin twice":          {"simulate -f - --trace -", "only one of -f and --trace can read from stdin"},
+		"too narrow":           {manifest + "--shape friday --width 10", "--width is 10; it must be from 40 to 240"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			printed, err := atRoot(t, row.line, "")
@@ -142,6 +147,50 @@ func TestCommandsReachTheClusterThatWasLookedAt(t *testing.T) {
 	}
 	if want := ` --context='the old one' --kubeconfig='/a/it'\''s'`; o.reaching != want {
 		t.Errorf("%s\nwant %s", o.reaching, want)
+	}
+}
+
+func TestFlagsSettleAnAmbiguousTrace(t *testing.T) {
+	t.Chdir("../..")
+	const line = "simulate -f config/samples/lobby.yaml --trace - "
+	want, err := atRoot(t, line, "time,players\n2026-10-09 17:00,35\n2026-10-09 17:20,80\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := atRoot(t, line+"--time-column Zeit --players-column a --players-column b --time-format day-first --decimal comma",
+		"Zeit;a;b\n09/10/2026 17:00;30,000;5\n09/10/2026 17:20;50;30\n")
+	if diff := cmp.Diff(want, got); err != nil || diff != "" {
+		t.Errorf("%v (-want +got):\n%s", err, diff)
+	}
+}
+
+func TestAFileAsStderrGetsNotesAndNoProgress(t *testing.T) {
+	t.Chdir("../..")
+	stderr, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	out := &bytes.Buffer{}
+	s := streams{in: strings.NewReader("Time,online\n17:00,35\n18:00,80\n"), out: out, err: stderr}
+	if err := errors.Join(run(strings.Fields("simulate -f config/samples/lobby.yaml --trace -"), s), stderr.Close()); err != nil {
+		t.Fatal(err)
+	}
+	got, err := os.ReadFile(stderr.Name())
+	if want := "note: -:1: column \"online\" is read as the number of players\n"; err != nil || string(got) != want {
+		t.Errorf("%v: stderr is %q, want %q", err, got, want)
+	}
+	if !strings.HasPrefix(out.String(), "group lobby") {
+		t.Errorf("stdout is\n%s", out)
+	}
+}
+
+func TestTheProgressLineIsErasedAtTheEnd(t *testing.T) {
+	terminal := &bytes.Buffer{}
+	show := progressLine(terminal)
+	show(7)
+	show(100)
+	if want := "simulating:   7%\r                \r"; terminal.String() != want {
+		t.Errorf("%q, want %q", terminal, want)
 	}
 }
 

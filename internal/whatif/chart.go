@@ -49,11 +49,11 @@ func columns(chart *strings.Builder, count, unit, most int, letter func(column, 
 		for i := range line {
 			line[i] = letter(i, number)
 		}
-		row(chart, strconv.Itoa(number), string(line))
+		chartLine(chart, strconv.Itoa(number), string(line))
 	}
 }
 
-func row(chart *strings.Builder, label, text string) {
+func chartLine(chart *strings.Builder, label, text string) {
 	chart.WriteString(strings.TrimRight(fmt.Sprintf("%*s |%s", margin-2, label, text), " "))
 	chart.WriteByte('\n')
 }
@@ -129,10 +129,10 @@ func draw(l *simulate.Ledger, step time.Duration) string {
 	})
 	axis(chart, steps, step)
 	if l.Held > 0 {
-		row(chart, "held", digits(steps, func(s simulate.Step) int { return s.Held }))
+		chartLine(chart, "held", digits(steps, func(s simulate.Step) int { return s.Held }))
 	}
 	if l.Refused > 0 {
-		row(chart, "refused", digits(steps, func(s simulate.Step) int { return s.Refused }))
+		chartLine(chart, "refused", digits(steps, func(s simulate.Step) int { return s.Refused }))
 	}
 	return chart.String()
 }

@@ -7,7 +7,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -28,13 +30,13 @@ const kind = "ServerGroup"
 // server would set. The name picks one of several; empty takes the only one.
 // Errors name the file and the field.
 func ReadGroup(file string, content []byte, name string) (*v1alpha1.ServerGroup, error) {
+	objects, err := readObjects(content)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
 	var found []map[string]any
 	var names []string
-	for _, text := range documents(content) {
-		object, err := parse(text)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", file, err)
-		}
+	for _, object := range objects {
 		if object["kind"] != kind {
 			continue
 		}
@@ -50,7 +52,7 @@ func ReadGroup(file string, content []byte, name string) (*v1alpha1.ServerGroup,
 	}
 	switch {
 	case len(names) == 0:
-		return nil, fmt.Errorf("%s: no ServerGroup in it", file)
+		return nil, fmt.Errorf("%s: no ServerGroup in it%s", file, otherKinds(objects))
 	case len(found) == 0:
 		return nil, fmt.Errorf("%s: no ServerGroup %q in it, but %s", file, name, strings.Join(names, ", "))
 	case len(found) > 1:
@@ -61,6 +63,64 @@ func ReadGroup(file string, content []byte, name string) (*v1alpha1.ServerGroup,
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	return group, nil
+}
+
+// readObjects returns the objects of a manifest. The items of a list, which is
+// what kubectl get prints for several objects, count as objects.
+func readObjects(content []byte) ([]map[string]any, error) {
+	text, err := decodeText(content)
+	if err != nil {
+		return nil, err
+	}
+	var objects []map[string]any
+	for _, document := range documents([]byte(text)) {
+		object, err := parse(document)
+		if err != nil {
+			return nil, err
+		}
+		objects = append(objects, object)
+		items, _ := object["items"].([]any)
+		for _, item := range items {
+			if inner, ok := item.(map[string]any); ok {
+				objects = append(objects, inner)
+			}
+		}
+	}
+	return objects, nil
+}
+
+// otherKinds names the kinds that a manifest has, which shows a typing error.
+func otherKinds(objects []map[string]any) string {
+	var kinds []string
+	for _, object := range objects {
+		if other, ok := object["kind"].(string); ok && !slices.Contains(kinds, strconv.Quote(other)) {
+			kinds = append(kinds, strconv.Quote(other))
+		}
+	}
+	if len(kinds) == 0 {
+		return ""
+	}
+	return "; it has kind " + strings.Join(kinds, ", ")
+}
+
+// copyFaults are what editors and web pages put into YAML. The parser's own
+// messages do not name them.
+var copyFaults = []struct {
+	form   *regexp.Regexp
+	remedy string
+}{
+	{regexp.MustCompile("(?m)^```"), "is the fence of a Markdown code block; remove it"},
+	{regexp.MustCompile(`(?m)^ *\t`), "is indented with a tab; use spaces"},
+	{regexp.MustCompile(`(?m)(^ *|:)\x{a0}`), "has a no-break space; use a plain space"},
+}
+
+func likelyCause(text []byte) string {
+	for _, fault := range copyFaults {
+		if at := fault.form.FindIndex(text); at != nil {
+			return fmt.Sprintf("; line %d %s", 1+bytes.Count(text[:at[0]], []byte("\n")), fault.remedy)
+		}
+	}
+	return ""
 }
 
 // documents splits a manifest. Each keeps the line numbers of the whole.
@@ -81,7 +141,7 @@ func documents(content []byte) [][]byte {
 func parse(text []byte) (map[string]any, error) {
 	asJSON, err := yaml.YAMLToJSONStrict(text)
 	if err != nil {
-		return nil, fmt.Errorf("not YAML: %s", strings.TrimPrefix(err.Error(), "yaml: "))
+		return nil, fmt.Errorf("not YAML: %s%s", strings.TrimPrefix(err.Error(), "yaml: "), likelyCause(text))
 	}
 	if string(asJSON) == "null" {
 		return map[string]any{}, nil
@@ -92,6 +152,8 @@ func parse(text []byte) (map[string]any, error) {
 	}
 	return object, nil
 }
+
+var schemaWords = strings.NewReplacer(" in body", "", `of type integer: "string"`, "a whole number, in digits and without quotes")
 
 // decode judges an object as the API server would, as far as its size goes.
 func decode(object map[string]any) (*v1alpha1.ServerGroup, error) {
@@ -108,7 +170,7 @@ func decode(object map[string]any) (*v1alpha1.ServerGroup, error) {
 	if wrong := validate.NewSchemaValidator(schema, nil, "", strfmt.Default).Validate(object); !wrong.IsValid() {
 		var texts []string
 		for _, one := range wrong.Errors {
-			texts = append(texts, strings.ReplaceAll(one.Error(), " in body", ""))
+			texts = append(texts, schemaWords.Replace(one.Error()))
 		}
 		slices.Sort(texts)
 		return nil, errors.New(strings.Join(slices.Compact(texts), "; "))

@@ -14,7 +14,7 @@ import (
 
 const sample = "../../config/samples/lobby.yaml"
 
-func lobby(t *testing.T, replacements ...string) []byte {
+func lobby(t testing.TB, replacements ...string) []byte {
 	t.Helper()
 	content, err := os.ReadFile(sample)
 	if err != nil {
@@ -58,6 +58,31 @@ func TestAGroupIsReadWithTheDefaultsOfTheAPIServer(t *testing.T) {
 	}
 }
 
+func TestAManifestIsReadAsEditorsAndKubectlWriteIt(t *testing.T) {
+	want, err := ReadGroup("lobby.yaml", lobby(t), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	two := "kind: Network\n---\n" + string(lobby(t))
+	for name, content := range map[string]string{
+		"UTF-16 with two documents":  utf16LE(two),
+		"CR line ends":               strings.ReplaceAll(two, "\n", "\r"),
+		"a BOM before the first ---": "\ufeff---\n" + two,
+		"a comment in Windows-1252":  "# f\xfcr Freitag\n" + two,
+		"the list that kubectl gets": "apiVersion: v1\nkind: List\nitems:\n- " + string(lobby(t, "\n", "\n  ")),
+	} {
+		t.Run(name, func(t *testing.T) {
+			got, err := ReadGroup("lobby.yaml", []byte(content), "")
+			if err != nil {
+				t.Fatal(err)
+			}
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("(-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
 func TestABadManifestIsRefusedWithFileAndField(t *testing.T) {
 	two := string(lobby(t)) + "---\n" + string(lobby(t, "name: lobby", "name: other"))
 	for name, row := range map[string]struct {
@@ -66,7 +91,7 @@ func TestABadManifestIsRefusedWithFileAndField(t *testing.T) {
 		want    string
 	}{
 		"empty":             {"", "", "lobby.yaml: no ServerGroup in it"},
-		"no ServerGroup":    {"kind: Network\n", "", "lobby.yaml: no ServerGroup in it"},
+		"no ServerGroup":    {"kind: Network\n", "", `lobby.yaml: no ServerGroup in it; it has kind "Network"`},
 		"no object":         {"[1]\n", "", "lobby.yaml: not a Kubernetes object: the document is no map"},
 		"no YAML":           {"kind: Network\n---\na: [\n", "", "lobby.yaml: not YAML: line 3: did not find expected node content"},
 		"another version":   {string(lobby(t, "v1alpha1", "v9")), "", "lobby.yaml: apiVersion of a ServerGroup is spawnery.cloud/v9; this program knows spawnery.cloud/v1alpha1"},
@@ -74,7 +99,11 @@ func TestABadManifestIsRefusedWithFileAndField(t *testing.T) {
 		"no such group":     {two, "hub", `lobby.yaml: no ServerGroup "hub" in it, but lobby, other`},
 		"a misspelled name": {string(lobby(t, "spareSlots", "spareSlot")), "", `lobby.yaml: unknown field "spec.scaling.spareSlot"`},
 		"a missing number":  {string(lobby(t, "    spareSlots: 20\n", "")), "", "lobby.yaml: spec.scaling.spareSlots is required"},
-		"a word":            {string(lobby(t, "maxReplicas: 8", "maxReplicas: eight")), "", `lobby.yaml: spec.scaling.maxReplicas must be of type integer: "string"`},
+		"a word":            {string(lobby(t, "maxReplicas: 8", "maxReplicas: eight")), "", "lobby.yaml: spec.scaling.maxReplicas must be a whole number, in digits and without quotes"},
+		"a code block":      {"```yaml\nkind: ServerGroup\n```\n", "", "lobby.yaml: not YAML: found character that cannot start any token; line 1 is the fence of a Markdown code block; remove it"},
+		"a tab":             {"kind: Network\n---\nspec:\n\ta: 1\n", "", "lobby.yaml: not YAML: line 4: found character that cannot start any token; line 4 is indented with a tab; use spaces"},
+		"a no-break space":  {"a:\u00a01\nb: 2\n", "", "lobby.yaml: not YAML: line 2: mapping values are not allowed in this context; line 1 has a no-break space; use a plain space"},
+		"a misspelled kind": {string(lobby(t, "kind: ServerGroup", "kind: Servergroup")), "", `lobby.yaml: no ServerGroup in it; it has kind "Servergroup"`},
 		"too small":         {string(lobby(t, "maxReplicas: 8", "maxReplicas: 0")), "", "lobby.yaml: spec.scaling.maxReplicas should be greater than or equal to 1"},
 		"no such type":      {string(lobby(t, "Ephemeral", "Fleeting")), "", "lobby.yaml: spec.type should be one of [Ephemeral Persistent]"},
 		"minimum too large": {string(lobby(t, "minReplicas: 1", "minReplicas: 9")), "", "lobby.yaml: spec.scaling.minReplicas is 9: minReplicas must not exceed maxReplicas, which is 8"},

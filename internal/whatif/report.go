@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/fleet"
@@ -151,17 +152,28 @@ func length(d time.Duration) string {
 	return text
 }
 
+// letters counts the characters of a text, without combining accents.
+func letters(text string) int {
+	n := 0
+	for _, r := range text {
+		if !unicode.Is(unicode.Mn, r) {
+			n++
+		}
+	}
+	return n
+}
+
 // wrap breaks a line between words.
 func wrap(text string, width int) string {
 	var all strings.Builder
 	used := 0
 	for i, word := range strings.SplitAfter(text, " ") {
-		if i > 0 && used+len(strings.TrimRight(word, " ")) > width {
+		if i > 0 && used+letters(strings.TrimRight(word, " ")) > width {
 			all.WriteString("\n  ")
 			used = 2
 		}
 		all.WriteString(word)
-		used += len(word)
+		used += letters(word)
 	}
 	lines := strings.Split(all.String(), "\n")
 	for i := range lines {

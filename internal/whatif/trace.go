@@ -3,14 +3,10 @@
 package whatif
 
 import (
-	"encoding/csv"
 	"errors"
 	"fmt"
-	"io"
 	"math"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 )
 
@@ -29,6 +25,8 @@ type Trace struct {
 	Name   string
 	Counts []Count
 	Flows  []Flow
+	// Notes say what the reader skipped or assumed, each with file and line.
+	Notes []string
 }
 
 // Count is how many want to play at an instant. Between two of them the number
@@ -62,169 +60,190 @@ func (t *Trace) grain() time.Duration {
 	return shortest
 }
 
-// ReadTrace reads a CSV file whose first line says what is in it: time,players
-// or time,joins,leaves. Times are RFC 3339, "2006-01-02 15:04", 15:04 (each with
-// seconds or without), or a number of seconds; they go forward, and 15:04 may
-// pass midnight. Lines that begin with # are skipped. Errors name file and line.
-func ReadTrace(file string, content io.Reader) (*Trace, error) {
-	lines := csv.NewReader(content)
-	lines.Comment, lines.TrimLeadingSpace, lines.ReuseRecord = '#', true, true
-	header, err := lines.Read()
-	if errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("%s: the trace is empty", file)
+// TraceOptions settle what a file leaves open. The zero value lets the file decide.
+type TraceOptions struct {
+	TimeColumn string
+	// PlayersColumns are added up.
+	PlayersColumns []string
+	TimeFormat     TimeFormat
+	Decimal        DecimalMark
+}
+
+func (o *TraceOptions) check() error {
+	if !slices.Contains([]TimeFormat{"", DayFirst, MonthFirst, Seconds, Spreadsheet}, o.TimeFormat) {
+		return fmt.Errorf("--time-format is %s; it must be day-first, month-first, seconds or spreadsheet", o.TimeFormat)
 	}
-	if err != nil {
-		return nil, wrongLine(file, err)
+	if !slices.Contains([]DecimalMark{"", DecimalPoint, DecimalComma}, o.Decimal) {
+		return fmt.Errorf("--decimal is %s; it must be point or comma", o.Decimal)
 	}
-	columns := strings.ToLower(strings.TrimSuffix(strings.TrimPrefix(strings.Join(header, ","), "\ufeff"), " "))
-	r := &traceReader{trace: &Trace{Name: "trace " + file}}
-	switch columns {
-	case "time,players":
-		r.line = r.count
-	case "time,joins,leaves":
-		r.line = r.flow
-	default:
-		return nil, fmt.Errorf("%s:1: the first line is %q; it must be time,players or time,joins,leaves", file, columns)
+	return nil
+}
+
+// ReadTrace reads a CSV file with the columns time and players, or time, joins and
+// leaves. Where the file is ambiguous, the error names the line, the value and the
+// option that settles it.
+func ReadTrace(file string, content []byte, options TraceOptions) (*Trace, error) {
+	if err := options.check(); err != nil {
+		return nil, err
 	}
-	for {
-		fields, err := lines.Read()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			return nil, wrongLine(file, err)
-		}
-		if err := r.read(fields); err != nil {
-			line, _ := lines.FieldPos(0)
-			return nil, fmt.Errorf("%s:%d: %w", file, line, err)
-		}
-	}
-	if len(r.trace.Counts)+len(r.trace.Flows) < 2 {
-		return nil, fmt.Errorf("%s: a trace needs two lines with times at least", file)
+	r := &traceReader{file: file, options: options, trace: &Trace{Name: "trace " + file}}
+	if err := r.read(content); err != nil {
+		return nil, inFile(file, err)
 	}
 	return r.trace, nil
 }
 
-func wrongLine(file string, err error) error {
-	if parse := (*csv.ParseError)(nil); errors.As(err, &parse) {
-		return fmt.Errorf("%s:%d: %w", file, parse.Line, parse.Err)
-	}
-	return fmt.Errorf("reading %s: %w", file, err)
-}
+var errTooShort = errors.New("a trace needs at least two rows with a time and a number")
 
-// traceReader reads line by line.
 type traceReader struct {
-	trace       *Trace
-	line        func(at time.Time, numbers []int) error
-	layout      string
-	started     bool
-	first, last time.Time
-	// online is how many there are by the comings and goings so far.
-	online int
+	file    string
+	options TraceOptions
+	trace   *Trace
 }
 
-func (r *traceReader) read(fields []string) error {
-	at, err := r.time(strings.TrimSpace(fields[0]))
+func (r *traceReader) note(line int, format string, args ...any) {
+	r.trace.Notes = append(r.trace.Notes, inFile(r.file, errorAt(line, format, args...)).Error())
+}
+
+func (r *traceReader) read(content []byte) error {
+	text, err := decodeText(content)
 	if err != nil {
 		return err
 	}
-	if !r.started {
-		r.first, r.started = at, true
-	} else if !at.After(r.last) {
-		return fmt.Errorf("time %s is not after the line before", fields[0])
+	h, err := r.findHeader(text)
+	if err != nil {
+		return err
 	}
-	if at.Sub(r.first) > longest {
-		return fmt.Errorf("time %s is more than %d days after the first", fields[0], int(longest.Hours()/24))
+	chosen, err := r.chooseColumns(h)
+	if err != nil {
+		return err
 	}
-	r.last = at
-	numbers := make([]int, len(fields)-1)
-	for i, field := range fields[1:] {
-		n, err := strconv.Atoi(strings.TrimSpace(field))
-		if err != nil || n < 0 || n > mostPlayers {
-			return fmt.Errorf("%q is no whole number from 0 to %d", field, mostPlayers)
+	rows, err := r.readRows(h, chosen)
+	if err != nil {
+		return err
+	}
+	readings, err := r.parseRows(rows)
+	if err != nil {
+		return err
+	}
+	if chosen.flows {
+		return r.addFlows(readings)
+	}
+	return r.addCounts(readings)
+}
+
+// reading is a row with its time and its numbers. A missing number is NaN.
+type reading struct {
+	row
+	at      time.Time
+	numbers []float64
+}
+
+// parseRows returns the rows in the order of time.
+func (r *traceReader) parseRows(rows []row) ([]reading, error) {
+	if len(rows) < 2 {
+		return nil, errTooShort
+	}
+	times, err := r.readTimes(rows)
+	if err != nil {
+		return nil, err
+	}
+	mark := r.options.Decimal
+	if mark == "" {
+		if mark, err = decimalMarkOf(rows); err != nil {
+			return nil, err
+		}
+	}
+	readings := make([]reading, len(rows))
+	for i, one := range rows {
+		readings[i] = reading{row: one, at: times[i]}
+		if readings[i].numbers, err = one.parseValues(mark); err != nil {
+			return nil, err
+		}
+	}
+	// A table may be sorted with the newest row first. Two rows do not show that.
+	if len(times) > 2 && slices.IsSortedFunc(times, func(a, b time.Time) int { return b.Compare(a) }) && times[0].After(times[1]) {
+		slices.Reverse(readings)
+	}
+	return readings, checkOrder(readings)
+}
+
+func (r *row) parseValues(mark DecimalMark) ([]float64, error) {
+	numbers := make([]float64, len(r.values))
+	for i, text := range r.values {
+		n, ok := parseNumber(text, mark)
+		if !ok && missingValue.MatchString(text) {
+			n = math.NaN()
+		} else if !ok || n < 0 || n > mostPlayers {
+			return nil, errorAt(r.line, "%q is not a number from 0 to %d with a decimal %s; correct it, and leave out units", text, mostPlayers, mark)
 		}
 		numbers[i] = n
 	}
-	return r.line(at, numbers)
+	return numbers, nil
 }
 
-func (r *traceReader) count(at time.Time, numbers []int) error {
-	r.trace.Counts = append(r.trace.Counts, Count{at, numbers[0]})
+func checkOrder(readings []reading) error {
+	for i := 1; i < len(readings); i++ {
+		one, before := &readings[i], &readings[i-1]
+		switch {
+		case one.at.Equal(before.at):
+			return errorAt(one.line, "time %q is the same as in line %d; keep one row for each time", one.time, before.line)
+		case one.at.Before(before.at):
+			return errorAt(one.line, "time %q is before that of line %d; sort the rows, or export UTC or Unix time if the clocks went back", one.time, before.line)
+		case one.at.Sub(readings[0].at) > longest:
+			return errorAt(one.line, "time %q is more than %d days after the first; shorten the trace", one.time, longest/dayLength)
+		}
+	}
 	return nil
 }
 
-func (r *traceReader) flow(at time.Time, numbers []int) error {
-	joins, leaves := numbers[0], numbers[1]
-	if leaves > r.online+joins {
-		return fmt.Errorf("%d leave, but only %d are online", leaves, r.online+joins)
+// addCounts adds up the numbers of each row. A row without any is a gap in the
+// measurements, so it is skipped instead of being read as zero.
+func (r *traceReader) addCounts(readings []reading) error {
+	var gaps []int
+	for _, one := range readings {
+		present := slices.DeleteFunc(one.numbers, math.IsNaN)
+		if len(present) == 0 {
+			gaps = append(gaps, one.line)
+			continue
+		}
+		sum := 0.0
+		for _, n := range present {
+			sum += n
+		}
+		if sum > mostPlayers {
+			return errorAt(one.line, "the columns add up to %.0f players, and the limit is %d; choose fewer columns", sum, mostPlayers)
+		}
+		r.trace.Counts = append(r.trace.Counts, Count{one.at, int(math.Round(sum))})
 	}
-	r.online += joins - leaves
-	if r.online > mostPlayers {
-		return fmt.Errorf("%d are online now; %d are the most", r.online, mostPlayers)
+	if len(gaps) > 0 {
+		r.note(gaps[0], "skipped %s without a number, beginning here; write 0 where the network was empty", count(len(gaps), "row"))
 	}
-	r.trace.Flows = append(r.trace.Flows, Flow{at, joins, leaves})
+	if len(r.trace.Counts) < 2 {
+		return errTooShort
+	}
 	return nil
 }
 
-const seconds = "seconds"
-
-// clocks are layouts without a day.
-var clocks = []string{"15:04", "15:04:05"}
-
-var layouts = append([]string{time.RFC3339, "2006-01-02 15:04", "2006-01-02 15:04:05", "2006-01-02T15:04", "2006-01-02T15:04:05"}, clocks...)
-
-// time reads a time; the first line decides how the others are written.
-func (r *traceReader) time(text string) (time.Time, error) {
-	if r.layout == "" {
-		r.layout = layoutOf(text)
-	}
-	switch r.layout {
-	case "":
-		return time.Time{}, fmt.Errorf("%q is no time: write 2026-09-18T17:00:00Z, 2026-09-18 17:00, 17:00 or seconds", text)
-	case seconds:
-		return r.second(text)
-	}
-	at, err := time.Parse(r.layout, text)
-	if err != nil {
-		return time.Time{}, fmt.Errorf("%q is no time like those before, which are written %s", text, r.layout)
-	}
-	if slices.Contains(clocks, r.layout) {
-		at = friday.Add(time.Duration(at.Hour())*time.Hour + time.Duration(at.Minute())*time.Minute + time.Duration(at.Second())*time.Second)
-		if r.started {
-			at = at.AddDate(0, 0, int(r.last.Sub(friday)/(24*time.Hour)))
-			if at.Before(r.last) {
-				at = at.AddDate(0, 0, 1)
-			}
+// addFlows rounds the running totals, so that fractions do not add up to an error.
+func (r *traceReader) addFlows(readings []reading) error {
+	var joins, leaves float64
+	joined, left := 0, 0
+	for _, one := range readings {
+		if i := slices.IndexFunc(one.numbers, math.IsNaN); i >= 0 {
+			return errorAt(one.line, "%q is not a number of joins or leaves; write 0 for none", one.values[i])
 		}
-	}
-	if r.started {
-		at = at.In(r.first.Location())
-	}
-	return at, nil
-}
-
-func layoutOf(text string) string {
-	for _, layout := range layouts {
-		if _, err := time.Parse(layout, text); err == nil {
-			return layout
+		joins, leaves = joins+one.numbers[0], leaves+one.numbers[1]
+		flow := Flow{one.at, int(math.Round(joins)) - joined, int(math.Round(leaves)) - left}
+		joined, left = joined+flow.Joins, left+flow.Leaves
+		if left > joined {
+			return errorAt(one.line, "%d leave, but only %d are online; add the players who were online at the start to the first row's joins",
+				flow.Leaves, joined-left+flow.Leaves)
 		}
+		if joined-left > mostPlayers {
+			return errorAt(one.line, "%d are online now, and the limit is %d; check the joins and leaves up to here", joined-left, mostPlayers)
+		}
+		r.trace.Flows = append(r.trace.Flows, flow)
 	}
-	if _, err := strconv.ParseFloat(text, 64); err == nil {
-		return seconds
-	}
-	return ""
-}
-
-// second reads seconds: of Unix time, or from midnight on where they are few.
-func (r *traceReader) second(text string) (time.Time, error) {
-	const fewest, most = 1e8, 1e11
-	n, err := strconv.ParseFloat(text, 64)
-	if err != nil || !(n >= 0 && n < most) {
-		return time.Time{}, fmt.Errorf("%q is no number of seconds like those before", text)
-	}
-	if n < fewest {
-		return friday.Add(time.Duration(n * float64(time.Second)).Round(time.Millisecond)), nil
-	}
-	whole, fraction := math.Modf(n)
-	return time.Unix(int64(whole), int64(fraction*1e3)*1e6).UTC(), nil
+	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -46,6 +47,9 @@ type Question struct {
 	Strategy v1alpha1.RoutingStrategy
 	// Width of the report, in characters.
 	Width int
+	// Progress, if set, is called with each percentage that is reached, one call
+	// at a time.
+	Progress func(percent int)
 }
 
 // Answer is what came of it.
@@ -131,11 +135,12 @@ func Ask(q *Question) (*Answer, error) {
 		}
 		a.variants = append(a.variants, variant{numbers: one})
 	}
+	progress := sharedProgress(q.Progress, len(a.variants))
 	runs := errgroup.Group{}
 	runs.SetLimit(runtime.GOMAXPROCS(0))
 	for i := range a.variants {
 		runs.Go(func() error {
-			a.variants[i].ledger = a.live(a.variants[i].numbers, people)
+			a.variants[i].ledger = a.live(a.variants[i].numbers, people, progress)
 			return nil
 		})
 	}
@@ -146,8 +151,26 @@ func Ask(q *Question) (*Answer, error) {
 	return a, nil
 }
 
+// sharedProgress turns the progress of several runs into one percentage.
+func sharedProgress(report func(percent int), runs int) func() {
+	if report == nil {
+		return nil
+	}
+	var mu sync.Mutex
+	calls, reported := 0, 0
+	return func() {
+		mu.Lock()
+		defer mu.Unlock()
+		calls++
+		if percent := 100 * calls / (runs * simulate.ProgressCalls); percent > reported {
+			reported = percent
+			report(percent)
+		}
+	}
+}
+
 // live runs the engine once.
-func (a *Answer) live(n numbers, people []simulate.Visit) *simulate.Ledger {
+func (a *Answer) live(n numbers, people []simulate.Visit, progress func()) *simulate.Ledger {
 	q := a.question
 	spec := q.Group.Spec.DeepCopy()
 	spec.Scaling.MinReplicas, spec.Scaling.MaxReplicas, spec.Scaling.SpareSlots = &n.least, n.most, &n.spare
@@ -163,7 +186,9 @@ func (a *Answer) live(n numbers, people []simulate.Visit) *simulate.Ledger {
 		Hold:   q.Hold,
 		Held:   mostHeld,
 
-		Strategy: strategies[n.routing],
+		Strategy:   strategies[n.routing],
+		SkipSteady: true,
+		Progress:   progress,
 	}, a.start, a.step)
 }
 

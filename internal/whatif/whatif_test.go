@@ -15,7 +15,7 @@ import (
 )
 
 // question about the sample and a shape.
-func question(t *testing.T, shape string, peak int) *Question {
+func question(t testing.TB, shape string, peak int) *Question {
 	t.Helper()
 	group, err := ReadGroup(sample, lobby(t), "")
 	if err != nil {
@@ -30,7 +30,7 @@ func question(t *testing.T, shape string, peak int) *Question {
 	}
 }
 
-func ask(t *testing.T, q *Question) *Answer {
+func ask(t testing.TB, q *Question) *Answer {
 	t.Helper()
 	answer, err := Ask(q)
 	if err != nil {
@@ -39,16 +39,11 @@ func ask(t *testing.T, q *Question) *Answer {
 	return answer
 }
 
-func TestEveryShapeIsAnsweredWithinSeconds(t *testing.T) {
+func TestEveryShapeIsAnswered(t *testing.T) {
 	for _, s := range shapes {
 		t.Run(s.name, func(t *testing.T) {
 			q := question(t, s.name, 150)
-			began := time.Now()
 			answer := ask(t, q)
-			// A second or two on an idle machine; tests share theirs.
-			if took := time.Since(began); took > 30*time.Second {
-				t.Errorf("it took %s", took)
-			}
 			if most := answer.ledger.MostPlayers; most < 140 || most > 200 {
 				t.Errorf("%d players at the peak", most)
 			}
@@ -80,6 +75,27 @@ func TestAReportFitsEveryWidth(t *testing.T) {
 			if len(line) > row.width {
 				t.Errorf("%s: a line of %d characters in %d: %s", row.shape, len(line), row.width, line)
 			}
+		}
+	}
+}
+
+func TestProgressCountsEachPercentAndChangesNoReport(t *testing.T) {
+	q := question(t, "event", 100)
+	want := ask(t, q).String()
+	var reported []int
+	q.Progress = func(percent int) { reported = append(reported, percent) }
+	if diff := cmp.Diff(want, ask(t, q).String()); diff != "" {
+		t.Errorf("without (-) and with progress (+):\n%s", diff)
+	}
+	if len(reported) != 100 || !slices.IsSorted(reported) || reported[99] != 100 {
+		t.Errorf("reported %v", reported)
+	}
+}
+
+func TestLinesAreWrappedByCharacters(t *testing.T) {
+	for _, text := range []string{"Größe Größe", "Gro\u0308ße Gro\u0308ße"} {
+		if got := wrap(text, 11); got != text+"\n" {
+			t.Errorf("%q", got)
 		}
 	}
 }

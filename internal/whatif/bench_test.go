@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package whatif
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"runtime/debug"
+	"testing"
+	"time"
+)
+
+// weekByMinutes is a week with one row a minute: a daily wave between a tenth
+// of the peak and the peak, with some noise.
+func weekByMinutes(peak int) *Trace {
+	const minutesADay = 24 * 60
+	noise := rand.New(rand.NewPCG(1, 1))
+	trace := &Trace{Name: "a week"}
+	for minute := range 7 * minutesADay {
+		share := 0.55 - 0.45*math.Cos(2*math.Pi*float64(minute)/minutesADay) + 0.05*(noise.Float64()-0.5)
+		trace.Counts = append(trace.Counts, Count{friday.Add(time.Duration(minute) * time.Minute), int(share * float64(peak))})
+	}
+	return trace
+}
+
+// BenchmarkWeek answers a question as the command does, with the whole table of
+// other settings. With -cpu 1 its time is CPU time.
+func BenchmarkWeek(b *testing.B) {
+	defer debug.SetGCPercent(debug.SetGCPercent(800))
+	// The sample has 40 seats a server, so 400 players do not fit on 8 servers.
+	for _, size := range []struct{ peak, servers int }{{20, 8}, {200, 8}, {400, 8}, {1000, 40}} {
+		b.Run(fmt.Sprintf("%d players on %d servers", size.peak, size.servers), func(b *testing.B) {
+			q := question(b, "week", size.peak)
+			q.Trace = weekByMinutes(size.peak)
+			q.Group.Spec.Scaling.MaxReplicas = int32(size.servers)
+			for b.Loop() {
+				ask(b, q)
+			}
+		})
+	}
+}

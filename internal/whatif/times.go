@@ -1,0 +1,288 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package whatif
+
+import (
+	"cmp"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// TimeFormat settles how times are read where a file allows two readings.
+type TimeFormat string
+
+// The time formats. The empty value lets the file decide.
+const (
+	// DayFirst reads 01/02/2026 as 1 February, MonthFirst as 2 January.
+	DayFirst   TimeFormat = "day-first"
+	MonthFirst TimeFormat = "month-first"
+	// Seconds and Spreadsheet read a number as seconds, or as days.
+	Seconds     TimeFormat = "seconds"
+	Spreadsheet TimeFormat = "spreadsheet"
+)
+
+const (
+	dayLength = 24 * time.Hour
+	// firstSerial and lastSerial are the years 2000 and 2100 in a spreadsheet.
+	firstSerial, lastSerial = 36526, 73051
+	// firstUnix and lastUnix are the years 2001 and 2100 in Unix time.
+	firstUnix, lastUnix = 1e9, 4.1e9
+)
+
+var (
+	// serialEpoch is day 0 of spreadsheet dates after February 1900.
+	serialEpoch = time.Date(1899, 12, 30, 0, 0, 0, 0, time.UTC)
+	// timeForm splits a time into date, clock, half of the day, and zone.
+	timeForm = regexp.MustCompile(`(?i)^(.*?)[T,\pZ]*(\d{1,2}:\d\d(?::\d\d(?:[.,]\d+)?)?)\pZ*([ap]m)?\pZ*(Z|UTC|GMT|[+-]\d\d(?::?\d\d)?)?$`)
+
+	plainDates = []string{
+		"2006-1-2", "2006/1/2", "2006.1.2", "2 Jan 2006", "2 January 2006", "2-Jan-2006", "2-Jan-06",
+		"Jan 2, 2006", "January 2, 2006", "Jan 2 2006",
+	}
+	dateLayouts = map[TimeFormat][]string{
+		DayFirst:   append(slices.Clone(plainDates), "2/1/2006", "2/1/06", "2-1-2006", "2.1.2006", "2.1.06"),
+		MonthFirst: append(slices.Clone(plainDates), "1/2/2006", "1/2/06", "1-2-2006"),
+	}
+)
+
+// timeKind is what all times of a trace must have in common.
+type timeKind string
+
+const (
+	clockOnly timeKind = "a time without a date"
+	dated     timeKind = "a date without a zone"
+	zoned     timeKind = "a date with a zone"
+)
+
+// readTimes returns the time of every row, in the order of the file.
+func (r *traceReader) readTimes(rows []row) ([]time.Time, error) {
+	if _, numeric := parseTimeNumber(rows[0].time); numeric {
+		return r.readNumericTimes(rows)
+	}
+	times, err := readDates(rows, r.options.TimeFormat)
+	if err != nil {
+		return nil, err
+	}
+	if isClock(rows[0].time) {
+		return times, r.passMidnight(rows, times)
+	}
+	return times, nil
+}
+
+// readDates takes the order of day and month that fits every row.
+func readDates(rows []row, format TimeFormat) ([]time.Time, error) {
+	if format == DayFirst || format == MonthFirst {
+		return parseTimes(rows, format)
+	}
+	dayFirst, dayErr := parseTimes(rows, DayFirst)
+	monthFirst, monthErr := parseTimes(rows, MonthFirst)
+	// The order that fits more rows also finds the row that is at fault.
+	if len(monthFirst) > len(dayFirst) {
+		return monthFirst, monthErr
+	}
+	if dayErr != nil || monthErr != nil {
+		return dayFirst, dayErr
+	}
+	for i := range rows {
+		if !dayFirst[i].Equal(monthFirst[i]) {
+			return nil, errorAt(rows[i].line, "%q is %s with --time-format day-first and %s with --time-format month-first; choose one",
+				rows[i].time, dayFirst[i].Format("2 January"), monthFirst[i].Format("2 January"))
+		}
+	}
+	return dayFirst, nil
+}
+
+// parseTimes returns the times up to the first row that does not fit.
+func parseTimes(rows []row, order TimeFormat) ([]time.Time, error) {
+	times := make([]time.Time, 0, len(rows))
+	_, want := parseTime(rows[0].time, order)
+	for _, one := range rows {
+		at, kind := parseTime(one.time, order)
+		switch {
+		case kind == "":
+			return times, errorAt(one.line, "%q is not a time; write 2026-09-18T17:00:00Z, 2026-09-18 17:00, 17:00 or seconds, alike in all rows", one.time)
+		case kind != want:
+			return times, errorAt(one.line, "%q is %s, but the first row has %s; write all times alike", one.time, kind, want)
+		case len(times) > 0:
+			at = at.In(times[0].Location())
+		}
+		times = append(times, at)
+	}
+	return times, nil
+}
+
+// parseTime returns an empty kind for a text that is not a time. A time without a
+// date is on the day friday.
+func parseTime(text string, order TimeFormat) (time.Time, timeKind) {
+	parts := timeForm.FindStringSubmatch(text)
+	if parts == nil {
+		// Spreadsheets leave out the clock at midnight.
+		parts = []string{text, cmp.Or(text, "?"), "0:00", "", ""}
+	}
+	date, zone := parts[1], strings.ToUpper(parts[4])
+	day, kind := friday, clockOnly
+	if date != "" {
+		day, kind = parseDate(date, order), dated
+	}
+	if zone != "" {
+		kind = zoned
+	}
+	if zone == "" || zone == "UTC" || zone == "GMT" {
+		zone = "Z"
+	}
+	clock := parts[2] + strings.ToUpper(parts[3])
+	at, err := time.Parse(time.DateOnly+" "+clockLayout(clock)+" "+zoneLayout(zone), day.Format(time.DateOnly)+" "+clock+" "+zone)
+	if err != nil || day.IsZero() || date == "" && kind == zoned {
+		return time.Time{}, ""
+	}
+	return at, kind
+}
+
+// parseDate returns the zero time for a text that is not a date.
+func parseDate(text string, order TimeFormat) time.Time {
+	for _, layout := range dateLayouts[order] {
+		if day, err := time.Parse(layout, text); err == nil {
+			return day
+		}
+	}
+	return time.Time{}
+}
+
+func clockLayout(clock string) string {
+	rest := ":04"
+	if strings.Count(clock, ":") > 1 {
+		rest = ":04:05"
+	}
+	if strings.HasSuffix(clock, "M") {
+		return "3" + rest + "PM"
+	}
+	return "15" + rest
+}
+
+func zoneLayout(zone string) string {
+	switch len(zone) {
+	case len("+02"):
+		return "Z07"
+	case len("+0200"):
+		return "Z0700"
+	}
+	return "Z07:00"
+}
+
+func isClock(text string) bool {
+	_, kind := parseTime(text, DayFirst)
+	return kind == clockOnly
+}
+
+// passMidnight moves a time without a date to the next day when it is earlier
+// than the one before. A step of over half a day may be a row out of order.
+func (r *traceReader) passMidnight(rows []row, times []time.Time) error {
+	var days time.Duration
+	var doubtful []row
+	for i := 1; i < len(times); i++ {
+		if times[i] = times[i].Add(days); times[i].Before(times[i-1]) {
+			days, times[i] = days+dayLength, times[i].Add(dayLength)
+			if times[i].Sub(times[i-1]) > dayLength/2 {
+				doubtful = append(doubtful, rows[i])
+			}
+		}
+	}
+	switch {
+	case len(doubtful) > 1 && len(doubtful) == len(rows)-1:
+		return errorAt(rows[1].line, "%q and all later times go backwards; put the oldest row first, or add dates", rows[1].time)
+	case len(doubtful) > 0:
+		r.note(doubtful[0].line, "%q is read as a time of the next day; if it is not, sort the rows or add dates", doubtful[0].time)
+	}
+	return nil
+}
+
+func parseTimeNumber(text string) (float64, bool) {
+	n, err := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64)
+	return n, err == nil
+}
+
+func (r *traceReader) readNumericTimes(rows []row) ([]time.Time, error) {
+	numbers := make([]float64, len(rows))
+	for i, one := range rows {
+		n, ok := parseTimeNumber(one.time)
+		if !ok || !(n >= 0) {
+			return nil, errorAt(one.line, "%q is not a number of 0 or more; write all times like that of the first row", one.time)
+		}
+		numbers[i] = n
+	}
+	format, err := r.numericFormat(rows, numbers)
+	if err != nil {
+		return nil, err
+	}
+	convert := fromSeconds
+	if format == Spreadsheet {
+		convert = fromDays
+	}
+	times := make([]time.Time, len(rows))
+	for i, n := range numbers {
+		if times[i] = convert(n); times[i].IsZero() {
+			return nil, errorAt(rows[i].line, "%q is too large for a time; write Unix time or a date like 2026-09-18 17:00", rows[i].time)
+		}
+	}
+	return times, nil
+}
+
+// numericFormat tells seconds from the days of a spreadsheet by the length of the
+// trace: as seconds, a month of days would last half a minute.
+func (r *traceReader) numericFormat(rows []row, numbers []float64) (TimeFormat, error) {
+	const minute, daysOfAYear, unix = 60, 366, 1e8
+	least, most := slices.Min(numbers), slices.Max(numbers)
+	span, last := most-least, rows[len(rows)-1]
+	serial := least >= firstSerial && most < lastSerial
+	switch format := r.options.TimeFormat; {
+	case format == Seconds || format == Spreadsheet:
+		return format, nil
+	case serial && span < minute:
+		r.note(rows[0].line, "%q is read as the spreadsheet date %s; --time-format seconds reads it as seconds",
+			rows[0].time, fromDays(numbers[0]).Format(time.DateTime))
+		return Spreadsheet, nil
+	case serial && span <= daysOfAYear:
+		r.note(rows[0].line, "%q is read as seconds; --time-format spreadsheet reads it as a date", rows[0].time)
+	case least < unix && span < min(minute, float64(len(rows))):
+		return "", errorAt(last.line, "as seconds, the times from %q to %q last less than a minute; "+
+			"write times like 17:00, or use --time-format spreadsheet for days or --time-format seconds", rows[0].time, last.time)
+	}
+	return Seconds, nil
+}
+
+// fromSeconds reads a small number as seconds since midnight and a large one as
+// Unix time, also in milliseconds, microseconds or nanoseconds. It returns the
+// zero time for any other number.
+func fromSeconds(n float64) time.Time {
+	const fewest, most = 1e8, 1e11
+	if n < fewest {
+		return friday.Add(time.Duration(n * float64(time.Second)).Round(time.Millisecond))
+	}
+	if n < most {
+		whole, fraction := math.Modf(n)
+		return time.Unix(int64(whole), int64(fraction*1e3)*1e6).UTC()
+	}
+	for _, perSecond := range []float64{1e3, 1e6, 1e9} {
+		if seconds := n / perSecond; seconds >= firstUnix && seconds < lastUnix {
+			return time.UnixMilli(int64(math.Round(seconds * 1e3))).UTC()
+		}
+	}
+	return time.Time{}
+}
+
+// fromDays reads a spreadsheet's date, or its time without a date, to the second.
+// It returns the zero time for a number that is too large.
+func fromDays(n float64) time.Time {
+	if n >= lastSerial {
+		return time.Time{}
+	}
+	epoch := serialEpoch
+	if n < firstSerial {
+		epoch = friday
+	}
+	return epoch.Add(time.Duration(math.Round(n*dayLength.Seconds())) * time.Second)
+}
