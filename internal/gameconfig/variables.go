@@ -23,19 +23,34 @@ type Variable struct {
 	Value string
 }
 
-// Memory says what is known about the game container's memory.
-type Memory struct {
-	// Limited is true when the container has a memory limit.
-	Limited bool
-	// OwnerVariables are the names in the owner's env.
-	OwnerVariables []string
+// Container is what the owner chose for the game container.
+type Container struct {
+	// MemoryLimit is in bytes, and 0 without a limit.
+	MemoryLimit int64
+	// Env holds the owner's variables by name.
+	Env map[string]EnvValue
+}
+
+// EnvValue is the value of one of the owner's variables.
+type EnvValue struct {
+	// Text is the value as written in the manifest.
+	Text string
+	// FromSource is true for a value from a Secret or ConfigMap, which the
+	// manager does not read.
+	FromSource bool
+}
+
+func (c Container) sets(name string) bool {
+	_, set := c.Env[name]
+	return set
 }
 
 // Variables are passed to every game container whatever its image, in this
 // order: the settings of the prepared files under the names that
-// itzg/minecraft-server documents, where a set variable wins and an unset one
-// leaves a file alone. No secret is among them.
-func Variables(spec serverspec.Spec, memory Memory) []Variable {
+// itzg/minecraft-server documents, where a set variable wins over a file.
+// None of the operator's secrets is among them. They are no part of a pod's
+// digest, so a change here reaches new pods and replaces none.
+func Variables(spec serverspec.Spec, container Container) []Variable {
 	variables := []Variable{
 		{"SERVER_PORT", strconv.Itoa(int(spec.Port))},
 		{"ONLINE_MODE", "FALSE"},
@@ -50,17 +65,22 @@ func Variables(spec serverspec.Spec, memory Memory) []Variable {
 	if spec.AcceptEULA {
 		variables = append(variables, Variable{"EULA", "TRUE"})
 	}
-	if memory.Limited && !memory.chosenByOwner() {
-		variables = append(variables, Variable{"INIT_MEMORY", "50%"}, Variable{"MAX_MEMORY", "75%"})
-	}
-	return variables
+	return slices.Concat(variables, heapVariables(container), rconVariables(spec, container))
 }
 
-// chosenByOwner is true when the owner sizes the heap, so that we must not.
-func (m Memory) chosenByOwner() bool {
-	return slices.ContainsFunc(m.OwnerVariables, func(name string) bool {
-		return slices.Contains([]string{"MEMORY", "INIT_MEMORY", "MAX_MEMORY", "JVM_OPTS", "JVM_XX_OPTS"}, name)
-	})
+// rconVariables repeat the owner's RCON properties. itzg/minecraft-server
+// 2026.8.1 gives these variables a default that overwrites the property
+// (scripts/start-configuration). A variable that the owner sets wins.
+func rconVariables(spec serverspec.Spec, container Container) []Variable {
+	var variables []Variable
+	for _, rcon := range []struct{ property, variable string }{
+		{"enable-rcon", "ENABLE_RCON"}, {"rcon.port", "RCON_PORT"}, {"rcon.password", "RCON_PASSWORD"},
+	} {
+		if value, chosen := spec.Properties[rcon.property]; chosen && !container.sets(rcon.variable) {
+			variables = append(variables, Variable{rcon.variable, value})
+		}
+	}
+	return variables
 }
 
 // managementHost keeps the management protocol, which owns the server, inside

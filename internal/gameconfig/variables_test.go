@@ -21,10 +21,19 @@ func lobby() serverspec.Spec {
 	}
 }
 
+// limited is a container of 8 GiB with these variables of the owner's.
+func limited(env map[string]string) gameconfig.Container {
+	container := gameconfig.Container{MemoryLimit: 8 << 30, Env: map[string]gameconfig.EnvValue{}}
+	for name, value := range env {
+		container.Env[name] = gameconfig.EnvValue{Text: value}
+	}
+	return container
+}
+
 func TestEveryGameContainerGetsTheSettingsAsVariables(t *testing.T) {
 	spec := lobby()
 	spec.AcceptEULA = true
-	got := gameconfig.Variables(spec, gameconfig.Memory{Limited: true})
+	got := gameconfig.Variables(spec, limited(nil))
 	want := []gameconfig.Variable{
 		{"SERVER_PORT", "25565"},
 		{"ONLINE_MODE", "FALSE"},
@@ -47,20 +56,20 @@ func TestEveryGameContainerGetsTheSettingsAsVariables(t *testing.T) {
 func TestVariablesFollowTheSpec(t *testing.T) {
 	tests := map[string]struct {
 		change     func(*serverspec.Spec)
-		memory     gameconfig.Memory
+		container  gameconfig.Container
 		name, want string
 	}{
-		"the EULA is accepted by nobody but the owner": {func(*serverspec.Spec) {}, gameconfig.Memory{}, "EULA", ""},
-		"a heap without a limit is the image's":        {func(*serverspec.Spec) {}, gameconfig.Memory{}, "MAX_MEMORY", ""},
+		"the EULA is accepted by nobody but the owner": {func(*serverspec.Spec) {}, gameconfig.Container{}, "EULA", ""},
+		"a heap without a limit is the image's":        {func(*serverspec.Spec) {}, gameconfig.Container{}, "MAX_MEMORY", ""},
 		"a heap the owner sized stays": {
 			func(*serverspec.Spec) {},
-			gameconfig.Memory{Limited: true, OwnerVariables: []string{"TYPE", "MEMORY"}},
+			limited(map[string]string{"TYPE": "PAPER", "MEMORY": "2G"}),
 			"MAX_MEMORY", "",
 		},
-		"a short grace leaves a second": {func(s *serverspec.Spec) { s.GraceSeconds = 5 }, gameconfig.Memory{}, "STOP_DURATION", "1"},
+		"a short grace leaves a second": {func(s *serverspec.Spec) { s.GraceSeconds = 5 }, gameconfig.Container{}, "STOP_DURATION", "1"},
 		"the management port gives way": {
 			func(s *serverspec.Spec) { s.Port = 25585 },
-			gameconfig.Memory{},
+			gameconfig.Container{},
 			"MANAGEMENT_SERVER_PORT", "25586",
 		},
 	}
@@ -69,7 +78,7 @@ func TestVariablesFollowTheSpec(t *testing.T) {
 			spec := lobby()
 			test.change(&spec)
 			got := ""
-			for _, variable := range gameconfig.Variables(spec, test.memory) {
+			for _, variable := range gameconfig.Variables(spec, test.container) {
 				if variable.Name == test.name {
 					got = variable.Value
 				}
@@ -84,7 +93,7 @@ func TestVariablesFollowTheSpec(t *testing.T) {
 func TestNoOwnerCanSetWhatWePass(t *testing.T) {
 	spec := lobby()
 	spec.AcceptEULA = true
-	for _, variable := range gameconfig.Variables(spec, gameconfig.Memory{}) {
+	for _, variable := range gameconfig.Variables(spec, gameconfig.Container{}) {
 		refused := false
 		for _, refusal := range gameconfig.RefusedVariables() {
 			prefix, wildcard := strings.CutSuffix(refusal.Name, "*")
@@ -99,7 +108,7 @@ func TestNoOwnerCanSetWhatWePass(t *testing.T) {
 func TestTheManagementServerCanBeTurnedOff(t *testing.T) {
 	spec := lobby()
 	spec.ManagementDisabled = true
-	if got := passed(spec, gameconfig.Memory{})["MANAGEMENT_SERVER_ENABLED"]; got != "FALSE" {
+	if got := passed(spec, gameconfig.Container{})["MANAGEMENT_SERVER_ENABLED"]; got != "FALSE" {
 		t.Errorf("MANAGEMENT_SERVER_ENABLED = %q, want FALSE", got)
 	}
 	if file := render(t, spec, t.TempDir())["server.properties"]; !strings.Contains(file, "management-server-enabled=false\n") {

@@ -67,8 +67,7 @@ func BuildServerPod(in Inputs, runtime Runtime) (*corev1.Pod, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The kubelet expands $(NAME) in variables and reads $$ as one $.
-	pod.document = strings.ReplaceAll(document, "$", "$$")
+	pod.document = literal(document)
 	return pod.render(), nil
 }
 
@@ -243,8 +242,8 @@ func (p serverPod) environment() []corev1.EnvVar {
 	if server.Spec.Ordinal != nil {
 		result = append(result, corev1.EnvVar{Name: "SPAWNERY_ORDINAL", Value: strconv.Itoa(int(*server.Spec.Ordinal))})
 	}
-	for _, variable := range gameconfig.Variables(p.spec, p.memory()) {
-		result = append(result, corev1.EnvVar{Name: variable.Name, Value: variable.Value})
+	for _, variable := range gameconfig.Variables(p.spec, p.container()) {
+		result = append(result, corev1.EnvVar{Name: variable.Name, Value: literal(variable.Value)})
 	}
 	return append(result, p.env...)
 }
@@ -261,15 +260,15 @@ func (p serverPod) overlayEnvironment() []corev1.EnvVar {
 	})
 }
 
-// memory has a heap sized by the container only where there is a limit to size
-// it by; an image's own default is for machines, not for containers.
-func (p serverPod) memory() gameconfig.Memory {
-	names := make([]string, 0, len(p.env))
+// container is what the owner's choices mean for the variables of the image.
+func (p serverPod) container() gameconfig.Container {
+	env := make(map[string]gameconfig.EnvValue, len(p.env))
 	for _, variable := range p.env {
-		names = append(names, variable.Name)
+		env[variable.Name] = gameconfig.EnvValue{Text: variable.Value, FromSource: variable.ValueFrom != nil}
 	}
-	return gameconfig.Memory{
-		Limited:        !p.resources.Limits.Memory().IsZero(),
-		OwnerVariables: names,
-	}
+	return gameconfig.Container{MemoryLimit: p.resources.Limits.Memory().Value(), Env: env}
 }
+
+// literal escapes the value of a variable: the kubelet expands $(NAME) and
+// reads $$ as one $.
+func literal(value string) string { return strings.ReplaceAll(value, "$", "$$") }

@@ -1,7 +1,7 @@
 # What the image itzg/minecraft-server does at its start, as far as it can undo
-# what prepare did: what was known of its scripts (github.com/itzg/docker-minecraft-server,
-# scripts/start-*) and its files/property-definitions.json when this was written. It
-# was compared with no commit of them, and the image itself was not run.
+# what prepare did. Read in itzg/docker-minecraft-server 2026.8.1 (scripts/start-*,
+# files/property-definitions.json) and itzg/mc-image-helper 1.66.0. The image
+# itself was not run.
 
 # In this order, after prepare.
 order:
@@ -35,6 +35,8 @@ properties:
   network-compression-threshold: NETWORK_COMPRESSION_THRESHOLD
   online-mode: ONLINE_MODE
   prevent-proxy-connections: PREVENT_PROXY_CONNECTIONS
+  rcon.password: RCON_PASSWORD
+  rcon.port: RCON_PORT
   server-ip: SERVER_IP
   server-port: SERVER_PORT
   view-distance: VIEW_DISTANCE
@@ -49,5 +51,8 @@ defaults:
   ENABLE_AUTOPAUSE: "FALSE"
   ENABLE_AUTOSTOP: "FALSE"
 
-# Of these, any sizes the heap, a share of the container's limit included.
-heap: [MEMORY, INIT_MEMORY, MAX_MEMORY, JVM_OPTS, JVM_XX_OPTS]
+# Variables of properties that the scripts set themselves where they are unset.
+exported:
+  ENABLE_RCON: "true"
+  RCON_PORT: "25575"
+  RCON_PASSWORD: a random one

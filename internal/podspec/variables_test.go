@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package podspec_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+// The digests of these groups are in testdata/digests, from code that rendered
+// other variables for them. So new pods get these, and no running pod is outdated.
+func TestNewPodsGetTheHeapAndRCONVariables(t *testing.T) {
+	for group, want := range map[string][]string{
+		"jvm-options":    {"INIT_MEMORY=4096M", "MAX_MEMORY=6144M"},
+		"heap-flags":     {"MEMORY="},
+		"secret-options": {"INIT_MEMORY=50%", "MAX_MEMORY=75%"},
+		"rcon": {
+			"INIT_MEMORY=50%", "MAX_MEMORY=75%", "ENABLE_RCON=true", "RCON_PORT=25580",
+			// The kubelet reads $$ as one $.
+			"RCON_PASSWORD=pa$$$$word$$(SPAWNERY_GROUP)",
+		},
+	} {
+		t.Run(group, func(t *testing.T) {
+			pod := serverPod(t, load[v1alpha1.Network](t, "network"), load[v1alpha1.ServerGroup](t, group))
+			var got []string
+			for _, variable := range pod.Spec.Containers[0].Env {
+				if strings.Contains(variable.Name, "MEMORY") || strings.Contains(variable.Name, "RCON") {
+					got = append(got, variable.Name+"="+variable.Value)
+				}
+			}
+			compare(t, slices.Sorted(slices.Values(want)), slices.Sorted(slices.Values(got)))
+		})
+	}
+}
