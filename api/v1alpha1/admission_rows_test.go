@@ -165,7 +165,7 @@ func networkRows() map[string]admissionRow {
 		},
 		"a player is a name or a UUID": {
 			base:   "network",
-			accept: `spec: {permissions: [{name: a, players: [Al_ice9, 069a79f4-44e9-4726-a5be-fca90e38aaf5]}]}`,
+			accept: `spec: {permissions: [{name: a, players: [Al_ice9, ffffffff-ffff-ffff-ffff-ffffffffffff]}]}`,
 			reject: `spec: {permissions: [{name: a, players: [al-ice]}]}`,
 			want:   `spec.permissions[0].players[0]: Invalid value: "al-ice": spec.permissions[0].players[0] in body should match '^([A-Za-z0-9_]{1,16}|[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12})$'`,
 		},

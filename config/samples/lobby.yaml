@@ -9,7 +9,17 @@ spec:
   networkRef:
     name: production
   type: Ephemeral
-  image: ghcr.io/spawnery/purpur:26.3-0.34.0
+  image: itzg/minecraft-server:2026.8.1-java25
+  env:
+  - {name: TYPE, value: PAPER}
+  - {name: VERSION, value: "26.1.2"}
+  server:
+    acceptEula: true # You accept the Minecraft EULA: https://aka.ms/MinecraftEULA
+  resources:
+    limits:
+      memory: 3Gi
+  # The first start pulls the image, downloads Paper and generates a world.
+  startupDeadlineSeconds: 600
   maxPlayers: 40
   scaling:
     minReplicas: 1

@@ -9,6 +9,7 @@ spec:
   - name: moderators
     permissions: [spawnery.cloud.read]
   - name: admins
-    players: [069a79f4-44e9-4726-a5be-fca90e38aaf5]
+    # A placeholder that matches no account. Replace it with your own UUID.
+    players: [ffffffff-ffff-ffff-ffff-ffffffffffff]
     inherits: [moderators]
     permissions: [spawnery.*]

@@ -38,7 +38,7 @@ func TestAGroupIsReadWithTheDefaultsOfTheAPIServer(t *testing.T) {
 	want := v1alpha1.ServerGroupSpec{
 		NetworkRef: v1alpha1.NetworkReference{Name: "production"},
 		Type:       v1alpha1.GroupEphemeral,
-		Image:      "ghcr.io/spawnery/purpur:26.3-0.34.0",
+		Image:      "itzg/minecraft-server:2026.8.1-java25",
 		MaxPlayers: 40,
 		Scaling: v1alpha1.Scaling{
 			MinReplicas: new(int32(1)), MaxReplicas: 8, SpareSlots: new(int32(20)),
@@ -49,6 +49,9 @@ func TestAGroupIsReadWithTheDefaultsOfTheAPIServer(t *testing.T) {
 		FailedRetentionSeconds:        new(int32(3600)),
 		EnforcePlayableSlots:          new(false),
 		Server:                        group.Spec.Server,
+		Env:                           group.Spec.Env,
+		Resources:                     group.Spec.Resources,
+		StartupDeadlineSeconds:        600,
 	}
 	if diff := cmp.Diff(want, group.Spec); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

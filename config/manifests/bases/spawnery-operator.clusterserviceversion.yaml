@@ -720,6 +720,7 @@ spec:
     * One Network in a namespace.
     * A server image that accepts [Minecraft's licence](https://aka.ms/MinecraftEULA),
       or `server.acceptEula: true` in the group, which accepts it in your name.
+      The examples set it. They run Paper, which each server downloads at its start.
     * For type NodePort, a port that your players can reach on the nodes.
     * For Persistent groups, a StorageClass. Removing the operator, a group or a
       Network leaves every claim where it is.

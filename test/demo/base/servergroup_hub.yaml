@@ -6,6 +6,9 @@ metadata:
   namespace: minecraft
 spec:
   image: spawnery.test/double:dev
+  env: null
+  resources: null
+  startupDeadlineSeconds: null
   maxPlayers: 4
   drain:
     timeoutSeconds: 30

@@ -5,6 +5,8 @@ metadata:
   namespace: minecraft
 spec:
   image: spawnery.test/double:dev
+  env: null
+  startupDeadlineSeconds: null
   replicas: 1
   storage:
     size: 16Mi
