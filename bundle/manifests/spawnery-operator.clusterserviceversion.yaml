@@ -29,7 +29,7 @@ metadata:
                   "spawnery.*"
                 ],
                 "players": [
-                  "069a79f4-44e9-4726-a5be-fca90e38aaf5"
+                  "ffffffff-ffff-ffff-ffff-ffffffffffff"
                 ]
               }
             ]
@@ -148,6 +148,9 @@ metadata:
           "apiVersion": "spawnery.cloud/v1alpha1",
           "kind": "ServerGroup",
           "metadata": {
+            "annotations": {
+              "kubernetes.io/description": "acceptEula: true means that you accept the Minecraft EULA: https://aka.ms/MinecraftEULA"
+            },
             "name": "hub",
             "namespace": "minecraft"
           },
@@ -155,10 +158,25 @@ metadata:
             "drain": {
               "timeoutSeconds": 60
             },
-            "image": "ghcr.io/spawnery/purpur:26.3-0.34.0",
+            "env": [
+              {
+                "name": "TYPE",
+                "value": "PAPER"
+              },
+              {
+                "name": "VERSION",
+                "value": "26.1.2"
+              }
+            ],
+            "image": "itzg/minecraft-server:2026.8.1-java25",
             "maxPlayers": 50,
             "networkRef": {
               "name": "production"
+            },
+            "resources": {
+              "limits": {
+                "memory": "3Gi"
+              }
             },
             "scaling": {
               "maxReplicas": 8,
@@ -166,6 +184,10 @@ metadata:
               "scaleDownStabilizationSeconds": 300,
               "spareSlots": 30
             },
+            "server": {
+              "acceptEula": true
+            },
+            "startupDeadlineSeconds": 600,
             "type": "Ephemeral"
           },
           "status": {
@@ -180,6 +202,9 @@ metadata:
           "apiVersion": "spawnery.cloud/v1alpha1",
           "kind": "ServerGroup",
           "metadata": {
+            "annotations": {
+              "kubernetes.io/description": "acceptEula: true means that you accept the Minecraft EULA: https://aka.ms/MinecraftEULA"
+            },
             "name": "survival",
             "namespace": "minecraft"
           },
@@ -187,7 +212,17 @@ metadata:
             "drain": {
               "timeoutSeconds": 120
             },
-            "image": "ghcr.io/spawnery/purpur:26.3-0.34.0",
+            "env": [
+              {
+                "name": "TYPE",
+                "value": "PAPER"
+              },
+              {
+                "name": "VERSION",
+                "value": "26.1.2"
+              }
+            ],
+            "image": "itzg/minecraft-server:2026.8.1-java25",
             "maxPlayers": 30,
             "networkRef": {
               "name": "production"
@@ -202,6 +237,10 @@ metadata:
                 "memory": "4Gi"
               }
             },
+            "server": {
+              "acceptEula": true
+            },
+            "startupDeadlineSeconds": 600,
             "storage": {
               "size": "10Gi"
             },
@@ -221,7 +260,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.2.0
-    createdAt: "2026-12-25T21:15:21Z"
+    createdAt: "2026-12-25T21:21:08Z"
     description: 'Runs Minecraft networks: proxies, lobbies that grow with their players,
       and worlds that nothing deletes.'
     features.operators.openshift.io/disconnected: "false"
@@ -937,6 +976,7 @@ spec:
     * One Network in a namespace.
     * A server image that accepts [Minecraft's licence](https://aka.ms/MinecraftEULA),
       or `server.acceptEula: true` in the group, which accepts it in your name.
+      The examples set it. They run Paper, which each server downloads at its start.
     * For type NodePort, a port that your players can reach on the nodes.
     * For Persistent groups, a StorageClass. Removing the operator, a group or a
       Network leaves every claim where it is.

@@ -18,8 +18,6 @@ spec:
   resources:
     limits:
       memory: 3Gi
-  # The first start pulls the image, downloads Paper and generates a world.
-  startupDeadlineSeconds: 600
   maxPlayers: 40
   scaling:
     minReplicas: 1

@@ -3,6 +3,7 @@
 package podspec_test
 
 import (
+	"encoding/json"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -27,7 +29,7 @@ const (
 
 var yamlBlock = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 
-// sampleGroups returns the ServerGroups of a manifest, or of a page's YAML blocks.
+// sampleGroups returns the manifests of the ServerGroups in the matching files.
 func sampleGroups(t *testing.T, pattern string) []string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(repository, pattern))
@@ -40,15 +42,12 @@ func sampleGroups(t *testing.T, pattern string) []string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		documents := []string{string(content)}
-		if filepath.Ext(file) == ".md" {
-			documents = nil
-			for _, block := range yamlBlock.FindAllStringSubmatch(string(content), -1) {
-				documents = append(documents, block[1])
+		for _, document := range documentsOf(t, file, content) {
+			var object metav1.TypeMeta
+			if err := yaml.Unmarshal([]byte(document), &object); err != nil {
+				t.Fatalf("%s: %v", file, err)
 			}
-		}
-		for _, document := range documents {
-			if strings.Contains(document, "\nkind: ServerGroup\n") {
+			if object.Kind == "ServerGroup" {
 				groups = append(groups, document)
 			}
 		}
@@ -56,8 +55,37 @@ func sampleGroups(t *testing.T, pattern string) []string {
 	return groups
 }
 
+// documentsOf returns a page's YAML blocks, a bundle's examples, or the file itself.
+func documentsOf(t *testing.T, file string, content []byte) []string {
+	t.Helper()
+	var documents []string
+	switch {
+	case strings.HasSuffix(file, ".md"):
+		for _, block := range yamlBlock.FindAllSubmatch(content, -1) {
+			documents = append(documents, string(block[1]))
+		}
+	case strings.HasSuffix(file, ".clusterserviceversion.yaml"):
+		var csv metav1.PartialObjectMetadata
+		var examples []json.RawMessage
+		if err := yaml.Unmarshal(content, &csv); err != nil {
+			t.Fatal(err)
+		}
+		if err := json.Unmarshal([]byte(csv.Annotations["alm-examples"]), &examples); err != nil {
+			t.Fatal(err)
+		}
+		for _, example := range examples {
+			documents = append(documents, string(example))
+		}
+	default:
+		documents = append(documents, string(content))
+	}
+	return documents
+}
+
 func TestSamplesRenderPodsThatTheImageCanStart(t *testing.T) {
-	for _, pattern := range []string{"README.md", "config/samples/*.yaml", "docs/tutorials/first-paper-network.md"} {
+	for _, pattern := range []string{
+		"README.md", "config/samples/*.yaml", "docs/tutorials/first-paper-network.md", "bundle/manifests/*.clusterserviceversion.yaml",
+	} {
 		t.Run(pattern, func(t *testing.T) {
 			groups := sampleGroups(t, pattern)
 			if len(groups) == 0 {
@@ -76,7 +104,7 @@ func checkSample(t *testing.T, manifest string) {
 	if err := yaml.UnmarshalStrict([]byte(manifest), &group); err != nil {
 		t.Fatal(err)
 	}
-	if !regexp.MustCompile(`acceptEula: true #.*https://aka\.ms/MinecraftEULA`).MatchString(manifest) {
+	if !regexp.MustCompile(`acceptEula: true .*https://aka\.ms/MinecraftEULA`).MatchString(manifest) {
 		t.Errorf("%s: acceptEula with a link to the EULA is missing", group.Name)
 	}
 	game := serverPod(t, load[v1alpha1.Network](t, "network"), &group).Spec.Containers[0]

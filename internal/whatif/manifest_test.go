@@ -51,7 +51,6 @@ func TestAGroupIsReadWithTheDefaultsOfTheAPIServer(t *testing.T) {
 		Server:                        group.Spec.Server,
 		Env:                           group.Spec.Env,
 		Resources:                     group.Spec.Resources,
-		StartupDeadlineSeconds:        600,
 	}
 	if diff := cmp.Diff(want, group.Spec); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
