@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Builds the image spawnery.test/minestom:dev without Docker. It holds the jars
-# of examples/minestom, a Java runtime made from this machine's JDK, and the
+# of examples/minestom, the runtime of this machine's JDK, and the
 # libraries that the runtime is linked with. It runs like the image of
 # examples/minestom/Dockerfile.
 #
@@ -27,8 +27,9 @@ fi
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-"$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 --output "$work/java" --no-header-files --no-man-pages \
-	--add-modules java.desktop,java.logging,java.management,java.net.http,java.sql,jdk.jfr,jdk.unsupported
+# The runtime is copied, because conda-forge's JDK cannot make one with jlink.
+mkdir "$work/java"
+tar -C "$jdk" --dereference --exclude={src.zip,ct.sym,'classes_*.jsa'} -cf - bin/java conf lib release | tar -C "$work/java" -xf -
 
 # ldd prints `NAME => FILE (ADDRESS)`, and for the loader just `FILE (ADDRESS)`.
 # Libraries go to /usr/lib, wherever this machine's JDK finds them.
@@ -38,8 +39,10 @@ mapfile -t libraries < <(awk '
 	$1 ~ /^\// && $2 ~ /^\(/ { library[$1] = $1 "=" $1 }
 	END { for (name in library) print library[name] }' <<<"$linked" | grep -vE '/lib(jli|jvm|java|net)\.so$' | sort)
 
+# Servers on a test cluster live for minutes, so they do without the optimizing compiler.
 digest=$("$bin/mkimage" -o "$out" -t "$tag" -entrypoint '/bin/sh /start.sh' -workdir /data -user 1000:1000 \
-	-env PATH=/opt/java/bin -link /bin/sh=busybox "$(command -v busybox)=/bin/busybox" \
+	-env PATH=/opt/java/bin -env JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 \
+	-link /bin/sh=busybox "$(command -v busybox)=/bin/busybox" \
 	examples/minestom/start.sh=/start.sh "$work/java=/opt/java" "$app=/app" "${libraries[@]}")
 echo "$inputs" >"$bin/minestom/image.inputs"
 echo "$tag $digest"
