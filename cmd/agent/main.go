@@ -13,8 +13,8 @@ import (
 	"net"
 	"os"
 	"os/signal"
-	"strconv"
 	"runtime/debug"
+	"strconv"
 	"syscall"
 
 	"github.com/go-logr/logr"
