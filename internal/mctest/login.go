@@ -3,6 +3,7 @@
 package mctest
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/x509"
@@ -102,7 +103,7 @@ func (p *session) askForwarding() error {
 	}
 	forwarded, err := mcproto.VerifyForwarded([]byte(p.server.settings.ForwardingSecret), answer.Data)
 	if err != nil {
-		return p.unforwarded("Unable to verify player details")
+		return p.unforwarded(cmp.Or(p.server.settings.WrongSecretReason, "Unable to verify player details"))
 	}
 	p.profile, p.address = forwarded.Profile, forwarded.Address
 	p.server.logf("UUID of player %s is %s", p.profile.Name, p.profile.ID)

@@ -50,6 +50,8 @@ type Settings struct {
 	// ForwardingSecret makes the server ask proxies who a player is. Empty: it
 	// believes every name.
 	ForwardingSecret string
+	// WrongSecretReason replaces the words with which Paper refuses another secret.
+	WrongSecretReason string
 	// Threshold is the compression threshold: 256 if 0, none if negative.
 	Threshold int
 

@@ -86,14 +86,18 @@ func TestAServerOfAnotherSecretIsJoinedByNobody(t *testing.T) {
 
 // An agent takes either secret of a rotation, whichever its game was started with.
 func TestAGameIsReachedThatHasTheOtherSecretThanItsAgentAnsweredTo(t *testing.T) {
-	n := newNetwork(t)
-	n.settings.HoldSeconds = 0
-	game := n.start("lobby-a", rig{settings: mctest.Settings{ForwardingSecret: "the next secret"}})
-	n.add("lobby-a", rig{}).entry.Address = game.Address()
-	p := n.front(func(c *Config) { c.Secrets = [][]byte{[]byte(secret), []byte("the next secret")} })
-	n.on(n.bot(p, "Ada"), "lobby-a")
-	game.Refuse(mctest.AtLogin, mcproto.Plain("VIPs only"))
-	if got := n.ends(n.bot(p, "Ben")); got != "lobby-a could not be joined: VIPs only" {
-		t.Errorf("got %q", got)
+	for server, reason := range map[string]string{"Paper": "Unable to verify player details", "Minestom": "Invalid proxy response!"} {
+		t.Run(server, func(t *testing.T) {
+			n := newNetwork(t)
+			n.settings.HoldSeconds = 0
+			game := n.start("lobby-a", rig{settings: mctest.Settings{ForwardingSecret: "the next secret", WrongSecretReason: reason}})
+			n.add("lobby-a", rig{}).entry.Address = game.Address()
+			p := n.front(func(c *Config) { c.Secrets = [][]byte{[]byte(secret), []byte("the next secret")} })
+			n.on(n.bot(p, "Ada"), "lobby-a")
+			game.Refuse(mctest.AtLogin, mcproto.Plain("VIPs only"))
+			if got := n.ends(n.bot(p, "Ben")); got != "lobby-a could not be joined: VIPs only" {
+				t.Errorf("got %q", got)
+			}
+		})
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
+	"regexp"
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -22,9 +22,11 @@ const (
 	// ackWithin is how long a client may take to go back to configuration: it
 	// answers from its main thread, which may be loading.
 	ackWithin = 20 * time.Second
-	// wrongSecret is how Paper refuses a signature that it does not know.
-	wrongSecret = "Unable to verify player details"
 )
+
+// wrongSecret matches how servers refuse a signature made with another secret:
+// Paper 6c8d413 and FabricProxy-Lite 3ac45af, and Minestom df979d6.
+var wrongSecret = regexp.MustCompile(`Unable to verify player details|Invalid proxy response!`)
 
 // Why a client cannot be taken to another server.
 var (
@@ -88,7 +90,7 @@ func (p *Player) forward(ctx context.Context, place *placing.Place) (*mcproto.Co
 	target.Secret = secrets[(place.SignedWith+1)%len(secrets)]
 	conn, again := backend.Login(ctx, p.world.Clock, target, who)
 	// Of two refusals the one counts that is not about the secret.
-	if again == nil || strings.Contains(reason.String(), wrongSecret) {
+	if again == nil || wrongSecret.MatchString(reason.String()) {
 		return conn, again
 	}
 	return nil, err
