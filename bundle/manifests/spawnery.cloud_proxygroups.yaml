@@ -187,12 +187,13 @@ spec:
                     type: integer
                   protocols:
                     description: |-
-                      protocols names a ConfigMap with rows of packet ids, for versions of the game
-                      that this release does not know: each of its keys holds one row, or a list of
-                      them, in the form of the built-in table. A row for a version that is built in
-                      replaces that one. The proxies mount the ConfigMap, and take an edit over
-                      within about a minute, for players who join then. A bad row is left out, and
-                      ConfigApplied says why. Another name replaces the proxies, one at a time.
+                      protocols names a ConfigMap with rows of packet ids, for patch releases of the
+                      game that this release does not know. A row for a later version is left out,
+                      because its login differs. Each key holds one row, or a list of them, in the
+                      form of the built-in table. A row for a version that is built in replaces that
+                      one. The proxies mount the ConfigMap, and take an edit over within about a
+                      minute, for players who join then. A bad row is left out, and ConfigApplied says
+                      why. Another name replaces the proxies, one at a time.
                       Default: the built-in table alone.
                     properties:
                       name:

@@ -144,6 +144,9 @@ func TestAnAuthenticatedPlayerPlaysOnTheNewestMinestomThroughOurProxy(t *testing
 
 	arrives("lobby-1")
 	lobby.awaitLog("Premium (" + who.ID.String() + ") joined")
+	if !bot.OnlineMode() {
+		t.Error("the client was told that it is in offline mode, so it would not sign its chat")
+	}
 	if names := bot.Commands(); !slices.Contains(names, "play") || !slices.Contains(names, "server") {
 		t.Errorf("the client knows the commands %v, want Minestom's /play and the proxy's /server", names)
 	}

@@ -26,12 +26,13 @@ type ProxyConfigApplyConfiguration struct {
 	// keeps no proxy from starting. Another name replaces the proxies, one at a
 	// time; another key does not. Default: none.
 	Favicon *FaviconSourceApplyConfiguration `json:"favicon,omitempty"`
-	// protocols names a ConfigMap with rows of packet ids, for versions of the game
-	// that this release does not know: each of its keys holds one row, or a list of
-	// them, in the form of the built-in table. A row for a version that is built in
-	// replaces that one. The proxies mount the ConfigMap, and take an edit over
-	// within about a minute, for players who join then. A bad row is left out, and
-	// ConfigApplied says why. Another name replaces the proxies, one at a time.
+	// protocols names a ConfigMap with rows of packet ids, for patch releases of the
+	// game that this release does not know. A row for a later version is left out,
+	// because its login differs. Each key holds one row, or a list of them, in the
+	// form of the built-in table. A row for a version that is built in replaces that
+	// one. The proxies mount the ConfigMap, and take an edit over within about a
+	// minute, for players who join then. A bad row is left out, and ConfigApplied says
+	// why. Another name replaces the proxies, one at a time.
 	// Default: the built-in table alone.
 	Protocols *LocalReferenceApplyConfiguration `json:"protocols,omitempty"`
 	// messages names a ConfigMap of this network's own words for what the proxies
