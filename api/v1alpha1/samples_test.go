@@ -127,7 +127,7 @@ func testDocumented(t *testing.T, env *testenv.Env) {
 // over the base of its kind.
 func testPages(t *testing.T, env *testenv.Env) {
 	for file, base := range map[string]string{
-		"docs/how-to/route-players.md": "proxygroup", "docs/how-to/let-players-in.md": "proxygroup",
+		"docs/guides/routing.md": "proxygroup", "docs/guides/exposing.md": "proxygroup",
 	} {
 		content, err := os.ReadFile(testenv.Path(t, file))
 		if err != nil {

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	guide  = "docs/how-to/choose-the-three-numbers.md"
+	guide  = "docs/guides/autoscaling.md"
 	prompt = "```\n$ kubectl spawnery "
 )
 

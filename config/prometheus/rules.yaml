@@ -22,7 +22,7 @@ spec:
         description: >-
           Starts of the persistent group {{ $labels.group }} in namespace {{ $labels.namespace }} have failed
           {{ $value }} times in a row. It is tried six times, at the defaults 65 minutes apart, and then no more.
-        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/how-to/answer-alerts.md#spawneryworlddoesnotstart
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryworlddoesnotstart
     - alert: SpawneryGroupDegraded
       expr: spawnery_servergroup_degraded == 1
       for: 1m
@@ -33,7 +33,7 @@ spec:
         description: >-
           Six starts in a row of the group {{ $labels.group }} ({{ $labels.type }}) in namespace {{ $labels.namespace }}
           have failed. It makes no server before a person acts; what runs is kept.
-        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/how-to/answer-alerts.md#spawnerygroupdegraded
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerygroupdegraded
     # A namespace that nobody watched a day ago counts as one that had none.
     - alert: SpawneryOrphanedClaimsGrow
       expr: |
@@ -51,7 +51,7 @@ spec:
         description: >-
           {{ $value }} claims in namespace {{ $labels.namespace }} have no server and no group that requires them, which is more
           than a day ago. They cost storage until a person removes them.
-        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/how-to/answer-alerts.md#spawneryorphanedclaimsgrow
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryorphanedclaimsgrow
     # Few logins say nothing: one player's line may be broken.
     - alert: SpawnerySessionServerFails
       expr: |
@@ -67,7 +67,7 @@ spec:
         description: >-
           Most logins at the proxies of {{ $labels.group }} in namespace {{ $labels.namespace }} fail because the session
           server does not say who the players are. Whoever is in plays on.
-        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/how-to/answer-alerts.md#spawnerysessionserverfails
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerysessionserverfails
     - alert: SpawneryPlayersWait
       expr: sum by (namespace, group) (spawnery_proxy_players_held) > 0
       for: 10m
@@ -78,4 +78,4 @@ spec:
         description: >-
           {{ $value }} players at the proxies of {{ $labels.group }} in namespace {{ $labels.namespace }} have no server, and
           there has been somebody without one for ten minutes.
-        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/how-to/answer-alerts.md#spawneryplayerswait
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryplayerswait

@@ -20,7 +20,7 @@ func TestTheWayToBringContentWorksAsWritten(t *testing.T) {
 	t.Parallel()
 	p := newPerson(t)
 	p.types("kubectl apply -f " + testenv.Path(t, "config/samples/network.yaml"))
-	page := commands(t, "docs/how-to/bring-content-to-a-server.md")
+	page := commands(t, "docs/guides/server-content.md")
 	p.Expect(page).To(gomega.HaveLen(5), "every command is typed")
 	p.saves("creative.yaml", page[0])
 	p.Expect(p.types(page[1])).To(gomega.ContainSubstring("creative created"))

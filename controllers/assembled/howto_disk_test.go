@@ -33,7 +33,7 @@ func TestTheWayToGrowADiskWorksAsWritten(t *testing.T) {
 	}
 	const group = "kubectl get servergroup survival -n minecraft"
 	p.sees(group, map[string]string{"PHASE": "Ready", "READY": "2"})
-	page := commands(t, "docs/how-to/grow-a-disk.md")
+	page := commands(t, "docs/operations/volume-expansion.md")
 	p.sizes(page[0], "10Gi", "10Gi")
 	for at, follows := range []func(typed string){
 		func(typed string) {

@@ -28,7 +28,7 @@ func TestTheWayToConfigureFilesWorksAsWritten(t *testing.T) {
 		p.types("kubectl apply -f " + testenv.Path(t, "config/samples/"+sample))
 	}
 	p.sees(getHub, map[string]string{"PHASE": "Ready", "READY": "2"})
-	page := commands(t, "docs/how-to/configure-server-files.md")
+	page := commands(t, "docs/guides/server-files.md")
 	p.Expect(page).To(gomega.HaveLen(8), "every command is typed")
 	p.saves("hub-files.yaml", page[0])
 	p.types(page[1])

@@ -23,7 +23,7 @@ func TestTheWayToBoundWhoReachesServersWorksAsWritten(t *testing.T) {
 		p.types("kubectl apply -f " + testenv.Path(t, "config/samples/"+sample))
 	}
 	p.sees("kubectl get servergroup hub -n minecraft", map[string]string{"PHASE": "Ready"})
-	page := commands(t, "docs/how-to/bound-who-reaches-servers.md")
+	page := commands(t, "docs/guides/network-policies.md")
 	p.Expect(page).To(gomega.HaveLen(4), "every command is typed")
 	p.Expect(p.types(page[0])).To(gomega.And(
 		gomega.ContainSubstring("To Port: minecraft/TCP"), gomega.ContainSubstring("To Port: 9357/TCP"),

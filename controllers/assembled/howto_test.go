@@ -49,9 +49,9 @@ func TestTheWayToBoostForAnEventWorksAsWritten(t *testing.T) {
 			p.sees(getHub, map[string]string{"READY": "2", "PLAYERS": "5", "BOOSTED": "0"})
 		},
 	} {
-		follows(p.types(commands(t, "docs/how-to/boost-for-an-event.md")[at]))
+		follows(p.types(commands(t, "docs/guides/boosts.md")[at]))
 	}
-	p.Expect(commands(t, "docs/how-to/boost-for-an-event.md")).To(gomega.HaveLen(7), "every command is typed")
+	p.Expect(commands(t, "docs/guides/boosts.md")).To(gomega.HaveLen(7), "every command is typed")
 }
 
 func (p *person) hubPin() *int32 { return p.group("hub").Status.PinnedReplicas }

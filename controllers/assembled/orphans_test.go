@@ -23,8 +23,8 @@ import (
 var updateOrphans = flag.Bool("update-orphans", false, "write what is printed into "+orphansPage)
 
 const (
-	orphansPage = "docs/how-to/find-and-remove-orphans.md"
-	alertsPage  = "docs/how-to/answer-alerts.md"
+	orphansPage = "docs/operations/orphaned-claims.md"
+	alertsPage  = "docs/operations/monitoring.md"
 	prompt      = "```\n$ "
 	listOrphans = "kubectl spawnery orphans -n minecraft"
 )

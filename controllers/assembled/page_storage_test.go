@@ -20,9 +20,9 @@ import (
 )
 
 const (
-	storagePage  = "docs/explanation/persistent-storage.md"
-	deadNodePage = "docs/how-to/free-a-world-from-a-dead-node.md"
-	stalledPage  = "docs/how-to/recover-a-stalled-world.md"
+	storagePage  = "docs/concepts/storage.md"
+	deadNodePage = "docs/operations/dead-node.md"
+	stalledPage  = "docs/operations/stalled-world.md"
 	getSurvival  = "kubectl get servergroup survival -n minecraft"
 )
 

@@ -21,7 +21,7 @@ var tutorialStep = regexp.MustCompile("(?s)Save this as `([a-z.]+)`:\n\n```yaml\
 func TestThePaperTutorialWorksAsWritten(t *testing.T) {
 	t.Parallel()
 	p := newPerson(t)
-	content, err := os.ReadFile(testenv.Path(t, "docs/tutorials/first-paper-network.md"))
+	content, err := os.ReadFile(testenv.Path(t, "docs/getting-started/first-paper-network.md"))
 	p.Expect(err).NotTo(gomega.HaveOccurred())
 	_, page, _ := strings.Cut(string(content), "\n## 2. ")
 	page, _, _ = strings.Cut(page, "\n## Clean up")

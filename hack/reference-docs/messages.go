@@ -15,7 +15,7 @@ const messagesHead = `<!-- Generated from internal/proxy/messages/messages.json 
 Everything that a proxy says to players is one of these messages. A client gets the
 key, the arguments and the fallback, so a resource pack may translate the key; a
 network's own words for it come from the ConfigMap that ` + "`config.messages`" + ` of the
-ProxyGroup names: [how](../how-to/speak-the-players-language.md).
+ProxyGroup names: [how](../guides/localization.md).
 
 In words of yours ` + "`%s`" + ` stands for the arguments in their order, and ` + "`%1$s`" + `,
 ` + "`%2$s`" + ` for the first and the second. A group is an argument by its

@@ -18,7 +18,7 @@ const metricsHead = `<!-- Generated from controllers/servergroup/metrics.go and 
 
 They are served at ` + "`/metrics`" + ` of the address that the flag
 ` + "`--metrics-bind-address`" + ` names; without it nowhere. The component
-` + "`config/prometheus`" + ` sets it: [how to turn it on](../how-to/answer-alerts.md).
+` + "`config/prometheus`" + ` sets it: [how to turn it on](../operations/monitoring.md).
 
 All are gauges, read from the manager's caches at each scrape. A series ends
 with the object it is about. Only the leader has them; a manager that stands by

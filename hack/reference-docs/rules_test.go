@@ -118,7 +118,7 @@ func TestEveryAlertHasItsPartOfTheRunbook(t *testing.T) {
 		if anchor != strings.ToLower(rule.Alert) {
 			t.Errorf("%s: its runbook is %q", rule.Alert, rule.Annotations["runbook_url"])
 		}
-		page, err := os.ReadFile("../../docs/how-to/" + path.Base(link))
+		page, err := os.ReadFile("../../docs/operations/" + path.Base(link))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -15,7 +15,7 @@ import (
 
 // The tables of the page are written anew by UPDATE_PAGE=1, by hand.
 func TestThePageOfServerFilesSaysWhatTheCodeDoes(t *testing.T) {
-	const file = "../../docs/how-to/configure-server-files.md"
+	const file = "../../docs/guides/server-files.md"
 	content, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

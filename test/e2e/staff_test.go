@@ -15,7 +15,7 @@ import (
 )
 
 // staffPage shows chat in blocks of the language mcchat.
-const staffPage = "docs/how-to/run-the-network-from-the-game.md"
+const staffPage = "docs/guides/commands.md"
 
 var (
 	// drawn is what differs from run to run: names of boosts and servers, and instants.

@@ -148,7 +148,7 @@ func gatherOnline(t *testing.T) *stage.Crowd {
 
 // removeNetwork deletes a namespace after its proxies. Kubernetes waits half the
 // grace period of a pod that takes five seconds to end, as an empty proxy does:
-// docs/explanation/drains.md.
+// docs/concepts/draining.md.
 func removeNetwork(t *testing.T, namespace string) {
 	t.Helper()
 	ctx := context.WithoutCancel(t.Context())

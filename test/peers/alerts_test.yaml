@@ -21,7 +21,7 @@ tests:
         description: >-
           Starts of the persistent group survival in namespace minecraft have failed
           1 times in a row. It is tried six times, at the defaults 65 minutes apart, and then no more.
-        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/how-to/answer-alerts.md#spawneryworlddoesnotstart
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryworlddoesnotstart
   - {eval_time: 60m, alertname: SpawneryWorldDoesNotStart, exp_alerts: *world}
   - {eval_time: 75m, alertname: SpawneryWorldDoesNotStart}
   - {eval_time: 75m, alertname: SpawneryGroupDegraded}
@@ -55,7 +55,7 @@ tests:
         description: >-
           Starts of the persistent group survival in namespace staging have failed
           2 times in a row. It is tried six times, at the defaults 65 minutes apart, and then no more.
-        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/how-to/answer-alerts.md#spawneryworlddoesnotstart
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryworlddoesnotstart
   - eval_time: 10m
     alertname: SpawneryGroupDegraded
     exp_alerts:
@@ -65,7 +65,7 @@ tests:
         description: >-
           Six starts in a row of the group survival (Persistent) in namespace minecraft
           have failed. It makes no server before a person acts; what runs is kept.
-        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/how-to/answer-alerts.md#spawnerygroupdegraded
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerygroupdegraded
 
 - name: orphans that were there a day ago are no news, and one more is
   interval: 2m
@@ -87,7 +87,7 @@ tests:
         description: >-
           4 claims in namespace minecraft have no server and no group that requires them, which is more
           than a day ago. They cost storage until a person removes them.
-        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/how-to/answer-alerts.md#spawneryorphanedclaimsgrow
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryorphanedclaimsgrow
   - {eval_time: 60h, alertname: SpawneryOrphanedClaimsGrow}
 
 - name: what nobody watched a day ago counts as new
@@ -106,7 +106,7 @@ tests:
         description: >-
           2 claims in namespace minecraft have no server and no group that requires them, which is more
           than a day ago. They cost storage until a person removes them.
-        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/how-to/answer-alerts.md#spawneryorphanedclaimsgrow
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryorphanedclaimsgrow
   - {eval_time: 25h, alertname: SpawneryOrphanedClaimsGrow}
 
 - name: an orphan that is removed is no growth
@@ -137,7 +137,7 @@ tests:
         description: >-
           Most logins at the proxies of edge in namespace minecraft fail because the session
           server does not say who the players are. Whoever is in plays on.
-        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/how-to/answer-alerts.md#spawnerysessionserverfails
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerysessionserverfails
   - {eval_time: 30m, alertname: SpawnerySessionServerFails}
 
 - name: few failed logins, or few among many, are no alert
@@ -171,5 +171,5 @@ tests:
         description: >-
           3 players at the proxies of edge in namespace minecraft have no server, and
           there has been somebody without one for ten minutes.
-        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/how-to/answer-alerts.md#spawneryplayerswait
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryplayerswait
   - {eval_time: 36m, alertname: SpawneryPlayersWait}

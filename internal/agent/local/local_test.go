@@ -263,7 +263,7 @@ var (
 
 func TestTheCommandsOfTheHowTosWorkAsWritten(t *testing.T) {
 	base := serve(t, invented())
-	for page, commands := range map[string]int{"set-seats-from-a-plugin": 7, "ask-the-network-from-a-plugin": 5} {
+	for page, commands := range map[string]int{"seats-and-rounds": 7, "network": 5} {
 		if worked := typeCommands(t, base, page); worked != commands {
 			t.Errorf("%s: %d commands were typed, want %d", page, worked, commands)
 		}
@@ -277,7 +277,7 @@ func TestTheCommandsOfTheHowTosWorkAsWritten(t *testing.T) {
 // typeCommands types the commands of a page, and counts them.
 func typeCommands(t *testing.T, base, name string) int {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/how-to/" + name + ".md")
+	page, err := os.ReadFile("../../../docs/plugins/" + name + ".md")
 	if err != nil {
 		t.Fatal(err)
 	}
