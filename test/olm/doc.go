@@ -18,7 +18,8 @@
 // binary that is put there, in place of a pull; the two containers that copy a
 // bundle out of its image are a copy of its folder. OLM's operators are
 // processes with an administrator's kubeconfig and not pods, and the catalog
-// has an address in place of a pod.
+// has an address in place of a pod. One race in OLM is played too, so that it
+// happens in every run: an InstallPlan recreates roles of a deleted version.
 //
 // Servers and proxies stay Pending: no node runs them. What becomes of players
 // in an upgrade is for the tests on real nodes.

@@ -45,7 +45,7 @@ func TestNetworksLiveThroughInstallationsAndUpgrades(t *testing.T) {
 		{"a version that never gets ready leaves the old manager at work", neverReady},
 		{"the version after it is installed anew", installedAnew},
 		{"a version that drops a stored version of a kind is refused", storedVersionDropped},
-		{"the version after that one is installed anew", installedAnew},
+		{"the version after that one is installed anew", installedAnewBeforeCatalogUpdate},
 		{"a version whose kinds refuse what exists waits for approval and is refused", schemaNarrowed},
 		{"networks and worlds stay when the operator is uninstalled", uninstalled},
 		{"no manager was forbidden anything, and none ended by itself", nothingForbidden},
@@ -157,41 +157,4 @@ func managerMakesNetwork(w *world, s *story) {
 	w.Expect(w.names("Secret")).To(gomega.ContainElement("production-forwarding"))
 	s.network = w.identities()
 	w.Consistently(w.identities, onePass).Should(gomega.Equal(s.network), "it is at rest")
-}
-
-// uninstalled takes the operator away as the instructions say.
-func uninstalled(w *world, s *story) {
-	before := w.identities()
-	w.uninstall(s)
-	// People's roles stay with the kinds they are about.
-	w.Eventually(w.leftovers).Should(gomega.ConsistOf("*v1.ClusterRole spawnery-editor", "*v1.ClusterRole spawnery-viewer"))
-	w.Eventually(func() []string { return w.names(csvKind) }).Should(gomega.BeEmpty(), "OLM's copies of the version")
-	after := w.identities()
-	w.Expect(after).To(gomega.Equal(before))
-	for name, was := range s.network {
-		w.Expect(after).To(gomega.HaveKeyWithValue(name, gomega.HaveField("UID", was.UID)), "what the first manager made is still there")
-	}
-}
-
-// installedAnew does what the instructions say for a version that hangs: it
-// takes subscription and versions away, and subscribes again.
-func installedAnew(w *world, s *story) {
-	before := w.identities()
-	fixed := w.later(*s.current, s.last().nextPatch(), "", nil)
-	s.publish(w, fixed)
-	w.Eventually(func() string { return condition(w.subscription(), "ResolutionFailed") }).
-		Should(gomega.ContainSubstring("exists and is not referenced by a subscription"), "OLM does not get there by itself")
-
-	w.uninstall(s)
-	for _, object := range documented(w.t) {
-		// OLM may write the status of the one before to one of its name.
-		if object.GetKind() == subKind {
-			object.SetName("spawnery-operator-" + fixed.version)
-			w.create(object)
-		}
-	}
-	w.awaitInstalled(fixed)
-	s.installed = fixed
-	w.Expect(w.identities()).To(gomega.Equal(before))
-	w.decides()
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
@@ -184,24 +183,6 @@ func (w *world) observed(name string) int64 {
 		return 0
 	}
 	return *group.Status.ObservedGeneration
-}
-
-// removal is a time in which OLM takes the operator away.
-type removal struct{ from, to time.Time }
-
-// uninstall deletes subscription and versions, as the instructions say, and
-// waits until they and every manager are gone.
-func (w *world) uninstall(s *story) {
-	w.t.Helper()
-	begun := time.Now()
-	for _, kind := range []string{subKind, csvKind} {
-		for _, object := range w.list(kind) {
-			w.Expect(client.IgnoreNotFound(w.Client.Delete(w.t.Context(), &object))).To(gomega.Succeed())
-		}
-		w.Eventually(func() []unstructured.Unstructured { return w.list(kind) }).Should(gomega.BeEmpty(), kind)
-	}
-	w.Eventually(w.managerPods).Should(gomega.BeEmpty())
-	s.removals = append(s.removals, removal{begun, time.Now()})
 }
 
 // condition is what a condition of OLM's says, while it is true.

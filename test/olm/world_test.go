@@ -3,7 +3,6 @@
 package olm
 
 import (
-	"bytes"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -131,24 +130,6 @@ func kindsOfOLM(t testing.TB) string {
 		t.Fatalf("finding OLM's kinds: no folder in %s", output)
 	}
 	return filepath.Join(string(folder[1]), "crds")
-}
-
-// documented are the objects that the instructions for OLM let a person make.
-func documented(t testing.TB) []*unstructured.Unstructured {
-	t.Helper()
-	content, err := os.ReadFile(testenv.Path(t, "docs/how-to/install-olm.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var objects []*unstructured.Unstructured
-	for _, block := range regexp.MustCompile(`(?s)kubectl apply -f - <<END(\n.*?)\n   END\n`).FindAllSubmatch(content, -1) {
-		made, err := testenv.ParseManifests(bytes.ReplaceAll(block[1], []byte("\n   "), []byte("\n")))
-		if err != nil {
-			t.Fatal(err)
-		}
-		objects = append(objects, made...)
-	}
-	return objects
 }
 
 func (w *world) create(objects ...client.Object) {
