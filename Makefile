@@ -45,7 +45,7 @@ test: ## Everything that needs no real node, and the bundle.
 		--lane tools test-unit \
 		--lane idle:kube-api-binaries \
 		--then \
-		--lane test-peers test-java test-env test-worlds \
+		--lane test-peers test-java test-compat test-env test-worlds \
 		--lane idle:{lint,lint-scripts,olm-tools,verify,bundle-validate,scorecard-local,catalog,operatorhub,test-released,image-check} \
 			test-soak test-olm
 

@@ -76,6 +76,7 @@ named_version = [[ '$(origin VERSION)' = 'command line' ]] || { echo 'make $@ VE
 .PHONY: release
 release: tools protoc olm-tools ## Change the tree to that of the release VERSION=x.y.z; commits nothing.
 	@$(named_version)
+	@hack/debian-packages.sh default-jdk-headless
 	@env $(BUNDLE_SETTINGS) hack/release.sh $(VERSION)
 
 .PHONY: release-bundle
@@ -95,3 +96,8 @@ released: ## Build the last stored version again, or RELEASED=x.y.z, in bin/rele
 .PHONY: test-released
 test-released: tools ## Build the last stored version again, and compare it with what is stored.
 	@hack/run-tests.sh released
+
+.PHONY: test-compat
+test-compat: tools ## Fail when something that a release offered is removed or changed.
+	@hack/debian-packages.sh default-jdk-headless
+	@hack/run-tests.sh compat

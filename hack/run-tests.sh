@@ -4,7 +4,7 @@
 # Runs one kind of test and leaves go test's own report in bin/reports. A kind
 # of which no test ran fails: it would prove nothing.
 #
-#   hack/run-tests.sh unit|race|env|worlds|soak|peers|scorecard|operatorhub|released|olm
+#   hack/run-tests.sh unit|race|env|worlds|soak|peers|scorecard|operatorhub|released|compat|olm
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$PWD/${BIN:-bin}
@@ -52,6 +52,11 @@ scorecard | operatorhub | released)
 	export SPAWNERY_TEST_BIN=$bin
 	flags+=(-count=1)
 	packages=("./test/$kind")
+	;;
+compat)
+	# It builds and runs the programs, which go test's cache does not notice.
+	flags+=(-count=1)
+	packages=(./test/compat)
 	;;
 olm)
 	# Both managers are built as for an image. Without the commit of the release

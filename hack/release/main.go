@@ -6,6 +6,7 @@
 //	release check VERSION                  may VERSION be released from this tree?
 //	release cut VERSION DATE               VERSION and CHANGELOG.md become those of VERSION
 //	release channel VERSION                keep the channel of this tree as that of VERSION
+//	release baseline VERSION TREE          keep what the source tree TREE offers as the baseline of VERSION
 //	release check-commit VERSION COMMIT    may the bundle of COMMIT be stored as VERSION?
 //	release store VERSION COMMIT GO BUILT  store what hack/rebuild.sh made of COMMIT in BUILT
 //	release unpack ARCHIVE FOLDER          write the programs of an image into FOLDER
@@ -24,6 +25,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	channels "github.com/spawnery/spawnery-operator/api/agent/v1alpha1/released"
+	"github.com/spawnery/spawnery-operator/hack/release/compat"
 	"github.com/spawnery/spawnery-operator/hack/release/store"
 )
 
@@ -53,6 +55,7 @@ func run(ctx context.Context, args []string) error {
 		"check":        {1, func(a []string) error { return check(ctx, a[0]) }},
 		"cut":          {2, func(a []string) error { return cut(a[0], a[1]) }},
 		"channel":      {1, func(a []string) error { return keepChannel(a[0]) }},
+		"baseline":     {2, func(a []string) error { return keepBaseline(ctx, a[0], a[1]) }},
 		"check-commit": {2, func(a []string) error { return checkCommit(ctx, a[0], a[1]) }},
 		"store":        {4, func(a []string) error { return add(a[0], a[1], a[2], a[3]) }},
 		"unpack":       {2, func(a []string) error { return unpack(a[0], a[1]) }},
@@ -124,6 +127,15 @@ func keepChannel(version string) error {
 		return err
 	}
 	return os.WriteFile(filepath.Join(channelFolder, channels.FileName(version)), content, 0o644)
+}
+
+// keepBaseline stores what a tree offers, for later versions to be compared with.
+func keepBaseline(ctx context.Context, version, tree string) error {
+	surface, err := compat.Read(ctx, tree)
+	if err != nil {
+		return err
+	}
+	return surface.Store(filepath.Join(compat.Baselines, version))
 }
 
 // checkCommit says why the bundle of a commit cannot be stored, if it cannot.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package compat compares two generations of a kind: what the older one
-// accepted the newer one has to accept.
+// Package compat reads what a source tree offers to its users, stores that as
+// the baseline of a release, and finds what a later tree breaks of it.
 package compat
 
 import (
@@ -20,6 +20,8 @@ func Breaks(older, newer *apiextensionsv1.CustomResourceDefinition) []string {
 	f.changed(older.Name, "scope", string(older.Spec.Scope), string(newer.Spec.Scope))
 	f.changed(older.Name, "kind", older.Spec.Names.Kind, newer.Spec.Names.Kind)
 	f.changed(older.Name, "plural", older.Spec.Names.Plural, newer.Spec.Names.Plural)
+	f.kept(older.Name, "short name", older.Spec.Names.ShortNames, newer.Spec.Names.ShortNames)
+	f.kept(older.Name, "category", older.Spec.Names.Categories, newer.Spec.Names.Categories)
 	for _, was := range older.Spec.Versions {
 		at := older.Name + " " + was.Name
 		i := slices.IndexFunc(newer.Spec.Versions, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool { return v.Name == was.Name })
@@ -46,6 +48,14 @@ func (f *findings) changed(at, what, was, is string) {
 	}
 }
 
+func (f *findings) kept(at, what string, was, is []string) {
+	for _, name := range was {
+		if !slices.Contains(is, name) {
+			f.add(at, "the %s %s is gone", what, name)
+		}
+	}
+}
+
 func (f *findings) version(at string, was, is apiextensionsv1.CustomResourceDefinitionVersion) {
 	if was.Served && !is.Served {
 		f.add(at, "the version is no longer served")
@@ -53,6 +63,7 @@ func (f *findings) version(at string, was, is apiextensionsv1.CustomResourceDefi
 	if before, after := subresources(was), subresources(is); !contain(after, before) {
 		f.add(at, "subresources were %q, are %q", before, after)
 	}
+	f.kept(at, "field selector", selectors(was), selectors(is))
 	if was.Schema == nil || is.Schema == nil {
 		f.add(at, "a version without a schema")
 		return
@@ -69,6 +80,14 @@ func subresources(v apiextensionsv1.CustomResourceDefinitionVersion) []string {
 		names = append(names, "scale")
 	}
 	return names
+}
+
+func selectors(v apiextensionsv1.CustomResourceDefinitionVersion) []string {
+	var paths []string
+	for _, field := range v.SelectableFields {
+		paths = append(paths, field.JSONPath)
+	}
+	return paths
 }
 
 // contain says whether every wanted one is there.

@@ -3,78 +3,13 @@
 package compat
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"sigs.k8s.io/yaml"
-
-	"github.com/spawnery/spawnery-operator/hack/release/store"
 )
-
-// accepted are breaks that hurt nobody, with the reason.
-var accepted = map[string]string{
-	`servergroups.spawnery.cloud v1alpha1 .spec: the rule "self.server.flavor != 'Fabric' || self.server.forwarding != 'Velocity' || ` +
-		`!has(self.env) || !self.env.exists(variable, variable.name.startsWith('FABRIC_PROXY_SECRET'))" is new`: "no release knew the flavor Fabric",
-}
-
-func TestKindsAcceptWhatTheLastReleaseAccepted(t *testing.T) {
-	versions, err := store.Versions("../../../bundles")
-	if err != nil || len(versions) == 0 {
-		t.Fatalf("%d versions are stored: %v", len(versions), err)
-	}
-	last := versions[len(versions)-1]
-	older := definitions(t, "../../../bundles/"+last+"/manifests")
-	newer := definitions(t, "../../../config/crd/bases")
-	if len(older) == 0 {
-		t.Fatalf("%s has no definitions", last)
-	}
-	found := map[string]bool{}
-	for name, definition := range older {
-		if newer[name] == nil {
-			t.Errorf("%s of %s is gone", name, last)
-			continue
-		}
-		for _, broken := range Breaks(definition, newer[name]) {
-			found[broken] = true
-			if accepted[broken] == "" {
-				t.Errorf("objects of %s may no longer be valid: %s", last, broken)
-			}
-		}
-	}
-	for broken := range accepted {
-		if !found[broken] {
-			t.Errorf("accepted, and not so: %s", broken)
-		}
-	}
-}
-
-// definitions are the CRDs in a folder by name.
-func definitions(t *testing.T, folder string) map[string]*apiextensionsv1.CustomResourceDefinition {
-	t.Helper()
-	files, err := filepath.Glob(filepath.Join(folder, "*.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	found := map[string]*apiextensionsv1.CustomResourceDefinition{}
-	for _, file := range files {
-		content, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var definition apiextensionsv1.CustomResourceDefinition
-		if err := yaml.Unmarshal(content, &definition); err != nil {
-			t.Fatalf("%s: %v", file, err)
-		}
-		if definition.Kind == "CustomResourceDefinition" {
-			found[definition.Name] = &definition
-		}
-	}
-	return found
-}
 
 // sample has a bit of everything that is compared.
 const sample = `
@@ -82,12 +17,13 @@ metadata: {name: things.example.com}
 spec:
   group: example.com
   scope: Namespaced
-  names: {kind: Thing, plural: things}
+  names: {kind: Thing, plural: things, shortNames: [th], categories: [all]}
   versions:
   - name: v1
     served: true
     storage: true
     subresources: {status: {}}
+    selectableFields: [{jsonPath: .name}]
     schema:
       openAPIV3Schema:
         type: object
@@ -124,6 +60,11 @@ func TestEveryWayToTakeSomethingAwayIsFound(t *testing.T) {
 		"a rule less":              {`[{rule: "self.a != self.c"}]`, "[]", nil},
 		"another group":            {"group: example.com", "group: example.org", []string{`things.example.com: group was "example.com", is "example.org"`}},
 		"another scope":            {"Namespaced", "Cluster", []string{`things.example.com: scope was "Namespaced", is "Cluster"`}},
+		"a short name less":        {"[th]", "[tg]", []string{"things.example.com: the short name th is gone"}},
+		"a category less":          {"[all]", "[]", []string{"things.example.com: the category all is gone"}},
+		"a field selector less":    {"jsonPath: .name", "jsonPath: .mode", []string{"things.example.com v1: the field selector .name is gone"}},
+		"another default":          {"default: x", "default: z", []string{`things.example.com v1 .inner.b: default was "x", is "z"`}},
+		"a default less":           {", default: x", "", []string{`things.example.com v1 .inner.b: default was "x", is ""`}},
 		"a version less":           {"name: v0", "name: v2", []string{"things.example.com v0: the version is gone"}},
 		"a version not served":     {"name: v0\n    served: true", "name: v0\n    served: false", []string{"things.example.com v0: the version is no longer served"}},
 		"a subresource less":       {"subresources: {status: {}}", "subresources: {}", []string{`things.example.com v1: subresources were ["status"], are []`}},

@@ -18,6 +18,9 @@ type schema = apiextensionsv1.JSONSchemaProps
 // schema compares one field, and what is below it.
 func (f *findings) schema(at string, was, is *schema) {
 	f.changed(at, "type", was.Type, is.Type)
+	if was.Default != nil {
+		f.changed(at, "default", defaultOf(was), defaultOf(is))
+	}
 	f.values(at, was, is)
 	f.bounds(at, was, is)
 	f.rules(at, was, is)
@@ -48,6 +51,13 @@ func (f *findings) values(at string, was, is *schema) {
 	if is.Format != "" {
 		f.changed(at, "format", was.Format, is.Format)
 	}
+}
+
+func defaultOf(s *schema) string {
+	if s.Default == nil {
+		return ""
+	}
+	return strings.Trim(string(s.Default.Raw), `"`)
 }
 
 func enum(s *schema) []string {

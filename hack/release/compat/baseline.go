@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package compat
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/spawnery/spawnery-operator/hack/release/store"
+)
+
+// Baselines is the folder with one baseline for each release, from the top of the tree.
+const Baselines = "hack/release/baselines"
+
+// The files of a baseline.
+const (
+	linesFile   = "lines.txt"
+	schemasFile = "schemas.yaml"
+	sumsFile    = "sums.yaml"
+)
+
+// Store writes the surface to a folder as a baseline.
+func (s *Surface) Store(folder string) error {
+	if err := os.MkdirAll(folder, 0o755); err != nil {
+		return err
+	}
+	err := errors.Join(
+		os.WriteFile(filepath.Join(folder, linesFile), []byte(strings.Join(s.Lines, "\n")+"\n"), 0o644),
+		writeYAML(filepath.Join(folder, schemasFile), s),
+	)
+	if err != nil {
+		return err
+	}
+	sums, err := sumsOf(folder)
+	if err != nil {
+		return err
+	}
+	return writeYAML(filepath.Join(folder, sumsFile), sums)
+}
+
+// Load reads a baseline. It refuses an edited one: a search and replace over
+// the whole tree would otherwise rename a thing here too, and hide the break.
+func Load(folder string) (*Surface, error) {
+	var stored map[string]string
+	if err := readYAML(filepath.Join(folder, sumsFile), &stored); err != nil {
+		return nil, err
+	}
+	sums, err := sumsOf(folder)
+	if err != nil {
+		return nil, err
+	}
+	if !maps.Equal(stored, sums) {
+		return nil, fmt.Errorf("the baseline %s was edited; restore it from git", folder)
+	}
+	lines, err := os.ReadFile(filepath.Join(folder, linesFile))
+	if err != nil {
+		return nil, err
+	}
+	surface := &Surface{Lines: strings.Split(strings.TrimSpace(string(lines)), "\n")}
+	return surface, readYAML(filepath.Join(folder, schemasFile), surface)
+}
+
+func sumsOf(folder string) (map[string]string, error) {
+	sums, err := store.Sums(folder)
+	delete(sums, sumsFile)
+	return sums, err
+}
+
+func readYAML(file string, into any) error {
+	content, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	if err := yaml.Unmarshal(content, into); err != nil {
+		return fmt.Errorf("parsing %s: %w", file, err)
+	}
+	return nil
+}
+
+func writeYAML(file string, value any) error {
+	content, err := yaml.Marshal(value)
+	if err != nil {
+		return fmt.Errorf("encoding %s: %w", file, err)
+	}
+	return os.WriteFile(file, content, 0o644)
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package compat
+
+import (
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+)
+
+// subcommands are those of each program that has any. A new one is added here.
+var subcommands = map[string][]string{
+	"agent":            {"install", "template", "prepare", "run", "serve"},
+	"kubectl-spawnery": {"simulate", "orphans"},
+}
+
+var (
+	// flagLine matches a flag in the help of the packages flag and pflag:
+	// its short name, its name, and the start of its value's type.
+	flagLine = regexp.MustCompile(`(?m)^(?:  -(\w), --|      --|  -)(\w[\w.-]*)( \S)?`)
+	// targetLine matches a target in the output of make help, which colors it.
+	targetLine = regexp.MustCompile(`(?m)^  \x1b\[36m([\w-]+)`)
+)
+
+// readFlags builds the programs and adds the flags in their help, so it also
+// finds the flags that libraries define.
+func (t tree) readFlags(ctx context.Context) error {
+	out, err := os.MkdirTemp("", "compat")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(out) }()
+	for _, build := range [][2]string{{"manager", "."}, {"", "./cmd/..."}} {
+		// Linking is faster without debug information.
+		if _, err := t.run(ctx, "go", "build", "-ldflags=-s -w", "-o", out+"/"+build[0], build[1]); err != nil {
+			return err
+		}
+	}
+	programs, err := os.ReadDir(out)
+	if err != nil {
+		return err
+	}
+	for _, program := range programs {
+		if err := t.readProgram(ctx, filepath.Join(out, program.Name())); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t tree) readProgram(ctx context.Context, program string) error {
+	name := filepath.Base(program)
+	overview, err := help(ctx, program)
+	if err != nil {
+		return err
+	}
+	t.addFlags(name, overview)
+	for _, subcommand := range subcommands[name] {
+		if !word(subcommand).MatchString(overview) {
+			continue
+		}
+		text, err := help(ctx, program, subcommand)
+		if err != nil {
+			return err
+		}
+		t.addFlags(name+" "+subcommand, text)
+	}
+	return nil
+}
+
+// help returns what a program prints for --help, whatever its exit code is.
+func help(ctx context.Context, program string, args ...string) (string, error) {
+	output, err := exec.CommandContext(ctx, program, append(args, "--help")...).CombinedOutput()
+	if _, exited := errors.AsType[*exec.ExitError](err); exited {
+		err = nil
+	}
+	return string(output), err
+}
+
+func (t tree) addFlags(command, text string) {
+	for _, match := range flagLine.FindAllStringSubmatch(text, -1) {
+		value := ""
+		if match[3] != "" {
+			value = " VALUE"
+		}
+		t.add("flag %s --%s%s", command, match[2], value)
+		if match[1] != "" {
+			t.add("flag %s -%s for --%s", command, match[1], match[2])
+		}
+	}
+}
+
+func (t tree) readTargets(ctx context.Context) error {
+	text, err := t.run(ctx, "make", "help")
+	for _, match := range targetLine.FindAllStringSubmatch(text, -1) {
+		t.add("make %s", match[1])
+	}
+	return err
+}

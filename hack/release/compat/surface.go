@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package compat
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+)
+
+// Surface is what users of one source tree can rely on.
+type Surface struct {
+	// Lines has one sorted line for each thing that must stay exactly as it is.
+	// The first word is its kind: digest, flag, go, java, make, metric or route.
+	Lines []string `json:"-"`
+	// CRDs are keyed by name and have no descriptions.
+	CRDs map[string]*apiextensionsv1.CustomResourceDefinition `json:"crds"`
+	// Requests has the schema of what each route of the plugin API accepts.
+	Requests map[string]*schema `json:"requests,omitempty"`
+}
+
+// Read returns the surface of the tree at root. It needs Go, make and a JDK.
+// A part that the tree lacks adds nothing, so that old releases can be read.
+func Read(ctx context.Context, root string) (*Surface, error) {
+	t := tree{root: root, Surface: &Surface{}}
+	for _, part := range []struct {
+		name string
+		read func(context.Context) error
+	}{
+		{"CRDs", t.readCRDs},
+		{"Go API", t.readGo},
+		{"plugin API", t.readPluginAPI},
+		{"Java API", t.readJava},
+		{"flags", t.readFlags},
+		{"metrics", t.readMetrics},
+		{"make targets", t.readTargets},
+		{"pod digests", t.readDigests},
+	} {
+		if err := part.read(ctx); err != nil {
+			return nil, fmt.Errorf("reading the %s of %s: %w", part.name, root, err)
+		}
+	}
+	slices.Sort(t.Lines)
+	t.Lines = slices.Compact(t.Lines)
+	return t.Surface, nil
+}
+
+// BrokenBy lists what a newer surface removes, changes or no longer accepts, sorted.
+func (s *Surface) BrokenBy(newer *Surface) []string {
+	var f findings
+	for _, line := range s.Lines {
+		if _, found := slices.BinarySearch(newer.Lines, line); !found {
+			f.add(line, "removed or changed")
+		}
+	}
+	for name, was := range s.CRDs {
+		if is := newer.CRDs[name]; is != nil {
+			f = append(f, Breaks(was, is)...)
+		} else {
+			f.add(name, "the CRD is gone")
+		}
+	}
+	for route, was := range s.Requests {
+		// A removed route is reported by its line.
+		if is := newer.Requests[route]; is != nil {
+			f.schema("request "+route+" ", was, is)
+		}
+	}
+	slices.Sort(f)
+	return f
+}
+
+// tree is a source tree with the part of its surface that has been read.
+type tree struct {
+	*Surface
+	root string
+}
+
+func (t tree) add(format string, args ...any) {
+	t.Lines = append(t.Lines, fmt.Sprintf(format, args...))
+}
+
+// run runs a command at the top of the tree and returns its standard output.
+func (t tree) run(ctx context.Context, name string, args ...string) (string, error) {
+	var stderr bytes.Buffer
+	command := exec.CommandContext(ctx, name, args...)
+	command.Dir, command.Stderr = t.root, &stderr
+	output, err := command.Output()
+	if err != nil {
+		return "", fmt.Errorf("running %s: %w\n%s", name, err, strings.TrimSpace(stderr.String()))
+	}
+	return string(output), nil
+}
