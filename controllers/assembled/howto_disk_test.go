@@ -33,33 +33,31 @@ func TestTheWayToGrowADiskWorksAsWritten(t *testing.T) {
 	}
 	const group = "kubectl get servergroup survival -n minecraft"
 	p.sees(group, map[string]string{"PHASE": "Ready", "READY": "2"})
-	page := commands(t, "docs/operations/volume-expansion.md")
-	p.sizes(page[0], "10Gi", "10Gi")
-	for at, follows := range []func(typed string){
-		func(typed string) {
-			p.Expect(typed).To(gomega.MatchRegexp(`standard +<none>|standard +false`), "it says that nothing grows")
-		},
-		func(string) {},
-		func(typed string) {
-			p.Eventually(func() string { return p.types(page[2]) }).Should(gomega.And(
-				gomega.HavePrefix("StorageResizeRefused: "), gomega.ContainSubstring("survival-"), gomega.ContainSubstring("allowVolumeExpansion")), typed)
-			p.sees(group, map[string]string{"PHASE": "Ready", "READY": "2"})
-		},
-		func(string) {
-			p.Eventually(func() string { return p.types(page[2]) }, 4*patience).Should(gomega.HavePrefix("StorageResized: "))
-			p.sizes(page[0], "20Gi", "20Gi")
-		},
-		func(string) { p.sizes(page[0], "50Gi", "20Gi") },
-		func(string) {
-			var claims corev1.PersistentVolumeClaimList
-			p.Expect(p.Client.List(t.Context(), &claims, client.InNamespace(p.namespace))).To(gomega.Succeed())
-			p.Expect(claims.Items).To(gomega.HaveEach(
-				gomega.HaveField("Annotations", gomega.HaveKeyWithValue("resize.example.org/limit", "100Gi"))))
-		},
-	} {
-		follows(p.types(page[at]))
-	}
-	p.Expect(page).To(gomega.HaveLen(6), "every command is typed")
+	page := p.page("docs/operations/volume-expansion.md")
+	showSizes := page.block("kubectl get pvc")
+	p.sizes(showSizes, "10Gi", "10Gi")
+	p.Expect(p.types(showSizes)).To(gomega.MatchRegexp(`standard +<none>|standard +false`), "it says that nothing grows")
+
+	p.types(page.block("patch servergroup"))
+	resize := func() string { return p.types(page.block("StorageResize")) }
+	p.Eventually(resize).Should(gomega.And(
+		gomega.HavePrefix("StorageResizeRefused: "), gomega.ContainSubstring("survival-"), gomega.ContainSubstring("allowVolumeExpansion")))
+	p.sees(group, map[string]string{"PHASE": "Ready", "READY": "2"})
+
+	p.types(page.block("patch storageclass"))
+	p.Eventually(resize, 4*patience).Should(gomega.HavePrefix("StorageResized: "))
+	p.sizes(showSizes, "20Gi", "20Gi")
+
+	p.types(page.block("patch pvc"))
+	p.sizes(showSizes, "50Gi", "20Gi")
+
+	p.types(page.block("annotate pvc"))
+	var claims corev1.PersistentVolumeClaimList
+	p.Expect(p.Client.List(t.Context(), &claims, client.InNamespace(p.namespace))).To(gomega.Succeed())
+	p.Expect(claims.Items).To(gomega.HaveEach(
+		gomega.HaveField("Annotations", gomega.HaveKeyWithValue("resize.example.org/limit", "100Gi"))))
+	page.expectAllUsedInOrder()
+
 	smaller := `kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"storage":{"size":"15Gi"}}}'`
 	_, complaint := p.tries(smaller)
 	p.Expect(complaint).To(gomega.ContainSubstring("size must not shrink"))

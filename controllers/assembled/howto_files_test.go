@@ -28,19 +28,18 @@ func TestTheWayToConfigureFilesWorksAsWritten(t *testing.T) {
 		p.types("kubectl apply -f " + testenv.Path(t, "config/samples/"+sample))
 	}
 	p.sees(getHub, map[string]string{"PHASE": "Ready", "READY": "2"})
-	page := commands(t, "docs/guides/server-files.md")
-	p.Expect(page).To(gomega.HaveLen(8), "every command is typed")
-	p.saves("hub-files.yaml", page[0])
-	p.types(page[1])
-	p.saves("hub-overlay.yaml", page[2])
-	p.types(page[3])
+	page := p.page("docs/guides/server-files.md")
+	p.saves("hub-files.yaml", page.block("kind: ConfigMap"))
+	p.types(page.block("apply -f hub-files.yaml"))
+	p.saves("hub-overlay.yaml", page.block("configOverlay:"))
+	p.types(page.block("--patch-file hub-overlay.yaml"))
 	var overlaid []*corev1.Pod
 	p.Eventually(func() []*corev1.Pod { overlaid = p.overlaid(); return overlaid }, 4*patience).Should(gomega.HaveLen(2))
 
-	data := p.prepares(overlaid[0], map[string]string{"plugins/Shop/config.yml": unindented(page[4])})
+	data := p.prepares(overlaid[0], map[string]string{"plugins/Shop/config.yml": page.block("currency: emerald")})
 	name := overlaid[0].Name
 	for file, want := range map[string]gomega.OmegaMatcher{
-		"plugins/Shop/config.yml": gomega.Equal(unindented(page[5])),
+		"plugins/Shop/config.yml": gomega.Equal(page.block("table: shop_hub")),
 		"plugins/Shop/rules.txt":  gomega.Equal("Be kind.\n"),
 		"server.properties": gomega.And(gomega.ContainSubstring("motd=Hub "+name+"\n"),
 			gomega.ContainSubstring("view-distance=8\n"), gomega.ContainSubstring("online-mode=false\n")),
@@ -50,7 +49,7 @@ func TestTheWayToConfigureFilesWorksAsWritten(t *testing.T) {
 		p.Expect(string(content)).To(want, file)
 	}
 
-	p.types(page[6])
+	p.types(page.block("restartedAt"))
 	p.Eventually(func() []string {
 		var kept []string
 		for _, pod := range p.overlaid() {
@@ -60,7 +59,8 @@ func TestTheWayToConfigureFilesWorksAsWritten(t *testing.T) {
 		}
 		return kept
 	}, 4*patience).Should(gomega.BeEmpty())
-	p.Expect(p.types(page[7])).To(gomega.ContainSubstring("WHY"))
+	p.Expect(p.types(page.block("kubectl get servers"))).To(gomega.ContainSubstring("WHY"))
+	page.expectAllUsedInOrder()
 }
 
 // overlaid are the pods of hub that an overlay is mounted into.
@@ -115,13 +115,4 @@ func (p *person) prepares(pod *corev1.Pod, files map[string]string) string {
 		Variable: func(name string) (string, bool) { value, found := env[name]; return value, found },
 	})).To(gomega.Succeed())
 	return data
-}
-
-// unindented is a block of a list on a page.
-func unindented(block string) string {
-	var lines strings.Builder
-	for line := range strings.Lines(strings.TrimRight(block, " ")) {
-		lines.WriteString(strings.TrimPrefix(line, "   "))
-	}
-	return lines.String()
 }

@@ -46,34 +46,33 @@ func TestTheWayToFindAndRemoveOrphansWorksAsWritten(t *testing.T) {
 	p.awaitsUse("survival-1-data", "False")
 
 	page := readConsole(t, orphansPage)
-	for at, follows := range []func(){
-		func() { // fewer replicas
-			p.Eventually(p.survivors, 2*patience).Should(gomega.Equal([]string{"survival-0"}))
-			p.awaitsUse("survival-1-data", "True")
-			p.Eventually(p.orphanSeries).Should(gomega.Equal(`{group="survival",namespace="minecraft"} 1`))
-		},
-		func() { p.listsForMachines() },
-		func() { // replicas again
-			p.Eventually(p.survivors, 2*patience).Should(gomega.Equal([]string{"survival-0", "survival-1"}))
-			p.Eventually(p.orphanSeries).Should(gomega.Equal(`{group="survival",namespace="minecraft"} 0`))
-		},
-		func() {
-			p.types(page.lines[0])
-			p.Eventually(p.survivors, 2*patience).Should(gomega.Equal([]string{"survival-0"}))
-			p.awaitsUse("survival-1-data", "True")
-		},
-		func() {
-			p.Expect(page.printed[4]).To(gomega.ContainSubstring(page.lines[5]+"\n"), "what is printed is what is typed next")
-		},
-		func() { // the world is gone
-			p.Eventually(p.orphanSeries).Should(gomega.Equal(`{group="survival",namespace="minecraft"} 0`))
-		},
-		func() {},
-	} {
-		page.printed[at] = p.types(page.lines[at])
-		follows()
+	run := func(earlier, name string) string {
+		at := page.use(earlier, name)
+		page.printed[at] = p.types(page.blocks[at])
+		return page.printed[at]
 	}
-	p.Expect(page.lines).To(gomega.HaveLen(7), "every command is typed")
+	const scaleDown, scaleUp, remove = `"replicas":1`, `"replicas":2`, "delete pvc"
+	run("", scaleDown)
+	p.Eventually(p.survivors, 2*patience).Should(gomega.Equal([]string{"survival-0"}))
+	p.awaitsUse("survival-1-data", "True")
+	p.Eventually(p.orphanSeries).Should(gomega.Equal(`{group="survival",namespace="minecraft"} 1`))
+	run(scaleDown, listOrphans)
+	p.listsForMachines()
+
+	run("", scaleUp)
+	p.Eventually(p.survivors, 2*patience).Should(gomega.Equal([]string{"survival-0", "survival-1"}))
+	p.Eventually(p.orphanSeries).Should(gomega.Equal(`{group="survival",namespace="minecraft"} 0`))
+	run(scaleUp, listOrphans)
+
+	p.types(page.block(scaleDown))
+	p.Eventually(p.survivors, 2*patience).Should(gomega.Equal([]string{"survival-0"}))
+	p.awaitsUse("survival-1-data", "True")
+	suggested := run("", "--commands")
+	p.Expect(suggested).To(gomega.ContainSubstring(page.block(remove)+"\n"), "what is printed is what is typed next")
+	run("", remove)
+	p.Eventually(p.orphanSeries).Should(gomega.Equal(`{group="survival",namespace="minecraft"} 0`))
+	run(remove, listOrphans)
+	page.expectAllUsedInOrder()
 	page.compare(t)
 
 	_, complaint := p.tries(listOrphans + " --as anna")
@@ -160,26 +159,26 @@ func (p *person) listsForMachines() {
 	p.Expect(p.types(listOrphans + " -o name")).To(gomega.Equal("persistentvolumeclaim/survival-1-data\n"))
 }
 
-// console is a page with commands after a prompt, and what they print.
+// console is a page with commands after a prompt, and what they print. Its
+// blocks are the commands alone.
 type console struct {
-	page                  string
-	parts                 []string
-	lines, shown, printed []string
+	page
+	parts, shown, printed []string
 }
 
-func readConsole(t *testing.T, page string) *console {
+func readConsole(t *testing.T, path string) *console {
 	t.Helper()
-	content, err := os.ReadFile(testenv.Path(t, page))
+	content, err := os.ReadFile(testenv.Path(t, path))
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &console{page: page, parts: strings.Split(string(content), prompt)}
+	c := &console{page: page{t: t, path: path}, parts: strings.Split(string(content), prompt)}
 	for _, part := range c.parts[1:] {
 		block, _, _ := strings.Cut(part, "```\n")
 		line, shown, _ := strings.Cut(block, "\n")
-		c.lines, c.shown = append(c.lines, line), append(c.shown, shown)
+		c.blocks, c.shown = append(c.blocks, line), append(c.shown, shown)
 	}
-	c.printed = make([]string, len(c.lines))
+	c.printed = make([]string, len(c.blocks))
 	return c
 }
 
@@ -197,15 +196,15 @@ func timeless(text string) string {
 // there.
 func (c *console) compare(t *testing.T) {
 	t.Helper()
-	for i := range c.lines {
+	for i := range c.blocks {
 		if timeless(c.shown[i]) != timeless(c.printed[i]) && !*updateOrphans {
-			t.Errorf("%s: %s prints\n%s\nand the page shows\n%s", c.page, c.lines[i], c.printed[i], c.shown[i])
+			t.Errorf("%s: %s prints\n%s\nand the page shows\n%s", c.path, c.blocks[i], c.printed[i], c.shown[i])
 		}
 		_, after, _ := strings.Cut(c.parts[i+1], "```\n")
-		c.parts[i+1] = c.lines[i] + "\n" + c.printed[i] + "```\n" + after
+		c.parts[i+1] = c.blocks[i] + "\n" + c.printed[i] + "```\n" + after
 	}
 	if *updateOrphans {
-		if err := os.WriteFile(testenv.Path(t, c.page), []byte(strings.Join(c.parts, prompt)), 0o600); err != nil {
+		if err := os.WriteFile(testenv.Path(t, c.path), []byte(strings.Join(c.parts, prompt)), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -226,47 +225,46 @@ func TestTheRunbookOfTheAlertsWorksAsWritten(t *testing.T) {
 	p.Eventually(func() string { return p.series("spawnery_servergroup_consecutive_failures") }).
 		Should(gomega.Equal(`{group="survival",namespace="minecraft",type="Persistent"} 1`), "from the first failure on")
 
-	lines := commands(t, alertsPage)
-	// Nothing here serves logs or metrics of pods: what is typed has to be right.
-	const logs, loginsOfProxies = 4, 9
-	for at, follows := range []func(printed string){
-		func(printed string) { p.Expect(printed).To(gomega.MatchRegexp(`^1 \d{4}-\d\d-\d\dT`)) },
-		func(printed string) {
-			p.Expect(table(printed)).To(gomega.ContainElement(gomega.SatisfyAll(hasCells(map[string]string{"NAME": "survival-1", "PHASE": "Failed"})...)))
-		},
-		func(printed string) { p.Expect(printed).To(gomega.MatchRegexp(`(?m)^Ready=False GameExited: `)) },
-		func(printed string) {
-			p.Expect(printed).To(gomega.And(gomega.ContainSubstring("survival-1-data"), gomega.MatchRegexp(`Status:\s+Failed`)))
-		},
-		func(string) {},
-		func(string) {
-			p.Eventually(func() v1alpha1.ServerPhase { return p.server("survival-1").Status.Phase }, 2*patience).Should(gomega.Equal(v1alpha1.ServerReady))
-			p.Eventually(func() string { return p.series("spawnery_servergroup_consecutive_failures") }).
-				Should(gomega.HaveSuffix(" 0"), "every required ordinal is Ready")
-			p.breaks("survival-1")
-			p.Eventually(func() string { return p.series("spawnery_servergroup_consecutive_failures") }).Should(gomega.HaveSuffix(" 1"))
-		},
-		func(printed string) { p.Expect(printed).To(gomega.Equal("no orphans in namespace minecraft\n")) },
-		func(string) {
-			p.Eventually(func() string { return p.series("spawnery_servergroup_consecutive_failures") }).
-				Should(gomega.HaveSuffix(" 0"), "it starts over")
-		},
-		func(printed string) { p.Expect(printed).To(gomega.Equal("no orphans in namespace minecraft\n")) },
-		func(string) {},
-		func(printed string) {
-			p.Expect(table(printed)).To(gomega.ContainElement(gomega.SatisfyAll(hasCells(map[string]string{"NAME": "survival"})...)))
-		},
-		func(printed string) { p.Expect(printed).To(gomega.MatchRegexp(`\S`)) },
-		func(printed string) { p.Expect(printed).To(gomega.ContainSubstring("MinimumReplicas")) },
-	} {
-		if at == logs || at == loginsOfProxies {
-			_, complaint := p.tries(lines[at])
-			p.Expect(complaint).NotTo(gomega.ContainSubstring("unknown"), "the flags are right")
-			continue
-		}
-		follows(p.types(lines[at]))
-	}
-	p.Expect(lines).To(gomega.HaveLen(13), "every command is typed")
+	page := p.page(alertsPage)
+	p.diagnosesFailedWorld(page)
+
+	failures := func() string { return p.series("spawnery_servergroup_consecutive_failures") }
+	const deleteServer, retry, noOrphans = "delete server", "spawnery.cloud/retry", "no orphans in namespace minecraft\n"
+	p.types(page.block(deleteServer))
+	p.Eventually(func() v1alpha1.ServerPhase { return p.server("survival-1").Status.Phase }, 2*patience).Should(gomega.Equal(v1alpha1.ServerReady))
+	p.Eventually(failures).Should(gomega.HaveSuffix(" 0"), "every required ordinal is Ready")
+	p.breaks("survival-1")
+	p.Eventually(failures).Should(gomega.HaveSuffix(" 1"))
+	p.Expect(p.types(page.blockAfter(deleteServer, listOrphans))).To(gomega.Equal(noOrphans))
+	p.types(page.block(retry))
+	p.Eventually(failures).Should(gomega.HaveSuffix(" 0"), "it starts over")
+	p.Expect(p.types(page.blockAfter(retry, listOrphans))).To(gomega.Equal(noOrphans))
+
+	p.checksFlags(page.block("spawnery_proxy_logins_total"))
+	p.Expect(table(p.types(page.block("get servergroups")))).To(gomega.ContainElement(gomega.HaveKeyWithValue("NAME", "survival")))
+	p.Expect(p.types(page.block("lastDecision"))).To(gomega.MatchRegexp(`\S`))
+	p.Expect(p.types(page.block("describe servergroup"))).To(gomega.ContainSubstring("MinimumReplicas"))
+	page.expectAllUsedInOrder()
+}
+
+// diagnosesFailedWorld runs the runbook's commands that show why survival-1 failed.
+func (p *person) diagnosesFailedWorld(page *page) {
+	p.t.Helper()
+	p.Expect(p.types(page.block("consecutiveFailures"))).To(gomega.MatchRegexp(`^1 \d{4}-\d\d-\d\dT`))
+	p.Expect(table(p.types(page.block("get servers ")))).To(
+		gomega.ContainElement(gomega.SatisfyAll(hasCells(map[string]string{"NAME": "survival-1", "PHASE": "Failed"})...)))
+	p.Expect(p.types(page.block("get server survival-1"))).To(gomega.MatchRegexp(`(?m)^Ready=False GameExited: `))
+	p.Expect(p.types(page.block("describe pod/"))).To(
+		gomega.And(gomega.ContainSubstring("survival-1-data"), gomega.MatchRegexp(`Status:\s+Failed`)))
+	p.checksFlags(page.block("kubectl logs"))
+}
+
+// checksFlags runs a command that needs the logs or metrics of a pod. No kubelet
+// serves them here, so the command may fail, but not for an unknown flag.
+func (p *person) checksFlags(command string) {
+	p.t.Helper()
+	_, complaint := p.tries(command)
+	p.Expect(complaint).NotTo(gomega.ContainSubstring("unknown"), "the flags are right")
 }
 
 // breaks ends the game of a server, as if its world could not be read.

@@ -26,17 +26,16 @@ const (
 	getSurvival  = "kubectl get servergroup survival -n minecraft"
 )
 
-// The commands of the page, in its order.
+// The commands of storagePage, each named by a part of its text.
 const (
-	findClaims = iota
-	compareClaims
-	deleteClaim
-	earlySignal
-	raiseDeadline
-	whoDoesNotServe
-	whyItWaits
-	freeTheName
-	allOfStorage
+	findClaims      = "get pvc -l"
+	compareClaims   = "get pvc,servers"
+	deleteClaim     = "delete pvc"
+	earlySignal     = "consecutiveFailures"
+	raiseDeadline   = "timeoutSeconds"
+	whoDoesNotServe = `@.type=="Available"`
+	whyItWaits      = `@.type=="Accepted"`
+	freeTheName     = "delete pod"
 )
 
 // TestWhatUsersReadOfPersistentStorageHolds does what the users' page on
@@ -46,7 +45,6 @@ func TestWhatUsersReadOfPersistentStorageHolds(t *testing.T) {
 	t.Parallel()
 	p := newPerson(t)
 	p.StartControllers(t, "persistentvolumeclaim-protection-controller")
-	p.Expect(commands(t, storagePage)).To(gomega.HaveLen(allOfStorage), "every command is typed")
 	for _, part := range []struct {
 		name string
 		do   func(*person)
@@ -65,12 +63,13 @@ func TestWhatUsersReadOfPersistentStorageHolds(t *testing.T) {
 			t.Fatalf("%s: it did not", part.name)
 		}
 	}
+	p.page(storagePage).expectAllUsed()
 }
 
 // reads types a command of the page.
-func (p *person) reads(command int) string {
+func (p *person) reads(command string) string {
 	p.t.Helper()
-	return p.types(commands(p.t, storagePage)[command])
+	return p.types(p.page(storagePage).block(command))
 }
 
 // worldsOf is a group without anything that has a default.
@@ -230,8 +229,7 @@ func (p *person) outOfService() []string {
 // deadNodeIsFreed has a node whose kubelet is gone. A pod there is deleted, as
 // the cluster does after a while, with a grace of one second to save time.
 func deadNodeIsFreed(p *person) {
-	how := commands(p.t, deadNodePage)
-	p.Expect(how).To(gomega.HaveLen(4), "every command is typed")
+	how := p.page(deadNodePage)
 	before := p.server("survival-0").UID
 	p.strand(true)
 	p.types("kubectl delete pod survival-0 -n minecraft --grace-period=1 --wait=false")
@@ -239,18 +237,19 @@ func deadNodeIsFreed(p *person) {
 		g.Expect(p.server("survival-0").UID).NotTo(gomega.Or(gomega.Equal(before), gomega.BeEmpty()))
 		g.Expect(p.reads(whyItWaits)).To(gomega.HavePrefix(`PodNameTerminating: pod survival-0 is still terminating on node "` + nodeName + `".`))
 	}, 3*patience).Should(gomega.Succeed(), "30 s after its grace nobody waits for it any more")
-	p.Expect(p.types(how[0])).To(gomega.Equal(p.reads(whyItWaits)))
+	p.Expect(p.types(how.block(whyItWaits))).To(gomega.Equal(p.reads(whyItWaits)))
 	p.Consistently(func(g gomega.Gomega) {
 		state := p.types(`kubectl get server survival-0 -n minecraft -o jsonpath='{.status.phase}{.status.startedAt}{.status.failedAt}'`)
 		g.Expect(state).To(gomega.Equal("Pending"), "neither a failure nor a running clock")
 		g.Expect(p.reads(earlySignal)).To(gomega.HavePrefix("0 "))
 	}, 6*time.Second, time.Second).Should(gomega.Succeed())
-	p.Expect(p.types(how[1])).To(gomega.ContainSubstring(nodeName))
-	p.Expect(p.reads(whyItWaits)).To(gomega.ContainSubstring(strings.TrimSpace(commands(p.t, storagePage)[freeTheName])), "the message says what is typed")
-	p.Expect(strings.TrimSpace(how[2])).To(gomega.Equal(strings.TrimSpace(commands(p.t, storagePage)[freeTheName])))
-	_, _ = p.tries(how[2]) // kubectl warns of what the page warns of
+	p.Expect(p.types(how.block("get volumeattachments"))).To(gomega.ContainSubstring(nodeName))
+	p.Expect(p.reads(whyItWaits)).To(gomega.ContainSubstring(strings.TrimSpace(p.page(storagePage).block(freeTheName))), "the message says what is typed")
+	p.Expect(strings.TrimSpace(how.block(freeTheName))).To(gomega.Equal(strings.TrimSpace(p.page(storagePage).block(freeTheName))))
+	_, _ = p.tries(how.block(freeTheName)) // kubectl warns of what the page warns of
 	p.strand(false)
-	p.Expect(p.types(how[3])).To(gomega.ContainSubstring("condition met"))
+	p.Expect(p.types(how.block("kubectl wait"))).To(gomega.ContainSubstring("condition met"))
+	how.expectAllUsedInOrder()
 	p.allServe("3")
 }
 
@@ -290,23 +289,23 @@ func TestTheWayToRecoverAStalledWorldWorksAsWritten(t *testing.T) {
 	p.Eventually(func() string { return p.says("Degraded") }).Should(gomega.HavePrefix("True CrashLoopBackoff 6 attempts in a row failed"))
 	p.Expect(p.says("BackingOff")).To(gomega.HavePrefix("False GaveUp"))
 
-	how := commands(t, stalledPage)
-	p.Expect(how).To(gomega.HaveLen(6), "every command is typed")
-	p.Expect(p.types(how[0])).To(gomega.Equal("6 " + failures[5].Format(time.RFC3339) + "\n"))
-	p.Expect(p.types(how[1])).To(gomega.HavePrefix("ready: 0, the floor is 1; survival-0 failed at " + failures[5].Format(time.RFC3339)))
-	p.Expect(p.types(how[2])).To(gomega.And(gomega.HavePrefix("StartupTimeout: It did not become Ready within 5m0s"),
+	how := p.page(stalledPage)
+	p.Expect(p.types(how.block(earlySignal))).To(gomega.Equal("6 " + failures[5].Format(time.RFC3339) + "\n"))
+	p.Expect(p.types(how.block(whoDoesNotServe))).To(gomega.HavePrefix("ready: 0, the floor is 1; survival-0 failed at " + failures[5].Format(time.RFC3339)))
+	p.Expect(p.types(how.block("describe pvc"))).To(gomega.And(gomega.HavePrefix("StartupTimeout: It did not become Ready within 5m0s"),
 		gomega.ContainSubstring("survival-0-data")))
 	claim := p.claim("survival-0-data")
 	p.later(3600 * time.Second)
 	p.Eventually(func() []v1alpha1.Server { return p.servers() }).Should(gomega.BeEmpty(), "one retention later its ordinal is empty")
-	p.Eventually(func() string { return p.types(how[1]) }).Should(gomega.ContainSubstring("ordinal 0 waits since starts have failed too often"))
+	p.Eventually(func() string { return p.types(how.block(whoDoesNotServe)) }).Should(gomega.ContainSubstring("ordinal 0 waits since starts have failed too often"))
 	p.hold(false)
 	p.later(24 * time.Hour)
 	p.Consistently(func() []v1alpha1.Server { return p.servers() }, 3*time.Second, glance).Should(gomega.BeEmpty(), "it waits for a person")
-	p.types(how[3])
+	p.types(how.block("spawnery.cloud/retry"))
 	p.Eventually(func() []v1alpha1.Server { return p.servers() }).Should(gomega.HaveLen(1))
-	p.types(how[4])
-	p.Expect(p.types(how[5])).To(gomega.ContainSubstring("condition met"))
+	p.types(how.block("delete server"))
+	p.Expect(p.types(how.block("kubectl wait"))).To(gomega.ContainSubstring("condition met"))
+	how.expectAllUsedInOrder()
 	p.Expect(p.claim("survival-0-data").UID).To(gomega.Equal(claim.UID))
 	p.Expect(p.reads(earlySignal)).To(gomega.Equal("0 " + failures[5].Format(time.RFC3339)))
 }

@@ -22,6 +22,7 @@ type person struct {
 	*world
 	folder string
 	env    []string
+	pages  map[string]*page
 }
 
 // newPerson stands before a cluster with the namespace minecraft and a manager.
@@ -36,7 +37,7 @@ func newPersonBefore(t *testing.T, setUp func(*world)) *person {
 	if _, err := os.Stat(filepath.Join(assets, "kubectl")); err != nil {
 		t.Fatalf("no kubectl in %s: run make kube-api-binaries", assets)
 	}
-	return &person{world: w, folder: t.TempDir(), env: append(os.Environ(),
+	return &person{world: w, folder: t.TempDir(), pages: map[string]*page{}, env: append(os.Environ(),
 		"KUBECONFIG="+testenv.Kubeconfig(t, w.Config), "PATH="+assets+string(os.PathListSeparator)+os.Getenv("PATH"))}
 }
 
