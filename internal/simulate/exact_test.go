@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/routing"
 )
 
@@ -78,8 +79,8 @@ func journalOf(s *Scenario) (*journal, *Ledger) {
 	return j, w.account(s.Start, time.Hour)
 }
 
-// Each seed runs with its faults and edits, and again without them, as kubectl
-// spawnery simulate would run it. The second run is often at its ceiling.
+// Each seed runs with its faults and edits, and twice without them: with a low
+// ceiling, and with many small servers that are consolidated.
 func TestSkippingSteadyPassesChangesNothing(t *testing.T) {
 	for seed := uint64(1); seed <= max(1, *allSeeds/3); seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -88,7 +89,11 @@ func TestSkippingSteadyPassesChangesNothing(t *testing.T) {
 			s.End = s.Start.Add(2 * 24 * time.Hour)
 			compareSkipping(t, *s)
 			s.Turns, s.Pace, s.Strategy = nil, Swift(), routing.Strategy(seed%2)
-			s.Groups[0].Spec.Scaling.MaxReplicas = max(2, s.Groups[0].Spec.Scaling.MaxReplicas/2)
+			scaling := &s.Groups[0].Spec.Scaling
+			scaling.MaxReplicas = max(2, scaling.MaxReplicas/2)
+			compareSkipping(t, *s)
+			s.Groups[0].Spec = ephemeral(12, 1, 30, 6)
+			scaling.Consolidation, s.Strategy = v1alpha1.ConsolidationEnabled, routing.Spread
 			compareSkipping(t, *s)
 		})
 	}

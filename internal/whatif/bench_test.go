@@ -25,7 +25,7 @@ func weekByMinutes(peak int) *Trace {
 }
 
 // BenchmarkWeek answers a question as the command does, with the whole table of
-// other settings. With -cpu 1 its time is CPU time.
+// other settings. With -cpu 1 on an idle machine its time is CPU time.
 func BenchmarkWeek(b *testing.B) {
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	// The sample has 40 seats a server, so 400 players do not fit on 8 servers.
