@@ -46,7 +46,7 @@ test: ## Everything that needs no real node, and the bundle.
 		--lane idle:kube-api-binaries \
 		--then \
 		--lane test-peers test-java test-compat test-env test-worlds \
-		--lane idle:{lint,lint-scripts,olm-tools,verify,bundle-validate,scorecard-local,catalog,operatorhub,test-released,image-check} \
+		--lane idle:{lint,lint-scripts,olm-tools,verify,test-new-kind,bundle-validate,scorecard-local,catalog,operatorhub,test-released,image-check} \
 			test-soak test-olm
 
 .PHONY: verify
@@ -138,6 +138,14 @@ manifests: tools ## Generate CRDs and roles.
 .PHONY: docs
 docs: tools ## Generate the reference in docs/reference.
 	@hack/generate.sh docs
+
+.PHONY: new-kind
+new-kind: tools protoc olm-tools ## Add a kind with its controller, CRD and sample (KIND=Backup).
+	@BIN=$(BIN) hack/new-kind.sh "$${KIND:-}"
+
+.PHONY: test-new-kind
+test-new-kind: tools protoc olm-tools ## Add a kind to a copy of the tree, and check the result.
+	@hack/run-tests.sh newkind
 
 ##@ Build and run
 

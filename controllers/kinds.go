@@ -99,6 +99,8 @@ func (s *setup) addProxyGroup() error {
 	}).SetupWithManager(s.mgr, s.news.of(sessions.ProxyGroup))
 }
 
+// +kubebuilder:scaffold:controllers
+
 // addAsks adds who carries out what plugins, and staff in the game, ask for.
 func (s *setup) addAsks() error {
 	err := s.mgr.Add(&asks.Office{

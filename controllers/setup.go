@@ -66,7 +66,11 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) error {
 			Clock:     o.Clock,
 		}),
 	}
-	return errors.Join(s.addChannel(), s.addNetwork(), s.addServerGroup(), s.addServer(), s.addProxyGroup(), s.addAsks(), s.addSweeps(), s.addMetrics(ctx))
+	return errors.Join(
+		s.addChannel(), s.addNetwork(), s.addServerGroup(), s.addServer(), s.addProxyGroup(),
+		// +kubebuilder:scaffold:builder
+		s.addAsks(), s.addSweeps(), s.addMetrics(ctx),
+	)
 }
 
 // address is where the packets of a pod that dials the manager go.

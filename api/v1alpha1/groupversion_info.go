@@ -41,6 +41,7 @@ func addKnownTypes(scheme *runtime.Scheme) error {
 		&ServerGroup{}, &ServerGroupList{},
 		&Server{}, &ServerList{},
 		&ScaleBoost{}, &ScaleBoostList{},
+		// +kubebuilder:scaffold:scheme
 	)
 	metav1.AddToGroupVersion(scheme, GroupVersion)
 	return nil

@@ -5,3 +5,4 @@ resources:
 - bases/spawnery.cloud_servergroups.yaml
 - bases/spawnery.cloud_servers.yaml
 - bases/spawnery.cloud_scaleboosts.yaml
+# +kubebuilder:scaffold:crdkustomizeresource

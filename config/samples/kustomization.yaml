@@ -6,3 +6,4 @@ resources:
 - servergroup_survival.yaml
 - scaleboost.yaml
 - scaleboost_exact.yaml
+# +kubebuilder:scaffold:manifestskustomizesamples
