@@ -29,7 +29,7 @@ var stepBlock = regexp.MustCompile("(?s)\n   ```(\n.*?\n)   ```\n")
 // steps returns the code blocks of the numbered list under a heading.
 func steps(t testing.TB, heading string) []string {
 	t.Helper()
-	content, err := os.ReadFile(testenv.Path(t, "docs/how-to/install-olm.md"))
+	content, err := os.ReadFile(testenv.Path(t, "docs/getting-started/install-olm.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
