@@ -2,6 +2,9 @@ module github.com/spawnery/spawnery-operator/tools
 
 go 1.26.0
 
+// One of the npm packages of ESLint contains Go source.
+ignore ./eslint
+
 tool (
 	github.com/elastic/crd-ref-docs
 	github.com/spawnery/spawnery-operator/tools/lint
