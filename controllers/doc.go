@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package controllers is the only code that talks to the API server. Each kind
-// has a package of its own below this one, with the markers of what it may do;
-// the markers here are what the manager itself may do.
+// Package controllers sets up the manager's reconcilers. Each kind has a package
+// below this one, with the RBAC markers of its reconciler. The markers here grant
+// what the manager itself needs.
 //
 // +kubebuilder:rbac:groups=authentication.k8s.io,resources=tokenreviews,verbs=create
 //
