@@ -3,4 +3,11 @@
 #
 # Starts the server that the variable GAME names: Lobby or Sumo. With exec, Java
 # receives the container's SIGTERM.
-exec java -XX:MaxRAMPercentage=60 -cp '/app/*' "cloud.spawnery.examples.${GAME:-Lobby}"
+case ${GAME:=Lobby} in
+Lobby | Sumo) ;;
+*)
+	echo "GAME is \"$GAME\". Set it to Lobby or Sumo." >&2
+	exit 1
+	;;
+esac
+exec java -XX:MaxRAMPercentage=60 -cp '/app/*' "cloud.spawnery.examples.$GAME"

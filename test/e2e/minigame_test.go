@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -26,7 +27,8 @@ func TestAMinigameSetsItsSeatsAndTheNextServerIsOrderedBeforeItsRoundStarts(t *t
 	crowd.Version = stage.MinestomVersion
 	lobby, first := startMinestomExamples(t)
 
-	joinGroup(t, crowd, "Rita", minestomLobby)
+	_, err := crowd.JoinUntilOn(t.Context(), soon, "Rita", minestomLobby)
+	must(t, err)
 	nora, err := crowd.JoinPeer(t.Context(), soon, "Nora")
 	must(t, err)
 	rita := crowd.Bot("Rita")
@@ -61,15 +63,39 @@ func TestAMinigameSetsItsSeatsAndTheNextServerIsOrderedBeforeItsRoundStarts(t *t
 	if failures := ptr.Deref(group.Status.ConsecutiveFailures, 0); failures != 0 {
 		t.Errorf("the end of the round counts as %d failed starts", failures)
 	}
+
+	playersMeetOnOneOfTwoServers(t, crowd, nora)
+	crowd.Leave()
 }
 
-// startMinestomExamples applies the examples' manifest. It returns a lobby, and
+// playersMeetOnOneOfTwoServers checks that two empty servers do not split the players of a round.
+func playersMeetOnOneOfTwoServers(t *testing.T, crowd *stage.Crowd, nora *stage.Peer) {
+	t.Helper()
+	patchGroup(t, sumo, `{"spec":{"scaling":{"minReplicas":2}}}`)
+	games, err := cluster.AwaitSize(t.Context(), sumo, 2, soon)
+	must(t, err)
+	must(t, crowd.JoinBots(t.Context(), soon, "Otto"))
+	_, err = nora.Ask(t.Context(), "play", soon, func(line string) bool { return line == "Waiting for players: 1 of 2." })
+	must(t, err)
+	must(t, crowd.Bot("Otto").Command("play"))
+	must(t, crowd.AwaitOn(t.Context(), soon, []string{"Nora", "Otto"}, games))
+	if crowd.Where("Nora") != crowd.Where("Otto") {
+		t.Errorf("the players wait for each other on different servers: %s", crowd)
+	}
+}
+
+// startMinestomExamples applies the examples' manifests. It returns a lobby, and
 // the minigame's only server once that has set its seats.
 func startMinestomExamples(t *testing.T) (string, string) {
 	t.Helper()
 	deleteGroupsAtEnd(t, minestomLobby, sumo)
 	_, err := cluster.Kubectl(t.Context(), "", "apply", "-f", filepath.Join(root, "examples/minestom/groups.yaml"))
 	must(t, err)
+	routed = true
+	t.Cleanup(func() { patchProxies(t, edge, `{"spec":{"routing":{"fallbackGroups":["`+hub+`"],"strategy":null}}}`) })
+	routing, err := os.ReadFile(filepath.Join(root, "examples/minestom/routing.yaml"))
+	must(t, err)
+	patchProxies(t, edge, string(routing))
 	// A new group may start one server too many, and the lobby would keep it for five minutes.
 	patchGroup(t, minestomLobby, `{"spec":{"scaling":{"maxReplicas":1}}}`)
 	lobbies, err := cluster.AwaitSize(t.Context(), minestomLobby, 1, soon)

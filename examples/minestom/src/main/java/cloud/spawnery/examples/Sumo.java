@@ -58,11 +58,21 @@ public final class Sumo {
         Sumo game = new Sumo(server.world());
         game.buildPlatform();
         game.listen();
-        // The server is full at this many players, so its group orders the next one
-        // during the countdown. Seats beyond these, up to maxPlayers, are for spectators.
-        Spawnery.api().playableSlots(game.seats).join();
+        game.setSeats();
         GameServer.everySecond(game::advance);
         server.start();
+    }
+
+    /**
+     * The server is full at this many players, so its group orders the next one during
+     * the countdown. Seats beyond these, up to maxPlayers, are for spectators.
+     */
+    private void setSeats() {
+        int granted = Spawnery.api().playableSlots(seats).join().playableSlots();
+        if (granted < seats) {
+            throw new IllegalArgumentException(
+                    "ROUND_PLAYERS is %d, but the server has %d seats. Raise maxPlayers of its group.".formatted(seats, granted));
+        }
     }
 
     private void buildPlatform() {
@@ -78,6 +88,8 @@ public final class Sumo {
                 .addListener(PlayerSpawnEvent.class, event -> {
                     if (phase == Phase.FIGHT || phase == Phase.OVER) {
                         event.getPlayer().setGameMode(GameMode.SPECTATOR);
+                    } else if (world.getPlayers().size() < seats) {
+                        announce("Waiting for players: %d of %d.".formatted(world.getPlayers().size(), seats));
                     }
                 })
                 .addListener(PlayerMoveEvent.class, event -> {
