@@ -175,7 +175,7 @@ metadata:
             },
             "resources": {
               "limits": {
-                "memory": "3Gi"
+                "memory": "4Gi"
               }
             },
             "scaling": {
@@ -260,7 +260,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.2.0
-    createdAt: "2026-12-25T21:29:05Z"
+    createdAt: "2026-12-25T22:06:43Z"
     description: 'Runs Minecraft networks: proxies, lobbies that grow with their players,
       and worlds that nothing deletes.'
     features.operators.openshift.io/disconnected: "false"

@@ -17,7 +17,7 @@ spec:
     acceptEula: true # You accept the Minecraft EULA: https://aka.ms/MinecraftEULA
   resources:
     limits:
-      memory: 3Gi
+      memory: 4Gi
   maxPlayers: 40
   scaling:
     minReplicas: 1

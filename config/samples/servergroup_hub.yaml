@@ -16,7 +16,7 @@ spec:
     acceptEula: true # You accept the Minecraft EULA: https://aka.ms/MinecraftEULA
   resources:
     limits:
-      memory: 3Gi
+      memory: 4Gi
   # The first start pulls the image, downloads Paper and generates a world.
   startupDeadlineSeconds: 600
   maxPlayers: 50
