@@ -29,7 +29,7 @@ func TestEveryLinkLeadsToAFileAndAHeading(t *testing.T) {
 		t.Fatalf("listing the pages with git: %v", err)
 	}
 	checked := 0
-	for _, name := range strings.Fields(string(list)) {
+	for name := range strings.FieldsSeq(string(list)) {
 		page := filepath.Join(root, name)
 		for _, match := range link.FindAllStringSubmatch(codeSpan.ReplaceAllString(prose(t, page), ""), -1) {
 			checked++
