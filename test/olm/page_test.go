@@ -18,7 +18,7 @@ import (
 
 // Headings of the page whose steps the test follows.
 const (
-	installing = "# Install by the Operator Lifecycle Manager"
+	installing = "# Install with the Operator Lifecycle Manager (OLM)"
 	recovering = "## When a version does not come up"
 	removing   = "## Removing it"
 )
