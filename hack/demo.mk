@@ -41,5 +41,5 @@ endif
 ##@ End-to-end tests
 
 .PHONY: e2e
-e2e: cluster-tool test-images ## Run the end-to-end tests on a new cluster (RUN=proxy, persistent, sizing, agent, content or a regexp; KEEP=1 keeps the cluster).
+e2e: cluster-tool test-images ## Run the end-to-end tests on a new cluster (RUN=proxy, persistent, sizing, agent, content, slow or a regexp; KEEP=1 keeps the cluster).
 	@BIN=$(BIN) RUN='$(RUN)' SAVE='$(SAVE)' KEEP='$(KEEP)' hack/e2e.sh

@@ -5,7 +5,8 @@
 # `make cluster`, and leaves go test's report in bin/reports.
 #
 #   RUN=name     only the specs with a label: proxy (or network), persistent, sizing, agent, content
-#   RUN=regexp   only the specs whose texts match
+#   RUN=slow     only the slow specs, which are skipped without RUN and with any other label
+#   RUN=regexp   only the specs whose texts match, including slow ones
 #   SAVE=100s    how long the save takes that must not be cut short; 50s if unset
 #   KEEP=1       leave the cluster up; the next run goes on with it
 set -euo pipefail

@@ -59,6 +59,10 @@ const (
 // label is selected.
 const auditLabel = "audit"
 
+// slowLabel marks the specs that take too long for every run. They run only if this label or a
+// regular expression selects them.
+const slowLabel = "slow"
+
 // Ginkgo shuffles top-level containers that have the same priority. The specs share one cluster,
 // so these priorities give them a reproducible order. A container without a priority runs first.
 // The removal of the operator and the audit checks must stay last.
@@ -99,9 +103,14 @@ func TestE2E(t *testing.T) {
 	}
 	slices.Sort(labels)
 
-	if slices.Contains(labels, *selection) {
-		config.LabelFilter = *selection + " || " + auditLabel
-	} else if *selection != "" {
+	switch {
+	case *selection == "":
+		config.LabelFilter = "!" + slowLabel
+	case *selection == slowLabel:
+		config.LabelFilter = slowLabel + " || " + auditLabel
+	case slices.Contains(labels, *selection):
+		config.LabelFilter = "(" + *selection + " && !" + slowLabel + ") || " + auditLabel
+	default:
 		if _, err := regexp.Compile(*selection); err != nil {
 			t.Fatalf("RUN=%s is neither a label nor a regular expression: %v", *selection, err)
 		}
