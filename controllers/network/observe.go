@@ -32,7 +32,7 @@ type observation struct {
 	servers      []observedServer
 	// players is the number of players on the Network's proxies.
 	players int32
-	// claims are the names of the Network's PersistentVolumeClaims.
+	// claims are the names of the namespace's PersistentVolumeClaims that the operator manages.
 	claims []string
 	// volumesOverdue is true if a pod has waited for its volumes for longer than volumeWaitTimeout.
 	volumesOverdue bool
@@ -86,14 +86,16 @@ func (r *Reconciler) observeMembers(ctx context.Context, network *v1alpha1.Netwo
 }
 
 func (r *Reconciler) observePods(ctx context.Context, network *v1alpha1.Network, observed *observation) error {
-	ofNetwork := client.MatchingLabels{podspec.LabelNetwork: network.Name}
+	// A server mounts any claim that has the right name and LabelManagedBy. LabelNetwork may be
+	// missing, or may name an earlier Network of this namespace.
 	var claims corev1.PersistentVolumeClaimList
-	if err := r.Client.List(ctx, &claims, client.InNamespace(network.Namespace), ofNetwork); err != nil {
+	if err := r.Client.List(ctx, &claims, client.InNamespace(network.Namespace), client.MatchingLabels(podspec.ManagedLabels())); err != nil {
 		return fmt.Errorf("list claims: %w", err)
 	}
 	for i := range claims.Items {
 		observed.claims = append(observed.claims, claims.Items[i].Name)
 	}
+	ofNetwork := client.MatchingLabels{podspec.LabelNetwork: network.Name}
 	var pods corev1.PodList
 	if err := r.Client.List(ctx, &pods, client.InNamespace(network.Namespace), ofNetwork); err != nil {
 		return fmt.Errorf("list pods: %w", err)

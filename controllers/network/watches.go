@@ -38,7 +38,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(networkOf), builder.WithPredicates(predicate.Or(kube.SpecChanged(), directoryEntryChanged()))).
 		Watches(&v1alpha1.ProxyGroup{}, handler.EnqueueRequestsFromMapFunc(networkOf), builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.Server{}, handler.EnqueueRequestsFromMapFunc(networkOf)).
-		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(networkOfLabel)).
+		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(r.networksInNamespace)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(networkOfLabel), builder.WithPredicates(kube.PodProgressed())).
 		WatchesRawSource(wakes).
 		WithOptions(controller.Options{
@@ -63,7 +63,7 @@ func directoryEntryChanged() predicate.Predicate {
 }
 
 // networksInNamespace enqueues all Networks of a namespace, so that a second Network is accepted as
-// soon as the first is deleted.
+// soon as the first is deleted. It also maps claims, which need not name their Network.
 func (r *Reconciler) networksInNamespace(ctx context.Context, changed client.Object) []reconcile.Request {
 	var networks v1alpha1.NetworkList
 	if err := r.Client.List(ctx, &networks, client.InNamespace(changed.GetNamespace())); err != nil {
