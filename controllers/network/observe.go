@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
@@ -103,7 +104,7 @@ func (r *Reconciler) observePods(ctx context.Context, network *v1alpha1.Network,
 	ready := map[types.UID]bool{}
 	for i := range pods.Items {
 		pod := &pods.Items[i]
-		ready[pod.UID] = hasCondition(pod, corev1.PodReady) && pod.DeletionTimestamp == nil
+		ready[pod.UID] = podstatus.Available(pod)
 		if !waitsForVolumes(pod) {
 			continue
 		}
@@ -136,11 +137,5 @@ func (r *Reconciler) observeAgents(observed *observation, ready map[types.UID]bo
 // its image.
 func waitsForVolumes(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodPending && pod.DeletionTimestamp == nil &&
-		pod.Spec.NodeName != "" && !hasCondition(pod, corev1.PodReadyToStartContainers)
-}
-
-func hasCondition(pod *corev1.Pod, kind corev1.PodConditionType) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == kind && c.Status == corev1.ConditionTrue
-	})
+		pod.Spec.NodeName != "" && !podstatus.IsTrue(pod, corev1.PodReadyToStartContainers)
 }

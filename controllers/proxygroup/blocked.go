@@ -8,6 +8,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
 )
@@ -17,7 +18,7 @@ import (
 func findStartProblem(observed observation) causes.Cause {
 	var recheck time.Time
 	for _, pod := range observed.pods {
-		if isReady(pod.Pod) || pod.reason == outdatedSpec || observed.proxyOf(pod).state != stateServing {
+		if podstatus.Available(pod.Pod) || pod.reason == outdatedSpec || observed.proxyOf(pod).state != stateServing {
 			continue
 		}
 		cause := causes.OfProxy(pod.Pod, observed.now)

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
@@ -33,7 +34,7 @@ type failure struct{ reason, message string }
 // firstFailure returns the failure of the first proxy in stateServing that cannot start, or nil.
 func firstFailure(observed observation) *failure {
 	for _, pod := range observed.pods {
-		if isReady(pod.Pod) || observed.proxyOf(pod).state != stateServing {
+		if podstatus.Available(pod.Pod) || observed.proxyOf(pod).state != stateServing {
 			continue
 		}
 		if failed := failureOf(pod.Pod); failed != nil {

@@ -8,6 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
@@ -16,7 +17,7 @@ import (
 // until one new proxy is ready.
 func reportHealth(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation) {
 	hasOld := slices.ContainsFunc(observed.pods, func(pod observedPod) bool { return pod.reason == outdatedSpec })
-	hasNew := slices.ContainsFunc(observed.pods, func(pod observedPod) bool { return pod.reason != outdatedSpec && isReady(pod.Pod) })
+	hasNew := slices.ContainsFunc(observed.pods, func(pod observedPod) bool { return pod.reason != outdatedSpec && podstatus.Available(pod.Pod) })
 	conditions.SummarizeGroup(status.GroupProgress{
 		SpecIsNew: ptr.Deref(group.Status.ObservedGeneration, 0) != group.Generation, AwaitsRollout: hasOld && !hasNew,
 	})

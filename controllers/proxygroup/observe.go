@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
@@ -198,7 +199,7 @@ func (o observation) groupState(group *v1alpha1.ProxyGroup) groupState {
 func (o observation) proxyOf(pod observedPod) proxy {
 	member := proxy{
 		name: pod.Name, reason: pod.reason, players: playersOn(pod), createdAt: pod.CreationTimestamp.Time,
-		available: isReady(pod.Pod) && pod.state.Freshness == sessions.Fresh && pod.state.HasDirectory,
+		available: podstatus.Available(pod.Pod) && pod.state.Freshness == sessions.Fresh && pod.state.HasDirectory,
 	}
 	member.unschedulableSince, member.schedulerMessage = unschedulable(pod.Pod)
 	_, deleted := o.pending.Deletes[pod.UID]
@@ -238,19 +239,9 @@ func started(pod *corev1.Pod) bool {
 
 // unschedulable returns the time at which a pod became unschedulable, and the scheduler's message.
 func unschedulable(pod *corev1.Pod) (time.Time, string) {
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodScheduled && condition.Reason == corev1.PodReasonUnschedulable {
-			return condition.LastTransitionTime.Time, strings.ToValidUTF8(condition.Message[:min(len(condition.Message), maxSchedulerMessage)], "")
-		}
+	condition := podstatus.Condition(pod, corev1.PodScheduled)
+	if condition.Reason != corev1.PodReasonUnschedulable {
+		return time.Time{}, ""
 	}
-	return time.Time{}, ""
-}
-
-func isReady(pod *corev1.Pod) bool {
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodReady {
-			return condition.Status == corev1.ConditionTrue && pod.DeletionTimestamp == nil
-		}
-	}
-	return false
+	return condition.LastTransitionTime.Time, strings.ToValidUTF8(condition.Message[:min(len(condition.Message), maxSchedulerMessage)], "")
 }

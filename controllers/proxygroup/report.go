@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
@@ -196,7 +197,7 @@ func (o observation) listOnNodes(kind nodeState) string {
 func readyPods(observed observation) []*corev1.Pod {
 	var ready []*corev1.Pod
 	for _, pod := range observed.pods {
-		if isReady(pod.Pod) {
+		if podstatus.Available(pod.Pod) {
 			ready = append(ready, pod.Pod)
 		}
 	}
@@ -210,7 +211,7 @@ func connectedPlayers(observed observation, before int32) int32 {
 	incomplete := false
 	for _, pod := range observed.pods {
 		players += int32(pod.state.Players)
-		incomplete = incomplete || (isReady(pod.Pod) && pod.state.Freshness == sessions.Unknown)
+		incomplete = incomplete || (podstatus.Available(pod.Pod) && pod.state.Freshness == sessions.Unknown)
 	}
 	if incomplete {
 		return max(players, before)

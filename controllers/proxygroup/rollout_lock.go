@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -98,7 +99,7 @@ func (r *Reconciler) isRollingOut(ctx context.Context, group *v1alpha1.ProxyGrou
 		case pod.DeletionTimestamp != nil || !kube.OwnedBy(pod, group.UID):
 		case pod.Annotations[podspec.AnnotationWithdrawnAt] != "":
 			return true, nil
-		case isReady(pod) || now.Before(pod.CreationTimestamp.Add(startupTimeout)):
+		case podstatus.Available(pod) || now.Before(pod.CreationTimestamp.Add(startupTimeout)):
 			count++
 		}
 	}

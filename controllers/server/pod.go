@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -37,7 +38,7 @@ type roundInfo struct {
 // podState returns the state of the Server's pod, with details for the status. It checks the
 // containers, because the pod's phase stays Running until the agent has stopped too.
 func podState(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
-	if evicted(pod) {
+	if pod.Status.Phase == corev1.PodFailed && podstatus.IsTrue(pod, corev1.DisruptionTarget) {
 		return phase.PodEvicted, ""
 	}
 	if pod.DeletionTimestamp != nil {
@@ -54,25 +55,12 @@ func podState(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
 	}
 	game, ok := containerStatus(pod.Status.ContainerStatuses, podspec.ContainerServer)
 	switch {
-	case podReady(pod):
+	case podstatus.IsTrue(pod, corev1.PodReady):
 		return phase.PodReady, ""
 	case ok && game.State.Running != nil:
 		return phase.PodRunning, ""
 	}
 	return phase.PodWaiting, waitingMessage(pod)
-}
-
-func evicted(pod *corev1.Pod) bool {
-	return pod.Status.Phase == corev1.PodFailed && slices.ContainsFunc(pod.Status.Conditions,
-		func(c corev1.PodCondition) bool {
-			return c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue
-		})
-}
-
-func podReady(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }
 
 func containerStatus(statuses []corev1.ContainerStatus, name string) (corev1.ContainerStatus, bool) {
@@ -150,10 +138,8 @@ func finalTermination(pod *corev1.Pod, status corev1.ContainerStatus) *corev1.Co
 
 // waitingMessage returns the first message that explains why a pod is not running yet.
 func waitingMessage(pod *corev1.Pod) string {
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionFalse {
-			return condition.Message
-		}
+	if scheduled := podstatus.Condition(pod, corev1.PodScheduled); scheduled.Status == corev1.ConditionFalse {
+		return scheduled.Message
 	}
 	for _, status := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		if waiting := status.State.Waiting; waiting != nil && waiting.Message != "" {
@@ -169,10 +155,7 @@ func waitingMessage(pod *corev1.Pod) string {
 // a world is not shared in this way.
 func volumeHint(pod *corev1.Pod) string {
 	claims := podspec.LayerClaims(pod)
-	unready := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionFalse
-	})
-	if len(claims) == 0 || !unready {
+	if len(claims) == 0 || podstatus.Condition(pod, corev1.PodReadyToStartContainers).Status != corev1.ConditionFalse {
 		return ""
 	}
 	return fmt.Sprintf("node %s has not mounted the pod's volumes yet. server.template uses %s, and a ReadWriteOnce claim "+

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
@@ -89,13 +90,8 @@ func reportBlocked(conditions *status.Conditions, group *v1alpha1.ServerGroup, o
 // condition depends on the status of such a pod, which can change without a change in its Server.
 func groupForWaitingPod(_ context.Context, object client.Object) []reconcile.Request {
 	pod, ok := object.(*corev1.Pod)
-	if !ok || pod.Labels[podspec.LabelRole] != string(podspec.RoleServer) {
+	if !ok || pod.Labels[podspec.LabelRole] != string(podspec.RoleServer) || podstatus.IsTrue(pod, corev1.PodReady) {
 		return nil
-	}
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodReady && condition.Status == corev1.ConditionTrue {
-			return nil
-		}
 	}
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[podspec.LabelGroup]}}}
 }

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 )
 
 // SpecChanged accepts updates that change the spec or the annotations, or that start a deletion.
@@ -38,13 +39,10 @@ type podProgress struct {
 }
 
 func progressOf(pod *corev1.Pod) podProgress {
-	progress := podProgress{node: pod.Spec.NodeName, phase: pod.Status.Phase, terminating: pod.DeletionTimestamp != nil}
-	for _, condition := range pod.Status.Conditions {
-		isTrue := condition.Status == corev1.ConditionTrue
-		progress.ready = progress.ready || (isTrue && condition.Type == corev1.PodReady)
-		progress.sandboxed = progress.sandboxed || (isTrue && condition.Type == corev1.PodReadyToStartContainers)
+	return podProgress{
+		node: pod.Spec.NodeName, phase: pod.Status.Phase, terminating: pod.DeletionTimestamp != nil,
+		sandboxed: podstatus.IsTrue(pod, corev1.PodReadyToStartContainers), ready: podstatus.IsTrue(pod, corev1.PodReady),
 	}
-	return progress
 }
 
 // NodeChanged accepts node updates that change the cordon, the taints or the labels.

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -24,7 +25,7 @@ func OfProxy(pod *corev1.Pod, now time.Time) Cause {
 		return cause
 	}
 	// Ignore exits from before the pod lost readiness. They are not the cause.
-	since := conditionOf(pod, corev1.PodReady).LastTransitionTime.Add(-statusDelay)
+	since := podstatus.Condition(pod, corev1.PodReady).LastTransitionTime.Add(-statusDelay)
 	for i := range pod.Status.ContainerStatuses {
 		container := &pod.Status.ContainerStatuses[i]
 		if exit := lastExit(container); exit != nil && !exit.FinishedAt.Time.Before(since) {

@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 )
 
 // The reasons and messages in this file are those of kubernetes/kubernetes v1.37.2, in
@@ -68,7 +69,7 @@ func containerNotStarted(pod *corev1.Pod, container, message string) Cause {
 func ofUnscheduledPod(pod *corev1.Pod, now time.Time) Cause {
 	// Drop the part of the scheduler's message about preemption. It repeats the number of nodes and
 	// rarely helps.
-	message, _, _ := strings.Cut(conditionOf(pod, corev1.PodScheduled).Message, " preemption: ")
+	message, _, _ := strings.Cut(podstatus.Condition(pod, corev1.PodScheduled).Message, " preemption: ")
 	claims := claimsOf(pod)
 	// There is no message while the scheduler waits for a WaitForFirstConsumer volume.
 	if len(claims) > 0 && (message == "" || isAboutClaims(message)) {
@@ -96,7 +97,7 @@ func isAboutClaims(message string) bool {
 // only in an event. The operator has no permission to read events or Secrets, so the message lists
 // all objects that the pod mounts.
 func ofUnmountedPod(pod *corev1.Pod, now time.Time) Cause {
-	sandbox := conditionOf(pod, corev1.PodReadyToStartContainers)
+	sandbox := podstatus.Condition(pod, corev1.PodReadyToStartContainers)
 	if pod.Status.Phase != corev1.PodPending || sandbox.Status != corev1.ConditionFalse {
 		return Cause{}
 	}
@@ -142,14 +143,4 @@ func sourcesOf(pod *corev1.Pod) []string {
 	}
 	slices.Sort(sources)
 	return slices.Compact(sources)
-}
-
-// conditionOf returns a pod's condition, or the zero value.
-func conditionOf(pod *corev1.Pod, conditionType corev1.PodConditionType) corev1.PodCondition {
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == conditionType {
-			return condition
-		}
-	}
-	return corev1.PodCondition{}
 }

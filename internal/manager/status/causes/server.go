@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 )
 
 // OfServer returns why a Server is Pending, Starting or Failed. pod is nil if the Server has none.
@@ -33,7 +34,7 @@ func OfServer(server *v1alpha1.Server, pod *corev1.Pod, now time.Time) Cause {
 		readySince = server.Status.ReadySince.Time
 	}
 	// The kubelet stops the containers of a deleted or evicted pod. Those exits are not failures.
-	stopped := pod.DeletionTimestamp != nil || conditionOf(pod, corev1.DisruptionTarget).Status == corev1.ConditionTrue
+	stopped := pod.DeletionTimestamp != nil || podstatus.IsTrue(pod, corev1.DisruptionTarget)
 	if exit := ofServerExits(pod, readySince); exit.Found() && !stopped {
 		return exit
 	}
