@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
 )
 
 const (
@@ -23,7 +24,6 @@ const (
 	// crashLoopRestarts is the number of restarts after which a crash-looping container counts as failed.
 	crashLoopRestarts = 3
 	crashLoop         = "CrashLoopBackOff"
-	oomKilled         = "OOMKilled"
 )
 
 // roundInfo holds the facts that distinguish the end of a round from a failure.
@@ -53,34 +53,23 @@ func podState(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
 	if pod.Status.Phase == corev1.PodFailed {
 		return phase.PodGameExited, strings.TrimSpace(pod.Status.Reason + " " + pod.Status.Message)
 	}
-	game, ok := containerStatus(pod.Status.ContainerStatuses, podspec.ContainerServer)
+	game := podstatus.Container(pod.Status.ContainerStatuses, podspec.ContainerServer)
 	switch {
 	case podstatus.IsTrue(pod, corev1.PodReady):
 		return phase.PodReady, ""
-	case ok && game.State.Running != nil:
+	case game != nil && game.State.Running != nil:
 		return phase.PodRunning, ""
 	}
 	return phase.PodWaiting, waitingMessage(pod)
 }
 
-func containerStatus(statuses []corev1.ContainerStatus, name string) (corev1.ContainerStatus, bool) {
-	at := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == name })
-	if at < 0 {
-		return corev1.ContainerStatus{}, false
-	}
-	return statuses[at], true
-}
-
-// initContainers are the init containers that run before the game server, in order.
-var initContainers = []string{podspec.ContainerInstall, podspec.ContainerTemplate, podspec.ContainerPrepare}
-
 // initFailure reports whether an init container failed. The returned string is the container's
 // termination message, which names the template layer, or the file and key, that caused the
 // failure.
 func initFailure(pod *corev1.Pod) (phase.Pod, string, bool) {
-	for _, name := range initContainers {
-		status, ok := containerStatus(pod.Status.InitContainerStatuses, name)
-		if !ok {
+	for _, name := range podspec.PreparingContainers() {
+		status := podstatus.Container(pod.Status.InitContainerStatuses, name)
+		if status == nil {
 			continue
 		}
 		ended := finalTermination(pod, status)
@@ -94,7 +83,7 @@ func initFailure(pod *corev1.Pod) (phase.Pod, string, bool) {
 
 // describeExit describes a container that left no termination message, usually because it was killed.
 func describeExit(name string, ended *corev1.ContainerStateTerminated) string {
-	if ended.Reason == oomKilled {
+	if podstatus.OutOfMemory(ended) {
 		return fmt.Sprintf("container %s ran out of memory", name)
 	}
 	return fmt.Sprintf("exit code %d", ended.ExitCode)
@@ -103,20 +92,20 @@ func describeExit(name string, ended *corev1.ContainerStateTerminated) string {
 // gameExit reports whether the game server has stopped permanently. If so, it also returns the
 // pod's state and details about the exit.
 func gameExit(pod *corev1.Pod, round roundInfo) (phase.Pod, string, bool) {
-	status, ok := containerStatus(pod.Status.ContainerStatuses, podspec.ContainerServer)
-	if !ok {
+	status := podstatus.Container(pod.Status.ContainerStatuses, podspec.ContainerServer)
+	if status == nil {
 		return 0, "", false
 	}
 	ended := finalTermination(pod, status)
 	switch {
 	case ended == nil:
 		return 0, "", false
-	case ended.Reason == oomKilled:
+	case podstatus.OutOfMemory(ended):
 		return phase.PodOutOfMemory, fmt.Sprintf("exit code %d", ended.ExitCode), true
 	case ended.ExitCode != 0:
 		return phase.PodGameExited, fmt.Sprintf("exit code %d", ended.ExitCode), true
 	case round.readySince.IsZero():
-		return phase.PodGameExited, "exit code 0 before the server was ready; check that the EULA is accepted (spec.server.acceptEula)", true
+		return phase.PodGameExited, "exit code 0 before the server was ready; check " + causes.EULAHint, true
 	case !round.ended && ended.FinishedAt.Sub(round.readySince) < minRoundDuration:
 		return phase.PodGameExited, fmt.Sprintf("exit code 0 less than %s after the server became ready, and no plugin reported the end of a round", minRoundDuration), true
 	}
@@ -125,7 +114,7 @@ func gameExit(pod *corev1.Pod, round roundInfo) (phase.Pod, string, bool) {
 
 // finalTermination returns a container's last termination if the container will not be restarted or
 // is in a crash loop. Otherwise it returns nil.
-func finalTermination(pod *corev1.Pod, status corev1.ContainerStatus) *corev1.ContainerStateTerminated {
+func finalTermination(pod *corev1.Pod, status *corev1.ContainerStatus) *corev1.ContainerStateTerminated {
 	if pod.Spec.RestartPolicy == corev1.RestartPolicyNever {
 		return status.State.Terminated
 	}

@@ -32,6 +32,12 @@ const (
 	ContainerServer = "server"
 )
 
+// PreparingContainers returns the names of the init containers that must finish before the game
+// server starts, in the order in which they run.
+func PreparingContainers() []string {
+	return []string{ContainerInstall, ContainerTemplate, ContainerPrepare}
+}
+
 // agentFailureThreshold tolerates ten seconds of failed probes. The threshold is high, because a
 // server fails when it loses readiness three times.
 const agentFailureThreshold = 5

@@ -15,6 +15,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
+// EULAHint is what to check when a game exits before it was ready. It follows the word "check".
+const EULAHint = "that the EULA is accepted (spec.server.acceptEula)"
+
 // statusDelay is how long the kubelet may take to mark a pod as not ready after a container exited.
 const statusDelay = 30 * time.Second
 
@@ -49,7 +52,7 @@ func ofServerExits(pod *corev1.Pod, readySince time.Time) Cause {
 			cause := ofExit(pod, name, exit)
 			if cause.Reason == v1alpha1.ReasonGameExited {
 				cause.problem += " before it was ready"
-				cause.remedy = "Check that the EULA is accepted (spec.server.acceptEula). " + cause.remedy
+				cause.remedy = "Check " + EULAHint + ". " + cause.remedy
 			}
 			return cause
 		case exit.ExitCode != 0:
@@ -84,7 +87,7 @@ func ofExit(pod *corev1.Pod, container string, exit *corev1.ContainerStateTermin
 	exited := fmt.Sprintf("container %s of pod %s exited with code %d", container, pod.Name, exit.ExitCode)
 	readLog := fmt.Sprintf("Read the log: kubectl logs %s -c %s -n %s", pod.Name, container, pod.Namespace)
 	switch {
-	case exit.Reason == "OOMKilled":
+	case podstatus.OutOfMemory(exit):
 		return Cause{
 			Reason: v1alpha1.ReasonOutOfMemory, problem: exited, quote: exit.Reason, remedy: "Raise the container's memory limit",
 		}
@@ -93,7 +96,7 @@ func ofExit(pod *corev1.Pod, container string, exit *corev1.ContainerStateTermin
 		return containerNotStarted(pod, container, exit.Message)
 	case container == podspec.ContainerServer:
 		return Cause{Reason: v1alpha1.ReasonGameExited, problem: exited, remedy: readLog}
-	case slices.Contains([]string{podspec.ContainerInstall, podspec.ContainerTemplate, podspec.ContainerPrepare}, container):
+	case slices.Contains(podspec.PreparingContainers(), container):
 		return Cause{
 			Reason: v1alpha1.ReasonPrepareFailed, problem: exited, quote: exit.Message, remedy: "Correct the file, key or layer",
 		}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package podstatus
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// The reasons in this file are those of kubernetes/kubernetes v1.37.2, in pkg/kubelet/images and
+// pkg/kubelet/kuberuntime.
+
+// Container returns the status of the named container, or nil.
+func Container(statuses []corev1.ContainerStatus, name string) *corev1.ContainerStatus {
+	at := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == name })
+	if at < 0 {
+		return nil
+	}
+	return &statuses[at]
+}
+
+// OutOfMemory reports whether a container was killed because it ran out of memory.
+func OutOfMemory(exit *corev1.ContainerStateTerminated) bool { return exit.Reason == "OOMKilled" }
