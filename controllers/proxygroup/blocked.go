@@ -4,6 +4,7 @@ package proxygroup
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -13,12 +14,19 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
 )
 
+// unreadyPods returns the pods of the proxies that are in stateServing and are not ready.
+func (o observation) unreadyPods() []observedPod {
+	return slices.DeleteFunc(slices.Clone(o.pods), func(pod observedPod) bool {
+		return podstatus.Available(pod.Pod) || o.proxyOf(pod).state != stateServing
+	})
+}
+
 // findStartProblem returns why a proxy with the current spec does not become ready. It reports the
 // first such proxy. If it finds no cause, the result's Recheck may hold the time to check again.
 func findStartProblem(observed observation) causes.Cause {
 	var recheck time.Time
-	for _, pod := range observed.pods {
-		if podstatus.Available(pod.Pod) || pod.reason == outdatedSpec || observed.proxyOf(pod).state != stateServing {
+	for _, pod := range observed.unreadyPods() {
+		if pod.reason == outdatedSpec {
 			continue
 		}
 		cause := causes.OfProxy(pod.Pod, observed.now)

@@ -31,12 +31,10 @@ var pullFailures = []string{"ErrImagePull", "ImagePullBackOff", "InvalidImageNam
 // failure describes why a proxy does not start.
 type failure struct{ reason, message string }
 
-// firstFailure returns the failure of the first proxy in stateServing that cannot start, or nil.
+// firstFailure returns the failure of the first proxy that cannot start, or nil. It is for the
+// Degraded condition, which ignores the first crashes. StartBlocked names every cause at once.
 func firstFailure(observed observation) *failure {
-	for _, pod := range observed.pods {
-		if podstatus.Available(pod.Pod) || observed.proxyOf(pod).state != stateServing {
-			continue
-		}
+	for _, pod := range observed.unreadyPods() {
 		if failed := failureOf(pod.Pod); failed != nil {
 			return failed
 		}
@@ -45,11 +43,10 @@ func firstFailure(observed observation) *failure {
 }
 
 func failureOf(pod *corev1.Pod) *failure {
-	i := slices.IndexFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.Name == podspec.ContainerProxy })
-	if i < 0 {
+	status := podstatus.Container(pod.Status.ContainerStatuses, podspec.ContainerProxy)
+	if status == nil {
 		return nil
 	}
-	status := &pod.Status.ContainerStatuses[i]
 	if waiting := status.State.Waiting; waiting != nil && slices.Contains(pullFailures, waiting.Reason) {
 		return &failure{v1alpha1.ReasonImagePullFailed, fmt.Sprintf(
 			"the image %s cannot be pulled; check spec.image and the Network's defaults.imagePullSecrets: kubectl describe pod %s -n %s",
@@ -64,8 +61,7 @@ func failureOf(pod *corev1.Pod) *failure {
 }
 
 func ranSteadily(run *corev1.ContainerStateTerminated) bool {
-	// A container that never started has the Unix epoch as its start time.
-	return run.StartedAt.Unix() > 0 && run.FinishedAt.Sub(run.StartedAt.Time) >= steadyRun
+	return !run.StartedAt.IsZero() && !podstatus.NeverStarted(run) && run.FinishedAt.Sub(run.StartedAt.Time) >= steadyRun
 }
 
 func reportFailure(conditions *status.Conditions, failed *failure) {

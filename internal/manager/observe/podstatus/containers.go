@@ -22,3 +22,7 @@ func Container(statuses []corev1.ContainerStatus, name string) *corev1.Container
 
 // OutOfMemory reports whether a container was killed because it ran out of memory.
 func OutOfMemory(exit *corev1.ContainerStateTerminated) bool { return exit.Reason == "OOMKilled" }
+
+// NeverStarted reports whether the runtime failed to start a container. Such a container has the Unix
+// epoch as its start time, and no log.
+func NeverStarted(exit *corev1.ContainerStateTerminated) bool { return exit.StartedAt.Unix() == 0 }

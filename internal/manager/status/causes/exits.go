@@ -91,8 +91,7 @@ func ofExit(pod *corev1.Pod, container string, exit *corev1.ContainerStateTermin
 		return Cause{
 			Reason: v1alpha1.ReasonOutOfMemory, problem: exited, quote: exit.Reason, remedy: "Raise the container's memory limit",
 		}
-	case exit.StartedAt.Unix() == 0:
-		// A container that never started has the Unix epoch as its start time, and no log.
+	case podstatus.NeverStarted(exit):
 		return containerNotStarted(pod, container, exit.Message)
 	case container == podspec.ContainerServer:
 		return Cause{Reason: v1alpha1.ReasonGameExited, problem: exited, remedy: readLog}
