@@ -4,7 +4,6 @@ package proxygroup
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -22,11 +21,6 @@ const crashLoopRestarts = 3
 // steadyRun is how long a proxy must run for its earlier restarts to be ignored. The kubelet resets
 // its backoff after the same time, but never the restart count.
 const steadyRun = 10 * time.Minute
-
-// pullFailures are the kubelet's reasons for a failed image pull. The kubelet alternates between
-// the first two reasons. The condition does not quote the kubelet's message, because it would keep
-// changing.
-var pullFailures = []string{"ErrImagePull", "ImagePullBackOff", "InvalidImageName"}
 
 // failure describes why a proxy does not start.
 type failure struct{ reason, message string }
@@ -47,7 +41,8 @@ func failureOf(pod *corev1.Pod) *failure {
 	if status == nil {
 		return nil
 	}
-	if waiting := status.State.Waiting; waiting != nil && slices.Contains(pullFailures, waiting.Reason) {
+	if podstatus.PullFailed(status.State.Waiting) {
+		// Do not quote the kubelet's message, because it keeps changing.
 		return &failure{v1alpha1.ReasonImagePullFailed, fmt.Sprintf(
 			"the image %s cannot be pulled; check spec.image and the Network's defaults.imagePullSecrets: kubectl describe pod %s -n %s",
 			status.Image, pod.Name, pod.Namespace)}

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -29,6 +30,17 @@ func TestRestartAfterLongRunIsNotCrashLoop(t *testing.T) {
 		pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{status}}}
 		if got := failureOf(pod); (got != nil) != row.loops {
 			t.Errorf("%s: failure = %v, want a crash loop: %v", name, got, row.loops)
+		}
+	}
+}
+
+func TestUnavailableRegistryIsPullFailureBetweenBackOffs(t *testing.T) {
+	for _, reason := range []string{"RegistryUnavailable", "ImagePullBackOff"} {
+		status := corev1.ContainerStatus{Name: podspec.ContainerProxy}
+		status.State.Waiting = &corev1.ContainerStateWaiting{Reason: reason}
+		pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{status}}}
+		if got := failureOf(pod); got == nil || got.reason != v1alpha1.ReasonImagePullFailed {
+			t.Errorf("%s: failure = %v, want ImagePullFailed", reason, got)
 		}
 	}
 }

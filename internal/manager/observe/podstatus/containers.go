@@ -26,3 +26,12 @@ func OutOfMemory(exit *corev1.ContainerStateTerminated) bool { return exit.Reaso
 // NeverStarted reports whether the runtime failed to start a container. Such a container has the Unix
 // epoch as its start time, and no log.
 func NeverStarted(exit *corev1.ContainerStateTerminated) bool { return exit.StartedAt.Unix() == 0 }
+
+// PullFailed reports whether a container waits because its image cannot be pulled. waiting may be
+// nil. The kubelet alternates between ImagePullBackOff and the reason of the last error.
+func PullFailed(waiting *corev1.ContainerStateWaiting) bool {
+	return waiting != nil && slices.Contains([]string{
+		"ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "ImageInspectError",
+		"RegistryUnavailable", "SignatureValidationFailed",
+	}, waiting.Reason)
+}

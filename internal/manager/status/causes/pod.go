@@ -28,13 +28,7 @@ const backOffPrefix = "Back-off pulling image "
 // backOffWrapper matches the text that the kubelet puts before the error of the last pull.
 var backOffWrapper = regexp.MustCompile(`^` + backOffPrefix + `"[^"]*": \w+: `)
 
-var (
-	pullFailures = []string{
-		"ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "ImageInspectError",
-		"RegistryUnavailable", "SignatureValidationFailed",
-	}
-	createFailures = []string{"CreateContainerConfigError", "CreateContainerError"}
-)
+var createFailures = []string{"CreateContainerConfigError", "CreateContainerError"}
 
 // ofWaitingPod returns what keeps a pod's containers from being created.
 func ofWaitingPod(pod *corev1.Pod, now time.Time) Cause {
@@ -44,7 +38,7 @@ func ofWaitingPod(pod *corev1.Pod, now time.Time) Cause {
 	for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		switch waiting := container.State.Waiting; {
 		case waiting == nil:
-		case slices.Contains(pullFailures, waiting.Reason):
+		case podstatus.PullFailed(waiting):
 			return Cause{
 				Reason:  v1alpha1.ReasonImagePullFailed,
 				problem: fmt.Sprintf("pod %s cannot pull an image for container %s", pod.Name, container.Name),
