@@ -57,17 +57,14 @@ func (r *Reconciler) volumeOutage(ctx context.Context, server *v1alpha1.Server) 
 	if claim == nil || claim.Status.Phase != corev1.ClaimBound {
 		return "", err
 	}
-	var volume corev1.PersistentVolume
-	if err := r.Live.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, &volume); err != nil {
-		if client.IgnoreNotFound(err) == nil {
-			return "", nil
-		}
-		return "", fmt.Errorf("read volume %s: %w", claim.Spec.VolumeName, err)
+	volume, err := observe.Volume(ctx, r.Live, claim)
+	if volume == nil {
+		return "", err
 	}
-	if node := view.DownNodeRequiredBy(&volume); node != "" {
+	if node := view.DownNodeRequiredBy(volume); node != "" {
 		return fmt.Sprintf("No ready node can mount volume %s. The server waits until node %s is ready again.", volume.Name, node), nil
 	}
-	if node := view.DownNodeAttachedTo(&volume); node != "" {
+	if node := view.DownNodeAttachedTo(volume); node != "" {
 		return fmt.Sprintf("Volume %s is still attached to node %s, which is not ready. The server waits until it is detached. "+
 			"If the machine is off, give the node the taint %s with the effect NoExecute.", volume.Name, node, corev1.TaintNodeOutOfService), nil
 	}

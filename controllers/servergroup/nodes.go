@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -79,16 +78,12 @@ func (r *Reconciler) volumeAffinity(ctx context.Context, server *v1alpha1.Server
 	}
 	var claim corev1.PersistentVolumeClaim
 	key := client.ObjectKey{Namespace: server.Namespace, Name: podspec.DataClaimName(server.Name)}
-	if err := r.Client.Get(ctx, key, &claim); err != nil || claim.Spec.VolumeName == "" {
+	if err := r.Client.Get(ctx, key, &claim); err != nil {
 		return nil, client.IgnoreNotFound(err)
 	}
-	var volume corev1.PersistentVolume
-	err := r.Live.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, &volume)
-	if apierrors.IsNotFound(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read volume %s: %w", claim.Spec.VolumeName, err)
+	volume, err := observe.Volume(ctx, r.Live, &claim)
+	if volume == nil {
+		return nil, err
 	}
 	return volume.Spec.NodeAffinity, nil
 }
