@@ -45,10 +45,11 @@ func (s *sweepRunner) Start(ctx context.Context) error {
 	}
 }
 
+// runOnce runs one sweep. It logs an error or a timeout, unless the manager is stopping.
 func (*sweepRunner) runOnce(ctx context.Context, name string, run sweep) {
-	ctx, cancel := context.WithTimeout(ctx, sweepTimeout)
+	limited, cancel := context.WithTimeout(ctx, sweepTimeout)
 	defer cancel()
-	if err := run(ctx); err != nil && ctx.Err() == nil {
+	if err := run(limited); err != nil && ctx.Err() == nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Could not finish a periodic cleanup", "sweep", name)
 	}
 }
