@@ -19,8 +19,8 @@ import (
 
 // retryOnConflict handles a request again if the Server changed between the read and the patch.
 // That is likely right after a retirement, when the Server's status is updated.
-func retryOnConflict(handle func() (*agentv1alpha1.CloudAnswer, error)) (*agentv1alpha1.CloudAnswer, error) {
-	var response *agentv1alpha1.CloudAnswer
+func retryOnConflict[Response any](handle func() (*Response, error)) (*Response, error) {
+	var response *Response
 	err := retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		var err error
 		response, err = handle()

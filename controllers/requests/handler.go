@@ -169,7 +169,7 @@ func (h *Handler) dispatch(ctx context.Context, sender serverInfo, request sessi
 	case *agentv1alpha1.Ask_EndBoost:
 		return h.endBoost(ctx, sender, body.EndBoost.GetName())
 	case *agentv1alpha1.Ask_Retire:
-		return h.retire(ctx, sender)
+		return retryOnConflict(func() (*agentv1alpha1.Answer, error) { return h.retire(ctx, request) })
 	}
 	return newResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, unsupportedRequest), nil
 }

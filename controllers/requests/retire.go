@@ -14,11 +14,16 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/limits"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
 // retire retires the server that sent the request. The server then accepts no new players and is
-// deleted when it is empty.
-func (h *Handler) retire(ctx context.Context, sender serverInfo) (*agentv1alpha1.Answer, error) {
+// deleted when it is empty. It reads the Server itself, so that it can be retried after a conflict.
+func (h *Handler) retire(ctx context.Context, request sessions.Request) (*agentv1alpha1.Answer, error) {
+	sender, err := h.readSender(ctx, request)
+	if err != nil {
+		return nil, err
+	}
 	subject := limits.Server{
 		Name: sender.server.Name, Group: sender.group.Name, Size: sizeOf(&sender.group), Phase: phaseOf(&sender.server),
 		ReadySince: observe.FromAPITime(sender.server.Status.ReadySince),
