@@ -292,26 +292,28 @@ func TestClientChannelsAreForwardedExceptProxyChannels(t *testing.T) {
 		c, err := lobby.ClientInfo("Ada")
 		return err == nil && slices.ContainsFunc(c.Messages, func(m protocol.PluginMessage) bool { return m.Channel == "mod:one" })
 	})
+	// A server knows a client only while the player is on it.
+	expectChannels := func(s *server) {
+		t.Helper()
+		c, err := s.ClientInfo("Ada")
+		if err != nil {
+			t.Fatalf("%s: %v", s.entry.GetName(), err)
+		}
+		if !slices.Equal(c.Channels, []string{"bungeecord:main", "mod:one", "mod:two"}) {
+			t.Errorf("%s: registered channels = %v, want bungeecord:main, mod:one and mod:two", s.entry.GetName(), c.Channels)
+		}
+		if slices.ContainsFunc(c.Messages, func(m protocol.PluginMessage) bool {
+			return m.Channel == "bungeecord:main" || m.Channel == "spawnery:transfer"
+		}) {
+			t.Errorf("%s: a client's message on a proxy channel reached the server: %v", s.entry.GetName(), c.Messages)
+		}
+	}
+	expectChannels(lobby)
 	if refused := n.trySwitch(p, "Ada", "survival-0"); refused != "" {
 		t.Fatal(refused)
 	}
 	n.waitForServer(b, "survival-0")
-	for _, s := range []*server{lobby, survival} {
-		for _, name := range []string{"Ada"} {
-			c, err := s.ClientInfo(name)
-			if err != nil {
-				continue
-			}
-			if !slices.Equal(c.Channels, []string{"bungeecord:main", "mod:one", "mod:two"}) {
-				t.Errorf("registered channels = %v, want bungeecord:main, mod:one and mod:two", c.Channels)
-			}
-			if slices.ContainsFunc(c.Messages, func(m protocol.PluginMessage) bool {
-				return m.Channel == "bungeecord:main" || m.Channel == "spawnery:transfer"
-			}) {
-				t.Errorf("a client's message on a proxy channel reached the server: %v", c.Messages)
-			}
-		}
-	}
+	expectChannels(survival)
 }
 
 func TestProxyHandlesCloudAndForwardsOtherCommands(t *testing.T) {
