@@ -3,6 +3,7 @@
 package proxy
 
 import (
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -10,7 +11,10 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/google/uuid"
+
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
@@ -151,5 +155,28 @@ func TestConcurrentFailedLoginsDoNotExceedLimit(t *testing.T) {
 	}
 	if allowed := guard.FailedLoginLimit().Burst; sessions.HasJoinedRequests() != allowed || limited != len(bots)-allowed {
 		t.Errorf("session server requests, rate-limited clients = %d, %d, want %d and all remaining clients", sessions.HasJoinedRequests(), limited, allowed)
+	}
+}
+
+func TestValidLoginsFromOneAddressUseNoFailures(t *testing.T) {
+	const players = 50
+	n := newNetwork(t)
+	n.settings.RateLimits = &agentv1alpha1.RateLimits{LoginBurst: 2 * players}
+	sessions, online := n.startSessionServer()
+	n.addServer("lobby-a", serverOptions{})
+	p := n.startProxy(online)
+	// Leave the address one failure. A single valid login that stayed charged would lock it out.
+	sessions.OverrideHasJoined(respondWith(http.StatusNoContent, ""))
+	for range guard.FailedLoginLimit().Burst - 1 {
+		n.waitForDisconnect(n.connect(p, "Ada", withAccount(sessions, ada)))
+	}
+	sessions.OverrideHasJoined(nil)
+	bots := make([]*mctest.Bot, players)
+	for i := range bots {
+		profile := protocol.Profile{Name: fmt.Sprint("player", i), ID: uuid.New()}
+		bots[i] = n.connect(p, profile.Name, withAccount(sessions, profile))
+	}
+	for _, bot := range bots {
+		n.waitForServer(bot, "lobby-a")
 	}
 }
