@@ -324,7 +324,9 @@ paths:
         The player's proxy moves the player, by the same rules as for the player's
         own request. If the move fails, the player stays and the response is 409
         with the reason. Returns 404 if the player is not on this server or the
-        target does not exist. The move is recorded as an event on the group.
+        target does not exist. The move is recorded as an event on the group. If
+        the target is a sleeping group, the response is 503, and the proxy moves
+        the player when a server is ready.
       parameters:
         - $ref: "#/components/parameters/Key"
       requestBody:

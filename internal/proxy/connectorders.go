@@ -98,6 +98,10 @@ func (p *Proxy) connect(ctx context.Context, order *agentv1alpha1.ConnectOrder) 
 	if _, refused := errors.AsType[*session.SwitchError](err); refused {
 		return &agentv1alpha1.ConnectResult{Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED, Detail: err.Error()}
 	}
+	if _, waiting := errors.AsType[*session.WaitingError](err); waiting {
+		// DONE would mean that the player has arrived, and REFUSED that the player stays.
+		return &agentv1alpha1.ConnectResult{Verdict: agentv1alpha1.Verdict_VERDICT_FAILED, Detail: err.Error()}
+	}
 	if err != nil {
 		return &agentv1alpha1.ConnectResult{
 			Verdict: agentv1alpha1.Verdict_VERDICT_FAILED,

@@ -43,6 +43,8 @@ type network struct {
 	quiet           bool // if set, the proxies do not log
 	pins            map[string]*int32
 	joinPermissions map[string]*agentv1alpha1.JoinPermission
+	// sizes holds the type and the maximum size of groups. They exist even without a server.
+	sizes map[string]groupSize
 
 	mu       sync.Mutex
 	revision uint64
@@ -194,8 +196,14 @@ func (n *network) publish() {
 	for group := range n.pins {
 		groups[group] = true
 	}
+	for group := range n.sizes {
+		groups[group] = true
+	}
 	for group := range groups {
-		d.Groups = append(d.Groups, &agentv1alpha1.DirectoryGroup{Name: group, JoinPermission: n.joinPermissions[group], Pinned: n.pins[group]})
+		d.Groups = append(d.Groups, &agentv1alpha1.DirectoryGroup{
+			Name: group, JoinPermission: n.joinPermissions[group], Pinned: n.pins[group],
+			Type: string(n.sizes[group].kind), MaxServers: n.sizes[group].maxServers,
+		})
 	}
 	for _, p := range n.proxies {
 		p.store.SetSettings(n.settings)

@@ -230,13 +230,16 @@ func (h *pluginHandler) connect(via session.ServerConn, r bungee.Request) plugin
 }
 
 // switchPlayer moves a player of this proxy to a server or group. If the switch is refused, it
-// shows the reason in the player's chat.
+// shows the reason in the player's chat. A wait for a sleeping group counts as success.
 func (h *pluginHandler) switchPlayer(ctx context.Context, player *session.Player, to string) error {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
 	err := player.Switch(ctx, strings.ToLower(to))
 	if refused, ok := errors.AsType[*session.SwitchError](err); ok {
 		player.QueueChat(refused.Reason)
+	}
+	if _, waiting := errors.AsType[*session.WaitingError](err); waiting {
+		return nil
 	}
 	return err
 }

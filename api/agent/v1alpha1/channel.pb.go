@@ -3823,7 +3823,8 @@ type ProxyReport struct {
 	// All authenticated players on this proxy.
 	Roster []*RosterEntry `protobuf:"bytes,2,rep,name=roster,proto3" json:"roster,omitempty"`
 	// The players who wait at the proxy for a seat, by the group that they wait for. Players who have
-	// been granted a seat are not included. A group may appear more than once.
+	// been granted a seat are not included. A group may appear more than once. A player who waits for
+	// a sleeping group is also in the roster, on a server of another group.
 	Waiting []*WaitingPlayers `protobuf:"bytes,3,rep,name=waiting,proto3" json:"waiting,omitempty"`
 	// The progress of moving players off each draining server.
 	Moves []*MoveProgress `protobuf:"bytes,4,rep,name=moves,proto3" json:"moves,omitempty"`
@@ -5470,9 +5471,9 @@ type DirectoryGroup struct {
 	// The permission needed to join. If unset, all players may join. An older proxy that ignores this
 	// field admits all players.
 	JoinPermission *JoinPermission `protobuf:"bytes,3,opt,name=join_permission,json=joinPermission,proto3" json:"join_permission,omitempty"`
-	// Ephemeral or Persistent. For display only.
+	// Ephemeral or Persistent. Only an Ephemeral group starts a server for waiting players.
 	Type string `protobuf:"bytes,40,opt,name=type,proto3" json:"type,omitempty"`
-	// The minimum and maximum size, and the servers added by boosts. For display only.
+	// The minimum and maximum size, and the servers added by boosts.
 	MinServers int32 `protobuf:"varint,41,opt,name=min_servers,json=minServers,proto3" json:"min_servers,omitempty"`
 	MaxServers int32 `protobuf:"varint,42,opt,name=max_servers,json=maxServers,proto3" json:"max_servers,omitempty"`
 	Boosted    int32 `protobuf:"varint,43,opt,name=boosted,proto3" json:"boosted,omitempty"`

@@ -29,7 +29,8 @@ type Caller interface {
 	Identity() permissions.Player
 	// Server returns the player's current server, or "" if there is none.
 	Server() string
-	// Send moves the player to the target. It returns the reason for a failure, or nil on success.
+	// Send moves the player to the target. It returns the reason for a failure, or nil if the
+	// player was moved or waits for a sleeping group.
 	Send(ctx context.Context, to Target) *protocol.Text
 }
 

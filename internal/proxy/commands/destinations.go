@@ -99,7 +99,8 @@ func (c *Console) hub(caller Caller, _ []string) Reply {
 	return replyWith(messages.Text(messages.JoinNone))
 }
 
-// listDestinations lists the servers that the player may join, by group.
+// listDestinations lists the servers that the player may join, by group. It includes sleeping
+// groups.
 func (c *Console) listDestinations(caller Caller) []protocol.Text {
 	view := c.store.View()
 	lines := []protocol.Text{messages.Text(messages.CommandServerNowhere)}
@@ -108,7 +109,7 @@ func (c *Console) listDestinations(caller Caller) []protocol.Text {
 	}
 	for _, group := range view.Groups() {
 		servers := slices.DeleteFunc(view.Servers(group.GetName()), func(s *agentv1alpha1.DirectoryServer) bool { return !isJoinable(s) })
-		if len(servers) > 0 && c.grants.MayJoin(caller.Identity(), group.GetName()) {
+		if (len(servers) > 0 || view.Wakes(group.GetName(), caller.Server())) && c.grants.MayJoin(caller.Identity(), group.GetName()) {
 			lines = append(lines, formatGroupDestinations(view, group, servers))
 		}
 	}
@@ -123,6 +124,9 @@ func isJoinable(s *agentv1alpha1.DirectoryServer) bool {
 func formatGroupDestinations(view *directory.View, group *agentv1alpha1.DirectoryGroup, servers []*agentv1alpha1.DirectoryServer) protocol.Text {
 	name := serverLink(group.GetName(), messages.Text(messages.CommandServerJoin, protocol.Plain(view.DisplayName(group.GetName()))))
 	name.Color = groupColor
+	if len(servers) == 0 {
+		return messages.Text(messages.CommandServerGroup, name, messages.Text(messages.CommandServerAsleep))
+	}
 	var list protocol.Text
 	for i, s := range servers {
 		if i == maxListedServers {

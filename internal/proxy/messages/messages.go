@@ -44,6 +44,9 @@ const (
 	JoinUnreachable Key = "spawnery.join.unreachable"
 	JoinSlow        Key = "spawnery.join.slow"
 
+	WakeStarting  Key = "spawnery.wake.starting"
+	WakeCancelled Key = "spawnery.wake.cancelled"
+
 	Hold            Key = "spawnery.hold"
 	HoldWaited      Key = "spawnery.hold.waited"
 	HoldLeave       Key = "spawnery.hold.leave"
@@ -77,6 +80,7 @@ const (
 	CommandServerGroup   Key = "spawnery.command.server.group"
 	CommandServerJoin    Key = "spawnery.command.server.join"
 	CommandServerMore    Key = "spawnery.command.server.more"
+	CommandServerAsleep  Key = "spawnery.command.server.asleep"
 	CommandGlist         Key = "spawnery.command.glist"
 	CommandGlistGroup    Key = "spawnery.command.glist.group"
 

@@ -151,6 +151,7 @@ func (p *Player) leaveCurrent() {
 	if l == nil {
 		return
 	}
+	p.cancelWait()
 	p.current = nil
 	p.route.CompareAndSwap(l, nil)
 	l.disconnect()

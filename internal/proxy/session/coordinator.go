@@ -43,6 +43,8 @@ func (p *Player) coordinate(ctx context.Context) {
 				return
 			case req := <-p.moves:
 				p.handleMove(ctx, req)
+			case <-p.wait.due():
+				p.continueWait(ctx)
 			case l := <-p.lost:
 				p.onServerLost(l)
 			case req := <-p.transfers:

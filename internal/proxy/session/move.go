@@ -63,7 +63,7 @@ func (p *Player) MoveOff(server string) {
 }
 
 // Switch moves the player to a server, or to any server of a group. If it returns a *SwitchError,
-// the player was not moved.
+// the player was not moved. If it returns a *WaitingError, the player may be moved later.
 func (p *Player) Switch(ctx context.Context, target string) error {
 	view := p.deps.Store.View()
 	req := moveRequest{target: target}
@@ -89,8 +89,8 @@ func (p *Player) Switch(ctx context.Context, target string) error {
 	return p.submitMove(ctx, req)
 }
 
-// Send moves the player to the target. It returns nil on success, and otherwise a message for the
-// player.
+// Send moves the player to the target. It returns nil if the player was moved or waits for a
+// sleeping group, and otherwise a message for the player.
 func (p *Player) Send(ctx context.Context, to commands.Target) *protocol.Text {
 	var err error
 	if to.Name != "" {
@@ -100,7 +100,7 @@ func (p *Player) Send(ctx context.Context, to commands.Target) *protocol.Text {
 		req.placement.Groups = to.Groups
 		err = p.submitMove(ctx, req)
 	}
-	if err == nil {
+	if _, waiting := errors.AsType[*WaitingError](err); err == nil || waiting {
 		return nil
 	}
 	if switchErr, ok := errors.AsType[*SwitchError](err); ok {
@@ -136,8 +136,15 @@ func (p *Player) deniedError(group string) error {
 
 // handleMove moves a player who is in a world and reports the result.
 func (p *Player) handleMove(ctx context.Context, req moveRequest) {
-	start := p.deps.Clock.Now()
+	start, view := p.deps.Clock.Now(), p.deps.Store.View()
 	err := p.move(ctx, req)
+	if waiting := p.waitForGroup(view, req, err); waiting != nil {
+		req.done <- waiting
+		return
+	}
+	if noPlace, ok := errors.AsType[*placement.NoPlaceError](err); ok && noPlace.Reason == placement.NoServers && view.ScaledToZero(noPlace.Group) {
+		noPlace.Reason = placement.PinnedToZero // A Persistent group with 0 replicas is closed too.
+	}
 	// Record a failure in the metrics only if a caller waits for the move. A drain retries a failed
 	// move continuously, so its failures would distort the numbers.
 	if err != nil && req.done != nil {
@@ -173,6 +180,7 @@ func (p *Player) move(ctx context.Context, req moveRequest) error {
 	if err != nil {
 		return err
 	}
+	p.completeWait(l.place.Server.GetGroup())
 	// Start a search, so that the player gets another server if the new server fails before the
 	// player is in its world.
 	p.search = p.beginSearch(routing.ByNeed)

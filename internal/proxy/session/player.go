@@ -95,7 +95,7 @@ type Location struct {
 	Server string
 	// Destination is the server that the player is logging in to, if any.
 	Destination string
-	// WaitingFor is the group that a held player waits for.
+	// WaitingFor is the group that the player waits for, either held or on Server.
 	WaitingFor string
 	// Spectator is set if the player joined Server with the permission to join a server whose
 	// playable seats are all taken.
@@ -129,10 +129,11 @@ type Player struct {
 	moves      chan moveRequest
 	transfers  chan TransferRequest
 	location   atomic.Pointer[Location]
-	current    *link   // owned by the coordinator
-	search     *search // owned by the coordinator
-	lastSearch *search // owned by the coordinator; the last successful search
-	held       bool    // owned by the coordinator; counted in Dependencies.Held
+	current    *link      // owned by the coordinator
+	search     *search    // owned by the coordinator
+	lastSearch *search    // owned by the coordinator; the last successful search
+	wait       *groupWait // owned by the coordinator; nil unless a move waits for a sleeping group
+	held       bool       // owned by the coordinator; counted in Dependencies.Held
 
 	locale atomic.Pointer[string] // nil until the client sends it
 

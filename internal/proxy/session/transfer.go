@@ -127,6 +127,9 @@ func (p *Player) buildTicket() ticket.Ticket {
 	p.clientState.mu.Lock()
 	t.PendingChat = append(t.PendingChat, p.clientState.pendingChat...)
 	p.clientState.mu.Unlock()
+	if p.wait != nil {
+		t.PendingChat = append(t.PendingChat, p.waitCancelledText())
+	}
 	return t
 }
 
