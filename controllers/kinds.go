@@ -37,6 +37,8 @@ type setup struct {
 	authority  *certs.Authority
 	wakeups    *wakeSources
 	leadership *leadership
+	// channelChanges signals a new CA bundle to the Network controller.
+	channelChanges network.ChannelChanges
 }
 
 func (s *setup) addNetwork() error {
@@ -49,7 +51,8 @@ func (s *setup) addNetwork() error {
 		Clock:    s.Clock,
 		Random:   rand.Read,
 
-		LeaderSince: s.leadership.since,
+		LeaderSince:    s.leadership.since,
+		ChannelChanges: s.channelChanges,
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.Network))
 }
 

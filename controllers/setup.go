@@ -15,6 +15,7 @@ import (
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/spawnery/spawnery-operator/controllers/network"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc"
@@ -56,8 +57,10 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		return err
 	}
 	store := sessions.New(sessions.Config{Version: o.Version, Clock: o.Clock})
+	channelChanges := network.NewChannelChanges()
 	s := &setup{
 		Options: o, mgr: mgr, store: store, wakeups: newWakeSources(store), leadership: &leadership{clock: o.Clock},
+		channelChanges: channelChanges,
 		authority: certs.New(certs.Config{
 			Secrets:   o.Kube.CoreV1().Secrets(o.Namespace),
 			Service:   rpc.ServiceName,
@@ -65,6 +68,8 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) error {
 			Hosts:     o.extraHosts(),
 			Labels:    podspec.ManagedLabels(),
 			Clock:     o.Clock,
+
+			BundleChanged: channelChanges.Notify,
 		}),
 	}
 	return errors.Join(

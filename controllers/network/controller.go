@@ -50,8 +50,10 @@ type Reconciler struct {
 	Sessions Sessions
 	// Channel returns the manager's current endpoint and CA bundle.
 	Channel func() podspec.Channel
-	Events  recorder.EventRecorder
-	Clock   clock.PassiveClock
+	// ChannelChanges signals a new result of Channel.
+	ChannelChanges ChannelChanges
+	Events         recorder.EventRecorder
+	Clock          clock.PassiveClock
 	// LeaderSince returns the time at which this manager became the leader.
 	LeaderSince func() time.Time
 	// Random generates forwarding secrets. It must be cryptographically secure.

@@ -41,6 +41,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(r.networksInNamespace)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(networkOfLabel), builder.WithPredicates(kube.PodProgressed())).
 		WatchesRawSource(wakes).
+		WatchesRawSource(r.channelSource()).
 		WithOptions(controller.Options{
 			ReconciliationTimeout: reconcileTimeout, EnableWarmup: new(true), RateLimiter: status.RetryLimiter(),
 		}).

@@ -18,11 +18,20 @@ import (
 type offsetClock struct {
 	clock.RealClock
 	offset atomic.Int64
+	// shortenTimers makes timers of 30 seconds or more fire early, so that periodic checks run often.
+	shortenTimers atomic.Bool
 }
 
 func (o *offsetClock) Now() time.Time { return o.RealClock.Now().Add(time.Duration(o.offset.Load())) }
 
 func (o *offsetClock) Since(then time.Time) time.Duration { return o.Now().Sub(then) }
+
+func (o *offsetClock) NewTimer(d time.Duration) clock.Timer {
+	if o.shortenTimers.Load() && d >= 30*time.Second {
+		d = 4 * pollInterval
+	}
+	return o.RealClock.NewTimer(d)
+}
 
 // advanceClock moves the manager's clock forward. Requeue timers use real time, so it also
 // annotates every ServerGroup and Server to trigger a reconcile. No agent may be running, because

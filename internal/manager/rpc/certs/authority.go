@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package certs creates the manager's CA and serving certificate, stores them in one Secret, and
-// renews them.
+// renews them. It rotates the CA without disconnecting any pod.
 package certs
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -23,8 +24,13 @@ import (
 // SecretName is the name of the Secret that stores the certificates, in the manager's namespace.
 const SecretName = "spawnery-manager-tls"
 
+// RotateAnnotation on the Secret requests a rotation of the CA. Its value does not matter. The write
+// that rotates the CA also removes the annotation.
+const RotateAnnotation = "spawnery.cloud/rotate-ca"
+
 const (
-	checkInterval = time.Hour
+	// checkInterval is short, because the manager may not watch the Secret.
+	checkInterval = 30 * time.Second
 	retryInterval = 5 * time.Second
 	maxAttempts   = 5
 )
@@ -47,6 +53,8 @@ type Config struct {
 	// Labels are set on the Secret when it is created.
 	Labels map[string]string
 	Clock  clock.Clock
+	// BundleChanged is called after the result of Bundle has changed. It must not block. Optional.
+	BundleChanged func()
 }
 
 // Authority holds the current certificate. It is safe for concurrent use.
@@ -55,7 +63,8 @@ type Authority struct {
 
 	mu      sync.RWMutex
 	serving *tls.Certificate
-	bundle  []byte
+	// loaded is the data of the Secret that serving was read from. It is never changed in place.
+	loaded secretData
 }
 
 // New returns an authority without a certificate. Start loads or creates the certificate.
@@ -86,8 +95,8 @@ func (a *Authority) Start(ctx context.Context) error {
 	}
 }
 
-// Ensure reads the Secret, and creates or renews certificates as needed. If two managers race, one
-// write succeeds and the other manager uses its result.
+// Ensure reads the Secret, and creates, renews or rotates certificates as needed. If two managers
+// race, one write succeeds and the other manager uses its result.
 func (a *Authority) Ensure(ctx context.Context) error {
 	for range maxAttempts {
 		data, err := a.ensureOnce(ctx)
@@ -114,21 +123,33 @@ func (a *Authority) ensureOnce(ctx context.Context) (secretData, error) {
 			Type:       corev1.SecretTypeOpaque,
 		}
 	}
-	data, outcome, err := renew(secret.Data, a.hosts(), a.cfg.Clock.Now())
-	if err != nil || outcome == unchanged {
-		return data, err
+	now, stored := a.cfg.Clock.Now(), secretData(secret.Data)
+	found := takeInventory(stored, a.loadedData(), now)
+	observed := found.facts(a.hosts(), now)
+	_, observed.rotationRequested = secret.Annotations[RotateAnnotation]
+	next, note := decide(observed)
+	if next == keep {
+		return stored, nil
 	}
-	secret.Data = data
+	if err := found.apply(next, a.hosts(), now); err != nil {
+		return nil, err
+	}
+	secret.Data = found.data
+	delete(secret.Annotations, RotateAnnotation)
 	if exists {
 		_, err = a.cfg.Secrets.Update(ctx, secret, metav1.UpdateOptions{})
 	} else {
 		_, err = a.cfg.Secrets.Create(ctx, secret, metav1.CreateOptions{})
 	}
 	if err != nil {
+		if found.source == caInSecret {
+			// A new leader must serve the stored certificate even if it cannot write the Secret.
+			err = errors.Join(err, a.activate(stored))
+		}
 		return nil, fmt.Errorf("writing Secret %s: %w", SecretName, err)
 	}
-	ctrllog.FromContext(ctx).Info("Issued a serving certificate", "secret", SecretName)
-	return data, nil
+	ctrllog.FromContext(ctx).Info("Updated the manager's certificates", "secret", SecretName, "change", note)
+	return found.data, nil
 }
 
 // activate starts to use the given certificates.
@@ -138,9 +159,19 @@ func (a *Authority) activate(data secretData) error {
 		return fmt.Errorf("reading the serving certificate: %w", err)
 	}
 	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.serving, a.bundle = &serving, data[caCert]
+	changed := !bytes.Equal(a.loaded[caCert], data[caCert])
+	a.serving, a.loaded = &serving, data
+	a.mu.Unlock()
+	if changed && a.cfg.BundleChanged != nil {
+		a.cfg.BundleChanged()
+	}
 	return nil
+}
+
+func (a *Authority) loadedData() secretData {
+	a.mu.RLock()
+	defer a.mu.RUnlock()
+	return a.loaded
 }
 
 func (a *Authority) hosts() hosts {
@@ -170,7 +201,5 @@ func (a *Authority) Certificate(*tls.ClientHelloInfo) (*tls.Certificate, error) 
 // Bundle returns the PEM-encoded CA certificates that agents must trust. It returns nil until they
 // are loaded.
 func (a *Authority) Bundle() []byte {
-	a.mu.RLock()
-	defer a.mu.RUnlock()
-	return a.bundle
+	return a.loadedData()[caCert]
 }

@@ -11,18 +11,20 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"fmt"
-	"maps"
 	"math/big"
 	"net"
 	"slices"
 	"time"
 )
 
-// These are the keys of the Secret. The bundle may contain other CAs besides the signing CA, so
-// that agents can trust the next CA before a rotation.
+// These are the keys of the Secret.
 const (
-	caCert      = "ca.crt"
-	caKey       = "ca.key"
+	// caCert is the bundle that pods trust. It may contain other CAs besides the signing CA.
+	caCert = "ca.crt"
+	caKey  = "ca.key"
+	// crossCerts holds the CAs of the last rotations, newest first, each signed by the CA before it.
+	crossCerts = "ca-cross.crt"
+	// servingCert holds the serving certificate, followed by the cross-certificates.
 	servingCert = "tls.crt"
 	servingKey  = "tls.key"
 )
@@ -37,14 +39,6 @@ const (
 
 // secretData is the data of the Secret.
 type secretData map[string][]byte
-
-// outcome indicates whether the Secret must be written.
-type outcome int
-
-const (
-	unchanged outcome = iota
-	renewed
-)
 
 // hosts are the subject alternative names of the serving certificate.
 type hosts struct {
@@ -62,32 +56,6 @@ type issuer struct {
 	key  *ecdsa.PrivateKey
 }
 
-// renew returns certificates that are valid at the given time. It keeps existing certificates that
-// are still valid. It creates a CA only if there is no usable CA, because agents reject a new CA
-// until they receive the new bundle.
-func renew(current secretData, served hosts, now time.Time) (secretData, outcome, error) {
-	ca, usable := readIssuer(current, now)
-	if usable && servingCertValid(current, ca, served, now) {
-		return current, unchanged, nil
-	}
-	data := secretData{}
-	maps.Copy(data, current)
-	if !usable {
-		created, err := newIssuer(now)
-		if err != nil {
-			return nil, unchanged, err
-		}
-		if err := data.putPair(caCert, caKey, created.cert.Raw, created.key); err != nil {
-			return nil, unchanged, err
-		}
-		ca = created
-	}
-	if err := data.putServing(ca, served, now); err != nil {
-		return nil, unchanged, err
-	}
-	return data, renewed, nil
-}
-
 // readIssuer returns the unexpired CA in the bundle that matches the stored private key.
 func readIssuer(current secretData, now time.Time) (issuer, bool) {
 	block, _ := pem.Decode(current[caKey])
@@ -99,16 +67,12 @@ func readIssuer(current secretData, now time.Time) (issuer, bool) {
 	if err != nil || !ok {
 		return issuer{}, false
 	}
-	for rest := current[caCert]; ; {
-		block, rest = pem.Decode(rest)
-		if block == nil {
-			return issuer{}, false
-		}
-		cert, err := x509.ParseCertificate(block.Bytes)
-		if err == nil && key.PublicKey.Equal(cert.PublicKey) && cert.IsCA && now.Before(cert.NotAfter) {
+	for _, cert := range parseCerts(current[caCert]) {
+		if key.PublicKey.Equal(cert.PublicKey) && cert.IsCA && now.Before(cert.NotAfter) {
 			return issuer{cert: cert, key: key}, true
 		}
 	}
+	return issuer{}, false
 }
 
 // servingCertValid reports whether the serving certificate exists, is signed by ca, matches the
@@ -127,12 +91,11 @@ func servingCertValid(current secretData, ca issuer, served hosts, now time.Time
 }
 
 func newIssuer(now time.Time) (issuer, error) {
-	template, err := newTemplate("spawnery-manager CA", now, caLifetime)
+	// The time in the name tells the CAs of a bundle apart.
+	template, err := newCATemplate("spawnery-manager CA "+now.UTC().Format(time.RFC3339), now, caLifetime)
 	if err != nil {
 		return issuer{}, err
 	}
-	template.IsCA, template.BasicConstraintsValid = true, true
-	template.KeyUsage = x509.KeyUsageCertSign
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return issuer{}, fmt.Errorf("generating the CA key: %w", err)
@@ -164,7 +127,11 @@ func (m secretData) putServing(ca issuer, served hosts, now time.Time) error {
 	if err != nil {
 		return fmt.Errorf("creating the serving certificate: %w", err)
 	}
-	return m.putPair(servingCert, servingKey, raw, key)
+	if err := m.putPair(servingCert, servingKey, raw, key); err != nil {
+		return err
+	}
+	m[servingCert] = slices.Concat(m[servingCert], encodeCerts(parseCerts(m[crossCerts])))
+	return nil
 }
 
 func (m secretData) putPair(certName, keyName string, cert []byte, key *ecdsa.PrivateKey) error {
@@ -175,6 +142,16 @@ func (m secretData) putPair(certName, keyName string, cert []byte, key *ecdsa.Pr
 	m[certName] = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert})
 	m[keyName] = pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: raw})
 	return nil
+}
+
+func newCATemplate(name string, now time.Time, lifetime time.Duration) (*x509.Certificate, error) {
+	template, err := newTemplate(name, now, lifetime)
+	if err != nil {
+		return nil, err
+	}
+	template.IsCA, template.BasicConstraintsValid = true, true
+	template.KeyUsage = x509.KeyUsageCertSign
+	return template, nil
 }
 
 func newTemplate(name string, now time.Time, lifetime time.Duration) (*x509.Certificate, error) {
