@@ -31,9 +31,15 @@ import (
 // leaseName is the name of the leader election Lease.
 const leaseName = "spawnery-manager"
 
-// renewDeadline is how long the leader may go without renewing its Lease. It is shorter than the
-// lease duration of 15 seconds.
-const renewDeadline = 10 * time.Second
+// A standby reads the Lease every 1 to 2.2 retry periods, and counts the lease duration from the
+// last change that it saw (k8s.io/client-go v0.37.2, tools/leaderelection). It therefore takes over
+// at most 16.4 seconds after the leader's last renewal.
+const (
+	leaseDuration = 12 * time.Second
+	// renewDeadline is how long the leader may go without renewing its Lease.
+	renewDeadline = 10 * time.Second
+	retryPeriod   = time.Second
+)
 
 // version is set when the image is built.
 var version = "dev"
@@ -85,8 +91,8 @@ func run(ctx context.Context, opts options) error {
 		}
 	}
 	workConfig, electionConfig := config, config
+	fence := leaderfence.New(clock.RealClock{}, renewDeadline)
 	if opts.leaderElect {
-		fence := leaderfence.New(clock.RealClock{}, renewDeadline)
 		workConfig, electionConfig = fence.GuardWrites(config), fence.ObserveRenewals(config)
 	}
 	manager, err := ctrl.NewManager(workConfig, ctrl.Options{
@@ -98,7 +104,9 @@ func run(ctx context.Context, opts options) error {
 		LeaderElectionID:              leaseName,
 		LeaderElectionNamespace:       opts.Namespace,
 		LeaderElectionConfig:          electionConfig,
+		LeaseDuration:                 new(leaseDuration),
 		RenewDeadline:                 new(renewDeadline),
+		RetryPeriod:                   new(retryPeriod),
 		LeaderElectionReleaseOnCancel: true,
 	})
 	if err != nil {
@@ -113,7 +121,7 @@ func run(ctx context.Context, opts options) error {
 	if err := manager.AddReadyzCheck("ready", healthz.Ping); err != nil {
 		return fmt.Errorf("adding the readiness check: %w", err)
 	}
-	return manager.Start(ctx)
+	return fence.Supervise(func() error { return manager.Start(ctx) })
 }
 
 // addControllers creates the uncached clients and sets up the controllers. The client for

@@ -55,6 +55,7 @@ type Timing struct {
 	// MaxAge is the maximum age of a session. Default 10 min.
 	MaxAge time.Duration
 	// RetryMin and RetryMax limit the delay between connection attempts. Default 0.5 s and 15 s.
+	// The delay stays at twice RetryMin for the first 40 attempts, while a standby may take over.
 	RetryMin, RetryMax time.Duration
 	// ResolveInterval is the interval at which the manager's DNS name is resolved while the client
 	// waits to reconnect. If the addresses change, the next attempt starts at once. Default 5 s.

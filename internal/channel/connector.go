@@ -37,10 +37,10 @@ type connector[Send, Receive any] struct {
 
 func (c *connector[Send, Receive]) run(ctx context.Context) error {
 	log := logr.FromContextOrDiscard(ctx)
-	retry := retryBackoff{minDelay: c.cfg.Timing.RetryMin, maxDelay: c.cfg.Timing.RetryMax}
+	retry := retryBackoff{minDelay: c.cfg.Timing.RetryMin, maxDelay: c.cfg.Timing.RetryMax, plateau: handoverRetries}
 	for ctx.Err() == nil {
 		tried := c.resolve(ctx)
-		current, err := c.establish(ctx)
+		current, err := c.establish(ctx, tried)
 		if err != nil {
 			if ctx.Err() == nil {
 				c.failures.record(log, "connecting", err)
@@ -88,7 +88,7 @@ func (c *connector[Send, Receive]) renew(ctx context.Context, current *session[S
 			return nil, false
 		case <-timer.C():
 		}
-		next, err := c.establish(ctx)
+		next, err := c.establish(ctx, nil)
 		if err == nil {
 			return next, true
 		}

@@ -61,8 +61,8 @@ func readEndpoint(directory string) (endpoint, error) {
 // dial creates a new gRPC connection for each session. The session therefore uses the current name,
 // CA and token, and does not inherit the backoff of an earlier connection. gRPC tries every address
 // that the name resolves to. Managers that are not the leader refuse the connection.
-func dial(target endpoint, tokenFile string, timeout time.Duration) (*grpc.ClientConn, error) {
-	conn, err := grpc.NewClient("dns:///"+target.address,
+func dial(target endpoint, tokenFile string, timeout time.Duration, options ...grpc.DialOption) (*grpc.ClientConn, error) {
+	conn, err := grpc.NewClient("dns:///"+target.address, append(options,
 		grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{
 			MinVersion: tls.VersionTLS13,
 			RootCAs:    target.roots,
@@ -72,8 +72,10 @@ func dial(target endpoint, tokenFile string, timeout time.Duration) (*grpc.Clien
 		grpc.WithNoProxy(),
 		grpc.WithDisableServiceConfig(),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: timeout / 2}),
-		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 10 * time.Second}),
-	)
+		// A paused or unreachable leader is noticed within 15 s, about when a standby takes over.
+		// gRPC does not ping more often than every 10 s.
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 5 * time.Second}),
+	)...)
 	if err != nil {
 		return nil, fmt.Errorf("creating a gRPC client for %s: %w", target.address, err)
 	}

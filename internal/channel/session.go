@@ -31,13 +31,18 @@ type session[Send, Receive any] struct {
 }
 
 // establish dials the manager and exchanges Hello and Welcome. The returned session sends no
-// reports and reads no orders until start is called.
-func (c *connector[Send, Receive]) establish(ctx context.Context) (*session[Send, Receive], error) {
+// reports and reads no orders until start is called. resolved is the result of resolveAddresses, or
+// nil if the leader is known to be running.
+func (c *connector[Send, Receive]) establish(ctx context.Context, resolved []string) (*session[Send, Receive], error) {
 	target, err := readEndpoint(c.cfg.Directory)
 	if err != nil {
 		return nil, err
 	}
-	conn, err := dial(target, c.cfg.TokenFile, c.cfg.Timing.ConnectTimeout)
+	var options []grpc.DialOption
+	if hasStandby(resolved) {
+		options = append(options, redialWhileRefused(c.cfg.Clock, c.cfg.Timing.RetryMin))
+	}
+	conn, err := dial(target, c.cfg.TokenFile, c.cfg.Timing.ConnectTimeout, options...)
 	if err != nil {
 		return nil, err
 	}

@@ -23,18 +23,25 @@ func (t Timing) withDefaults() Timing {
 	}
 }
 
+// handoverRetries is the number of additional attempts before the delay grows beyond twice its
+// minimum. With the default timing they take at least 20 s, which is longer than a standby manager
+// needs to become the leader.
+const handoverRetries = 40
+
 // retryBackoff computes exponential delays with an upper limit. It adds jitter, so that clients
 // that lost the same manager do not all reconnect at the same moment.
 type retryBackoff struct {
 	minDelay, maxDelay time.Duration
-	failures           int
+	// plateau is the number of times that the second delay is repeated.
+	plateau  int
+	failures int
 }
 
 // next returns how long to wait before the next attempt.
 func (r *retryBackoff) next() time.Duration {
 	wait := r.maxDelay
-	if r.failures < 16 {
-		wait = min(r.minDelay<<r.failures, r.maxDelay)
+	if doublings := max(min(r.failures, 1), r.failures-r.plateau); doublings < 16 {
+		wait = min(r.minDelay<<doublings, r.maxDelay)
 	}
 	r.failures++
 	return wait/2 + rand.N(wait/2+1)

@@ -71,6 +71,7 @@ const (
 	orderDrains
 	orderProxyRollout
 	orderGames
+	orderHandover
 	orderJoins
 	orderManager
 	orderMinigame

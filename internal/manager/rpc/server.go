@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/keepalive"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/clock"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -32,6 +33,7 @@ const (
 	ServiceName = "spawnery-agent"
 
 	helloTimeout      = 10 * time.Second
+	certificatePoll   = 50 * time.Millisecond
 	maxMessageSize    = 4 << 20
 	maxHeaderSize     = 32 << 10
 	maxStreamsPerConn = 4
@@ -91,14 +93,26 @@ func New(cfg Config) *Server {
 // NeedLeaderElection returns true, so that only the leader opens the port.
 func (*Server) NeedLeaderElection() bool { return true }
 
-// Start listens and serves until ctx is done.
+// Start listens and serves until ctx is done. It opens the port only when the certificate is loaded,
+// because clients retry a refused connection sooner than a failed handshake.
 func (s *Server) Start(ctx context.Context) error {
+	if !s.waitForCertificate(ctx) {
+		return nil
+	}
 	var config net.ListenConfig
 	listener, err := config.Listen(ctx, "tcp", s.cfg.Address)
 	if err != nil {
 		return fmt.Errorf("listening for agents: %w", err)
 	}
 	return s.Serve(ctx, listener)
+}
+
+// waitForCertificate returns false if ctx is done before there is a certificate.
+func (s *Server) waitForCertificate(ctx context.Context) bool {
+	return wait.PollUntilContextCancel(ctx, certificatePoll, true, func(context.Context) (bool, error) {
+		_, err := s.cfg.Certificate(&tls.ClientHelloInfo{})
+		return err == nil, nil
+	}) == nil
 }
 
 // Serve serves on a listener until ctx is done, and then closes the listener.

@@ -19,7 +19,7 @@ const renewDeadline = 10 * time.Second
 
 // A process can be paused, for example when its machine swaps or sleeps. After the pause, leader
 // election needs up to renewDeadline to notice that the Lease is lost. The manager must not write
-// during that time.
+// during that time, and must exit sooner, so that no agent stays connected to it.
 var _ = Describe("A paused manager", Label("leader-election"), func() {
 	It("creates no servers after it has lost its lease", func() {
 		createFromFiles("config/samples/namespace.yaml", "config/samples/network.yaml", "config/samples/servergroup_hub.yaml")
@@ -37,7 +37,9 @@ var _ = Describe("A paused manager", Label("leader-election"), func() {
 
 		By("resuming the manager")
 		Expect(manager.Process.Signal(syscall.SIGCONT)).To(Succeed())
+		resumedAt := time.Now()
 		Expect(manager.Wait()).NotTo(Succeed(), "the manager exits with an error when it notices the lost lease")
+		Expect(time.Since(resumedAt)).To(BeNumerically("<", renewDeadline/2))
 		Expect(serverNames("hub")).To(ConsistOf(serversBefore))
 		for _, call := range env.Calls(GinkgoTB(), managerUser) {
 			Expect(call.Forbidden).To(BeFalse(), "the request was forbidden: %+v", call)

@@ -28,7 +28,7 @@ var ErrNotLeading = errors.New("this manager may no longer be the leader")
 
 // Fence tracks when this process last renewed its lease. It is safe for concurrent use.
 type Fence struct {
-	clock clock.PassiveClock
+	clock clock.WithTicker
 	limit time.Duration
 
 	mu      sync.Mutex
@@ -37,7 +37,7 @@ type Fence struct {
 
 // New returns a fence that allows writes for the duration limit after each renewal of the lease.
 // Pass the election's renew deadline, which is shorter than the lease duration.
-func New(clk clock.PassiveClock, limit time.Duration) *Fence {
+func New(clk clock.WithTicker, limit time.Duration) *Fence {
 	return &Fence{clock: clk, limit: limit}
 }
 
@@ -47,8 +47,11 @@ func (f *Fence) ObserveRenewals(config *rest.Config) *rest.Config {
 }
 
 // GuardWrites returns a copy of config that blocks writes while the last renewal is older than the limit.
+// Its connections discard unsent data when the process exits.
 func (f *Fence) GuardWrites(config *rest.Config) *rest.Config {
-	return wrapConfig(config, func(next http.RoundTripper) http.RoundTripper { return &writeGuard{f, next} })
+	config = wrapConfig(config, func(next http.RoundTripper) http.RoundTripper { return &writeGuard{f, next} })
+	config.Dial = withoutLinger(config.Dial)
+	return config
 }
 
 func wrapConfig(config *rest.Config, wrap func(http.RoundTripper) http.RoundTripper) *rest.Config {
@@ -64,6 +67,21 @@ func (f *Fence) check() error {
 	if f.renewed.IsZero() {
 		return fmt.Errorf("%w: it has no lease yet", ErrNotLeading)
 	}
+	return f.checkAgeLocked()
+}
+
+// checkExpiry returns an error if this process acquired the lease, did not release it, and did not
+// renew it in time.
+func (f *Fence) checkExpiry() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.renewed.IsZero() {
+		return nil
+	}
+	return f.checkAgeLocked()
+}
+
+func (f *Fence) checkAgeLocked() error {
 	if ago := elapsed(f.renewed, f.clock.Now()); ago > f.limit {
 		return fmt.Errorf("%w: its lease was last renewed %s ago", ErrNotLeading, ago.Round(time.Second))
 	}
@@ -114,6 +132,11 @@ func (w *leaseObserver) RoundTrip(request *http.Request) (*http.Response, error)
 		return nil, err
 	}
 	if holder == "" {
+		// The elector releases the lease if it last saw itself as the holder, even if the Lease now
+		// names another manager (k8s.io/client-go v0.37.2, tools/leaderelection, tryRelease).
+		if err := w.fence.checkExpiry(); err != nil {
+			return nil, err
+		}
 		w.fence.recordRelease()
 		return w.next.RoundTrip(request)
 	}

@@ -38,6 +38,7 @@ const (
 type fixture struct {
 	t                 *testing.T
 	clock             *clocktesting.FakeClock
+	fence             *leaderfence.Fence
 	status            int
 	latency           time.Duration
 	requests          int
@@ -60,6 +61,7 @@ func newFixture(t *testing.T) *fixture {
 	t.Cleanup(server.Close)
 	w.url = server.URL
 	fence := leaderfence.New(w.clock, limit)
+	w.fence = fence
 	w.election, w.working = clientFor(t, fence.ObserveRenewals(&rest.Config{Host: server.URL})), clientFor(t, fence.GuardWrites(&rest.Config{Host: server.URL}))
 	return w
 }

@@ -1,0 +1,4 @@
+resources:
+- ../../../demo/operator
+components:
+- ../../../../config/standby
