@@ -3,12 +3,9 @@
 package proxygroup
 
 import (
-	"cmp"
 	"slices"
-	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
@@ -24,22 +21,17 @@ func (o observation) unreadyPods() []observedPod {
 // findStartProblem returns why a proxy with the current spec does not become ready. It reports the
 // first such proxy. If it finds no cause, the result's Recheck may hold the time to check again.
 func findStartProblem(observed observation) causes.Cause {
-	var recheck time.Time
+	var cause causes.Cause
 	for _, pod := range observed.unreadyPods() {
-		if pod.reason == outdatedSpec {
-			continue
+		if pod.reason != outdatedSpec {
+			cause = cause.Or(causes.OfProxy(pod.Pod, observed.now))
 		}
-		cause := causes.OfProxy(pod.Pod, observed.now)
-		if cause.Found() {
-			return cause
-		}
-		recheck = model.Earliest(recheck, cause.Recheck)
 	}
-	return causes.Cause{Recheck: recheck}
+	return cause
 }
 
 // reportBlocked sets the StartBlocked condition. It must run after reportAccepted.
 func reportBlocked(conditions *status.Conditions, observed observation) {
 	accepted, _ := conditions.Get(v1alpha1.ConditionAccepted)
-	causes.Report(conditions, cmp.Or(causes.OfRejection(accepted), findStartProblem(observed)))
+	causes.Report(conditions, causes.OfRejection(accepted).Or(findStartProblem(observed)))
 }

@@ -25,7 +25,7 @@ import (
 // Failed.
 type startProblems struct {
 	// blocked is why a Pending or Starting server does not become Ready. It comes from the first
-	// such server by name that has a cause.
+	// such server by name that has a cause. If none has one, it describes the longest wait.
 	blocked causes.Cause
 	// failed is why the most recently failed server failed.
 	failed   causes.Cause
@@ -52,9 +52,9 @@ func findStartProblems(observed observation) startProblems {
 		found.recheck = model.Earliest(found.recheck, cause.Recheck)
 		found.starting = found.starting || starting
 		switch {
-		case starting && !found.blocked.Found():
-			found.blocked = cause
-		case !starting && server.FailedAt.After(found.failedAt):
+		case starting:
+			found.blocked = found.blocked.Or(cause)
+		case server.FailedAt.After(found.failedAt):
 			found.failed, found.failedAt, found.failedWithoutPod = cause, server.FailedAt, object.Status.PodUID == ""
 		}
 	}
@@ -80,9 +80,9 @@ func reportBlocked(conditions *status.Conditions, group *v1alpha1.ServerGroup, o
 	case failing || !group.IsEphemeral():
 		// In a Persistent group, a failed Server blocks its ordinal, so it is always reported. In
 		// an Ephemeral group, it is reported only until another server starts successfully.
-		causes.Report(conditions, problems.failed)
+		causes.Report(conditions, problems.failed.Or(problems.blocked))
 	default:
-		causes.Report(conditions, causes.Cause{})
+		causes.Report(conditions, problems.blocked)
 	}
 }
 

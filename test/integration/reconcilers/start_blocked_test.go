@@ -67,19 +67,19 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 		}),
 	)
 
-	DescribeTable("names a volume only when it takes longer than in a normal start",
-		func(reason string, block func()) {
+	DescribeTable("names a volume at once, and warns when it takes longer than in a normal start",
+		func(reason, text string, block func()) {
 			f.createPersistentGroup()
 			f.reconcileUntilStable(serverKind, world)
 			block()
 			wait := f.reconcileUntilStable(serverGroupKind, "survival").RequeueAfter
-			Expect(f.groupCondition("survival", "StartBlocked")).To(HavePrefix("False NotBlocked"))
+			Expect(f.groupCondition("survival", "StartBlocked")).To(And(HavePrefix("False NotBlocked"), ContainSubstring(world), ContainSubstring(text)))
 			Expect(wait).To(BeNumerically("~", time.Minute, 15*time.Second))
 			f.clock.Step(wait)
 			f.expectDocumentedCause(reason)
 		},
-		Entry("an unbound claim", "ClaimNotBound", func() { f.refuseScheduling(world, unboundClaims+noPreemption) }),
-		Entry("a missing Secret or ConfigMap", "VolumesNotMounted", func() { f.setUnmounted(world) }),
+		Entry("an unbound claim", "ClaimNotBound", unboundClaims, func() { f.refuseScheduling(world, unboundClaims+noPreemption) }),
+		Entry("a missing Secret or ConfigMap", "VolumesNotMounted", "Secret production-forwarding", func() { f.setUnmounted(world) }),
 	)
 
 	DescribeTable("names why a Server gets no pod",
@@ -204,7 +204,9 @@ var _ = Describe("The StartBlocked condition of a ProxyGroup", Label("proxygroup
 		Entry("a full cluster", "Unschedulable", noMemory, func(pod string) { f.refuseScheduling(pod, noMemory) }),
 		Entry("a missing Secret", "VolumesNotMounted", "Secret production-forwarding", func(pod string) {
 			f.setUnmounted(pod)
-			f.clock.Step(f.reconcileUntilStable(proxyGroupKind, "front").RequeueAfter)
+			wait := f.reconcileUntilStable(proxyGroupKind, "front").RequeueAfter
+			Expect(f.proxyGroupCondition("StartBlocked")).To(And(HavePrefix("False NotBlocked"), ContainSubstring(pod)))
+			f.clock.Step(wait)
 		}),
 		Entry("a missing program", "ContainerNotStarted", "no such file", func(pod string) {
 			f.setExited(pod, podspec.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 128, StartedAt: metav1.Unix(0, 0), Message: "no such file"})

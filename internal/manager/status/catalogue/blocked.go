@@ -8,7 +8,7 @@ import "github.com/spawnery/spawnery-operator/api/v1alpha1"
 // share.
 func startBlocked(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionStartBlocked,
-		isFalse(v1alpha1.ReasonNotBlocked, "Nothing is known to keep a pod from starting."),
+		isFalse(v1alpha1.ReasonNotBlocked, "Nothing is known to keep a pod from starting. The message names a pod that has waited for its volumes for less than a minute."),
 		isTrue(v1alpha1.ReasonQuotaExceeded, "A ResourceQuota refuses an object. The message quotes the API server."),
 		isTrue(v1alpha1.ReasonPodRefused, "An admission rule, such as Pod Security, refuses an object. The message quotes the API server."),
 		isTrue(v1alpha1.ReasonUnschedulable, "No node can run a pod. The message quotes the scheduler."),

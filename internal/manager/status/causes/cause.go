@@ -25,7 +25,8 @@ type Cause struct {
 	// Reason is the reason of the StartBlocked condition.
 	Reason string
 	// Recheck is the time at which a pod that is still waiting will have waited too long and counts
-	// as blocked. It is zero if there is no such time.
+	// as blocked. It is zero if there is no such time. Until then Reason is empty, and Message
+	// describes the wait.
 	Recheck time.Time
 
 	// These are the parts of Message. problem says what is wrong with which object, quote is the
@@ -35,6 +36,18 @@ type Cause struct {
 
 // Found reports whether there is a cause.
 func (c Cause) Found() bool { return c.Reason != "" }
+
+// Or returns the more important of two causes: the first that is found, or else the wait that ends
+// first.
+func (c Cause) Or(other Cause) Cause {
+	switch {
+	case c.Found():
+		return c
+	case other.Found(), c.Recheck.IsZero(), !other.Recheck.IsZero() && other.Recheck.Before(c.Recheck):
+		return other
+	}
+	return c
+}
 
 // Message returns the message of the condition.
 func (c Cause) Message() string {
@@ -69,10 +82,15 @@ func OfRejection(accepted metav1.Condition) Cause {
 	return Cause{}
 }
 
-// Report sets the StartBlocked condition.
+// Report sets the StartBlocked condition. A wait that may still end by itself is named in the
+// message, but leaves the condition False, so that a normal start records no warning.
 func Report(conditions *status.Conditions, cause Cause) {
 	if !cause.Found() {
-		conditions.False(v1alpha1.ConditionStartBlocked, v1alpha1.ReasonNotBlocked, "no pod is known to be blocked")
+		message := "no pod is known to be blocked"
+		if !cause.Recheck.IsZero() {
+			message = "a wait of up to a minute is normal: " + cause.Message()
+		}
+		conditions.False(v1alpha1.ConditionStartBlocked, v1alpha1.ReasonNotBlocked, message)
 		return
 	}
 	message := cause.Message()

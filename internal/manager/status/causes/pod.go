@@ -103,11 +103,11 @@ func ofUnmountedPod(pod *corev1.Pod, now time.Time) Cause {
 	})
 }
 
-// after returns cause if the deadline has been reached. Before that, it returns a Cause in which
-// only Recheck is set.
+// after returns cause if the deadline has been reached. Before that, it returns the cause without a
+// Reason and with Recheck set.
 func after(deadline, now time.Time, cause Cause) Cause {
 	if now.Before(deadline) {
-		return Cause{Recheck: deadline}
+		cause.Reason, cause.Recheck = "", deadline
 	}
 	return cause
 }

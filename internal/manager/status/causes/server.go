@@ -38,9 +38,7 @@ func OfServer(server *v1alpha1.Server, pod *corev1.Pod, now time.Time) Cause {
 	if exit := ofServerExits(pod, readySince); exit.Found() && !stopped {
 		return exit
 	}
-	cause := ofServerConditions(server)
-	cause.Recheck = waiting.Recheck
-	return cause
+	return ofServerConditions(server).Or(waiting)
 }
 
 // ofServerConditions returns the cause that the Server's Accepted, ForwardingActive or Ready
