@@ -187,6 +187,7 @@ var _ = Describe("Exposing a ProxyGroup", Label("proxygroup", "expose"), func() 
 		}, 10*time.Second).Should(And(
 			HavePrefix("False PodRefused"), ContainSubstring("hostPort 25577"),
 			ContainSubstring("label namespace "+f.namespace+" with pod-security.kubernetes.io/enforce=privileged")))
+		Expect(f.proxyGroupCondition("StartBlocked")).To(And(HavePrefix("True PodRefused"), ContainSubstring("violates PodSecurity")))
 	})
 })
 
