@@ -21,6 +21,7 @@ spec:
     limits:
       memory: 512Mi
   maxPlayers: 50
+  slowRetrySeconds: 600
   scaling:
     minReplicas: 1
     maxReplicas: 4
@@ -53,6 +54,7 @@ spec:
       memory: 512Mi
   # The game tells the agent that ROUND_PLAYERS of these seats count. The others are for spectators.
   maxPlayers: 10
+  slowRetrySeconds: 600
   scaling:
     minReplicas: 1
     maxReplicas: 8
