@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
@@ -66,7 +67,7 @@ func reportBlocked(conditions *status.Conditions, group *v1alpha1.ServerGroup, o
 	problems := findStartProblems(observed)
 	accepted, _ := conditions.Get(v1alpha1.ConditionAccepted)
 	previous, _ := conditions.Previous(v1alpha1.ConditionStartBlocked)
-	failing := decided.Failures.Streak.Failures > 0
+	failing := decided.Failures.Streak.Failures > 0 && (problems.starting || !needsNoNewServer(group, observed, decided))
 	// The cause of a failure can no longer be read if the failed Server never had a pod or has been
 	// deleted. The previous condition is then kept.
 	causeIsLost := problems.failedWithoutPod || (!problems.failed.Found() && !problems.starting)
@@ -79,11 +80,17 @@ func reportBlocked(conditions *status.Conditions, group *v1alpha1.ServerGroup, o
 		conditions.Keep(v1alpha1.ConditionStartBlocked)
 	case failing || !group.IsEphemeral():
 		// In a Persistent group, a failed Server blocks its ordinal, so it is always reported. In
-		// an Ephemeral group, it is reported only until another server starts successfully.
+		// an Ephemeral group, it is reported until another server starts or none is needed.
 		causes.Report(conditions, problems.failed.Or(problems.blocked))
 	default:
 		causes.Report(conditions, problems.blocked)
 	}
+}
+
+// needsNoNewServer reports whether an Ephemeral group may create a server and creates none. No
+// successful start then ends its failure streak, although nothing is blocked.
+func needsNoNewServer(group *v1alpha1.ServerGroup, observed observation, decided plan.Plan) bool {
+	return group.IsEphemeral() && decided.Failures.State == backoff.Retrying && len(decided.Create)+len(observed.pending.Creates) == 0
 }
 
 // groupForWaitingPod enqueues the ServerGroup of a server pod that is not ready. The StartBlocked

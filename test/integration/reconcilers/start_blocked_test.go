@@ -155,6 +155,21 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 		Expect(f.groupCondition("hub", "StartBlocked")).To(HavePrefix("False"))
 	})
 
+	It("clears the cause of a crash when the group needs no replacement", func() {
+		survivor := f.startHub(newEphemeralGroup(), 1)[0]
+		f.boostHub("evening", v1alpha1.BoostAdd, 1, 0)
+		f.reconcileUntilStable(serverGroupKind, "hub")
+		crashed := f.startReplacement(survivor)
+		f.exitGame(crashed, 137)
+		f.reconcileUntilStable(serverKind, crashed)
+		f.resyncHub()
+		Expect(f.groupCondition("hub", "StartBlocked")).To(HavePrefix("True GameExited"))
+		f.forceDelete(get[v1alpha1.ScaleBoost]("evening"))
+		f.advanceHub(11*time.Second, map[string]int32{survivor: 1})
+		Expect(f.serversExcept(survivor, crashed)).To(BeEmpty())
+		Expect(f.groupCondition("hub", "StartBlocked")).To(HavePrefix("False NotBlocked"))
+	})
+
 	It("keeps a quota as the cause after the Server has failed and is gone", func() {
 		f.createPersistentGroup()
 		f.exhaustPodQuota()
