@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -156,8 +157,28 @@ func bootNode(ctx context.Context, o options, r *record, number int) error {
 	})
 }
 
-// changeComponent kills or restarts a component on every node that has it.
-func changeComponent(ctx context.Context, o options, action, name string) error {
+// changeLinks cuts or restores the links between the nodes. Isolated ports of a bridge drop each
+// other's packets without an error, and the host still reaches every node.
+func changeLinks(ctx context.Context, o options, args []string) error {
+	isolated, ok := map[string]string{"cut": "on", "restore": "off"}[args[0]]
+	if !ok {
+		return fmt.Errorf("unknown links action %q; use cut or restore", args[0])
+	}
+	r, err := runningCluster(o)
+	if err != nil {
+		return err
+	}
+	for i := range r.Nodes {
+		if _, err := runCommand(ctx, "ip", "link", "set", "dev", r.Network.node(i+1), "type", "bridge_slave", "isolated", isolated); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// changeComponent kills or restarts a component on the given node, or else on every node that has it.
+func changeComponent(ctx context.Context, o options, args []string) error {
+	action, name, nodes := args[0], args[1], args[2:]
 	r, err := runningCluster(o)
 	if err != nil {
 		return err
@@ -167,22 +188,22 @@ func changeComponent(ctx context.Context, o options, action, name string) error 
 	}
 	found := false
 	for i, p := range r.Nodes {
-		a, err := p.send(ctx, request{Verb: verbList})
-		if err != nil {
+		if (len(nodes) > 0 && nodes[0] != strconv.Itoa(i+1)) || !p.hasComponent(ctx, name) {
 			continue
 		}
-		for _, c := range a.Components {
-			if c.Name != name {
-				continue
-			}
-			found = true
-			if _, err := p.send(ctx, request{Verb: verb(action), Component: name}); err != nil {
-				return fmt.Errorf("%s: %w", nodeName(i+1), err)
-			}
+		found = true
+		if _, err := p.send(ctx, request{Verb: verb(action), Component: name}); err != nil {
+			return fmt.Errorf("%s: %w", nodeName(i+1), err)
 		}
 	}
 	if !found {
 		return fmt.Errorf("no reachable node has the component %q", name)
 	}
 	return nil
+}
+
+// hasComponent reports whether the node whose init process is p is reachable and has a component.
+func (p process) hasComponent(ctx context.Context, name string) bool {
+	a, err := p.send(ctx, request{Verb: verbList})
+	return err == nil && slices.ContainsFunc(a.Components, func(c componentState) bool { return c.Name == name })
 }

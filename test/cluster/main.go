@@ -24,12 +24,13 @@ import (
 
 const usage = `usage: cluster [flags] COMMAND
 
-  up                           start a cluster, or keep it if it is healthy
-  down                         stop the cluster and remove all but its logs
-  status                       show the nodes and their components
-  load FILE...                 load image archives into every running node
-  node stop|pause|start N      kill, freeze or bring back a node
-  component kill|restart NAME  kill a component without a restart, or restart it
+  up                               start a cluster, or keep it if it is healthy
+  down                             stop the cluster and remove all but its logs
+  status                           show the nodes and their components
+  load FILE...                     load image archives into every running node
+  node stop|pause|start N          kill, freeze or bring back a node
+  component kill|restart NAME [N]  kill a component without a restart, or restart it
+  links cut|restore                drop all packets between nodes, or stop dropping them
 
 flags:
 `
@@ -76,8 +77,8 @@ func parse(args []string) (options, []string, error) {
 	flags.StringVar(&o.bin, "bin", "bin", "folder that contains the binaries and images/*.tar")
 	flags.IntVar(&o.nodes, "nodes", 0, "number of nodes, 1 to 9 (default: the size of the running cluster, or 1)")
 	flags.IntVar(&o.network, "network", anyNetwork, "number of the network, 0 to 9 (default: the first free network)")
-	flags.DurationVar(&o.grace, "grace", 0, "time until an unresponsive node is marked not ready, and again until its pods are evicted (whole "+
-		"seconds; default: the Kubernetes defaults)")
+	flags.DurationVar(&o.grace, "grace", 0, "time until an unresponsive node is marked not ready, and again until its pods are evicted; also the "+
+		"longest delay before a container restarts (whole seconds; default: the Kubernetes defaults)")
 	flags.Usage = func() {
 		fmt.Fprint(os.Stderr, usage)
 		flags.PrintDefaults()
@@ -115,14 +116,13 @@ type action struct {
 const unlimited = 1 << 16
 
 var actions = map[string]action{
-	"up":     {run: func(ctx context.Context, o options, _ []string) error { return up(ctx, o) }},
-	"down":   {run: func(ctx context.Context, o options, _ []string) error { return down(ctx, o) }},
-	"status": {run: func(ctx context.Context, o options, _ []string) error { return status(ctx, o) }},
-	"load":   {1, unlimited, load},
-	"node":   {2, 2, changeNode},
-	"component": {2, 2, func(ctx context.Context, o options, args []string) error {
-		return changeComponent(ctx, o, args[0], args[1])
-	}},
+	"up":        {run: func(ctx context.Context, o options, _ []string) error { return up(ctx, o) }},
+	"down":      {run: func(ctx context.Context, o options, _ []string) error { return down(ctx, o) }},
+	"status":    {run: func(ctx context.Context, o options, _ []string) error { return status(ctx, o) }},
+	"load":      {1, unlimited, load},
+	"node":      {2, 2, changeNode},
+	"links":     {1, 1, changeLinks},
+	"component": {2, 3, changeComponent},
 }
 
 func dispatch(ctx context.Context, o options, args []string) error {

@@ -20,7 +20,7 @@ var files embed.FS
 // values is the data for the embedded templates.
 type values struct {
 	Node, Cgroup, DNS, NodePods, Pods string
-	LeaseSeconds                      int
+	LeaseSeconds, MaxRestartSeconds   int
 }
 
 func (n node) values() values {
@@ -32,9 +32,12 @@ func (n node) values() values {
 		Pods:     n.Network.pods().String(),
 		// 40 is the kubelet's default for nodeLeaseDurationSeconds.
 		LeaseSeconds: 40,
+		// 300 is the default and the maximum of maxContainerRestartPeriod (k8s.io/kubelet v0.37).
+		MaxRestartSeconds: 300,
 	}
 	if n.GraceSeconds > 0 {
 		v.LeaseSeconds = n.GraceSeconds
+		v.MaxRestartSeconds = min(v.MaxRestartSeconds, n.GraceSeconds)
 	}
 	return v
 }

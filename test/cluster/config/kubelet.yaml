@@ -21,6 +21,7 @@ oomScoreAdj: 0
 failSwapOn: false
 nodeStatusUpdateFrequency: 2s
 nodeLeaseDurationSeconds: {{.LeaseSeconds}}
+crashLoopBackOff: {maxContainerRestartPeriod: {{.MaxRestartSeconds}}s}
 # The disk is the developer's: never delete images, never evict before it is full.
 imageGCHighThresholdPercent: 100
 evictionHard:
