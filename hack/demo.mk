@@ -43,3 +43,8 @@ endif
 .PHONY: e2e
 e2e: cluster-tool test-images ## Run the end-to-end tests on a new cluster (RUN=proxy, persistent, sizing, agent, content, slow or a regexp; KEEP=1 keeps the cluster).
 	@BIN=$(BIN) RUN='$(RUN)' SAVE='$(SAVE)' KEEP='$(KEEP)' hack/e2e.sh
+
+.PHONY: chaos
+chaos: cluster-tool test-images ## Break a two-node cluster at random while 100 bots play (MINUTES=30, SEED=…). It needs root.
+	@CGO_ENABLED=0 go build -trimpath -buildvcs=false -o $(BIN)/chaos-test ./test/chaos
+	@$(BIN)/chaos-test -bin $(BIN) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(SEED),-seed $(SEED))

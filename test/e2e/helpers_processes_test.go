@@ -4,15 +4,13 @@ package e2e
 
 import (
 	"context"
-	"os"
-	"path/filepath"
-	"strconv"
-	"strings"
 	"syscall"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
 // managerPod waits until there is only one manager pod, and returns it. An earlier pod may still
@@ -72,23 +70,9 @@ func killProcess(podUID, program string) {
 	Expect(syscall.Kill(findProcess(podUID, program), syscall.SIGKILL)).To(Succeed())
 }
 
-// findProcess returns the PID of the only process in a pod that runs the program. The test
-// cluster's nodes run on this machine, so their processes are visible in /proc.
 func findProcess(podUID, program string) int {
 	GinkgoHelper()
-	dirs, err := filepath.Glob("/proc/[0-9]*")
+	pid, err := framework.FindProcess(podUID, program)
 	Expect(err).NotTo(HaveOccurred())
-	var pids []int
-	for _, dir := range dirs {
-		cgroups, _ := os.ReadFile(filepath.Join(dir, "cgroup"))
-		name, _ := os.ReadFile(filepath.Join(dir, "comm"))
-		if !strings.Contains(string(cgroups), podUID) || strings.TrimSpace(string(name)) != program {
-			continue
-		}
-		pid, err := strconv.Atoi(filepath.Base(dir))
-		Expect(err).NotTo(HaveOccurred())
-		pids = append(pids, pid)
-	}
-	Expect(pids).To(HaveLen(1), "processes named %s in pod %s", program, podUID)
-	return pids[0]
+	return pid
 }

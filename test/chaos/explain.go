@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
+)
+
+// Deadlines from docs/reference/limits.md and test/chaos/network.
+const (
+	// clientTimeout is how long a client and a proxy wait for a packet from each other.
+	clientTimeout = 30 * time.Second
+	// keepAliveInterval is the longest silence of the server double.
+	keepAliveInterval = 10 * time.Second
+	proxyDrainTimeout = 20 * time.Second
+	// margin covers the delay until a bot notices an event on a busy machine.
+	margin = 5 * time.Second
+)
+
+// cause explains a disconnect.
+type cause string
+
+const (
+	unexplained   cause = "unexplained"
+	proxyKilled   cause = "its proxy was killed"
+	nodeStopped   cause = "its proxy's node was stopped"
+	nodePaused    cause = "its proxy's node was paused beyond the timeout of 30 s"
+	drainDeadline cause = "its proxy's pod was deleted and the drain deadline passed"
+)
+
+// fault is a fault that was injected.
+type fault struct {
+	kind   *faultKind
+	target string
+	// from and until enclose the injection and the repair.
+	from, until time.Time
+}
+
+// explain returns the cause of a disconnect. Only the loss of the bot's own proxy or a stated
+// deadline is an explanation. A lost server is none, because the proxy must find another one.
+// proxyDeletions has the time at which each proxy pod was deleted.
+func explain(d disconnect, faults []fault, proxyDeletions map[string]time.Time) cause {
+	if kick, ok := errors.AsType[*mctest.DisconnectError](d.err); ok {
+		deletedAt, deleted := proxyDeletions[d.proxy]
+		if deleted && strings.Contains(kick.Reason.String(), "The network is restarting") && d.at.Sub(deletedAt) >= proxyDrainTimeout {
+			return drainDeadline
+		}
+		// The proxy sent a message, so it was running.
+		return unexplained
+	}
+	for _, f := range slices.Backward(faults) {
+		if c := f.explain(d); c != unexplained {
+			return c
+		}
+	}
+	return unexplained
+}
+
+func (f fault) explain(d disconnect) cause {
+	if d.at.Before(f.from) || d.at.After(f.until.Add(margin)) {
+		return f.explainLater(d)
+	}
+	switch {
+	case f.kind.effect == killsProxy && f.target == d.proxy:
+		return proxyKilled
+	case f.kind.effect == killsNode && f.target == d.node:
+		return nodeStopped
+	case f.kind.effect == freezesNode && f.target == d.node && d.at.Sub(f.from) >= clientTimeout-keepAliveInterval:
+		return nodePaused
+	}
+	return unexplained
+}
+
+// explainLater handles a disconnect after the repair. A stopped node may close no connection, so a
+// client can wait for its whole timeout.
+func (f fault) explainLater(d disconnect) cause {
+	waited := d.at.Sub(f.from)
+	if f.kind.effect == killsNode && f.target == d.node && errors.Is(d.err, os.ErrDeadlineExceeded) && waited > 0 && waited <= clientTimeout+margin {
+		return nodeStopped
+	}
+	return unexplained
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"io"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
+)
+
+func atSecond(second int) time.Time { return time.Unix(int64(1000+second), 0) }
+
+func faultOf(e effect, target string, seconds int) fault {
+	return fault{kind: &faultKind{effect: e}, target: target, from: atSecond(0), until: atSecond(seconds)}
+}
+
+func kicked(reason string) error { return &mctest.DisconnectError{Reason: protocol.Plain(reason)} }
+
+func TestExplain(t *testing.T) {
+	restarting := kicked("The network is restarting. Please join again in a moment.")
+	deleted := map[string]time.Time{"edge-a": atSecond(0)}
+	tests := map[string]struct {
+		fault     fault
+		deletions map[string]time.Time
+		second    int
+		err       error
+		want      cause
+	}{
+		"the bot's proxy was killed":              {fault: faultOf(killsProxy, "edge-a", 0), second: 1, err: io.EOF, want: proxyKilled},
+		"another proxy was killed":                {fault: faultOf(killsProxy, "edge-b", 0), second: 1, err: io.EOF, want: unexplained},
+		"the proxy was killed long before":        {fault: faultOf(killsProxy, "edge-a", 0), second: 20, err: io.EOF, want: unexplained},
+		"the proxy was killed later":              {fault: faultOf(killsProxy, "edge-a", 0), second: -1, err: io.EOF, want: unexplained},
+		"the proxy's node was stopped":            {fault: faultOf(killsNode, "node1", 10), second: 1, err: io.EOF, want: nodeStopped},
+		"the client waited for a stopped node":    {fault: faultOf(killsNode, "node1", 10), second: 30, err: os.ErrDeadlineExceeded, want: nodeStopped},
+		"the connection closed after the restart": {fault: faultOf(killsNode, "node1", 10), second: 30, err: io.EOF, want: unexplained},
+		"the other node was stopped":              {fault: faultOf(killsNode, "node2", 60), second: 1, err: io.EOF, want: unexplained},
+		"a long pause of the proxy's node":        {fault: faultOf(freezesNode, "node1", 60), second: 28, err: os.ErrDeadlineExceeded, want: nodePaused},
+		"a short pause of the proxy's node":       {fault: faultOf(freezesNode, "node1", 10), second: 11, err: io.EOF, want: unexplained},
+		"a harmless fault":                        {fault: faultOf(harmless, "node1", 60), second: 30, err: io.EOF, want: unexplained},
+		"a kick during a fault":                   {fault: faultOf(killsNode, "node1", 60), second: 30, err: kicked("No server"), want: unexplained},
+		"a kick at the drain deadline":            {deletions: deleted, second: 20, err: restarting, want: drainDeadline},
+		"a kick before the drain deadline":        {deletions: deleted, second: 10, err: restarting, want: unexplained},
+		"another kick at the drain deadline":      {deletions: deleted, second: 20, err: kicked("No server"), want: unexplained},
+		"a shutdown of a pod that still exists":   {second: 20, err: restarting, want: unexplained},
+	}
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
+			var faults []fault
+			if tt.fault.kind != nil {
+				faults = []fault{tt.fault}
+			}
+			d := disconnect{at: atSecond(tt.second), proxy: "edge-a", node: "node1", err: tt.err}
+			if got := explain(d, faults, tt.deletions); got != tt.want {
+				t.Errorf("explain() = %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestResultFailsOnUnexplainedDisconnectOrLateRecovery(t *testing.T) {
+	tests := map[string]struct {
+		result  result
+		wantErr bool
+	}{
+		"a recovery at the limit": {result: result{recoveries: []time.Duration{recoveryLimit}}},
+		"a late recovery":         {result: result{recoveries: []time.Duration{recoveryLimit + time.Second, time.Second}}, wantErr: true},
+		"no round":                {wantErr: true},
+		"an unexplained disconnect": {
+			result:  result{recoveries: []time.Duration{time.Second}, crowdCounts: crowdCounts{disconnects: []disconnect{{err: io.EOF}}}},
+			wantErr: true,
+		},
+	}
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
+			if err := tt.result.print(io.Discard, 1); (err != nil) != tt.wantErr {
+				t.Errorf("print() = %v, want an error: %t", err, tt.wantErr)
+			}
+		})
+	}
+}

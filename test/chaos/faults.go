@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"syscall"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
+	"github.com/spawnery/spawnery-operator/test/e2e/framework"
+)
+
+// effect is what a fault does to the connections that pass through its target.
+type effect int
+
+const (
+	// harmless faults explain no disconnect.
+	harmless effect = iota
+	killsProxy
+	killsNode
+	freezesNode
+)
+
+// faultKind is one way to break the cluster.
+type faultKind struct {
+	name   string
+	effect effect
+	// targets lists what the fault can hit.
+	targets func(*snapshot) []target
+	inject  action
+	// repair ends an outage. It is nil if the cluster must recover without help.
+	repair action
+}
+
+func (k *faultKind) hitsNode() bool { return k.effect == killsNode || k.effect == freezesNode }
+
+// target is a node, a component or an object. Only a pod has a uid.
+type target struct{ name, uid string }
+
+type action func(ctx context.Context, bed *testbed, t target) error
+
+var (
+	nodes        = named("node1", "node2")
+	controlPlane = named("node1")
+)
+
+var faultKinds = []faultKind{
+	{name: "stop a node", effect: killsNode, targets: nodes, inject: onNode("node", "stop"), repair: onNode("node", "start")},
+	{name: "pause a node", effect: freezesNode, targets: nodes, inject: onNode("node", "pause"), repair: onNode("node", "start")},
+	{name: "cut the links", targets: named("between the nodes"), inject: links("cut"), repair: links("restore")},
+	componentFault("kubelet", nodes),
+	componentFault("kube-apiserver", controlPlane),
+	componentFault("etcd", controlPlane),
+	{name: "kill the leader", targets: leader, inject: kill("manager")},
+	{name: "kill a proxy", effect: killsProxy, targets: podsWithRole(podspec.RoleProxy), inject: kill("proxy")},
+	{name: "kill an agent", targets: podsWithRole(podspec.RoleServer), inject: kill("agent")},
+	{name: "kill a game", targets: podsWithRole(podspec.RoleServer), inject: kill("double")},
+	{name: "delete a Server", targets: podsWithRole(podspec.RoleServer), inject: remove("server")},
+	{name: "delete a Server in the foreground", targets: podsWithRole(podspec.RoleServer), inject: remove("server", "--cascade=foreground")},
+	{name: "delete a server's pod", targets: podsWithRole(podspec.RoleServer), inject: remove("pod")},
+	{name: "delete a proxy's pod", targets: podsWithRole(podspec.RoleProxy), inject: remove("pod")},
+	{name: "delete the leader's pod", targets: leader, inject: remove("pod", inSystem)},
+	{name: "delete a world's group", targets: named(survival, creative), inject: remove("servergroup"), repair: applyNetwork},
+	{name: "delete an object of the network", targets: named(supportingObjects...), inject: remove("")},
+	{name: "delete an object of the manager", targets: named("secret/"+certs.SecretName, "lease/"+framework.Manager), inject: remove("", inSystem)},
+}
+
+const inSystem = "--namespace=" + framework.SystemNamespace
+
+func componentFault(name string, targets func(*snapshot) []target) faultKind {
+	return faultKind{name: "kill " + name, targets: targets, inject: onNode("component", "kill", name), repair: onNode("component", "restart", name)}
+}
+
+func named(names ...string) func(*snapshot) []target {
+	return func(*snapshot) []target {
+		targets := make([]target, len(names))
+		for i, name := range names {
+			targets[i].name = name
+		}
+		return targets
+	}
+}
+
+func podsWithRole(role podspec.Role) func(*snapshot) []target {
+	return func(s *snapshot) []target { return podTargets(s.podsWithRole(role)) }
+}
+
+func leader(s *snapshot) []target {
+	return slices.DeleteFunc(podTargets(s.managers), func(t target) bool { return t.name != s.leader })
+}
+
+func podTargets(pods []corev1.Pod) []target {
+	var targets []target
+	for i := range pods {
+		if isServing(&pods[i]) {
+			targets = append(targets, target{name: pods[i].Name, uid: string(pods[i].UID)})
+		}
+	}
+	return targets
+}
+
+// onNode runs a command of test/cluster with the node's number as its last argument.
+func onNode(args ...string) action {
+	return func(ctx context.Context, bed *testbed, t target) error {
+		return bed.control(ctx, slices.Concat(args, []string{strings.TrimPrefix(t.name, "node")})...)
+	}
+}
+
+func links(verb string) action {
+	return func(ctx context.Context, bed *testbed, _ target) error { return bed.control(ctx, "links", verb) }
+}
+
+func kill(program string) action {
+	return func(_ context.Context, _ *testbed, t target) error {
+		pid, err := framework.FindProcess(t.uid, program)
+		if err != nil {
+			return err
+		}
+		return syscall.Kill(pid, syscall.SIGKILL)
+	}
+}
+
+// remove deletes the target with kubectl. If kind is empty, the target's name includes its kind.
+func remove(kind string, flags ...string) action {
+	return func(ctx context.Context, bed *testbed, t target) error {
+		object := strings.TrimPrefix(kind+"/"+t.name, "/")
+		args := []string{"delete", object, "--namespace=" + framework.Namespace, "--wait=false", "--request-timeout=5s"}
+		_, err := bed.cluster.Kubectl(ctx, "", append(args, flags...)...)
+		return err
+	}
+}
+
+func applyNetwork(ctx context.Context, bed *testbed, _ target) error {
+	_, err := bed.cluster.Kubectl(ctx, "", "apply", "-k", networkOverlay, "--request-timeout=10s")
+	return err
+}

@@ -1,0 +1,5 @@
+# The operator with a standby manager.
+resources:
+- ../../demo/operator
+components:
+- ../../../config/standby

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/spawnery/spawnery-operator/test/e2e/framework"
+)
+
+// The overlays, relative to the root of the repository.
+const (
+	operatorOverlay = "test/chaos/operator"
+	networkOverlay  = "test/chaos/network"
+)
+
+// nodeGrace shortens Kubernetes' timers, so that faults of a minute cause evictions.
+const nodeGrace = 20 * time.Second
+
+// testbed is the test cluster with the operator and the network.
+type testbed struct {
+	bin, folder string
+	cluster     *framework.Cluster
+}
+
+// start starts a new cluster, and installs the operator and the network.
+func (b *testbed) start(ctx context.Context) error {
+	images := []string{filepath.Join(b.bin, "image", "operator.tar"), filepath.Join(b.bin, "image", "double-dev.tar")}
+	for _, args := range [][]string{{"down"}, {"-nodes", "2", "-grace", nodeGrace.String(), "up"}, append([]string{"load"}, images...)} {
+		if err := b.control(ctx, args...); err != nil {
+			return err
+		}
+	}
+	var err error
+	if b.cluster, err = framework.Open(filepath.Join(b.folder, "kubeconfig"), filepath.Join(b.bin, "kubectl")); err != nil {
+		return err
+	}
+	for _, args := range [][]string{
+		{"apply", "-k", operatorOverlay},
+		{"rollout", "status", "deployment/" + framework.Manager, "-n", framework.SystemNamespace, "--timeout=3m"},
+		{"apply", "-k", networkOverlay},
+	} {
+		if _, err := b.cluster.Kubectl(ctx, "", args...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (b *testbed) stop(ctx context.Context) error { return b.control(ctx, "down") }
+
+// control runs a command of test/cluster.
+func (b *testbed) control(ctx context.Context, args ...string) error {
+	command := exec.CommandContext(ctx, filepath.Join(b.bin, "testcluster"), append([]string{"-bin", b.bin, "-folder", b.folder}, args...)...)
+	if out, err := command.CombinedOutput(); err != nil {
+		return fmt.Errorf("testcluster %s: %w: %s", strings.Join(args, " "), err, strings.TrimSpace(string(out)))
+	}
+	return nil
+}
+
+// evidenceFolder has the logs of all pods and the state after a failed round.
+func (b *testbed) evidenceFolder() string { return b.folder + "-logs" }
+
+// keepPodLogs links each container's log into the evidence folder, because the kubelet deletes the
+// logs of deleted pods. It runs until ctx ends.
+func (b *testbed) keepPodLogs(ctx context.Context) {
+	if err := os.RemoveAll(b.evidenceFolder()); err != nil {
+		log.Printf("cannot remove the logs of the last run: %v", err)
+	}
+	wait.UntilWithContext(ctx, func(context.Context) {
+		logs, _ := filepath.Glob(filepath.Join(b.folder, "node*", "pods", "*", "*", "*.log"))
+		for _, source := range logs {
+			_, name, _ := strings.Cut(source[len(b.folder):], "/pods/")
+			target := filepath.Join(b.evidenceFolder(), name)
+			// Link fails if the log is already linked or has just been deleted.
+			_ = os.MkdirAll(filepath.Dir(target), 0o755)
+			_ = os.Link(source, target)
+		}
+	}, time.Second)
+}
+
+// saveState writes the network's objects and events to a file, and returns the file's path.
+func (b *testbed) saveState(ctx context.Context, name string) (string, error) {
+	const kinds = "networks,proxygroups,servergroups,servers,pods,services,pdb,pvc,nodes,events"
+	state, err := b.cluster.Kubectl(ctx, "", "get", kinds, "--all-namespaces", "-o", "yaml", "--request-timeout=20s")
+	if err != nil {
+		return "", err
+	}
+	path := filepath.Join(b.evidenceFolder(), name+".yaml")
+	return path, os.WriteFile(path, []byte(state), 0o644)
+}

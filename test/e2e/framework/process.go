@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package framework
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+)
+
+// FindProcess returns the PID of the only process in a pod that runs the program. The test
+// cluster's nodes run on this machine, so their processes are visible in /proc.
+func FindProcess(podUID, program string) (int, error) {
+	dirs, err := filepath.Glob("/proc/[0-9]*")
+	if err != nil {
+		return 0, err
+	}
+	var pids []string
+	for _, dir := range dirs {
+		// A read fails if the process has exited meanwhile.
+		cgroups, _ := os.ReadFile(filepath.Join(dir, "cgroup"))
+		name, _ := os.ReadFile(filepath.Join(dir, "comm"))
+		if podUID != "" && strings.Contains(string(cgroups), podUID) && strings.TrimSpace(string(name)) == program {
+			pids = append(pids, filepath.Base(dir))
+		}
+	}
+	if len(pids) != 1 {
+		return 0, fmt.Errorf("pod %s has %d processes named %s, want 1", podUID, len(pids), program)
+	}
+	return strconv.Atoi(pids[0])
+}
