@@ -118,7 +118,7 @@ func (s *setup) addRequestHandler() error {
 
 // addSweeps adds the cleanups that run once a minute.
 func (s *setup) addSweeps() error {
-	ownerless := &gc.Sweeper{Client: s.mgr.GetClient(), Live: s.mgr.GetAPIReader(), Clock: s.Clock}
+	ownerless := &gc.Sweeper{Client: s.mgr.GetClient(), Live: s.mgr.GetAPIReader(), Sessions: s.store, Clock: s.Clock}
 	expired := &scaleboost.Sweeper{Client: s.mgr.GetClient(), Clock: s.Clock}
 	err := s.mgr.Add(&sweepRunner{clock: s.Clock, byName: map[string]sweep{"ownerless objects": ownerless.Sweep, "expired boosts": expired.Sweep}})
 	if err != nil {

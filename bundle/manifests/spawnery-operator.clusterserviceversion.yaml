@@ -261,7 +261,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.2.0
-    createdAt: "2026-12-26T02:42:01Z"
+    createdAt: "2026-12-26T05:02:45Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1061,7 +1061,6 @@ spec:
           - ""
           resources:
           - persistentvolumeclaims
-          - services
           verbs:
           - create
           - get
@@ -1078,6 +1077,7 @@ spec:
           - ""
           resources:
           - pods
+          - services
           verbs:
           - create
           - delete
@@ -1125,6 +1125,7 @@ spec:
           - poddisruptionbudgets
           verbs:
           - create
+          - delete
           - get
           - list
           - patch

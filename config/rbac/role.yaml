@@ -33,7 +33,6 @@ rules:
   - ""
   resources:
   - persistentvolumeclaims
-  - services
   verbs:
   - create
   - get
@@ -50,6 +49,7 @@ rules:
   - ""
   resources:
   - pods
+  - services
   verbs:
   - create
   - delete
@@ -97,6 +97,7 @@ rules:
   - poddisruptionbudgets
   verbs:
   - create
+  - delete
   - get
   - list
   - patch

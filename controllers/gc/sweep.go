@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -32,8 +33,13 @@ type Sweeper struct {
 	// Client lists objects from the cache and deletes them.
 	Client client.Client
 	// Live is an uncached reader. It confirms that an owner is gone.
-	Live  client.Reader
-	Clock clock.PassiveClock
+	Live     client.Reader
+	Sessions Sessions
+	Clock    clock.PassiveClock
+
+	// unwantedSince holds the time at which each object was first seen without a possible owner.
+	// Each sweep fills it again from unwantedBefore, so that other entries are dropped.
+	unwantedSince, unwantedBefore map[types.UID]time.Time
 }
 
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;delete
@@ -41,40 +47,44 @@ type Sweeper struct {
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups;proxygroups,verbs=get
 
 // Sweep deletes all ownerless pods and Servers. It continues after an error and returns all errors.
+// Calls must not overlap.
 func (s *Sweeper) Sweep(ctx context.Context) error {
+	s.unwantedBefore, s.unwantedSince = s.unwantedSince, map[types.UID]time.Time{}
 	var errs []error
 	var servers v1alpha1.ServerList
 	if err := s.Client.List(ctx, &servers); err != nil {
 		errs = append(errs, fmt.Errorf("list the servers: %w", err))
 	}
 	for i := range servers.Items {
-		errs = append(errs, s.deleteIfOwnerless(ctx, &servers.Items[i], ownerOfServer(&servers.Items[i])))
+		errs = append(errs, s.sweepServer(ctx, &servers.Items[i]))
 	}
 	var pods corev1.PodList
 	if err := s.Client.List(ctx, &pods, client.MatchingLabels(podspec.ManagedLabels())); err != nil {
 		errs = append(errs, fmt.Errorf("list the pods: %w", err))
 	}
-	// A label does not prove that the operator created a pod, so a pod is deleted only because of
-	// its owner references.
 	for i := range pods.Items {
-		if podspec.IsDetached(&pods.Items[i]) {
-			errs = append(errs, s.deleteIfAbandoned(ctx, &pods.Items[i]))
-			continue
-		}
-		errs = append(errs, s.deleteIfOwnerless(ctx, &pods.Items[i], metav1.GetControllerOf(&pods.Items[i])))
+		errs = append(errs, s.sweepPod(ctx, &pods.Items[i]))
 	}
 	return errors.Join(errs...)
 }
 
-// ownerOfServer returns a reference to the Server's group. If the owner reference was removed, it
-// uses spec.groupRef.
-func ownerOfServer(server *v1alpha1.Server) *metav1.OwnerReference {
+func (s *Sweeper) sweepServer(ctx context.Context, server *v1alpha1.Server) error {
 	if owner := metav1.GetControllerOf(server); owner != nil {
-		return owner
+		return s.deleteIfOwnerless(ctx, server, owner)
 	}
-	return &metav1.OwnerReference{
-		APIVersion: v1alpha1.GroupVersion.String(), Kind: string(podspec.KindServerGroup), Name: server.Spec.GroupRef.Name,
+	return s.deleteIfUnadopted(ctx, server, unwantedServer(server))
+}
+
+// sweepPod needs more than LabelManagedBy to delete a pod, because that label does not prove that
+// the operator created the pod.
+func (s *Sweeper) sweepPod(ctx context.Context, pod *corev1.Pod) error {
+	switch {
+	case podspec.IsDetached(pod):
+		return s.deleteIfAbandoned(ctx, pod)
+	case podspec.IsFormerServerPod(pod, podspec.FormerGroup(pod)):
+		return s.deleteIfUnadopted(ctx, pod, s.unwantedPod(pod))
 	}
+	return s.deleteIfOwnerless(ctx, pod, metav1.GetControllerOf(pod))
 }
 
 // deleteIfOwnerless deletes the object if both the cache and the API server show that its owner is gone.
@@ -114,8 +124,7 @@ func (s *Sweeper) deleteIfAbandoned(ctx context.Context, pod *corev1.Pod) error 
 	return kube.DeleteChild(ctx, s.Client, pod)
 }
 
-// ownerGone reports whether the owner does not exist or was re-created with another UID. A
-// reference without a UID is matched by name only.
+// ownerGone reports whether the owner does not exist or was re-created with another UID.
 func ownerGone(ctx context.Context, reader client.Reader, namespace string, owner *metav1.OwnerReference) (bool, error) {
 	object := newObject(owner.Kind)
 	if object == nil {
@@ -128,7 +137,7 @@ func ownerGone(ctx context.Context, reader client.Reader, namespace string, owne
 	case err != nil:
 		return false, fmt.Errorf("get %s %s/%s: %w", owner.Kind, namespace, owner.Name, err)
 	}
-	return owner.UID != "" && object.GetUID() != owner.UID, nil
+	return object.GetUID() != owner.UID, nil
 }
 
 // newObject returns an empty object of the given kind, or nil if that kind owns no pods or Servers.

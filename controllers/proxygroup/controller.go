@@ -106,6 +106,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 		r.budgets.Forget(group.UID)
 		return ctrl.Result{}, nil
 	}
+	if adoption := r.adopt(ctx, group); adoption.Stops() {
+		return adoption.Result(0), adoption.Err
+	}
 	observed, err := r.observe(ctx, group)
 	if err != nil {
 		return ctrl.Result{}, err

@@ -100,10 +100,11 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ProxyGroup) (o
 	present := map[types.UID]bool{}
 	for i := range pods.Items {
 		pod := &pods.Items[i]
+		// A pod that has lost its owner reference keeps its session until it is adopted again.
+		present[pod.UID] = true
 		if !kube.OwnedBy(pod, group.UID) {
 			continue
 		}
-		present[pod.UID] = true
 		state := r.Sessions.Proxy(pod.UID)
 		if pod.DeletionTimestamp == nil {
 			peers = append(peers, observe.Peer{Pod: pod.Name, Version: state.Version})

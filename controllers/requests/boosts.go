@@ -63,7 +63,7 @@ func (b groupBoosts) byPlugins(sender serverInfo) ([]v1alpha1.ScaleBoost, []v1al
 	var all, own []v1alpha1.ScaleBoost
 	for _, boost := range b.all {
 		creator := boost.Labels[podspec.LabelServer]
-		if creator == "" || !kube.OwnedBy(&boost, sender.group.UID) {
+		if creator == "" || !belongsTo(&boost, &sender.group) {
 			continue
 		}
 		all = append(all, boost)
@@ -72,6 +72,13 @@ func (b groupBoosts) byPlugins(sender serverInfo) ([]v1alpha1.ScaleBoost, []v1al
 		}
 	}
 	return all, own
+}
+
+// belongsTo reports whether the operator created a boost for the group. A boost that has lost its
+// owner reference is recognized by its labels. It is not adopted, because it is deleted when it
+// expires.
+func belongsTo(boost *v1alpha1.ScaleBoost, group *v1alpha1.ServerGroup) bool {
+	return kube.OwnedBy(boost, group.UID) || podspec.FormerGroup(boost) == group.Name
 }
 
 // addBoost creates a boost for a plugin. Its name is derived from the request, so a repeated

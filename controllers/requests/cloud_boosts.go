@@ -48,7 +48,7 @@ func (h *Handler) readBoostsByCreator(ctx context.Context, group *v1alpha1.Serve
 	sorted := boostsByCreator{groupBoosts: current}
 	for _, boost := range current.all {
 		switch {
-		case boost.Labels[podspec.LabelManagedBy] != podspec.ManagedBy || !kube.OwnedBy(&boost, group.UID):
+		case boost.Labels[podspec.LabelManagedBy] != podspec.ManagedBy || !belongsTo(&boost, group):
 			sorted.byUsers = append(sorted.byUsers, boost)
 			continue
 		case boost.Labels[podspec.LabelServer] == "":

@@ -186,6 +186,7 @@ func (r *Reconciler) buildAndCreatePod(ctx context.Context, rs *reconcileState) 
 	if err != nil {
 		return result.Block(v1alpha1.ReasonPodRefused, err.Error())
 	}
+	pod.Annotations[podspec.AnnotationPodHash] = rs.observed.podHash
 	outcome, err := r.createWithAllowedUser(ctx, rs.observed.inputs, pod)
 	if err != nil {
 		return outcomeOfWrite(err)

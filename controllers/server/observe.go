@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -88,6 +89,7 @@ func (r *Reconciler) observe(ctx context.Context, server *v1alpha1.Server) (obse
 	}
 	observed.counts = r.Sessions.CompareCounts(types.UID(server.Status.PodUID), proxies)
 	observed.presence = observe.PresenceOf(server, r.Sessions, proxies)
+	assumeRegistered(server, &observed)
 	return observed, nil
 }
 
@@ -212,10 +214,10 @@ func (r *Reconciler) readPod(ctx context.Context, reader client.Reader, server *
 }
 
 // ownsPod reports whether the pod belongs to the Server. The Server must own it, and status.podUID
-// must be empty or match it. If a foreground deletion has removed the pod's owner reference (see
-// podspec.IsDetached), only status.podUID is compared.
+// must be empty or match it. If the pod has no controller, for example after a foreground deletion
+// (see podspec.IsDetached), only status.podUID is compared.
 func (r *Reconciler) ownsPod(server *v1alpha1.Server, pod *corev1.Pod) bool {
-	if pod != nil && podspec.IsDetached(pod) {
+	if pod != nil && metav1.GetControllerOfNoCopy(pod) == nil {
 		return server.Status.PodUID == string(pod.UID)
 	}
 	if pod == nil || !kube.OwnedBy(pod, server.UID) {

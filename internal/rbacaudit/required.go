@@ -48,6 +48,8 @@ func apiPermissions() []Permission {
 
 // workloadPermissions returns the permissions for running servers and proxies.
 func workloadPermissions() []Permission {
+	const adoption = "The manager never deletes it. It needs delete to set the owner reference again after a restore, " +
+		"on clusters with the admission plugin OwnerReferencesPermissionEnforcement."
 	return []Permission{
 		{
 			Scope: Cluster, Resource: "pods",
@@ -65,13 +67,13 @@ func workloadPermissions() []Permission {
 				"delete, because only a user may delete a world. It has no update, because expanding a claim must not change its other fields.",
 		},
 		{
-			Scope: Cluster, Resource: "services", Verbs: []string{"get", "list", "watch", "create", "patch"},
-			Reason: "Each ProxyGroup has a Service that players connect to. Garbage collection deletes it with the group.",
+			Scope: Cluster, Resource: "services", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
+			Reason: "Each ProxyGroup has a Service that players connect to. Garbage collection deletes it with the group. " + adoption,
 		},
 		{
-			Scope: Cluster, Group: "policy", Resource: "poddisruptionbudgets", Verbs: []string{"get", "list", "watch", "create", "patch"},
+			Scope: Cluster, Group: "policy", Resource: "poddisruptionbudgets", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "Each group has a PodDisruptionBudget for its pods with players, so that a node drain does not " +
-				"disconnect them. Garbage collection deletes it with the group.",
+				"disconnect them. Garbage collection deletes it with the group. " + adoption,
 		},
 		{
 			Scope: Cluster, Group: "networking.k8s.io", Resource: "networkpolicies",

@@ -151,7 +151,7 @@ func (l *Lifecycle) BuildStatus(previous *v1alpha1.ServerStatus, d phase.Decisio
 	status := v1alpha1.ServerStatus{
 		Phase:                  d.Next,
 		Registered:             &registered,
-		WasRegistered:          new(registered || ptr.Deref(previous.WasRegistered, false)),
+		WasRegistered:          new(registered || ptr.Deref(previous.WasRegistered, false) || l.Presence.Registration.Ever()),
 		ReadinessLosses:        new(int32(d.Losses)),
 		StartedAt:              ToAPITime(d.Clocks.StartedAt),
 		ReadySince:             ToAPITime(d.Clocks.ReadySince),

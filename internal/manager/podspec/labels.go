@@ -38,8 +38,8 @@ const (
 )
 
 const (
-	// AnnotationPodHash holds the digest of a proxy pod. Unlike a server, a proxy has no custom
-	// resource that could store it.
+	// AnnotationPodHash holds the digest of a pod. The annotation of a server pod is read only when
+	// a Server adopts the pod. Otherwise the Server's spec.podHash is used.
 	AnnotationPodHash = prefix + "pod-hash"
 	// AnnotationCopiedKeys lists the annotation keys that were copied from a group to its Service, so
 	// that they can be removed later.

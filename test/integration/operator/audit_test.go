@@ -82,12 +82,15 @@ func coveredByWatch(grant rbacaudit.Grant, used []rbacaudit.Grant) bool {
 
 // unusedGrants returns the permissions that the lifecycle specs do not use. The manager needs them
 // for leader election, certificate renewal and a changed endpoint. The list also has the verb get
-// on each status subresource, which is granted together with the write verbs.
+// on each status subresource, which is granted together with the write verbs. No request uses
+// delete on Services and budgets, but the API server checks it when the manager adopts one.
 func unusedGrants() []string {
 	return []string{
 		"ClusterRole: create events",
 		"ClusterRole: patch events",
 		"ClusterRole: patch configmaps spawnery-channel",
+		"ClusterRole: delete services",
+		"ClusterRole: delete poddisruptionbudgets.policy",
 		"ClusterRole: get networks/status.spawnery.cloud",
 		"ClusterRole: get proxygroups/status.spawnery.cloud",
 		"ClusterRole: get servergroups/status.spawnery.cloud",

@@ -14,7 +14,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/controllers/gc"
 	"github.com/spawnery/spawnery-operator/controllers/scaleboost"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -54,6 +53,9 @@ var _ = Describe("The periodic cleanup", Label("cleanup"), func() {
 		Expect(f.sweepOrphans(f.cache)).To(Succeed())
 		Expect(f.isDeleted(serverKind, names[0])).To(BeFalse(), "a group with that name exists")
 		f.delete(get[v1alpha1.ServerGroup]("hub"))
+		Expect(f.sweepOrphans(f.cache)).To(Succeed())
+		Expect(f.isDeleted(serverKind, names[0])).To(BeFalse(), "the user has five minutes to apply the group again")
+		f.clock.Step(5 * time.Minute)
 		Expect(f.sweepOrphans(f.cache)).To(Succeed())
 		Expect(f.isDeleted(serverKind, names[0])).To(BeTrue())
 		Expect(f.isGone(serverKind, names[0])).To(BeFalse(), "the finalizer keeps the Server until it is drained")
@@ -176,8 +178,8 @@ func (c namespacedClient) List(ctx context.Context, list client.ObjectList, opti
 }
 
 func (f *fixture) sweepOrphans(c client.Client) error {
-	sweeper := gc.Sweeper{Client: namespacedClient{c, f.namespace}, Live: f.Client, Clock: f.clock}
-	return sweeper.Sweep(f.ctx)
+	f.sweeper.Client = namespacedClient{c, f.namespace}
+	return f.sweeper.Sweep(f.ctx)
 }
 
 func (f *fixture) sweepBoosts(c client.Client) error {

@@ -24,6 +24,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/controllers/gc"
 	"github.com/spawnery/spawnery-operator/controllers/network"
 	"github.com/spawnery/spawnery-operator/controllers/proxygroup"
 	"github.com/spawnery/spawnery-operator/controllers/requests"
@@ -72,6 +73,7 @@ type fixture struct {
 	proxies     map[types.UID]*sessions.ProxySession
 	reconcilers map[reflect.Type]reconcile.Reconciler
 	handler     *requests.Handler
+	sweeper     *gc.Sweeper
 
 	// loginOrigins is sent in each report of reportProxy. It counts the logins that came from
 	// addresses inside the cluster.
@@ -110,6 +112,7 @@ func (f *fixture) restartManager() {
 	clientset, err := kubernetes.NewForConfig(f.Config)
 	Expect(err).NotTo(HaveOccurred())
 	f.handler = &requests.Handler{Client: f.cache, Live: f.Client, Sessions: f.store, Players: f.store, Events: f.events, Clock: f.clock}
+	f.sweeper = &gc.Sweeper{Live: f.Client, Sessions: f.store, Clock: f.clock}
 	since := func() time.Time { return f.leaderSince }
 	f.register((&network.Reconciler{
 		Client: f.cache, Kube: clientset, Sessions: f.store, Channel: func() podspec.Channel { return f.channel },

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package proxygroup
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// The admission plugin OwnerReferencesPermissionEnforcement requires delete on an object whose owner
+// references change.
+// +kubebuilder:rbac:groups="",resources=services,verbs=delete
+// +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=delete
+
+// adopt takes back the group's pods, Service and budget if they have lost their owner references.
+func (r *Reconciler) adopt(ctx context.Context, group *v1alpha1.ProxyGroup) result.Outcome {
+	adopter := kube.Adopter{Client: r.Client, Live: r.Live, FieldOwner: fieldOwner, Kind: podspec.KindProxyGroup, Owner: group}
+	children, err := adopter.FindFormerChildren(ctx, map[client.Object]string{
+		&corev1.Service{}:               podspec.ProxyServiceName(group.Name),
+		&policyv1.PodDisruptionBudget{}: podspec.BudgetName(podspec.RoleProxy, group.Name),
+	})
+	if err != nil {
+		return result.Retry(err)
+	}
+	var pods corev1.PodList
+	err = r.Client.List(ctx, &pods, client.InNamespace(group.Namespace), client.MatchingLabels(podspec.GroupPods(podspec.RoleProxy, group.Name)))
+	if err != nil {
+		return result.Retry(fmt.Errorf("list the proxies: %w", err))
+	}
+	for i := range pods.Items {
+		if podspec.IsFormerProxyPod(&pods.Items[i], group.Name) {
+			children = append(children, &pods.Items[i])
+		}
+	}
+	return adopter.Adopt(ctx, children...)
+}

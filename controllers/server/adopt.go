@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/phase"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// adoptPod takes back a pod that has no controller: the pod in status.podUID, or a restored pod
+// with the Server's name. A restored pod is not replaced, because a backup tool may be copying the
+// world into the claim through it.
+func (r *Reconciler) adoptPod(ctx context.Context, server *v1alpha1.Server, observed observation) result.Outcome {
+	adopter := kube.Adopter{Client: r.Client, Live: r.Live, FieldOwner: fieldOwner, Kind: podspec.KindServer, Owner: server}
+	switch {
+	case server.DeletionTimestamp != nil:
+		return result.Continue()
+	case observed.pod != nil && metav1.GetControllerOfNoCopy(observed.pod) == nil:
+		return adopter.Adopt(ctx, observed.pod)
+	case observed.podState != phase.PodNameTaken || observed.group == nil ||
+		!podspec.IsFormerServerPod(observed.conflictingPod, observed.group.Name):
+		return result.Continue()
+	}
+	switch err := r.copyPodHash(ctx, server, observed.conflictingPod); {
+	case apierrors.IsConflict(err):
+		return result.Wait(result.StaleCacheDelay, "", "")
+	case err != nil:
+		return result.Retry(err)
+	}
+	return adopter.Adopt(ctx, observed.conflictingPod)
+}
+
+// copyPodHash sets spec.podHash to the digest of the pod, which may have been built from an older
+// spec than the Server. A pod of an earlier release has no digest, and counts as outdated.
+func (r *Reconciler) copyPodHash(ctx context.Context, server *v1alpha1.Server, pod *corev1.Pod) error {
+	hash := pod.Annotations[podspec.AnnotationPodHash]
+	if server.Spec.PodHash == hash {
+		return nil
+	}
+	patch := client.MergeFromWithOptions(server.DeepCopy(), client.MergeFromWithOptimisticLock{})
+	server.Spec.PodHash = hash
+	if err := r.Client.Patch(ctx, server, patch, fieldOwner); err != nil {
+		return fmt.Errorf("copy the digest of pod %s to podHash: %w", pod.Name, err)
+	}
+	return nil
+}
+
+// assumeRegistered marks a Server as registered in the past if the pod that it has just adopted is
+// labelled as occupied. The pod may still have the players of an earlier Server, and only a Server
+// that was registered is drained.
+func assumeRegistered(server *v1alpha1.Server, observed *observation) {
+	if server.Status.PodUID == "" && observed.pod != nil && podspec.OccupancyOf(observed.pod) == podspec.Occupied {
+		observed.presence.Registration = model.Deregistered
+	}
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servergroup
+
+import (
+	"context"
+
+	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// The admission plugin OwnerReferencesPermissionEnforcement requires delete on an object whose owner
+// references change.
+// +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=delete
+
+// adopt takes back the group's Servers, budget and policy if they have lost their owner references.
+func (r *Reconciler) adopt(ctx context.Context, group *v1alpha1.ServerGroup) result.Outcome {
+	adopter := kube.Adopter{Client: r.Client, Live: r.Live, FieldOwner: fieldOwner, Kind: podspec.KindServerGroup, Owner: group}
+	children, err := adopter.FindFormerChildren(ctx, map[client.Object]string{
+		&policyv1.PodDisruptionBudget{}: podspec.BudgetName(podspec.RoleServer, group.Name),
+		&networkingv1.NetworkPolicy{}:   podspec.PolicyName(group.Name),
+	})
+	if err != nil {
+		return result.Retry(err)
+	}
+	servers, err := kube.ListGroupServers(ctx, r.Client, group.Namespace, group.Name)
+	if err != nil {
+		return result.Retry(err)
+	}
+	for i := range servers {
+		if podspec.IsFormerServer(&servers[i], group) {
+			children = append(children, &servers[i])
+		}
+	}
+	return adopter.Adopt(ctx, children...)
+}

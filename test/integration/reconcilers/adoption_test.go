@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package reconcilers
+
+import (
+	"reflect"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+var _ = Describe("An object without an owner", Label("adoption"), func() {
+	// restorePod replaces a Server and its pod with a copy of the pod, as a restore creates it.
+	restorePod := func(name string, change func(*corev1.Pod)) *corev1.Pod {
+		GinkgoHelper()
+		f.reconcileUntilStable(serverKind, name)
+		saved := get[corev1.Pod](name)
+		f.forceDelete(get[v1alpha1.Server](name))
+		f.removePod(name)
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: saved.Labels, Annotations: saved.Annotations}, Spec: saved.Spec}
+		change(pod)
+		f.create(pod)
+		f.restartManager()
+		return pod
+	}
+	// restoreWorld restores the pod of survival-0, and lets the group create a new Server.
+	restoreWorld := func(change func(*corev1.Pod)) *corev1.Pod {
+		GinkgoHelper()
+		f.createPersistentGroup()
+		pod := restorePod("survival-0", change)
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.reconcile(serverKind, "survival-0")
+		f.reconcileUntilStable(serverKind, "survival-0")
+		return pod
+	}
+	unchanged := func(*corev1.Pod) {}
+	sweepAfterWait := func() {
+		GinkgoHelper()
+		Expect(f.sweepOrphans(f.cache)).To(Succeed())
+		f.clock.Step(5 * time.Minute)
+		Expect(f.sweepOrphans(f.cache)).To(Succeed())
+	}
+
+	DescribeTable("is adopted as a world's pod, and replaced only if it is outdated",
+		func(change func(*corev1.Pod), wantReplaced bool) {
+			pod := restoreWorld(change)
+			f.startServer("survival-0", 0)
+			Expect(f.serverStatus("survival-0").PodUID).To(BeEquivalentTo(pod.UID))
+			f.reconcileUntilStable(serverGroupKind, "survival")
+			Expect(f.isDeleted(serverKind, "survival-0")).To(Equal(wantReplaced))
+		},
+		Entry("with the current digest", unchanged, false),
+		Entry("with an older digest", func(p *corev1.Pod) { p.Annotations[podspec.AnnotationPodHash] = "older" }, true),
+		Entry("without a digest", func(p *corev1.Pod) { delete(p.Annotations, podspec.AnnotationPodHash) }, true),
+	)
+
+	DescribeTable("is refused as a world's pod",
+		func(change func(*corev1.Pod)) {
+			pod := restoreWorld(change)
+			Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("False PodNameConflict"))
+			Expect(get[corev1.Pod](pod.Name).ResourceVersion).To(Equal(pod.ResourceVersion))
+		},
+		Entry("without the managed-by label", func(p *corev1.Pod) { delete(p.Labels, podspec.LabelManagedBy) }),
+		Entry("with another group's label", func(p *corev1.Pod) { p.Labels[podspec.LabelGroup] = "other" }),
+		Entry("with another ServiceAccount", func(p *corev1.Pod) { p.Spec.ServiceAccountName = "default" }),
+		Entry("with another controller", func(p *corev1.Pod) {
+			p.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: "survival", UID: "1", Controller: new(true)}}
+		}),
+	)
+
+	It("is drained if it is an occupied pod whose new Server was never Ready", func() {
+		restoreWorld(func(p *corev1.Pod) { podspec.SetOccupancy(p, podspec.Occupied) })
+		f.delete(get[v1alpha1.Server]("survival-0"))
+		f.reconcileUntilStable(serverKind, "survival-0")
+		Expect(f.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerDraining))
+		Expect(f.isDeleted(&corev1.Pod{}, "survival-0")).To(BeFalse())
+	})
+
+	It("is not replaced while the cache does not show the adoption, and gets its finalizer back", func() {
+		names := f.startEmptyHub(1)
+		edit(names[0], func(s *v1alpha1.Server) { s.OwnerReferences, s.Finalizers = nil, nil })
+		f.cache.freeze(serverKind)
+		for range 2 {
+			Expect(f.reconcile(serverGroupKind, "hub").RequeueAfter).To(Equal(time.Second))
+		}
+		f.cache.unfreeze()
+		f.resyncHub()
+		Expect(f.serverNames()).To(Equal(names))
+		Expect(get[v1alpha1.Server](names[0])).To(And(
+			HaveField("OwnerReferences", ConsistOf(podspec.ControlledBy(podspec.KindServerGroup, get[v1alpha1.ServerGroup]("hub")))),
+			HaveField("Finalizers", ConsistOf(v1alpha1.FinalizerDrain))))
+	})
+
+	It("is not adopted by a deleted group that the cache still shows", func() {
+		name := f.startEmptyHub(1)[0]
+		group := get[v1alpha1.ServerGroup]("hub")
+		f.cache.frozen = map[reflect.Type]map[client.ObjectKey]client.Object{reflect.TypeOf(group): {client.ObjectKeyFromObject(group): group}}
+		Expect(f.Client.Delete(f.ctx, group.DeepCopy(), client.PropagationPolicy(metav1.DeletePropagationOrphan))).To(Succeed())
+		edit(name, func(s *v1alpha1.Server) { s.OwnerReferences = nil })
+		f.reconcile(serverGroupKind, "hub")
+		Expect(f.servers()).To(ConsistOf(HaveField("OwnerReferences", BeEmpty())))
+	})
+
+	It("is left alone if it is a Server without the operator's labels", func() {
+		f.createPersistentGroup()
+		edit("survival-0", func(s *v1alpha1.Server) { s.OwnerReferences, s.Labels = nil, nil })
+		f.restartManager()
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		Expect(f.groupCondition("survival", "Accepted")).To(HavePrefix("False ServerNameTaken"))
+		sweepAfterWait()
+		Expect(f.isDeleted(serverKind, "survival-0")).To(BeFalse())
+	})
+
+	It("is deleted if it is a Server whose group was applied with another type", func() {
+		name := f.startEmptyHub(1)[0]
+		edit(name, func(s *v1alpha1.Server) { s.OwnerReferences = nil })
+		f.delete(get[v1alpha1.ServerGroup]("hub"))
+		group := newPersistentGroup(1)
+		group.Name = "hub"
+		f.create(group)
+		f.reconcileUntilStable(serverGroupKind, "hub")
+		Expect(get[v1alpha1.Server](name).OwnerReferences).To(BeEmpty())
+		sweepAfterWait()
+		Expect(f.activeServers()).To(ConsistOf("hub-0"))
+		Expect(f.isDeleted(&corev1.Pod{}, name)).To(BeFalse(), "the Server is drained first")
+	})
+
+	It("is deleted if it is a pod that has had no Server and no players for five minutes", func() {
+		f.createProxyGroup(1, exposeClusterIP())
+		f.create(newEphemeralGroup())
+		f.reconcileUntilStable(serverGroupKind, "hub")
+		name := restorePod(f.serverNames()[0], unchanged).Name
+		f.reportRoster(&agentv1alpha1.RosterEntry{Server: name})
+		sweepAfterWait()
+		Expect(f.isDeleted(&corev1.Pod{}, name)).To(BeFalse(), "a player is on it")
+		f.reportRoster()
+		Expect(f.sweepOrphans(f.cache)).To(Succeed())
+		Expect(f.isDeleted(&corev1.Pod{}, name)).To(BeFalse(), "the five minutes have just begun")
+		sweepAfterWait()
+		Expect(f.isDeleted(&corev1.Pod{}, name)).To(BeTrue())
+	})
+
+	It("is kept if it is a world's pod that has not started, or whose group is missing", func() {
+		f.createPersistentGroup()
+		restorePod("survival-0", unchanged)
+		sweepAfterWait()
+		Expect(f.isDeleted(&corev1.Pod{}, "survival-0")).To(BeFalse(), "a backup tool may be filling the claim")
+		f.runPod("survival-0")
+		f.delete(get[v1alpha1.ServerGroup]("survival"))
+		sweepAfterWait()
+		Expect(f.isDeleted(&corev1.Pod{}, "survival-0")).To(BeFalse(), "the group may still be restored")
+	})
+
+	It("can be ended by its plugin if it is a boost", func() {
+		server := f.startRequester()
+		f.sendRequest(server, addBoostRequest("add", 1, time.Hour))
+		name := f.boosts()[0].Name
+		edit(name, func(b *v1alpha1.ScaleBoost) { b.OwnerReferences = nil })
+		f.clock.Step(time.Minute)
+		f.sendRequest(server, endBoostRequest("end", name))
+		Expect(f.boosts()).To(BeEmpty())
+	})
+})
