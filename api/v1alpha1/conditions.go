@@ -38,6 +38,9 @@ const (
 	ConditionNamespacePrepared = "NamespacePrepared"
 	// ConditionForwardingSecretReady indicates whether the forwarding secret exists.
 	ConditionForwardingSecretReady = "ForwardingSecretReady"
+	// ConditionForwardingSecretRotating indicates whether servers and proxies are changing to a new
+	// value of the forwarding secret.
+	ConditionForwardingSecretRotating = "ForwardingSecretRotating"
 	// ConditionOnlineModeSettled indicates whether the value of spec.onlineMode is in effect.
 	ConditionOnlineModeSettled = "OnlineModeSettled"
 	// ConditionChannelDegraded indicates whether most agents have stopped reporting to the manager.
@@ -53,6 +56,9 @@ const (
 	// ConditionForwardingActive indicates whether a server uses the player identities that the
 	// proxies forward.
 	ConditionForwardingActive = "ForwardingActive"
+	// ConditionForwardingSecretCurrent indicates whether a server uses the value that the forwarding
+	// Secret holds now.
+	ConditionForwardingSecretCurrent = "ForwardingSecretCurrent"
 	// ConditionCountsAgree indicates whether the game and the proxies report the same player count
 	// for a server.
 	ConditionCountsAgree = "CountsAgree"
@@ -132,6 +138,10 @@ const (
 const (
 	ReasonNamespacePrepared    = "NamespacePrepared"
 	ReasonSecretPresent        = "SecretPresent"
+	ReasonSecretInUse          = "SecretInUse"
+	ReasonSecretOutdated       = "SecretOutdated"
+	ReasonSecretMismatch       = "SecretMismatch"
+	ReasonWaitingForProxies    = "WaitingForProxies"
 	ReasonSecretMissing        = "SecretMissing"
 	ReasonOnlineModeInForce    = "OnlineModeInForce"
 	ReasonConfirmationRequired = "ConfirmationRequired"
@@ -157,6 +167,7 @@ const (
 	ReasonSurplusOrdinal    = "SurplusOrdinal"
 	ReasonForwarding        = "Forwarding"
 	ReasonNotForwarding     = "NotForwarding"
+	ReasonSecretRejected    = "SecretRejected"
 	ReasonOnlineModeBackend = "OnlineModeBackend"
 	ReasonPlayersMoving     = "PlayersMoving"
 	ReasonNoFallbackSeat    = "NoFallbackSeat"

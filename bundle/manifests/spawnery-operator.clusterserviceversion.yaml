@@ -261,7 +261,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.2.0
-    createdAt: "2026-12-26T05:02:45Z"
+    createdAt: "2026-12-26T05:13:14Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -357,7 +357,7 @@ spec:
       statusDescriptors:
       - description: |-
           conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
-          ForwardingSecretReady, OnlineModeSettled and ChannelDegraded.
+          ForwardingSecretReady, ForwardingSecretRotating, OnlineModeSettled and ChannelDegraded.
           Reconciling and Stalled are present only while they are True.
         displayName: Conditions
         path: conditions
@@ -870,7 +870,7 @@ spec:
         path: address
       - description: |-
           conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-          CountsAgree and DrainProgressing.
+          ForwardingSecretCurrent, CountsAgree and DrainProgressing.
         displayName: Conditions
         path: conditions
         x-descriptors:

@@ -943,7 +943,7 @@ spec:
               conditions:
                 description: |-
                   conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
-                  ForwardingSecretReady, OnlineModeSettled and ChannelDegraded.
+                  ForwardingSecretReady, ForwardingSecretRotating, OnlineModeSettled and ChannelDegraded.
                   Reconciling and Stalled are present only while they are True.
                 items:
                   properties:

@@ -143,7 +143,7 @@ func run(ctx context.Context, opts options) error {
 	if err != nil {
 		return err
 	}
-	forwarding, err := secret.ReadForwarding(opts.forwardingDir)
+	forwarding, err := secret.EnsureForwarding(opts.runDir, opts.forwardingDir)
 	if err != nil {
 		return err
 	}
@@ -157,7 +157,7 @@ func run(ctx context.Context, opts options) error {
 	}
 	sidecar, err := agent.New(agent.Config{
 		Spec: spec, GameHost: "127.0.0.1", Listener: listener, LocalListener: plugins, RunDir: opts.runDir,
-		ManagementSecret: management, ForwardingSecrets: forwarding,
+		ManagementSecret: management, ForwardingSecrets: [][]byte{forwarding}, ForwardingDir: opts.forwardingDir,
 		Channel: channel.Config{
 			Directory: opts.channelDir, TokenFile: opts.tokenFile,
 			Version: version, Clock: clock.RealClock{},

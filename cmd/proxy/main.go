@@ -95,7 +95,8 @@ func run(ctx context.Context, opts options) error {
 		Channel: channel.Config{
 			Directory: opts.channelDir, TokenFile: opts.tokenFile, Version: version, Clock: clock.RealClock{},
 		},
-		Secrets: secrets, StateDir: opts.stateDir, ConfigDir: opts.configDir, SessionServer: opts.sessionServer, Sessions: opts.sessions, Limits: limits,
+		Secrets: secrets, SecretFile: opts.secretFile,
+		StateDir: opts.stateDir, ConfigDir: opts.configDir, SessionServer: opts.sessionServer, Sessions: opts.sessions, Limits: limits,
 		DrainTimeout: opts.drainTimeout, Linger: opts.linger, Clock: clock.RealClock{},
 	}, log)
 	if err != nil {

@@ -29,6 +29,7 @@ func (r *Reconciler) report(
 	if decided.accepted {
 		reportPrepared(conditions, acted)
 		reportSecret(conditions, network, observed, acted)
+		reportRotation(conditions, network, observed)
 		reportMode(conditions, decided)
 		reportChannel(conditions, decided)
 	}

@@ -31,6 +31,8 @@ type Sessions interface {
 	observe.Reports
 	proxyReports
 	agentCommands
+	// Proxy returns the state of the proxy in a pod.
+	Proxy(pod types.UID) sessions.ProxyState
 }
 
 // proxyReports provides the proxies' reports about a server.

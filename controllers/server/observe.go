@@ -45,6 +45,8 @@ type observation struct {
 	presence model.Presence
 	agent    sessions.ServerState
 	counts   sessions.CountComparison
+	// proxySecrets is sorted by name. It is empty if the agent reports no digest of its secret.
+	proxySecrets []proxySecrets
 	// inputs are the settings from the group and the Network that the pod is built from, and
 	// podHash is their digest. Both are empty if group or network is nil.
 	inputs  podspec.Inputs
@@ -90,7 +92,8 @@ func (r *Reconciler) observe(ctx context.Context, server *v1alpha1.Server) (obse
 	observed.counts = r.Sessions.CompareCounts(types.UID(server.Status.PodUID), proxies)
 	observed.presence = observe.PresenceOf(server, r.Sessions, proxies)
 	assumeRegistered(server, &observed)
-	return observed, nil
+	err = r.observeProxySecrets(ctx, server, &observed)
+	return observed, err
 }
 
 func (r *Reconciler) observeParents(ctx context.Context, server *v1alpha1.Server, observed *observation) error {

@@ -38,7 +38,10 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	conditions := status.NewConditions(previous.Conditions, rs.server.Generation, rs.observed.now)
 	reportAccepted(conditions, rs, outcome)
 	reportReady(conditions, rs)
-	r.reportForwarding(conditions, rs)
+	if !reportSecretMismatch(conditions, rs) {
+		r.reportForwarding(conditions, rs)
+	}
+	reportSecret(conditions, rs)
 	reportCounts(conditions, rs.observed.counts)
 	r.reportDrain(conditions, rs)
 	status := buildStatus(rs)
@@ -225,6 +228,9 @@ func (r *Reconciler) reportForwarding(conditions *status.Conditions, rs *reconci
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_ONLINE_MODE:
 		conditions.False(v1alpha1.ConditionForwardingActive, v1alpha1.ReasonOnlineModeBackend, cmp.Or(rs.observed.agent.Report.GetDetail(),
 			"the game server authenticates players itself; set online-mode to false in server.properties"))
+	case agentv1alpha1.ForwardingState_FORWARDING_STATE_WRONG_SECRET:
+		conditions.False(v1alpha1.ConditionForwardingActive, v1alpha1.ReasonSecretRejected,
+			"the game server rejects the proxies' forwarding secret, so its seats are not counted as free; give it the key \"secret\" of the Network's forwarding Secret")
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_UNSPECIFIED:
 		// The agent has not tested the game's forwarding yet.
 		conditions.Keep(v1alpha1.ConditionForwardingActive)

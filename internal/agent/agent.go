@@ -24,6 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
@@ -41,8 +42,11 @@ type Config struct {
 	GameHost string
 	// ManagementSecret authenticates the agent to the game's management protocol.
 	ManagementSecret string
-	// ForwardingSecrets verify the signatures of seat requests. The first is the current secret.
+	// ForwardingSecrets verify the signatures of seat requests. The first is the game's secret.
 	ForwardingSecrets [][]byte
+	// ForwardingDir is the directory in which the forwarding Secret is mounted. If it is empty, the
+	// agent reports no digests.
+	ForwardingDir string
 	// Listener serves probes, the preStop hook and seat requests. LocalListener serves the plugin
 	// API on the loopback address. Run closes both.
 	Listener, LocalListener net.Listener
@@ -102,6 +106,9 @@ func New(cfg Config) (*Agent, error) {
 		state: state{spec: cfg.Spec},
 	}
 	a.state.restore(saved)
+	if cfg.ForwardingDir != "" {
+		a.state.secretDigest, a.state.mountedDigest = secretdigest.Of(cfg.ForwardingSecrets[0]), a.readMountedDigest()
+	}
 	a.manager = newManagerClient(a.clock, a.reportTrigger)
 	a.occupancy = occupancy.New(cfg.Spec.Server, a.state.limits())
 	managementPort := cfg.Spec.ManagementPort()
@@ -130,6 +137,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	running.Go(func() { a.watcher.Run(ctx) })
 	running.Go(func() { a.runForwardingProbes(ctx) })
+	running.Go(func() { a.watchMountedSecret(ctx) })
 	running.Go(func() { _ = channel.RunServer(ctx, a.cfg.Channel, a.peer()) })
 	for _, e := range endpoints {
 		running.Go(func() {
@@ -214,6 +222,7 @@ func (a *Agent) buildReport() *agentv1alpha1.ServerReport {
 	now := a.clock.Now()
 	report := a.state.report(a.occupancy.Pending(now), a.occupancy.Admitted(now))
 	report.NetworkWanted = a.manager.subscribed()
+	report.SecretDigest, report.MountedSecretDigest = a.state.secretDigest, a.state.mountedDigest
 	return report
 }
 

@@ -44,6 +44,8 @@ type pod struct {
 	managementSecret string
 	// forwardingSecrets are the network's secrets. The first is the current secret.
 	forwardingSecrets []string
+	// forwardingDir is the directory with the mounted Secret. Most tests have none.
+	forwardingDir string
 	// clock is the agent's clock.
 	clock clock.WithTicker
 	// channel configures the gRPC connection to the manager. Most tests have no manager.
@@ -141,7 +143,7 @@ func (p *pod) startAgent() {
 	}
 	sidecar, err := agent.New(agent.Config{
 		Spec: p.spec, GameHost: p.ip, Listener: listener, LocalListener: localListener, RunDir: p.runDir,
-		ManagementSecret: p.managementSecret, ForwardingSecrets: secrets,
+		ManagementSecret: p.managementSecret, ForwardingSecrets: secrets, ForwardingDir: p.forwardingDir,
 		Channel: p.channel,
 	})
 	if err != nil {

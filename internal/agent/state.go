@@ -18,6 +18,10 @@ import (
 
 // state is the data from which readiness, seat limits and reports are derived.
 type state struct {
+	// secretDigest identifies the game's forwarding secret, and mountedDigest the secret that is
+	// mounted now.
+	secretDigest, mountedDigest string
+
 	spec       serverspec.Spec
 	game       players.Observation
 	forwarding probeResult
@@ -118,7 +122,7 @@ func (s *state) forwardingProblem() string {
 	const changedByImage = "the image changed the value that prepare wrote"
 	switch s.forwardingState() {
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE,
-		agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_WANTED:
+		agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_WANTED, agentv1alpha1.ForwardingState_FORWARDING_STATE_WRONG_SECRET:
 		return ""
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_ONLINE_MODE:
 		return "the game runs in online mode: set online-mode to false in server.properties; " + changedByImage

@@ -140,6 +140,7 @@ func (p *Proxy) report() *agentv1alpha1.ProxyMessage {
 	report.SampledAt = timestamppb.New(p.config.Clock.Now())
 	report.Waiting, report.Moves = counts.waiting(), counts.moves()
 	report.ForwardingProblems = p.forwarding.list(view)
+	report.SecretDigests = p.secrets.Load().digests()
 	report.LoginOrigins = p.origins.report()
 	report.DirectoryRevision = p.store.Revision()
 	report.Withdrawn = p.cordoned()

@@ -43,8 +43,10 @@ type Config struct {
 	Channel channel.Config
 	// Secrets holds the network's forwarding secret and, during a rotation, the previous secret.
 	Secrets [][]byte
-	// StateDir is the path under which the proxy saves the last server list, for use after a
-	// restart. It is optional.
+	// SecretFile is the file that Secrets was read from. The proxy follows its changes. It is optional.
+	SecretFile string
+	// StateDir is the path under which the proxy saves the last server list and its secrets,
+	// for use after a restart. It is optional.
 	StateDir string
 	// ConfigDir is the path under which the user's ConfigMaps are mounted, in the subdirectories
 	// favicon, protocols and messages. It is optional.
@@ -86,6 +88,8 @@ type Proxy struct {
 	grants            *grants.Checker
 	permissionSources *grants.Sources
 	forwarding        forwardingProblems
+	secrets           atomic.Pointer[keyring]
+	agents            *seats.Client
 	connectOrders     connectOrders
 	loginClaims       *channel.Tracker[agentv1alpha1.ProxyMessage, agentv1alpha1.NewcomerAnswer]
 	relay             *relayClient
@@ -136,7 +140,7 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 		}
 	}
 	p := &Proxy{
-		config: config, log: log, configMaps: configMaps, store: store, login: loginHandler, sessions: sessions, ticketChecker: checker,
+		config: config, log: log, configMaps: configMaps, store: store, login: loginHandler, sessions: sessions, ticketChecker: checker, agents: agents,
 		gate: guard.NewConnLimiter(config.Limits), rates: newRateLimiters(config.Clock), origins: newLoginOrigins(config.Clock), roster: newRoster(), changed: make(chan struct{}, 1),
 		loginClaims:   channel.NewTracker[agentv1alpha1.ProxyMessage, agentv1alpha1.NewcomerAnswer](config.Clock),
 		cloudRequests: channel.NewTracker[agentv1alpha1.ProxyMessage, agentv1alpha1.CloudAnswer](config.Clock),
@@ -150,8 +154,11 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 	finder.OnSeatRequest = p.metrics.observeSeatRequest
 	p.world = &session.Dependencies{
 		Clock: config.Clock, Log: log, Store: store, Finder: finder, Traffic: &p.serverTraffic, Metrics: p.metrics,
-		Secrets: config.Secrets, Tickets: tickets, Commands: p.console, Grants: resolver, Localizer: texts, Plugins: p.plugins,
+		Secrets: p.mountedSecrets, Tickets: tickets, Commands: p.console, Grants: resolver, Localizer: texts, Plugins: p.plugins,
 		Held: &p.held, Transfers: session.NewTransferCache(), OnChange: p.requestReport, ReportForwarding: p.recordForwarding, MoveSlots: make(chan struct{}, maxConcurrentMoves),
+	}
+	if err := p.initSecrets(); err != nil {
+		return nil, err
 	}
 	return p, nil
 }
@@ -195,6 +202,7 @@ func (p *Proxy) Run(ctx context.Context) error {
 	tasks.Go(func() error { p.runMoves(serving); return nil })
 	tasks.Go(func() error { p.announceEvents(serving); return nil })
 	tasks.Go(func() error { p.runTransfers(serving); return nil })
+	tasks.Go(func() error { p.watchSecrets(serving); return nil })
 	tasks.Go(func() error {
 		p.configMaps.Watch(serving, p.config.Clock, p.configMapSettings, p.requestReport)
 		return nil

@@ -176,6 +176,8 @@ const (
 	ForwardingState_FORWARDING_STATE_ONLINE_MODE ForwardingState = 3
 	// The group is configured without forwarding.
 	ForwardingState_FORWARDING_STATE_NOT_WANTED ForwardingState = 4
+	// The game rejected the signature of a login. Only proxies report this state.
+	ForwardingState_FORWARDING_STATE_WRONG_SECRET ForwardingState = 5
 )
 
 // Enum value maps for ForwardingState.
@@ -186,13 +188,15 @@ var (
 		2: "FORWARDING_STATE_NOT_ACTIVE",
 		3: "FORWARDING_STATE_ONLINE_MODE",
 		4: "FORWARDING_STATE_NOT_WANTED",
+		5: "FORWARDING_STATE_WRONG_SECRET",
 	}
 	ForwardingState_value = map[string]int32{
-		"FORWARDING_STATE_UNSPECIFIED": 0,
-		"FORWARDING_STATE_ACTIVE":      1,
-		"FORWARDING_STATE_NOT_ACTIVE":  2,
-		"FORWARDING_STATE_ONLINE_MODE": 3,
-		"FORWARDING_STATE_NOT_WANTED":  4,
+		"FORWARDING_STATE_UNSPECIFIED":  0,
+		"FORWARDING_STATE_ACTIVE":       1,
+		"FORWARDING_STATE_NOT_ACTIVE":   2,
+		"FORWARDING_STATE_ONLINE_MODE":  3,
+		"FORWARDING_STATE_NOT_WANTED":   4,
+		"FORWARDING_STATE_WRONG_SECRET": 5,
 	}
 )
 
@@ -1449,8 +1453,15 @@ type ServerReport struct {
 	// True while a plugin subscribes to the network view. The manager then sends directory updates.
 	// Each new subscription starts with a full directory.
 	NetworkWanted bool `protobuf:"varint,14,opt,name=network_wanted,json=networkWanted,proto3" json:"network_wanted,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// The digest of the forwarding secret with which the server started. It is empty if the agent is
+	// too old to report it. A digest is the first 8 bytes, in hexadecimal, of the HMAC-SHA256 of
+	// "spawnery secret digest v1" with the secret as the key. It must not be logged or stored.
+	SecretDigest string `protobuf:"bytes,15,opt,name=secret_digest,json=secretDigest,proto3" json:"secret_digest,omitempty"`
+	// The digest of the forwarding secret that is mounted in the pod now. It is empty if the Secret
+	// has no usable value.
+	MountedSecretDigest string `protobuf:"bytes,16,opt,name=mounted_secret_digest,json=mountedSecretDigest,proto3" json:"mounted_secret_digest,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *ServerReport) Reset() {
@@ -1579,6 +1590,20 @@ func (x *ServerReport) GetNetworkWanted() bool {
 		return x.NetworkWanted
 	}
 	return false
+}
+
+func (x *ServerReport) GetSecretDigest() string {
+	if x != nil {
+		return x.SecretDigest
+	}
+	return ""
+}
+
+func (x *ServerReport) GetMountedSecretDigest() string {
+	if x != nil {
+		return x.MountedSecretDigest
+	}
+	return ""
 }
 
 // SaveResult is the response to a SaveOrder.
@@ -3842,7 +3867,10 @@ type ProxyReport struct {
 	ConfigProblems []*ConfigProblem `protobuf:"bytes,30,rep,name=config_problems,json=configProblems,proto3" json:"config_problems,omitempty"`
 	// The logins of the last ten minutes, counted by source address. It is unset if the proxy does
 	// not count them.
-	LoginOrigins  *LoginOrigins `protobuf:"bytes,15,opt,name=login_origins,json=loginOrigins,proto3" json:"login_origins,omitempty"`
+	LoginOrigins *LoginOrigins `protobuf:"bytes,15,opt,name=login_origins,json=loginOrigins,proto3" json:"login_origins,omitempty"`
+	// The digests of all forwarding secrets with which this proxy can log in to servers. See
+	// ServerReport.secret_digest. The list is empty if the proxy is too old to report it.
+	SecretDigests []string `protobuf:"bytes,16,rep,name=secret_digests,json=secretDigests,proto3" json:"secret_digests,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3943,6 +3971,13 @@ func (x *ProxyReport) GetConfigProblems() []*ConfigProblem {
 func (x *ProxyReport) GetLoginOrigins() *LoginOrigins {
 	if x != nil {
 		return x.LoginOrigins
+	}
+	return nil
+}
+
+func (x *ProxyReport) GetSecretDigests() []string {
+	if x != nil {
+		return x.SecretDigests
 	}
 	return nil
 }
@@ -4271,7 +4306,7 @@ func (x *MoveProgress) GetWithoutSeat() int32 {
 type ForwardingProblem struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Server string                 `protobuf:"bytes,1,opt,name=server,proto3" json:"server,omitempty"`
-	// NOT_ACTIVE or ONLINE_MODE.
+	// NOT_ACTIVE, ONLINE_MODE or WRONG_SECRET.
 	State         ForwardingState `protobuf:"varint,2,opt,name=state,proto3,enum=spawnery.agent.v1alpha1.ForwardingState" json:"state,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5817,7 +5852,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\breplicas\x18\x02 \x01(\x05R\breplicas\x129\n" +
 	"\n" +
-	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\x94\x05\n" +
+	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xed\x05\n" +
 	"\fServerReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12A\n" +
@@ -5839,7 +5874,9 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\badmitted\x18\f \x03(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\badmitted\x12\x1f\n" +
 	"\vround_ended\x18\r \x01(\bR\n" +
 	"roundEnded\x12%\n" +
-	"\x0enetwork_wanted\x18\x0e \x01(\bR\rnetworkWantedB\x11\n" +
+	"\x0enetwork_wanted\x18\x0e \x01(\bR\rnetworkWanted\x12#\n" +
+	"\rsecret_digest\x18\x0f \x01(\tR\fsecretDigest\x122\n" +
+	"\x15mounted_secret_digest\x18\x10 \x01(\tR\x13mountedSecretDigestB\x11\n" +
 	"\x0f_playable_slots\"2\n" +
 	"\n" +
 	"SaveResult\x12\x0e\n" +
@@ -5986,7 +6023,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\rConnectResult\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12:\n" +
 	"\averdict\x18\x02 \x01(\x0e2 .spawnery.agent.v1alpha1.VerdictR\averdict\x12\x16\n" +
-	"\x06detail\x18\x03 \x01(\tR\x06detail\"\x82\x05\n" +
+	"\x06detail\x18\x03 \x01(\tR\x06detail\"\xa9\x05\n" +
 	"\vProxyReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12<\n" +
@@ -5998,7 +6035,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\twithdrawn\x18\a \x01(\bR\twithdrawn\x123\n" +
 	"\asent_at\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x06sentAt\x12O\n" +
 	"\x0fconfig_problems\x18\x1e \x03(\v2&.spawnery.agent.v1alpha1.ConfigProblemR\x0econfigProblems\x12J\n" +
-	"\rlogin_origins\x18\x0f \x01(\v2%.spawnery.agent.v1alpha1.LoginOriginsR\floginOrigins\"I\n" +
+	"\rlogin_origins\x18\x0f \x01(\v2%.spawnery.agent.v1alpha1.LoginOriginsR\floginOrigins\x12%\n" +
+	"\x0esecret_digests\x18\x10 \x03(\tR\rsecretDigests\"I\n" +
 	"\fLoginOrigins\x12\x16\n" +
 	"\x06logins\x18\x01 \x01(\x05R\x06logins\x12!\n" +
 	"\ffrom_cluster\x18\x02 \x01(\x05R\vfromCluster\"r\n" +
@@ -6158,13 +6196,14 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x13GAME_STATE_STARTING\x10\x01\x12\x14\n" +
 	"\x10GAME_STATE_READY\x10\x02\x12\x1c\n" +
 	"\x18GAME_STATE_NOT_ANSWERING\x10\x03\x12\x17\n" +
-	"\x13GAME_STATE_STOPPING\x10\x04*\xb4\x01\n" +
+	"\x13GAME_STATE_STOPPING\x10\x04*\xd7\x01\n" +
 	"\x0fForwardingState\x12 \n" +
 	"\x1cFORWARDING_STATE_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17FORWARDING_STATE_ACTIVE\x10\x01\x12\x1f\n" +
 	"\x1bFORWARDING_STATE_NOT_ACTIVE\x10\x02\x12 \n" +
 	"\x1cFORWARDING_STATE_ONLINE_MODE\x10\x03\x12\x1f\n" +
-	"\x1bFORWARDING_STATE_NOT_WANTED\x10\x04*`\n" +
+	"\x1bFORWARDING_STATE_NOT_WANTED\x10\x04\x12!\n" +
+	"\x1dFORWARDING_STATE_WRONG_SECRET\x10\x05*`\n" +
 	"\n" +
 	"Precedence\x12\x1a\n" +
 	"\x16PRECEDENCE_UNSPECIFIED\x10\x00\x12\x1a\n" +

@@ -145,7 +145,7 @@ spec:
               conditions:
                 description: |-
                   conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-                  CountsAgree and DrainProgressing.
+                  ForwardingSecretCurrent, CountsAgree and DrainProgressing.
                 items:
                   properties:
                     lastTransitionTime:

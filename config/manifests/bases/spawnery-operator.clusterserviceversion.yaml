@@ -100,7 +100,7 @@ spec:
       statusDescriptors:
       - description: |-
           conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
-          ForwardingSecretReady, OnlineModeSettled and ChannelDegraded.
+          ForwardingSecretReady, ForwardingSecretRotating, OnlineModeSettled and ChannelDegraded.
           Reconciling and Stalled are present only while they are True.
         displayName: Conditions
         path: conditions
@@ -613,7 +613,7 @@ spec:
         path: address
       - description: |-
           conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-          CountsAgree and DrainProgressing.
+          ForwardingSecretCurrent, CountsAgree and DrainProgressing.
         displayName: Conditions
         path: conditions
         x-descriptors:

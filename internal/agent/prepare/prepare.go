@@ -83,11 +83,11 @@ func collectSecrets(cfg Config) (gameconfig.Secrets, error) {
 	}
 	secrets := gameconfig.Secrets{Management: management}
 	if cfg.Spec.Forwarding == serverspec.ForwardingVelocity {
-		forwarding, err := secret.ReadForwarding(cfg.ForwardingDir)
+		forwarding, err := secret.EnsureForwarding(cfg.RunDir, cfg.ForwardingDir)
 		if err != nil {
 			return gameconfig.Secrets{}, err
 		}
-		secrets.Forwarding = string(forwarding[0])
+		secrets.Forwarding = string(forwarding)
 	}
 	return secrets, nil
 }

@@ -22,6 +22,10 @@ import (
 // and agent containers share.
 const managementFile = "management-secret"
 
+// forwardingFile is the file in the same volume that holds the forwarding secret with which the pod
+// started.
+const forwardingFile = "forwarding-secret"
+
 const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
 
 var managementPattern = regexp.MustCompile(fmt.Sprintf("^[A-Za-z0-9]{%d}$", gameconfig.ManagementSecretLength))
@@ -72,9 +76,29 @@ func generate() string {
 	}
 }
 
-// ReadForwarding returns the current forwarding secret and, during a rotation, the previous secret.
-// It trims surrounding white space.
-func ReadForwarding(directory string) ([][]byte, error) {
+// EnsureForwarding returns the forwarding secret with which the pod started. The first call copies
+// it from the mounted Secret in directory to runDir. The game and a restarted agent therefore agree
+// on the secret, even if the Secret has changed in between.
+func EnsureForwarding(runDir, directory string) ([]byte, error) {
+	file := filepath.Join(runDir, forwardingFile)
+	value, err := os.ReadFile(file)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("reading the pod's forwarding secret: %w", err)
+	}
+	if len(value) > 0 {
+		return value, nil
+	}
+	if value, err = ReadForwarding(directory); err != nil {
+		return nil, err
+	}
+	if err := os.WriteFile(file, value, 0o640); err != nil {
+		return nil, fmt.Errorf("saving the pod's forwarding secret: %w", err)
+	}
+	return value, nil
+}
+
+// ReadForwarding returns the forwarding secret that is mounted now. It trims surrounding white space.
+func ReadForwarding(directory string) ([]byte, error) {
 	current, err := os.ReadFile(filepath.Join(directory, serverspec.ForwardingKey))
 	if err != nil {
 		return nil, fmt.Errorf("reading the forwarding secret: %w", err)
@@ -83,13 +107,5 @@ func ReadForwarding(directory string) ([][]byte, error) {
 	if len(current) == 0 {
 		return nil, fmt.Errorf("the forwarding secret is empty: set key %q of the Secret that the Network references", serverspec.ForwardingKey)
 	}
-	secrets := [][]byte{current}
-	previous, err := os.ReadFile(filepath.Join(directory, serverspec.ForwardingPreviousKey))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("reading the previous forwarding secret: %w", err)
-	}
-	if previous = bytes.TrimSpace(previous); len(previous) > 0 {
-		secrets = append(secrets, previous)
-	}
-	return secrets, nil
+	return current, nil
 }

@@ -56,15 +56,15 @@ func TestMalformedManagementSecretIsRejected(t *testing.T) {
 func TestReadForwarding(t *testing.T) {
 	tests := map[string]struct {
 		files map[string]string
-		want  []string
+		want  string
 		error string
 	}{
-		"current only":          {map[string]string{"secret": "new"}, []string{"new"}, ""},
-		"trailing newline":      {map[string]string{"secret": "new\r\n"}, []string{"new"}, ""},
-		"during a rotation":     {map[string]string{"secret": "new", "previous": "old\n"}, []string{"new", "old"}, ""},
-		"empty previous secret": {map[string]string{"secret": "new", "previous": "\n"}, []string{"new"}, ""},
-		"missing":               {nil, nil, "reading the forwarding secret"},
-		"empty":                 {map[string]string{"secret": " \n"}, nil, `key "secret" of the Secret`},
+		"current only":          {map[string]string{"secret": "new"}, "new", ""},
+		"trailing newline":      {map[string]string{"secret": "new\r\n"}, "new", ""},
+		"during a rotation":     {map[string]string{"secret": "new", "previous": "old\n"}, "new", ""},
+		"empty previous secret": {map[string]string{"secret": "new", "previous": "\n"}, "new", ""},
+		"missing":               {nil, "", "reading the forwarding secret"},
+		"empty":                 {map[string]string{"secret": " \n"}, "", `key "secret" of the Secret`},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -73,16 +73,25 @@ func TestReadForwarding(t *testing.T) {
 				write(t, dir, file, content)
 			}
 			read, err := secret.ReadForwarding(dir)
-			var got []string
-			for _, s := range read {
-				got = append(got, string(s))
-			}
-			if diff := cmp.Diff(test.want, got); diff != "" {
-				t.Errorf("secrets (-want +got):\n%s", diff)
+			if diff := cmp.Diff(test.want, string(read)); diff != "" {
+				t.Errorf("secret (-want +got):\n%s", diff)
 			}
 			if test.error == "" != (err == nil) || err != nil && !strings.Contains(err.Error(), test.error) {
 				t.Errorf("error = %v, want %q", err, test.error)
 			}
 		})
+	}
+}
+
+func TestPodKeepsTheForwardingSecretThatItStartedWith(t *testing.T) {
+	runDir, mounted := t.TempDir(), t.TempDir()
+	if got, err := secret.EnsureForwarding(runDir, mounted); err == nil {
+		t.Errorf("EnsureForwarding() without a Secret = %q, want an error", got)
+	}
+	for _, value := range []string{"first", "second"} {
+		write(t, mounted, "secret", value)
+		if got, err := secret.EnsureForwarding(runDir, mounted); err != nil || string(got) != "first" {
+			t.Errorf("EnsureForwarding() with %s mounted = %q, %v, want first", value, got, err)
+		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/utils/clock"
@@ -22,17 +23,19 @@ import (
 // Client requests seats from agents. It is safe for concurrent use.
 type Client struct {
 	clock clock.PassiveClock
-	keys  []key
+	keys  atomic.Pointer[signingKeys]
 	http  *http.Client
+}
+
+// signingKeys holds the forwarding secrets and, in the same order, the keys derived from them.
+type signingKeys struct {
+	secrets [][]byte
+	derived []key
 }
 
 // NewClient returns a Client that signs with the first forwarding secret. If an agent rejects the
 // signature, the Client tries the other secrets.
 func NewClient(clk clock.PassiveClock, secrets ...[]byte) (*Client, error) {
-	keys, err := deriveKeys(secrets)
-	if err != nil {
-		return nil, err
-	}
 	transport := &http.Transport{
 		DialContext:         (&net.Dialer{Timeout: 3 * time.Second, KeepAlive: 15 * time.Second}).DialContext,
 		MaxIdleConnsPerHost: 16,
@@ -46,7 +49,21 @@ func NewClient(clk clock.PassiveClock, secrets ...[]byte) (*Client, error) {
 		// Never forward a signed request to another host.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
-	return &Client{clock: clk, keys: keys, http: client}, nil
+	c := &Client{clock: clk, http: client}
+	if err := c.SetSecrets(secrets); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// SetSecrets replaces the forwarding secrets for later requests.
+func (c *Client) SetSecrets(secrets [][]byte) error {
+	derived, err := deriveKeys(secrets)
+	if err != nil {
+		return err
+	}
+	c.keys.Store(&signingKeys{secrets: secrets, derived: derived})
+	return nil
 }
 
 // Close closes idle connections.
@@ -94,11 +111,11 @@ func (c *Client) requestSeat(ctx context.Context, dest endpoint, request Request
 	if err != nil {
 		return Seat{}, fmt.Errorf("encoding the request: %w", err)
 	}
-	response, keyIndex, err := c.do(ctx, dest, body)
+	response, secret, err := c.do(ctx, dest, body)
 	if err != nil {
 		return Seat{}, err
 	}
-	seat := Seat{SignedWith: keyIndex}
+	seat := Seat{SignedWith: secret}
 	if err := json.Unmarshal(response, &seat); err != nil {
 		return Seat{}, fmt.Errorf("reading the response: %w", err)
 	}
@@ -109,17 +126,18 @@ func (c *Client) requestSeat(ctx context.Context, dest endpoint, request Request
 }
 
 // do sends the request, and signs it with one key after another until the agent accepts the
-// signature. It returns the response body and the index of the accepted key.
-func (c *Client) do(ctx context.Context, dest endpoint, body []byte) ([]byte, int, error) {
+// signature. It returns the response body and the accepted secret.
+func (c *Client) do(ctx context.Context, dest endpoint, body []byte) ([]byte, []byte, error) {
 	var refusal *Refusal
-	for i, k := range c.keys {
+	keys := c.keys.Load()
+	for i, k := range keys.derived {
 		response, err := c.doWithKey(ctx, k, dest, body)
 		if errors.As(err, &refusal) && refusal.Reason == NotSigned {
 			continue
 		}
-		return response, i, err
+		return response, keys.secrets[i], err
 	}
-	return nil, 0, refusal
+	return nil, nil, refusal
 }
 
 func (c *Client) doWithKey(ctx context.Context, k key, dest endpoint, body []byte) ([]byte, error) {

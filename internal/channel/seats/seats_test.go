@@ -75,7 +75,7 @@ func TestReserveRenewAndRelease(t *testing.T) {
 	c := newClient(t, clk, secret)
 
 	seat, err := c.Reserve(t.Context(), addr, testRequest)
-	if err != nil || seat != (Seat{ID: "s1", ExpiresSeconds: 15, Taken: 3}) {
+	if err != nil || !cmp.Equal(seat, Seat{ID: "s1", ExpiresSeconds: 15, Taken: 3, SignedWith: secret}) {
 		t.Fatalf("got %+v, %v", seat, err)
 	}
 	if _, err := c.Renew(t.Context(), addr, seat.ID, testRequest); err != nil {
@@ -144,10 +144,10 @@ func TestEitherSecretWorksDuringRotation(t *testing.T) {
 	for name, tt := range map[string]struct {
 		proxy, agent   [][]byte
 		wantAccepted   bool
-		wantSignedWith int
+		wantSignedWith []byte
 	}{
-		"only the proxy has the new secret": {proxy: [][]byte{next, previous}, agent: [][]byte{previous}, wantAccepted: true, wantSignedWith: 1},
-		"only the agent has the new secret": {proxy: [][]byte{previous}, agent: [][]byte{next, previous}, wantAccepted: true},
+		"only the proxy has the new secret": {proxy: [][]byte{next, previous}, agent: [][]byte{previous}, wantAccepted: true, wantSignedWith: previous},
+		"only the agent has the new secret": {proxy: [][]byte{previous}, agent: [][]byte{next, previous}, wantAccepted: true, wantSignedWith: previous},
 		"no shared secret":                  {proxy: [][]byte{next, previous}, agent: [][]byte{other}},
 		"different single secrets":          {proxy: [][]byte{next}, agent: [][]byte{other}},
 	} {
@@ -161,8 +161,8 @@ func TestEitherSecretWorksDuringRotation(t *testing.T) {
 			if tt.wantAccepted && err != nil || !tt.wantAccepted && !notSigned {
 				t.Errorf("error = %v, want accepted = %v", err, tt.wantAccepted)
 			}
-			if seat.SignedWith != tt.wantSignedWith {
-				t.Errorf("signed with %d, want %d", seat.SignedWith, tt.wantSignedWith)
+			if !bytes.Equal(seat.SignedWith, tt.wantSignedWith) {
+				t.Errorf("signed with %q, want %q", seat.SignedWith, tt.wantSignedWith)
 			}
 		})
 	}
@@ -172,7 +172,7 @@ func TestEitherSecretWorksDuringRotation(t *testing.T) {
 func signedRequest(t *testing.T, c *Client, body string) *http.Request {
 	t.Helper()
 	r := httptest.NewRequest(http.MethodPost, "http://10.0.0.1:9357"+Path, bytes.NewReader([]byte(body)))
-	c.sign(r, c.keys[0], []byte(body))
+	c.sign(r, c.keys.Load().derived[0], []byte(body))
 	return r
 }
 

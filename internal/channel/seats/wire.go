@@ -70,9 +70,9 @@ type Seat struct {
 	// more recent than the count in the proxy's directory. A proxy that spreads players uses it to
 	// check whether another server now has fewer players.
 	Taken int32 `json:"taken"`
-	// SignedWith is the index of the forwarding secret, among those passed to NewClient, that the
-	// agent accepted. The Minecraft server in the same pod most likely uses that secret too.
-	SignedWith int `json:"-"`
+	// SignedWith is the forwarding secret that the agent accepted. The Minecraft server in the same
+	// pod most likely uses that secret too.
+	SignedWith []byte `json:"-"`
 }
 
 // Reason is the machine-readable cause of a Refusal.

@@ -44,9 +44,6 @@ const (
 	ForwardingDir = "/etc/spawnery/forwarding"
 	// ForwardingKey is the file in ForwardingDir with the current secret.
 	ForwardingKey = "secret"
-	// ForwardingPreviousKey is the file in ForwardingDir that holds the old secret during a
-	// rotation.
-	ForwardingPreviousKey = "previous"
 	// OverlayDir holds the user's ConfigMaps in the prepare container, one per subdirectory.
 	OverlayDir = "/etc/spawnery/overlay"
 	// InternalFileMarker is part of the name of each file that the prepare container creates for

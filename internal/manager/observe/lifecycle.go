@@ -68,7 +68,7 @@ func (l *Lifecycle) Input(server *v1alpha1.Server) phase.Input {
 	}
 	if l.PodHash != "" {
 		in.Acceptance = phase.Accepted
-		if server.Spec.PodHash != l.PodHash {
+		if outdated(server, l.PodHash) {
 			in.Spec = model.SpecOld
 		}
 	}

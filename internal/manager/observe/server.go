@@ -156,10 +156,11 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 	if server.DeletionTimestamp != nil {
 		observed.Deletion = model.DeletionRequested
 	}
-	if server.Spec.PodHash != group.PodHash {
+	if outdated(server, group.PodHash) {
 		observed.Spec = model.SpecOld
 	}
-	if !ptr.Deref(server.Status.JoinsOpen, true) {
+	// The seats of a server that the proxies cannot log in to are no capacity, as behind a closed door.
+	if !ptr.Deref(server.Status.JoinsOpen, true) || apimeta.IsStatusConditionFalse(server.Status.Conditions, v1alpha1.ConditionForwardingActive) {
 		observed.Door = model.DoorClosed
 	}
 	if ptr.Deref(server.Status.StorageResizePending, false) {
@@ -172,6 +173,13 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 		observed.Outage = model.OutageWaiting
 	}
 	return observed
+}
+
+// outdated reports whether a server must be replaced, because its group's spec or the forwarding
+// secret has changed.
+func outdated(server *v1alpha1.Server, podHash string) bool {
+	secret := apimeta.FindStatusCondition(server.Status.Conditions, v1alpha1.ConditionForwardingSecretCurrent)
+	return server.Spec.PodHash != podHash || (secret != nil && secret.Reason == v1alpha1.ReasonSecretOutdated)
 }
 
 // PodNameTaken reports whether the last reconcile of the Server found another pod with its name.

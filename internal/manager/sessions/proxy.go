@@ -251,6 +251,7 @@ func (s *Store) handleProxyReport(from *proxy, report *agentv1alpha1.ProxyReport
 	maps.DeleteFunc(from.lastSeen, func(_ string, seenAt time.Time) bool { return now.Sub(seenAt) > peerRetention })
 	freshnessChanged := from.updateFreshness(now)
 	s.triggerForRoster(from, before, from.index)
+	s.triggerForSecrets(from, previousReport)
 	s.pruneStaleRosters(from)
 	if freshnessChanged || before.players != from.index.players || previousReport.GetWithdrawn() != report.GetWithdrawn() ||
 		previousReport.GetDirectoryRevision() != report.GetDirectoryRevision() ||

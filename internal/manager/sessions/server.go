@@ -205,6 +205,8 @@ type decisionFields struct {
 	roundEnded bool
 	// seatReserved is true while a seat is reserved for a connecting player.
 	seatReserved bool
+	// secret and mountedSecret are digests.
+	secret, mountedSecret string
 }
 
 func decisionFieldsOf(report *agentv1alpha1.ServerReport) decisionFields {
@@ -217,6 +219,7 @@ func decisionFieldsOf(report *agentv1alpha1.ServerReport) decisionFields {
 		online: report.GetOnline(), slots: report.GetSlots(), playable: playable, joinsOpen: report.GetJoinsOpen(),
 		roundEnded:   report.GetRoundEnded(),
 		seatReserved: report.GetSeatsPending() > 0,
+		secret:       report.GetSecretDigest(), mountedSecret: report.GetMountedSecretDigest(),
 	}
 }
 

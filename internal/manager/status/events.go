@@ -63,6 +63,8 @@ func isProblem(condition metav1.Condition) bool {
 		return condition.Status == metav1.ConditionTrue
 	case v1alpha1.ConditionProgressing, v1alpha1.ConditionAvailable:
 		return condition.Reason == v1alpha1.ReasonAgentOutdated
+	case v1alpha1.ConditionForwardingSecretRotating, v1alpha1.ConditionForwardingSecretCurrent:
+		return condition.Reason == v1alpha1.ReasonSecretMismatch || condition.Reason == v1alpha1.ReasonSecretMissing
 	case v1alpha1.ConditionReady:
 		return failureReasons[condition.Reason]
 	}

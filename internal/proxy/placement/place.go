@@ -21,8 +21,8 @@ const declineTimeout = 500 * time.Millisecond
 type Place struct {
 	// Server is the directory entry at the time of the reservation.
 	Server *agentv1alpha1.DirectoryServer
-	// SecretIndex is the index of the forwarding secret that the server's agent accepted.
-	SecretIndex int
+	// Secret is the forwarding secret that the server's agent accepted.
+	Secret []byte
 
 	finder  *Finder
 	request seats.Request
@@ -40,7 +40,7 @@ func newPlace(ctx context.Context, f *Finder, server *agentv1alpha1.DirectorySer
 	base := context.WithoutCancel(ctx)
 	renewCtx, stop := context.WithCancel(base)
 	p := &Place{
-		Server: server, SecretIndex: seat.SignedWith,
+		Server: server, Secret: seat.SignedWith,
 		finder: f, request: request, seat: seat.ID, taken: int(seat.Taken),
 		stop: stop,
 	}

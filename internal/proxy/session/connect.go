@@ -3,10 +3,12 @@
 package session
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -66,6 +68,9 @@ func (p *Player) logIn(ctx context.Context, place *placement.Place) (*protocol.C
 		if forwardingErr, ok := errors.AsType[*backend.ForwardingError](err); ok {
 			p.deps.ReportForwarding(name, forwardingErr.State)
 		}
+		if reason, refused := backend.RefusalReason(err); refused && wrongSecret.MatchString(reason.String()) {
+			p.deps.ReportForwarding(name, agentv1alpha1.ForwardingState_FORWARDING_STATE_WRONG_SECRET)
+		}
 		return nil, err
 	}
 	if place.Server.GetForwarding() {
@@ -75,21 +80,22 @@ func (p *Player) logIn(ctx context.Context, place *placement.Place) (*protocol.C
 }
 
 // logInWithSecrets logs in with the secret that the server's agent accepted. During a rotation the
-// agent knows two secrets, but the game knows only one of them. A refused login is therefore
-// retried with the other secret.
+// game may have another one, for example if it reads the Secret itself and has restarted. A refused
+// login is therefore retried once, if another secret is mounted.
 func (p *Player) logInWithSecrets(ctx context.Context, place *placement.Place) (*protocol.Conn, error) {
-	secrets := p.deps.Secrets
-	target := backend.Target{Server: place.Server, Secret: secrets[place.SecretIndex], Traffic: p.deps.Traffic}
+	target := backend.Target{Server: place.Server, Secret: place.Secret, Traffic: p.deps.Traffic}
 	player := backend.Player{
 		Protocol: p.client.Protocol, Handshake: p.client.Handshake, Profile: p.client.Profile,
 		Address: p.address.String(), Cookie: p.fetchCookie,
 	}
 	conn, err := backend.Login(ctx, p.deps.Clock, target, player)
 	reason, refused := backend.RefusalReason(err)
-	if !refused || len(secrets) == 1 {
+	secrets := p.deps.Secrets()
+	other := slices.IndexFunc(secrets, func(secret []byte) bool { return !bytes.Equal(secret, place.Secret) })
+	if !refused || other < 0 {
 		return conn, err
 	}
-	target.Secret = secrets[(place.SecretIndex+1)%len(secrets)]
+	target.Secret = secrets[other]
 	conn, retryErr := backend.Login(ctx, p.deps.Clock, target, player)
 	// If both logins were refused, return the refusal that is not about the secret.
 	if retryErr == nil || wrongSecret.MatchString(reason.String()) {

@@ -68,7 +68,7 @@ type Dependencies struct {
 	Log      logr.Logger
 	Store    *directory.Store
 	Finder   *placement.Finder
-	Secrets  [][]byte // forwarding secrets
+	Secrets  func() [][]byte // returns the forwarding secrets that are mounted now
 	Tickets  *ticket.Authority
 	Commands Commands
 	Grants   Grants

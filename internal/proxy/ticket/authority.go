@@ -4,7 +4,9 @@ package ticket
 
 import (
 	"context"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -28,7 +30,7 @@ type UsedTickets interface {
 
 // Authority issues and redeems tickets. It is safe for concurrent use.
 type Authority struct {
-	keys        []key
+	keys        atomic.Pointer[keySet]
 	clock       clock.WithTicker
 	networkUsed UsedTickets
 
@@ -36,27 +38,44 @@ type Authority struct {
 	used map[uuid.UUID]time.Time // expiry times of the tickets redeemed here
 }
 
+// keySet holds the keys with which tickets are signed, and those whose signatures are accepted.
+type keySet struct {
+	signing, accepted []key
+}
+
 // NewAuthority returns an Authority that signs with the network's current and previous secrets. If
 // networkUsed is nil or fails, the Authority detects only the reuse of tickets that this proxy has
 // redeemed.
 func NewAuthority(secrets [][]byte, clk clock.WithTicker, networkUsed UsedTickets) (*Authority, error) {
-	keys, err := deriveKeys(secrets)
-	if err != nil {
+	a := &Authority{clock: clk, networkUsed: networkUsed, used: map[uuid.UUID]time.Time{}}
+	if err := a.SetSecrets(secrets, nil); err != nil {
 		return nil, err
 	}
-	return &Authority{keys: keys, clock: clk, networkUsed: networkUsed, used: map[uuid.UUID]time.Time{}}, nil
+	return a, nil
+}
+
+// SetSecrets replaces the secrets. Tickets are also signed with the retired secrets, for proxies
+// that have not seen the change yet. A signature with a retired secret is not accepted, because that
+// secret may have leaked.
+func (a *Authority) SetSecrets(current, retired [][]byte) error {
+	keys, err := deriveKeys(slices.Concat(current, retired))
+	if err != nil {
+		return err
+	}
+	a.keys.Store(&keySet{signing: keys, accepted: keys[:min(len(current), len(keys))]})
+	return nil
 }
 
 // Seal sets the ID and expiry of a ticket and signs it. It shortens the messages if the ticket is
 // too large for a cookie, and fails if that is not enough.
 func (a *Authority) Seal(t Ticket) ([]byte, error) {
 	t.ID, t.Expires = uuid.New(), a.clock.Now().Add(Lifetime)
-	return t.seal(a.keys)
+	return t.seal(a.keys.Load().signing)
 }
 
 // Redeem verifies a ticket and marks it as used, so that it is accepted only once.
 func (a *Authority) Redeem(ctx context.Context, sealed []byte, bearer Bearer) (*Ticket, error) {
-	t, err := open(a.keys, sealed)
+	t, err := open(a.keys.Load().accepted, sealed)
 	if err != nil {
 		return nil, err
 	}

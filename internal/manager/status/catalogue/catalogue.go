@@ -68,6 +68,12 @@ func networkConditions() []Entry {
 		isFalse(v1alpha1.ReasonSecretMissing, "The forwarding secret could not be created. This reason is also used if pods have waited too long, "+
 			"because the Secret in forwardingSecretRef may be missing."),
 	)...)
+	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingSecretRotating,
+		isTrue(v1alpha1.ReasonWaitingForProxies, "The forwarding Secret has changed, and a proxy does not have the new value yet. The message names the proxy."),
+		isTrue(v1alpha1.ReasonSecretMismatch, "A proxy cannot log in to some servers, because it lacks their secret. The message names them."),
+		isTrue(v1alpha1.ReasonSecretOutdated, "The servers with an earlier value of the secret are being replaced. The message names them."),
+		isFalse(v1alpha1.ReasonSecretInUse, "No server reports an earlier value of the secret."),
+	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionOnlineModeSettled,
 		isTrue(v1alpha1.ReasonOnlineModeInForce, "The online mode in the spec is in effect."),
 		isFalse(v1alpha1.ReasonConfirmationRequired, "Changing the online mode would give the players of existing worlds different UUIDs. The message "+
@@ -202,6 +208,14 @@ func serverConditions() []Entry {
 		isTrue(v1alpha1.ReasonForwarding, "The server uses the player identities that the proxies forward."),
 		isFalse(v1alpha1.ReasonNotForwarding, "The server does not use forwarding, so no players are sent to it. The message names the file and key to change."),
 		isFalse(v1alpha1.ReasonOnlineModeBackend, "The server is in online mode and authenticates players itself, so no players are sent to it."),
+		isFalse(v1alpha1.ReasonSecretMismatch, "A proxy lacks the forwarding secret that the server started with. The server's seats are not counted as free."),
+		isFalse(v1alpha1.ReasonSecretRejected, "The game refused a login because it has another forwarding secret. The server's seats are not counted as free."),
+	)...)
+	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingSecretCurrent,
+		isTrue(v1alpha1.ReasonSecretInUse, "The server uses the value that the forwarding Secret holds."),
+		isFalse(v1alpha1.ReasonWaitingForProxies, "The forwarding Secret has changed. The server is replaced when every proxy has the new value."),
+		isFalse(v1alpha1.ReasonSecretOutdated, "The forwarding Secret has changed, so the group replaces the server in a rollout."),
+		isFalse(v1alpha1.ReasonSecretMissing, "The key `secret` of the forwarding Secret is missing or empty. The server keeps running."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionCountsAgree,
 		isTrue(v1alpha1.ReasonCountsMatch, "The game and the proxies report the same player count."),

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package proxy
+
+import (
+	"os"
+	"path/filepath"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
+	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
+)
+
+func mountSecret(t *testing.T, file, value string) {
+	t.Helper()
+	if err := os.WriteFile(file, []byte(value), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func expectDigests(t *testing.T, p *Proxy, secrets ...string) {
+	t.Helper()
+	var want []string
+	for _, value := range secrets {
+		want = append(want, secretdigest.Of([]byte(value)))
+	}
+	if diff := cmp.Diff(want, p.report().GetReport().GetSecretDigests()); diff != "" {
+		t.Errorf("digests differ from those of %q (-want +got):\n%s", secrets, diff)
+	}
+}
+
+func TestProxyFollowsTheSecretAndStillReachesOldServers(t *testing.T) {
+	n := newNetwork(t)
+	n.addServer("lobby-a", serverOptions{})
+	n.addServer("survival-0", serverOptions{settings: mctest.Settings{ForwardingSecret: "second"}})
+	n.addServer("survival-1", serverOptions{settings: mctest.Settings{ForwardingSecret: "third"}})
+	file, stateDir := filepath.Join(t.TempDir(), "secret"), t.TempDir()
+	mountSecret(t, file, secret)
+	p := n.startProxy(func(c *Config) { c.SecretFile, c.StateDir = file, stateDir })
+	b := n.join(p, "Ada", "lobby-a")
+
+	for i, value := range []string{"second", "third"} {
+		mountSecret(t, file, value)
+		for deadline := time.Now().Add(10 * secretPollInterval); len(p.secrets.Load().retired) <= i; time.Sleep(10 * time.Millisecond) {
+			if time.Now().After(deadline) {
+				t.Fatalf("the proxy did not read the secret %q", value)
+			}
+		}
+	}
+	expectDigests(t, p, "third", "second", secret)
+	for _, to := range []string{"survival-1", "survival-0", "lobby-a"} {
+		if err := p.player("Ada").Switch(n.ctx, to); err != nil {
+			t.Fatal(err)
+		}
+		n.waitForServer(b, to)
+	}
+
+	restarted := n.startProxy(func(c *Config) { c.Secrets, c.StateDir = [][]byte{[]byte("third")}, stateDir })
+	expectDigests(t, restarted, "third", "second", secret)
+	n.join(restarted, "Ben", "lobby-a")
+}
+
+func TestProxyReportsAGameThatRejectsItsSecret(t *testing.T) {
+	n := newNetwork(t)
+	n.settings.HoldSeconds = 0
+	game := n.startServer("lobby-a", serverOptions{settings: mctest.Settings{ForwardingSecret: "of another network"}})
+	n.addServer("lobby-a", serverOptions{}).entry.Address = game.Address()
+	p := n.startProxy()
+	n.waitForDisconnect(n.connect(p, "Ada"))
+	problems := p.report().GetReport().GetForwardingProblems()
+	if len(problems) != 1 || problems[0].GetState() != agentv1alpha1.ForwardingState_FORWARDING_STATE_WRONG_SECRET {
+		t.Errorf("forwarding problems = %v, want WRONG_SECRET for lobby-a", problems)
+	}
+}
+
+func TestReloadingSecrets(t *testing.T) {
+	var many []string
+	for i := range maxSecrets {
+		many = append(many, strconv.Itoa(i))
+	}
+	for name, tt := range map[string]struct{ values, want []string }{
+		"an empty value changes nothing":   {[]string{"second", " \n"}, []string{"second", secret}},
+		"a reverted secret is tried first": {[]string{"second", secret}, []string{secret, "second"}},
+		"the oldest secret is dropped":     {many, []string{"7", "6", "5", "4", "3", "2", "1", "0"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newNetwork(t).startProxy()
+			file := filepath.Join(t.TempDir(), "secret")
+			for _, value := range tt.values {
+				mountSecret(t, file, value)
+				if err := p.reloadSecrets(file); (err != nil) != (value == " \n") {
+					t.Errorf("reloadSecrets() with %q = %v", value, err)
+				}
+			}
+			expectDigests(t, p, tt.want...)
+		})
+	}
+}
+
+func TestProxyStartsWithDamagedSavedSecrets(t *testing.T) {
+	stateDir := t.TempDir()
+	mountSecret(t, filepath.Join(stateDir, keyringFile), `["trunc`)
+	expectDigests(t, newNetwork(t).startProxy(func(c *Config) { c.StateDir = stateDir }), secret)
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package ticket
+
+import (
+	"errors"
+	"testing"
+
+	clocktesting "k8s.io/utils/clock/testing"
+)
+
+func TestRetiredSecretSignsButIsNotAccepted(t *testing.T) {
+	clk := clocktesting.NewFakeClock(start)
+	rotated, behind := newTestAuthority(t, clk, nil, "old"), newTestAuthority(t, clk, nil, "old")
+	if err := rotated.SetSecrets([][]byte{[]byte("new")}, [][]byte{[]byte("old")}); err != nil {
+		t.Fatal(err)
+	}
+	for name, receiver := range map[string]*Authority{"old": behind, "new": newTestAuthority(t, clk, nil, "new")} {
+		if _, err := receiver.Redeem(t.Context(), seal(t, rotated, adaTicket()), adaBearer()); err != nil {
+			t.Errorf("Redeem() with the %s secret = %v, want nil", name, err)
+		}
+	}
+	if _, err := rotated.Redeem(t.Context(), seal(t, behind, adaTicket()), adaBearer()); !errors.Is(err, ErrForged) {
+		t.Errorf("Redeem() of a ticket with the retired secret = %v, want ErrForged", err)
+	}
+}
