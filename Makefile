@@ -47,7 +47,7 @@ test: ## Run all tests that need no cluster node, and check the bundle.
 		--then \
 		--lane test-peers test-java test-compat test-env test-worlds \
 		--lane idle:{lint,lint-scripts,olm-tools,verify,test-new-kind,bundle-validate,scorecard-local,catalog,operatorhub,test-released,image-check} \
-			test-soak test-olm
+			test-soak test-install test-olm
 
 .PHONY: verify
 verify: tools protoc olm-tools ## Check that the generated files are up to date.
@@ -204,5 +204,5 @@ undeploy: tools ## Drain all servers, and remove the operator and the CRDs. Clai
 	@KUBECTL='$(KUBECTL)' hack/remove-servers.sh
 	@BIN=$(BIN) hack/render-deploy.sh $(IMG) | $(KUBECTL) delete --ignore-not-found -f -
 
-include hack/tools.mk hack/olm.mk
+include hack/tools.mk hack/olm.mk hack/install.mk
 -include hack/kube.mk hack/demo.mk

@@ -4,7 +4,7 @@
 # Runs one kind of test and leaves go test's own report in bin/reports. A kind
 # of which no test ran fails: it would prove nothing.
 #
-#   hack/run-tests.sh unit|race|env|worlds|soak|peers|scorecard|operatorhub|released|compat|newkind|olm
+#   hack/run-tests.sh unit|race|env|worlds|soak|peers|scorecard|operatorhub|released|compat|newkind|install|olm
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$PWD/${BIN:-bin}
@@ -50,7 +50,7 @@ javasdk)
 	flags+=(-count=1)
 	packages=(./test/javasdk ./test/javareaders)
 	;;
-scorecard | operatorhub | released | newkind)
+scorecard | operatorhub | released | newkind | install)
 	# These read what lies in bin/: the result of an earlier run proves nothing.
 	export SPAWNERY_TEST_BIN=$bin
 	flags+=(-count=1)

@@ -1,0 +1,15 @@
+# SPDX-License-Identifier: Apache-2.0
+
+##@ Installation without a clone
+
+DIST ?= dist
+# The files for users name the release's image, unless IMG is set.
+INSTALL_IMG = $(if $(filter file,$(origin IMG)),$(RELEASE_IMG),$(IMG))
+
+.PHONY: installer
+installer: tools ## Write dist/install.yaml, for the image IMG (default: the image of the release).
+	@BIN=$(BIN) hack/installer.sh '$(INSTALL_IMG)' '$(DIST)'
+
+.PHONY: test-install
+test-install: tools kube-api-binaries ## Test install.yaml on an API server, and compare the roles of all installation methods.
+	@hack/run-tests.sh install
