@@ -74,7 +74,7 @@ catalog-push: ## Push CATALOG_IMG with Docker.
 named_version = [[ '$(origin VERSION)' = 'command line' ]] || { echo 'make $@ VERSION=x.y.z: say which version' >&2; exit 1; }
 
 .PHONY: release
-release: tools protoc olm-tools ## Prepare the release VERSION=x.y.z in the working tree. It commits nothing.
+release: tools protoc olm-tools test-crd-upgrade ## Prepare the release VERSION=x.y.z in the working tree. It commits nothing.
 	@$(named_version)
 	@hack/debian-packages.sh default-jdk-headless
 	@env $(BUNDLE_SETTINGS) hack/release.sh $(VERSION)
@@ -101,3 +101,7 @@ test-released: tools ## Rebuild the last stored version and compare it with the 
 test-compat: tools ## Check that nothing from a release was removed or changed.
 	@hack/debian-packages.sh default-jdk-headless
 	@hack/run-tests.sh compat
+
+.PHONY: test-crd-upgrade
+test-crd-upgrade: ## Run OLM v1's CRD upgrade check from every release to the bundle. It is part of make release.
+	@go test -C tools/crdify -vet=off -count=1 ./...

@@ -30,6 +30,18 @@ func TestToolsPinSameClientGoDependencies(t *testing.T) {
 	}
 }
 
+// tools/crdify uses the Kubernetes API types without client-go.
+func TestCrdifyPinsSameLibraries(t *testing.T) {
+	operatorVersions := requiredVersions(t, ".")
+	toolVersions := requiredVersions(t, "tools/crdify")
+	for path := range strings.FieldsSeq(string(runGo(t, "list", "-deps", "-f", "{{with .Module}}{{.Path}}{{end}}",
+		"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"))) {
+		if toolVersions[path] != operatorVersions[path] {
+			t.Fatalf("tools/crdify has %s %s; run: go get -C tools/crdify %[1]s@%[3]s", path, toolVersions[path], operatorVersions[path])
+		}
+	}
+}
+
 // requiredVersions returns the versions that a module requires, by module path.
 func requiredVersions(t *testing.T, module string) map[string]string {
 	t.Helper()

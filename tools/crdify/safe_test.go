@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package crdify_test
+
+import (
+	"slices"
+	"strings"
+)
+
+// isSafe reports whether a change that OLM v1 refuses leaves every stored object valid.
+func isSafe(refusal string) bool {
+	return strings.HasSuffix(refusal, ": "+reworded) || slices.Contains(safeChanges, refusal)
+}
+
+// safeChanges are the reviewed refusals. docs/getting-started/install-olm-v1.md lists the upgrades
+// that they affect.
+var safeChanges = []string{
+	// These rules apply only if a field is set that 0.1.0 does not have.
+	"Network ^.spec: rule added: !has(self.networkPolicyEgress) || self.networkPolicy == 'Strict'",
+	"ProxyGroup ^.spec.expose: rule added: !has(self.loadBalancer) || self.type == 'LoadBalancer'",
+	"ServerGroup ^.spec: rule added: !has(self.ports) || !self.ports.exists(one, one.protocol == 'TCP' && one.port == self.server.port)",
+	"ServerGroup ^.spec: rule added: !has(self.server.overlayEnv) || self.server.overlayEnv.all(name, has(self.env) && " +
+		"self.env.exists(variable, variable.name == name))",
+	"ServerGroup ^.spec: rule added: !has(self.update) || !has(self.update.minAvailable) || !has(self.scaling) || " +
+		"self.update.minAvailable < self.scaling.maxReplicas",
+	"ServerGroup ^.spec: rule added: !has(self.update) || self.type == 'Ephemeral'",
+	"ServerGroup ^: rule added: self.spec.type != 'Persistent' || !has(self.spec.server.template) || " +
+		"!self.spec.server.template.exists(layer, has(layer.persistentVolumeClaim) && " +
+		"layer.persistentVolumeClaim.name.endsWith('-data') && " +
+		"layer.persistentVolumeClaim.name.startsWith(self.metadata.name + '-') && " +
+		"layer.persistentVolumeClaim.name.substring(self.metadata.name.size() + 1).matches('^[0-9]+-data$'))",
+
+	// These rules apply only to enum values and fields that 0.1.0 does not have.
+	"ProxyGroup ^.spec.expose: rule added: has(self.hostPort) == (self.type == 'HostPort')",
+	"ProxyGroup ^.spec.expose: rule added: self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer' || " +
+		"(has(self.loadBalancer) && has(self.loadBalancer.loadBalancerClass) ? self.loadBalancer.loadBalancerClass : '-') == " +
+		"(has(oldSelf.loadBalancer) && has(oldSelf.loadBalancer.loadBalancerClass) ? oldSelf.loadBalancer.loadBalancerClass : '-')",
+	"ServerGroup ^.spec: rule added: self.server.flavor != 'Fabric' || self.server.forwarding != 'Velocity' || !has(self.env) || " +
+		"!self.env.exists(variable, variable.name.startsWith('FABRIC_PROXY_SECRET'))",
+
+	// In 0.1.0, replicas has a minimum of 1.
+	"ScaleBoost ^.spec: rule added: self.mode != 'Add' || self.replicas >= 1",
+}

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package crdify_test
+
+import (
+	"cmp"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"sigs.k8s.io/yaml"
+)
+
+const root = "../.."
+
+func TestOLMRefusesOnlyReviewedChanges(t *testing.T) {
+	baselines, err := os.ReadDir(filepath.Join(root, "hack/release/baselines"))
+	if err != nil || len(baselines) == 0 {
+		t.Fatalf("found no baseline: %v", err)
+	}
+	current := bundleCRDs(t, filepath.Join(root, "bundle"))
+	used := map[string]bool{}
+	for _, baseline := range baselines {
+		release, refused := baseline.Name(), 0
+		for name, before := range bundleCRDs(t, releasedBundle(t, release)) {
+			if current[name] == nil {
+				t.Errorf("from %s: the bundle no longer has the CRD %s", release, name)
+				continue
+			}
+			for _, refusal := range refusals(t, before, current[name]) {
+				refused++
+				used[refusal] = true
+				if !isSafe(refusal) {
+					t.Errorf("from %s, OLM v1 refuses this change. Undo it, or review it and add it to safe_test.go:\n%s", release, refusal)
+				}
+			}
+		}
+		t.Logf("from %s: OLM v1 refuses %d changes", release, refused)
+	}
+	for _, change := range safeChanges {
+		if !used[change] {
+			t.Errorf("OLM v1 no longer refuses this change. Remove it from safe_test.go:\n%s", change)
+		}
+	}
+}
+
+func TestUnreviewedChangesAreNotSafe(t *testing.T) {
+	const safe, allowed = "safe", "allowed"
+	for name, test := range map[string]struct {
+		change func(spec *schema)
+		want   string
+	}{
+		"a new field":       {func(s *schema) { s.Properties["new"] = schema{Type: "string"} }, allowed},
+		"a new description": {func(s *schema) { s.Description = "new" }, allowed},
+		"a new enum value": {func(s *schema) {
+			mode := s.Properties["mode"]
+			mode.Enum = append(mode.Enum, apiextensionsv1.JSON{Raw: []byte(`"New"`)})
+			s.Properties["mode"] = mode
+		}, allowed},
+		"a new message":        {func(s *schema) { s.XValidations[0].Message = "new" }, safe},
+		"a changed rule":       {func(s *schema) { s.XValidations[0].Rule = "false" }, "rule added: false"},
+		"a removed rule":       {func(s *schema) { s.XValidations = nil }, "rule removed"},
+		"a removed field":      {func(s *schema) { delete(s.Properties, "mode") }, "existingFieldRemoval"},
+		"a new required field": {func(s *schema) { s.Required = append(s.Required, "new") }, "required"},
+		"a new message beside an unknown change": {func(s *schema) {
+			s.XValidations[0].Message, s.XMapType = "new", new("atomic")
+		}, "unhandled"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			before := bundleCRDs(t, filepath.Join(root, "bundle"))["scaleboosts.spawnery.cloud"]
+			after := before.DeepCopy()
+			properties := after.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties
+			spec := properties["spec"]
+			test.change(&spec)
+			properties["spec"] = spec
+
+			found := refusals(t, before, after)
+			got := allowed
+			if len(found) > 0 {
+				got = cmp.Or(strings.Join(slices.DeleteFunc(found, isSafe), "\n"), safe)
+			}
+			if !strings.Contains(got, test.want) {
+				t.Errorf("got %q, want %q", got, test.want)
+			}
+		})
+	}
+}
+
+func TestRemovedStoredVersionIsRefused(t *testing.T) {
+	before := bundleCRDs(t, filepath.Join(root, "bundle"))["scaleboosts.spawnery.cloud"]
+	after := before.DeepCopy()
+	after.Spec.Versions[0].Name = "v2"
+	if got := strings.Join(refusals(t, before, after), "\n"); !strings.Contains(got, "storedVersionRemoval") {
+		t.Errorf("got %q, want storedVersionRemoval", got)
+	}
+}
+
+// releasedBundle returns the folder of a release's bundle. A baseline without a stored bundle is
+// named after a commit. The baseline's own CRDs lack the rules' messages, which OLM compares too.
+func releasedBundle(t *testing.T, release string) string {
+	t.Helper()
+	stored := filepath.Join(root, "bundles", release)
+	if _, err := os.Stat(stored); err == nil {
+		return stored
+	}
+	folder := t.TempDir()
+	archive := filepath.Join(folder, "bundle.tar")
+	if out, err := exec.CommandContext(t.Context(), "git", "-C", root, "archive", "-o", archive, release, "bundle").CombinedOutput(); err != nil {
+		t.Fatalf("%s is neither in bundles/ nor a commit of this clone. Run make release-bundle or git fetch --unshallow.\n%s", release, out)
+	}
+	if out, err := exec.CommandContext(t.Context(), "tar", "-xf", archive, "-C", folder).CombinedOutput(); err != nil {
+		t.Fatalf("unpacking the bundle of %s: %v\n%s", release, err, out)
+	}
+	return filepath.Join(folder, "bundle")
+}
+
+// bundleCRDs returns the CRDs of a bundle by name.
+func bundleCRDs(t *testing.T, bundle string) map[string]*crd {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(bundle, "manifests/spawnery.cloud_*.yaml"))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found no CRD in %s: %v", bundle, err)
+	}
+	definitions := map[string]*crd{}
+	for _, file := range files {
+		content, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		definition := &crd{}
+		if err := yaml.UnmarshalStrict(content, definition); err != nil {
+			t.Fatalf("parsing %s: %v", file, err)
+		}
+		definitions[definition.Name] = definition
+	}
+	return definitions
+}
