@@ -10,6 +10,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -57,8 +58,10 @@ type crowd struct {
 
 // crowdCounts is what happened to the bots.
 type crowdCounts struct {
-	joins, refusedJoins, transfers, moves int
-	disconnects                           []disconnect
+	joins, transfers, moves int
+	// failedJoins has the reason of each attempt to join that reached no server.
+	failedJoins []string
+	disconnects []disconnect
 }
 
 func newCrowd(o *observer, size int) *crowd {
@@ -101,9 +104,7 @@ func (c *crowd) record(change func(*crowdCounts)) {
 func (c *crowd) totals() crowdCounts {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	counts := c.counts
-	counts.disconnects = slices.Clone(counts.disconnects)
-	return counts
+	return c.counts
 }
 
 // player is one member of a crowd.
@@ -134,13 +135,21 @@ func (p *player) play(ctx context.Context) {
 	}
 	p.crowd.record(func(c *crowdCounts) {
 		if p.server == "" {
-			c.refusedJoins++
+			c.failedJoins = append(c.failedJoins, p.reasonOf(err))
 			return
 		}
 		c.disconnects = append(c.disconnects, disconnect{
 			at: time.Now(), player: p.name, proxy: p.proxy.Name, node: p.proxy.Spec.NodeName, server: p.server, err: err,
 		})
 	})
+}
+
+// reasonOf describes a failed attempt to join, without the player's name and addresses.
+func (p *player) reasonOf(err error) string {
+	if kick, ok := errors.AsType[*mctest.DisconnectError](err); ok {
+		return strings.ReplaceAll(kick.Reason.String(), p.name, "NAME")
+	}
+	return "no proxy answered"
 }
 
 // connect runs one connection to a proxy, and returns why it ended.

@@ -44,6 +44,7 @@ func (e *experiment) waitForFirstPlayers(ctx context.Context) error {
 		return fmt.Errorf("before the first fault: %w", err)
 	}
 	e.first = e.observer.latest()
+	e.crowd.record(func(c *crowdCounts) { c.joins, c.failedJoins = 0, nil })
 	log.Printf("%d bots play on %d servers, and %d claims are bound", botCount, len(e.first.servers), len(e.first.claims))
 	return nil
 }

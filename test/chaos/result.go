@@ -44,8 +44,16 @@ func (r result) print(out io.Writer, seed uint64) error {
 	for i := range faultKinds {
 		fmt.Fprintf(&text, "%6d  %s\n", perKind[faultKinds[i].name], faultKinds[i].name)
 	}
-	fmt.Fprintf(&text, "bots\n%6d  joins\n%6d  failed attempts to join\n%6d  moves to another server\n%6d  transfers to another proxy\ndisconnects\n",
-		r.joins, r.refusedJoins, r.moves, r.transfers)
+	fmt.Fprintf(&text, "bots\n%6d  joins\n%6d  moves to another server\n%6d  transfers to another proxy\n", r.joins, r.moves, r.transfers)
+	text.WriteString("failed attempts to join\n")
+	perReason := map[string]int{}
+	for _, reason := range r.failedJoins {
+		perReason[reason]++
+	}
+	for _, reason := range slices.Sorted(maps.Keys(perReason)) {
+		fmt.Fprintf(&text, "%6d  %s\n", perReason[reason], reason)
+	}
+	text.WriteString("disconnects\n")
 	causes := r.byCause()
 	for _, c := range slices.Sorted(maps.Keys(causes)) {
 		fmt.Fprintf(&text, "%6d  %s\n", len(causes[c]), c)
