@@ -42,6 +42,8 @@ type persistentGroup struct {
 	replicas int
 	// storageClass defaults to the cluster's default class.
 	storageClass string
+	// node is the only node that may run the servers. It defaults to any node.
+	node string
 	// imageTag is the tag of the image spawnery.test/double. It defaults to dev.
 	imageTag string
 	// graceSeconds is terminationGracePeriodSeconds. It defaults to 20.
@@ -77,6 +79,9 @@ func (p persistentGroup) manifest() map[string]any {
 
 		"terminationGracePeriodSeconds": cmp.Or(p.graceSeconds, 20),
 		"failedRetentionSeconds":        10,
+	}
+	if p.node != "" {
+		spec["scheduling"] = map[string]any{"nodeSelector": map[string]any{corev1.LabelHostname: p.node}}
 	}
 	if p.overlay != nil {
 		spec["configOverlay"] = p.overlay
