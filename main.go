@@ -61,6 +61,7 @@ func main() {
 	flag.StringVar(&opts.healthAddress, "health-probe-bind-address", ":8081", "address that serves /healthz and /readyz")
 	flag.StringVar(&opts.metricsAddress, "metrics-bind-address", "0", "address that serves /metrics; 0 turns metrics off")
 	flag.StringVar(&opts.Namespace, "namespace", cmp.Or(os.Getenv("POD_NAMESPACE"), "spawnery-system"), "namespace that the manager runs in")
+	flag.Func("watch-namespaces", "comma-separated namespaces to watch; can be repeated (default all namespaces)", opts.WatchNamespaces.Add)
 	flag.StringVar(&opts.Image, "operator-image", os.Getenv("OPERATOR_IMAGE"), "image of agents and proxies")
 	flag.DurationVar(&opts.StartupDeadline, "startup-deadline", 5*time.Minute, "how long a server may take to accept players, if its group does not set startupDeadlineSeconds")
 	flag.Func("drain-taint", "key of a taint that marks a node for draining, in addition to the autoscalers' taints; can be repeated", func(key string) error {
@@ -97,7 +98,7 @@ func run(ctx context.Context, opts options) error {
 	}
 	manager, err := ctrl.NewManager(workConfig, ctrl.Options{
 		Scheme:                        scheme,
-		Cache:                         controllers.CacheOptions(),
+		Cache:                         opts.WatchNamespaces.Restrict(controllers.CacheOptions()),
 		Metrics:                       server.Options{BindAddress: opts.metricsAddress},
 		HealthProbeBindAddress:        opts.healthAddress,
 		LeaderElection:                opts.leaderElect,

@@ -146,6 +146,8 @@ func (s *setup) addChannel() error {
 		Authenticator: auth.New(auth.Config{
 			Reviews: s.Reviews.AuthenticationV1().TokenReviews(),
 			Clock:   s.Clock,
+
+			Namespaces: s.WatchNamespaces,
 		}),
 		Pods:        podResolver{s.mgr.GetClient()},
 		Store:       s.store,

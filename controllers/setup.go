@@ -29,6 +29,8 @@ type Options struct {
 	Version string
 	// Namespace is the namespace that the manager runs in.
 	Namespace string
+	// WatchNamespaces are the namespaces that the manager serves. Its cache must be restricted to them.
+	WatchNamespaces Namespaces
 	// Image is the operator's image. Agents and proxies run from it.
 	Image string
 	// StartupDeadline applies to groups that do not set startupDeadlineSeconds.
@@ -53,6 +55,9 @@ type Options struct {
 
 // Setup adds the indexes, every controller and the channel to the manager.
 func Setup(ctx context.Context, mgr ctrl.Manager, o Options) error {
+	if err := o.WatchNamespaces.checkAccess(ctx, mgr.GetAPIReader()); err != nil {
+		return err
+	}
 	if err := kube.RegisterIndexes(ctx, mgr.GetFieldIndexer()); err != nil {
 		return err
 	}

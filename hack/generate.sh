@@ -29,6 +29,7 @@ manifests() {
 	"$bin/controller-gen" crd paths=./api/v1alpha1 output:crd:dir=config/crd/bases
 	go run ./hack/trim-crds config/crd/bases/*.yaml
 	"$bin/controller-gen" rbac:roleName=spawnery-manager-role paths=./controllers/... output:rbac:dir=config/rbac
+	go run ./hack/split-roles config/rbac/role.yaml config/namespaced/cluster/roles.yaml
 }
 
 docs() {

@@ -16,21 +16,26 @@ const permissionsHead = `<!-- Generated from internal/rbacaudit/required.go by m
 
 The ServiceAccount ` + "`spawnery-manager`" + ` has exactly these permissions. Tests check that this
 list matches the roles that are generated from the code.
+
+The permissions for watched namespaces apply in all namespaces by default. If the manager
+[watches only named namespaces](../getting-started/install-namespaces.md), they apply in those and in its own.
 `
 
 func permissionsPage() string {
 	var page strings.Builder
 	page.WriteString(permissionsHead)
 	for _, scope := range []struct {
-		scope rbacaudit.Scope
-		title string
+		scope         rbacaudit.Scope
+		clusterScoped bool
+		title         string
 	}{
-		{rbacaudit.Cluster, "Cluster-wide"},
-		{rbacaudit.OwnNamespace, "In the manager's namespace"},
+		{rbacaudit.Cluster, true, "Cluster-wide"},
+		{rbacaudit.Cluster, false, "In watched namespaces"},
+		{rbacaudit.OwnNamespace, false, "In the manager's namespace"},
 	} {
 		fmt.Fprintf(&page, "\n## %s\n\n| group | resource | verbs | why |\n|---|---|---|---|\n", scope.title)
 		for _, permission := range rbacaudit.Required() {
-			if permission.Scope == scope.scope {
+			if permission.Scope == scope.scope && rbacaudit.IsClusterScoped(permission.Group, permission.Resource) == scope.clusterScoped {
 				page.WriteString(permissionRow(permission))
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -56,6 +57,9 @@ var _ = BeforeSuite(func() {
 
 var _ = BeforeEach(func() {
 	env = testenv.Start(GinkgoTB())
+	if slices.Contains(CurrentSpecReport().Labels(), namespacesLabel) {
+		return
+	}
 	createFromFiles("config/manager/namespace.yaml", "config/rbac/service_account.yaml",
 		"config/rbac/role.yaml", "config/rbac/role_binding.yaml")
 

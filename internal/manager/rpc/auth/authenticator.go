@@ -78,6 +78,8 @@ type TokenReviewClient interface {
 type Config struct {
 	Reviews TokenReviewClient
 	Clock   clock.PassiveClock
+	// Namespaces lists the namespaces whose pods are accepted. If it is empty, all are.
+	Namespaces []string
 	// ReviewsPerSecond and ReviewBurst limit the TokenReviews sent to the API server. The defaults are
 	// 200 and 4096, so that all pods can connect at once.
 	ReviewsPerSecond float64
@@ -93,6 +95,8 @@ type Authenticator struct {
 	flights  singleflight.Group
 	limiter  *rate.Limiter
 	slots    chan struct{}
+
+	namespaces []string
 }
 
 // reviewResult is the result of a review and its expiry in the cache.
@@ -114,6 +118,8 @@ func New(cfg Config) *Authenticator {
 		rejected: lru.New(rejectedCacheSize),
 		limiter:  rate.NewLimiter(rate.Limit(cfg.ReviewsPerSecond), cfg.ReviewBurst),
 		slots:    make(chan struct{}, maxConcurrentReviews),
+
+		namespaces: cfg.Namespaces,
 	}
 }
 
@@ -182,6 +188,9 @@ func (a *Authenticator) review(ctx context.Context, key [sha256.Size]byte, token
 		return reviewResult{err: fmt.Errorf("%w: creating a TokenReview: %w", ErrBusy, err)}
 	}
 	identity, err := identityFromStatus(response.Status)
+	if err == nil && len(a.namespaces) > 0 && !slices.Contains(a.namespaces, identity.Namespace) {
+		err = fmt.Errorf("this manager does not watch namespace %s", identity.Namespace)
+	}
 	if err != nil {
 		result := reviewResult{err: fmt.Errorf("%w: %w", ErrRejected, err), expiresAt: now.Add(rejectedTTL)}
 		a.rejected.Add(key, result)
