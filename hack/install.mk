@@ -10,6 +10,14 @@ INSTALL_IMG = $(if $(filter file,$(origin IMG)),$(RELEASE_IMG),$(IMG))
 installer: tools ## Write dist/install.yaml, for the image IMG (default: the image of the release).
 	@BIN=$(BIN) hack/installer.sh '$(INSTALL_IMG)' '$(DIST)'
 
+.PHONY: helm
+helm:
+	@BIN=$(BIN) hack/helm.sh
+
+.PHONY: chart
+chart: tools helm ## Package the Helm chart into dist/, for the image IMG (default: the image of the release).
+	@BIN=$(BIN) hack/chart.sh '$(INSTALL_IMG)' '$(DIST)'
+
 .PHONY: test-install
-test-install: tools kube-api-binaries ## Test install.yaml on an API server, and compare the roles of all installation methods.
+test-install: tools helm kube-api-binaries ## Test install.yaml and the chart on an API server, and compare the roles of all installation methods.
 	@hack/run-tests.sh install

@@ -76,5 +76,6 @@ var _ = DescribeTable("The manager gets exactly the required permissions", func(
 },
 	Entry("from kustomize", func() []rbacaudit.Grant { return boundGrants(kustomize("config/default")) }),
 	Entry("from install.yaml", func() []rbacaudit.Grant { return boundGrants(installerObjects(dist)) }),
+	Entry("from the chart", func() []rbacaudit.Grant { return boundGrants(render("-n", "games", "--set", allComponents)) }),
 	Entry("from the bundle", bundleGrants),
 )

@@ -17,6 +17,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/spawnery/spawnery-operator/internal/testing/suite"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
@@ -36,7 +37,8 @@ var dist string
 func TestInstall(t *testing.T) { suite.Run(t, "Installation") }
 
 var _ = BeforeSuite(func() {
-	dist = build("installer", "IMG="+image)
+	log.SetLogger(GinkgoLogr)
+	dist = build("installer", "chart", "IMG="+image)
 })
 
 type objects = []*unstructured.Unstructured

@@ -1,0 +1,27 @@
+{{/* Changes .object in place, so that it belongs to the release .root. It prints nothing. */}}
+{{- define "spawnery.adapt" }}
+  {{- $release := .root.Release }}
+  {{- $metadata := .object.metadata }}
+  {{- if $metadata.namespace }}
+    {{- $_ := set $metadata "namespace" $release.Namespace }}
+  {{- end }}
+  {{- range .object.subjects }}
+    {{- $_ := set . "namespace" $release.Namespace }}
+  {{- end }}
+
+  {{- $_ := merge $metadata (dict "labels" (dict
+    "app.kubernetes.io/name" .root.Chart.Name
+    "app.kubernetes.io/instance" $release.Name
+    "app.kubernetes.io/managed-by" $release.Service
+    "app.kubernetes.io/version" .root.Chart.AppVersion)) }}
+
+  {{- if eq .object.kind "CustomResourceDefinition" }}
+    {{- /* Helm does not upgrade the CRDs in a chart's folder crds/, so they are templates. Deleting
+    them would delete every network. */}}
+    {{- $_ := merge $metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) }}
+  {{- else if eq .object.kind "Deployment" }}
+    {{- include "spawnery.manager" . }}
+  {{- else if hasPrefix "monitoring.coreos.com/" .object.apiVersion }}
+    {{- $_ := mergeOverwrite $metadata.labels (.root.Values.metrics.prometheusOperator.labels | default dict) }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,30 @@
+{{/* Refuses the mistakes that values.schema.json cannot explain. */}}
+{{- define "spawnery.validate" }}
+  {{- if not (.Files.Get "files/default.yaml") }}
+    {{- fail "This folder has no manifests. Run make chart, and install the package from dist/." }}
+  {{- end }}
+
+  {{- if and .Values.metrics.prometheusOperator.enabled (not .Values.metrics.enabled) }}
+    {{- fail "metrics.prometheusOperator.enabled needs the manager's metrics. Set metrics.enabled to true." }}
+  {{- end }}
+
+  {{- $reserved := dict
+    "--leader-elect" "Remove it. Two managers run during an upgrade, and only one may be active."
+    "--namespace" "Use helm's --namespace instead."
+    "--operator-image" "Use the value image instead."
+    "--metrics-bind-address" "Use the value metrics.enabled instead."
+    "--health-probe-bind-address" "Remove it. The probes need port 8081."
+    "--agent-bind-address" "Remove it. The Service spawnery-agent needs port 9443." }}
+  {{- range .Values.extraArgs }}
+    {{- $flag := splitList "=" . | first }}
+    {{- with get $reserved $flag }}
+      {{- fail (printf "extraArgs must not set %s. %s" $flag .) }}
+    {{- end }}
+  {{- end }}
+
+  {{- range list "app.kubernetes.io/name" "app.kubernetes.io/component" }}
+    {{- if hasKey ($.Values.podLabels | default dict) . }}
+      {{- fail (printf "podLabels must not set %s. Remove it. The Deployment and the Service select the manager by it." .) }}
+    {{- end }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,26 @@
+{{- /* Renders the objects of config/default, and of the components that the values turn on. */ -}}
+{{- include "spawnery.validate" . }}
+{{- $files := list "files/default.yaml" }}
+{{- if .Values.standby.enabled }}
+  {{- $files = append $files "files/standby/budget.yaml" }}
+{{- end }}
+{{- if .Values.metrics.prometheusOperator.enabled }}
+  {{- $files = concat $files (list "files/prometheus/monitor.yaml" "files/prometheus/rules.yaml") }}
+{{- end }}
+
+{{- /* The namespace is never part of the release, because deleting it would delete the claims in it. */}}
+{{- $omitted := list "Namespace" }}
+{{- if not .Values.admissionPolicy.enabled }}
+  {{- $omitted = concat $omitted (list "ValidatingAdmissionPolicy" "ValidatingAdmissionPolicyBinding") }}
+{{- end }}
+
+{{- range $file := $files }}
+  {{- range $document := $.Files.Get $file | splitList "\n---\n" }}
+    {{- $object := fromYaml $document }}
+    {{- if not (has $object.kind $omitted) }}
+      {{- include "spawnery.adapt" (dict "root" $ "object" $object) }}
+---
+{{ toYaml $object }}
+    {{- end }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,51 @@
+# The image of the manager, the agents and the proxies. Empty fields keep the
+# image that the chart was packaged with.
+image:
+  repository: ""
+  tag: ""
+  # A digest, as sha256:..., takes precedence over the tag.
+  digest: ""
+  # The pull policy of the manager.
+  pullPolicy: IfNotPresent
+
+# Secrets for pulling the manager's image, as [{name: ...}]. Servers and proxies
+# use spec.defaults.imagePullSecrets of their Network.
+imagePullSecrets: []
+
+# The resources of the manager's container.
+resources:
+  requests:
+    cpu: 50m
+    memory: 64Mi
+  limits:
+    memory: 256Mi
+
+# These are set on the manager's pods, and on no server or proxy.
+nodeSelector: {}
+tolerations: []
+affinity: {}
+topologySpreadConstraints: []
+priorityClassName: ""
+podLabels: {}
+podAnnotations: {}
+
+standby:
+  # Runs a second manager on another node, and adds a PodDisruptionBudget.
+  enabled: false
+
+metrics:
+  # Serves the manager's metrics on port 8080, as plain HTTP without authentication.
+  enabled: false
+  prometheusOperator:
+    # Adds PodMonitors for the manager and the proxies, and a PrometheusRule with
+    # the alerts. It needs metrics.enabled and the Prometheus Operator's CRDs.
+    enabled: false
+    # Labels for these objects, so that your Prometheus selects them.
+    labels: {}
+
+# More flags for the manager, such as --startup-deadline=10m.
+extraArgs: []
+
+admissionPolicy:
+  # Installs the policy that lets the manager only create and expand claims.
+  enabled: true
