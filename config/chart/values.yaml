@@ -29,6 +29,10 @@ priorityClassName: ""
 podLabels: {}
 podAnnotations: {}
 
+# The namespaces that the manager watches. They must exist. Its role is then bound
+# only in them and in its own. An empty list means all namespaces.
+watchNamespaces: []
+
 standby:
   # Runs a second manager on another node, and adds a PodDisruptionBudget.
   enabled: false

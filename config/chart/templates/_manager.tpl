@@ -21,6 +21,10 @@
       {{- $_ := set $container $list (append (get $container $list) .value) }}
     {{- end }}
   {{- end }}
+  {{- with $values.watchNamespaces }}
+    {{- $_ := set $container "args" (append $container.args "--watch-namespaces=$(WATCH_NAMESPACES)") }}
+    {{- $_ := set $container "env" (append $container.env (dict "name" "WATCH_NAMESPACES" "value" (join "," .))) }}
+  {{- end }}
   {{- $_ := set $container "args" (concat $container.args ($values.extraArgs | default list)) }}
 
   {{- $_ := merge $template.metadata (dict "labels" ($values.podLabels | default dict) "annotations" ($values.podAnnotations | default dict)) }}

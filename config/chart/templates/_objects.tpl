@@ -9,11 +9,7 @@
     {{- $_ := set . "namespace" $release.Namespace }}
   {{- end }}
 
-  {{- $_ := merge $metadata (dict "labels" (dict
-    "app.kubernetes.io/name" .root.Chart.Name
-    "app.kubernetes.io/instance" $release.Name
-    "app.kubernetes.io/managed-by" $release.Service
-    "app.kubernetes.io/version" .root.Chart.AppVersion)) }}
+  {{- $_ := merge $metadata (dict "labels" (include "spawnery.labels" .root | fromYaml)) }}
 
   {{- if eq .object.kind "CustomResourceDefinition" }}
     {{- /* Helm does not upgrade the CRDs in a chart's folder crds/, so they are templates. Deleting
@@ -24,4 +20,12 @@
   {{- else if hasPrefix "monitoring.coreos.com/" .object.apiVersion }}
     {{- $_ := mergeOverwrite $metadata.labels (.root.Values.metrics.prometheusOperator.labels | default dict) }}
   {{- end }}
+{{- end }}
+
+{{/* Prints the labels of every object of the release. */}}
+{{- define "spawnery.labels" -}}
+app.kubernetes.io/name: {{ quote .Chart.Name }}
+app.kubernetes.io/instance: {{ quote .Release.Name }}
+app.kubernetes.io/managed-by: {{ quote .Release.Service }}
+app.kubernetes.io/version: {{ quote .Chart.AppVersion }}
 {{- end }}

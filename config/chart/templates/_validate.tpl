@@ -11,6 +11,7 @@
   {{- $reserved := dict
     "--leader-elect" "Remove it. Two managers run during an upgrade, and only one may be active."
     "--namespace" "Use helm's --namespace instead."
+    "--watch-namespaces" "Use the value watchNamespaces instead."
     "--operator-image" "Use the value image instead."
     "--metrics-bind-address" "Use the value metrics.enabled instead."
     "--health-probe-bind-address" "Remove it. The probes need port 8081."

@@ -1,6 +1,9 @@
 {{- /* Renders the objects of config/default, and of the components that the values turn on. */ -}}
 {{- include "spawnery.validate" . }}
 {{- $files := list "files/default.yaml" }}
+{{- if .Values.watchNamespaces }}
+  {{- $files = append $files "files/namespaced-roles.yaml" }}
+{{- end }}
 {{- if .Values.standby.enabled }}
   {{- $files = append $files "files/standby/budget.yaml" }}
 {{- end }}
@@ -13,11 +16,14 @@
 {{- if not .Values.admissionPolicy.enabled }}
   {{- $omitted = concat $omitted (list "ValidatingAdmissionPolicy" "ValidatingAdmissionPolicyBinding") }}
 {{- end }}
+{{- if .Values.watchNamespaces }}
+  {{- $omitted = concat $omitted (list "ClusterRole/spawnery-manager-role" "ClusterRoleBinding/spawnery-manager") }}
+{{- end }}
 
 {{- range $file := $files }}
   {{- range $document := $.Files.Get $file | splitList "\n---\n" }}
     {{- $object := fromYaml $document }}
-    {{- if not (has $object.kind $omitted) }}
+    {{- if and $object (not (has $object.kind $omitted)) (not (has (printf "%s/%s" $object.kind $object.metadata.name) $omitted)) }}
       {{- include "spawnery.adapt" (dict "root" $ "object" $object) }}
 ---
 {{ toYaml $object }}

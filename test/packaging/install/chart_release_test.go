@@ -71,6 +71,7 @@ func (c cluster) schemas() map[string]any {
 // The release shares its namespace with a network, where a wrong uninstallation would do most harm.
 var _ = Describe("A release of the chart", Ordered, func() {
 	const namespace, release = "minecraft", "any-name"
+	const account = "--as=system:serviceaccount:" + namespace + ":" + manager
 	var c cluster
 
 	// kept lists the objects that must outlive the release, and shows a pending deletion.
@@ -93,7 +94,6 @@ var _ = Describe("A release of the chart", Ordered, func() {
 		Expect(c.helm("install", release, olderChart(), "-n", namespace)).NotTo(ContainSubstring("PodSecurity"))
 		expectImage(c.deployment(namespace), image)
 		Expect(installed()).To(ContainElement(HavePrefix("validatingadmissionpolicybinding")))
-		account := "--as=system:serviceaccount:" + namespace + ":" + manager
 		c.kubectl("auth", "can-i", "create", "pods", "-n", "default", account)
 		c.kubectl("auth", "can-i", "update", "leases/"+manager, "-n", namespace, account)
 	})
@@ -134,6 +134,16 @@ var _ = Describe("A release of the chart", Ordered, func() {
 		Expect(container.Resources.Limits.Memory().String()).To(Equal("1Gi"))
 		Expect(container.Args).To(ContainElements("--leader-elect", "--metrics-bind-address=:8080", "--startup-deadline=10m"))
 		Expect(installed()).To(And(ContainElement(HavePrefix("poddisruptionbudget")), Not(ContainElement(HavePrefix("validatingadmission")))))
+	})
+
+	It("limits the manager to named namespaces", func() {
+		c.helm("upgrade", release, chart(dist), "-n", namespace, "--set", "watchNamespaces={default,"+namespace+"}")
+		container := deploymentIn(c.deployment(namespace)).Spec.Template.Spec.Containers[0]
+		Expect(container.Args).To(ContainElement("--watch-namespaces=$(WATCH_NAMESPACES)"))
+		Expect(container.Env).To(ContainElement(corev1.EnvVar{Name: "WATCH_NAMESPACES", Value: "default," + namespace}))
+		Expect(c.kubectl("auth", "can-i", "--list", "-n", "default", account)).To(ContainSubstring("persistentvolumeclaims"))
+		Expect(c.kubectl("auth", "can-i", "--list", "-n", "kube-public", account)).To(And(
+			ContainSubstring("tokenreviews"), Not(ContainSubstring("persistentvolumeclaims"))))
 	})
 
 	It("keeps the namespace, CRDs, networks and claims when it is uninstalled and installed again", func() {

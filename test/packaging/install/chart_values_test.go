@@ -134,6 +134,8 @@ var _ = Describe("The chart", func() {
 		Entry("a flag and its value as two items", "extraArgs={--v,two}", "extraArgs.1"),
 		Entry("no leader election", "extraArgs={--leader-elect=false}", "extraArgs must not set --leader-elect. Remove it"),
 		Entry("a flag that has a value of its own", "extraArgs={--operator-image=other}", "Use the value image instead"),
+		Entry("an invalid namespace", "watchNamespaces={Games}", "watchNamespaces.0"),
+		Entry("namespaces without their bindings", "extraArgs={--watch-namespaces=games}", "Use the value watchNamespaces instead"),
 		Entry("a label of the selector", `podLabels.app\.kubernetes\.io/name=other`, "podLabels must not set app.kubernetes.io/name"),
 		Entry("monitors without metrics", "metrics.prometheusOperator.enabled=true", "Set metrics.enabled to true"),
 	)

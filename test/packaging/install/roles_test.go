@@ -79,3 +79,17 @@ var _ = DescribeTable("The manager gets exactly the required permissions", func(
 	Entry("from the chart", func() []rbacaudit.Grant { return boundGrants(render("-n", "games", "--set", allComponents)) }),
 	Entry("from the bundle", bundleGrants),
 )
+
+var _ = It("The chart grants the namespaced permissions only in the watched namespaces and its own", func() {
+	var required []rbacaudit.Grant
+	for _, grant := range rbacaudit.Grants(rbacaudit.Required()) {
+		scopes := []rbacaudit.Scope{grant.Scope}
+		if grant.Scope == rbacaudit.Cluster && !rbacaudit.IsClusterScoped(grant.Group, grant.Resource) {
+			scopes = []rbacaudit.Scope{rbacaudit.OwnNamespace, "minecraft", "staging"}
+		}
+		for _, grant.Scope = range scopes {
+			required = append(required, grant)
+		}
+	}
+	expectGrants(boundGrants(render("-n", "games", "--set", "watchNamespaces={minecraft,staging}")), required)
+})
