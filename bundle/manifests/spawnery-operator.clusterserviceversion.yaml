@@ -261,7 +261,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.2.0
-    createdAt: "2026-12-26T05:13:14Z"
+    createdAt: "2026-12-26T05:22:47Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"

@@ -65,6 +65,15 @@ spec:
               More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
             type: string
           metadata:
+            properties:
+              generateName:
+                description: See the standard object metadata of Kubernetes.
+                maxLength: 253
+                type: string
+              name:
+                description: See the standard object metadata of Kubernetes.
+                maxLength: 253
+                type: string
             type: object
           spec:
             description: |-

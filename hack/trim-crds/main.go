@@ -3,7 +3,8 @@
 // Command trim-crds removes the descriptions inside embedded Kubernetes types,
 // such as tolerations, from generated CRDs. A client-side apply must fit a whole
 // CRD into one annotation, and the Kubernetes reference documents these types.
-// The field that holds such a type keeps its description.
+// The field that holds such a type keeps its description. It also declares the
+// maximum length of a ServerGroup's name, which Kubernetes 1.33 needs.
 //
 //	trim-crds config/crd/bases/*.yaml
 package main
@@ -48,6 +49,9 @@ func trimFile(file string) error {
 	}
 	for _, version := range typed.Spec.Versions {
 		trim(version.Schema.OpenAPIV3Schema)
+		if typed.Spec.Names.Kind == "ServerGroup" {
+			boundNames(version.Schema.OpenAPIV3Schema)
+		}
 	}
 	crd["spec"] = typed.Spec
 	trimmed, err := yaml.Marshal(crd)
