@@ -16,6 +16,10 @@ kube-api-binaries: ## Build etcd, the API server, its controllers and kubectl (f
 kube-binaries: ## Build all programs of a cluster. The first build takes about 12 CPU minutes.
 	@BIN=$(BIN) hack/binaries.sh $(KUBE_API_BINARIES) $(KUBE_NODE_BINARIES)
 
+.PHONY: test-oldest-kubernetes
+test-oldest-kubernetes: tools kube-api-binaries ## Run the api, admission and rbac tests against Kubernetes 1.33. It needs micromamba.
+	@BIN=$(BIN) hack/oldest-kubernetes.sh
+
 ##@ Test cluster
 
 # NODES, NETID (0 to 9) and GRACE (for example 10s) choose what `make cluster` starts.

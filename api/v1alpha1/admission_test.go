@@ -86,6 +86,7 @@ func TestOnAPIServer(t *testing.T) {
 // testCreate creates one valid and one invalid object for each validation rule.
 func testCreate(t *testing.T, env *testenv.Env) {
 	namespace := env.Namespace(t)
+	options := errorOptions(t, env)
 	for name, row := range createRows() {
 		t.Run(name, func(t *testing.T) {
 			accepted := object(t, namespace, row.base, row.accept)
@@ -94,7 +95,7 @@ func testCreate(t *testing.T, env *testenv.Env) {
 			}
 			rejected := object(t, namespace, row.base, row.reject)
 			err := env.Client.Create(t.Context(), rejected, client.DryRunAll)
-			if diff := cmp.Diff(row.want, validationErrors(t, err)); diff != "" {
+			if diff := cmp.Diff(row.want, validationErrors(t, err), options); diff != "" {
 				t.Errorf("creating %s (-want +got):\n%s", row.reject, diff)
 			}
 		})
@@ -104,6 +105,7 @@ func testCreate(t *testing.T, env *testenv.Env) {
 // testUpdate applies one valid and one invalid patch for each transition rule, which is a CEL rule
 // that uses oldSelf.
 func testUpdate(t *testing.T, env *testenv.Env) {
+	options := errorOptions(t, env)
 	for name, row := range updateRows() {
 		t.Run(name, func(t *testing.T) {
 			existing := object(t, env.Namespace(t), row.base, "")
@@ -113,7 +115,7 @@ func testUpdate(t *testing.T, env *testenv.Env) {
 			if err := patch(t, env, existing, row.accept); err != nil {
 				t.Errorf("%s was rejected:\n%v", row.accept, err)
 			}
-			if diff := cmp.Diff(row.want, validationErrors(t, patch(t, env, existing, row.reject))); diff != "" {
+			if diff := cmp.Diff(row.want, validationErrors(t, patch(t, env, existing, row.reject)), options); diff != "" {
 				t.Errorf("patching %s (-want +got):\n%s", row.reject, diff)
 			}
 		})
