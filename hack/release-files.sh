@@ -1,0 +1,60 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: Apache-2.0
+#
+# Builds everything that is published for a stored release. It pushes nothing.
+# IMAGE_TAG_BASE is where the images will be, and the files name them there.
+#
+#   hack/release-files.sh [VERSION]    default: the last one that is stored
+#
+# Leaves in bin/release-files:
+#
+#   operator.tar                  the image, with the recorded digest
+#   bundle/, bundle.Dockerfile    the stored bundle
+#   catalog/, catalog.Dockerfile  the catalog of all stored bundles
+#   notes.md                      the version's section of the changelog
+#   assets/                       install.yaml, the chart, the kubectl plugin and checksums.txt
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+bin=$(realpath -m "${BIN:-bin}")
+version=${1:-$(go run ./hack/release last)}
+released=$bin/released/$version
+out=$bin/release-files
+
+if [[ ! $IMAGE_TAG_BASE =~ ^[A-Za-z0-9.-]+(:[0-9]+)?(/[a-z0-9][a-z0-9._-]*)+$ ]]; then
+	echo "IMAGE_TAG_BASE must be an image name without a tag, such as registry.example.com/spawnery-operator, not '$IMAGE_TAG_BASE'." >&2
+	exit 1
+fi
+
+rm -rf "$out"
+hack/released.sh "$version"
+# field NAME prints a text of the release's record, which has one field per line.
+field() { sed -n "s/^ *\"$1\": \"\(.*\)\",$/\1/p" "bundles/$version.json"; }
+digest=$(field digest) recorded=$(field name)
+if [[ $(<"$released/digest") != "$digest" ]]; then
+	echo "The image of $version does not have the digest that its bundle names. Build it with $(field go)." >&2
+	exit 1
+fi
+
+mkdir -p "$out/assets"
+cp -r "$released"/{operator.tar,bundle,bundle.Dockerfile} catalog catalog.Dockerfile "$out/"
+sed -i -E "s#${recorded%:*}(@sha256:|-bundle:)#$IMAGE_TAG_BASE\1#g" "$out"/bundle/manifests/*.yaml "$out"/catalog/*/*.yaml
+
+# The other files come from the released commit too, because main may have newer changes.
+source=$(mktemp -d)
+trap 'rm -rf "$source"' EXIT
+git archive "$(field commit)" | tar --extract --directory="$source"
+cd "$source"
+awk -v version="$version" '/^## / {inside = ($2 == version); next} inside' CHANGELOG.md >"$out/notes.md"
+make --no-print-directory installer chart BIN=bin DIST="$out/assets" IMG="$IMAGE_TAG_BASE:v$version@$digest"
+
+for platform in $PLUGIN_PLATFORMS; do
+	folder=plugin/$platform
+	mkdir -p "$folder"
+	cp LICENSE "$folder/"
+	GOOS=${platform%/*} GOARCH=${platform#*/} go build -ldflags '-s -w' -o "$folder/" ./cmd/kubectl-spawnery
+	(cd "$folder" && tar -czf "$out/assets/kubectl-spawnery_${version}_${platform/\//_}.tar.gz" --owner=0 --group=0 -- *)
+done
+
+cd "$out/assets"
+checksums=$(sha256sum -- *)
+tee checksums.txt <<<"$checksums"

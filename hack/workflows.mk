@@ -1,0 +1,20 @@
+# SPDX-License-Identifier: Apache-2.0
+
+##@ GitHub workflows
+
+.PHONY: lint-workflows
+lint-workflows: ## Check the GitHub workflows with actionlint and ShellCheck.
+	@hack/debian-packages.sh shellcheck
+	@go build -C tools/workflows -o $(abspath $(BIN))/ github.com/rhysd/actionlint/cmd/actionlint
+	@$(BIN)/actionlint .github/workflows/*.yaml
+
+.PHONY: vulncheck
+vulncheck: ## Look for known vulnerabilities in the shipped programs. It reads Go's online database, or VULNDB.
+	@go build -C tools/workflows -o $(abspath $(BIN))/ golang.org/x/vuln/cmd/govulncheck
+	@$(BIN)/govulncheck $(if $(VULNDB),-db '$(VULNDB)') . ./cmd/...
+
+PLUGIN_PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
+
+.PHONY: release-files
+release-files: ## Build what is published for the last stored version, or RELEASED=x.y.z, in bin/release-files.
+	@BIN=$(BIN) IMAGE_TAG_BASE='$(IMAGE_TAG_BASE)' PLUGIN_PLATFORMS='$(PLUGIN_PLATFORMS)' hack/release-files.sh $(RELEASED)
