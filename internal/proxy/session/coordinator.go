@@ -20,9 +20,6 @@ const (
 	// searchInterval is the interval at which the search for a held player's seat is repeated. This
 	// is needed because a seat can become free without a change of the directory.
 	searchInterval = time.Second
-	// keepAliveInterval is the keep-alive interval for a client without a server. The client
-	// disconnects after 30 s without a packet.
-	keepAliveInterval = 5 * time.Second
 	// configurationTimeout limits the time from a server login until the player is in the world.
 	// During that time the player occupies a seat without being visible in the game. The limit is
 	// high because a large resource pack takes minutes to load.
@@ -260,30 +257,6 @@ func (p *Player) hold(ctx context.Context, group string, changed <-chan struct{}
 		p.handleTransferRequest(ctx, req)
 	case <-timer.C():
 	}
-}
-
-// startKeepAlives sends keep-alives to the client while no server is attached.
-func (p *Player) startKeepAlives(ctx context.Context) context.CancelFunc {
-	ctx, stop := context.WithCancel(ctx)
-	ticker := p.deps.Clock.NewTicker(keepAliveInterval)
-	go func() {
-		defer ticker.Stop()
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-ticker.C():
-			}
-			if p.route.Load() != nil {
-				continue
-			}
-			p.clientState.withLock(p, func(s *clientState) error {
-				_, err := s.sendKeepAlive(p, querySender{})
-				return err
-			})
-		}
-	}()
-	return stop
 }
 
 // giveUp handles a client that cannot be moved to any server on this connection. If the client

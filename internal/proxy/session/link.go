@@ -74,6 +74,15 @@ func (l *link) disconnect() {
 	l.conn.Close()
 }
 
+func (l *link) hasEnded() bool {
+	select {
+	case <-l.done:
+		return true
+	default:
+		return false
+	}
+}
+
 // errKicked stops the server reader after a Disconnect packet.
 var errKicked = errors.New("the server ended the connection")
 
@@ -83,8 +92,17 @@ func (p *Player) readServer(ctx context.Context, l *link) {
 	l.end.cause = err
 	l.conn.Close()
 	l.place.Close()
+	p.reportEnd(ctx, l)
+}
+
+// reportEnd marks a link as ended, and tells the coordinator unless the proxy closed it on purpose.
+func (p *Player) reportEnd(ctx context.Context, l *link) {
 	// Packets that were queued before the end must still reach the client.
 	_ = p.conn.Flush()
+	if !l.left.Load() && !p.ending.Load() {
+		// The server may have been silent for serverReadTimeout, so the client is about to give up.
+		p.keepClientAlive()
+	}
 	close(l.done)
 	if l.left.Load() {
 		return

@@ -160,6 +160,8 @@ func (p *Player) handleMove(ctx context.Context, req moveRequest) {
 }
 
 func (p *Player) move(ctx context.Context, req moveRequest) error {
+	stop := p.startKeepAlives(ctx)
+	defer stop()
 	previous := p.current
 	if req.from != "" {
 		if previous.name != req.from {
