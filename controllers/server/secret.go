@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
@@ -46,10 +47,7 @@ func (r *Reconciler) observeProxySecrets(ctx context.Context, server *v1alpha1.S
 	for i := range pods.Items {
 		pod := &pods.Items[i]
 		state := r.Sessions.Proxy(pod.UID)
-		ready := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-		})
-		if pod.DeletionTimestamp == nil && (ready || state.Connected) {
+		if pod.DeletionTimestamp == nil && (podstatus.IsTrue(pod, corev1.PodReady) || state.Connected) {
 			observed.proxySecrets = append(observed.proxySecrets, proxySecrets{
 				name: pod.Name, digests: state.Report.GetSecretDigests(), reported: state.Report != nil, cordoned: state.Cordoned,
 			})

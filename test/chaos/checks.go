@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -47,7 +48,7 @@ func findProblems(s *snapshot, bots map[string]int) []string {
 		c.equal(object+" exists", slices.Contains(s.objects, object), true)
 	}
 	for i := range s.pods {
-		c.equal("pod "+s.pods[i].Name+" is ready and not terminating", isServing(&s.pods[i]), true)
+		c.equal("pod "+s.pods[i].Name+" is ready and not terminating", podstatus.Available(&s.pods[i]), true)
 	}
 	for i := range s.networks {
 		c.healthy(&s.networks[i], s.networks[i].Status.Conditions, v1alpha1.ConditionAccepted)

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
@@ -97,7 +98,7 @@ func leader(s *snapshot) []target {
 func podTargets(pods []corev1.Pod) []target {
 	var targets []target
 	for i := range pods {
-		if isServing(&pods[i]) {
+		if podstatus.Available(&pods[i]) {
 			targets = append(targets, target{name: pods[i].Name, uid: string(pods[i].UID)})
 		}
 	}

@@ -97,13 +97,6 @@ func (s *snapshot) podsWithRole(role podspec.Role) []corev1.Pod {
 	return slices.DeleteFunc(slices.Clone(s.pods), func(pod corev1.Pod) bool { return pod.Labels[podspec.LabelRole] != string(role) })
 }
 
-// isServing reports whether a Service would send new connections to the pod.
-func isServing(pod *corev1.Pod) bool {
-	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
-}
-
 // observer takes a snapshot every second. While the API server is down, it keeps the last one.
 type observer struct {
 	cluster client.Reader
