@@ -31,8 +31,12 @@ const (
 	maxSwitchDelay = 90 * time.Second
 )
 
+// offline is the destination of a bot that leaves and joins again. This causes logins during a
+// fault, and brings bots to a new proxy.
+const offline = ""
+
 // destinations are the arguments of the bots' /server commands. Most bots stay in the lobbies.
-var destinations = []string{hub, hub, hub, hub, survival, creative}
+var destinations = []string{hub, hub, hub, hub, survival, creative, offline, offline}
 
 // disconnect is the end of a connection of a bot that had been on a server.
 type disconnect struct {
@@ -131,7 +135,7 @@ func (p *player) play(ctx context.Context) {
 		settings.Intent, settings.Cookies = protocol.IntentTransfer, transfer.Cookies
 		err = p.connect(ctx, settings)
 	}
-	if ctx.Err() != nil {
+	if ctx.Err() != nil || errors.Is(err, mctest.ErrLeft) {
 		return
 	}
 	p.crowd.record(func(c *crowdCounts) {
@@ -187,11 +191,20 @@ func (p *player) follow(ctx context.Context, bot *mctest.Bot) error {
 			p.noteServer(bot.Server())
 		case <-nextSwitch:
 			nextSwitch = time.After(p.delay(maxSwitchDelay))
-			if destination := destinations[p.random.IntN(len(destinations))]; p.crowd.switching.Load() {
-				// The command fails while the bot is between servers, where a player cannot type either.
-				_ = bot.Command("server " + destination)
-			}
+			p.goTo(bot, destinations[p.random.IntN(len(destinations))])
 		}
+	}
+}
+
+// goTo does nothing unless the bot is on a server, so that leaving never hides a failure.
+func (p *player) goTo(bot *mctest.Bot, destination string) {
+	switch {
+	case !p.crowd.switching.Load() || bot.Server() == "":
+	case destination == offline:
+		bot.Leave()
+	default:
+		// The command fails if the bot has just begun to switch servers.
+		_ = bot.Command("server " + destination)
 	}
 }
 
