@@ -143,7 +143,8 @@ func (r *Reconciler) observeReplacements(ctx context.Context, group *v1alpha1.Pr
 	needsRollout := false
 	for i := range observed.pods {
 		pod := &observed.pods[i]
-		if pod.Annotations[podspec.AnnotationPodHash] != desired {
+		// The digest does not cover the Network, and an adopted pod may come from another one.
+		if pod.Annotations[podspec.AnnotationPodHash] != desired || pod.Labels[podspec.LabelNetwork] != group.Spec.NetworkRef.Name {
 			pod.reason = outdatedSpec
 		}
 		switch {

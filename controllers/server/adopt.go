@@ -43,9 +43,13 @@ func (r *Reconciler) adoptPod(ctx context.Context, server *v1alpha1.Server, obse
 }
 
 // copyPodHash sets spec.podHash to the digest of the pod, which may have been built from an older
-// spec than the Server. A pod of an earlier release has no digest, and counts as outdated.
+// spec than the Server. A pod of an earlier release has no digest, and counts as outdated. So
+// does a pod of another Network, which the digest does not cover.
 func (r *Reconciler) copyPodHash(ctx context.Context, server *v1alpha1.Server, pod *corev1.Pod) error {
 	hash := pod.Annotations[podspec.AnnotationPodHash]
+	if pod.Labels[podspec.LabelNetwork] != server.Spec.NetworkRef.Name {
+		hash = ""
+	}
 	if server.Spec.PodHash == hash {
 		return nil
 	}

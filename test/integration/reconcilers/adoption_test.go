@@ -60,7 +60,20 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 		Entry("with the current digest", unchanged, false),
 		Entry("with an older digest", func(p *corev1.Pod) { p.Annotations[podspec.AnnotationPodHash] = "older" }, true),
 		Entry("without a digest", func(p *corev1.Pod) { delete(p.Annotations, podspec.AnnotationPodHash) }, true),
+		Entry("of another Network", func(p *corev1.Pod) { p.Labels[podspec.LabelNetwork] = "earlier" }, true),
 	)
+
+	It("is adopted and replaced if it is a proxy of another Network", func() {
+		f.createProxyGroup(1, exposeClusterIP())
+		f.runProxies()
+		old := f.proxyNames()[0]
+		f.reportSyncedProxy(old, 5)
+		edit(old, func(p *corev1.Pod) { p.OwnerReferences, p.Labels[podspec.LabelNetwork] = nil, "earlier" })
+		f.reconcile(proxyGroupKind, "front")
+		f.reconcileUntilStable(proxyGroupKind, "front")
+		Expect(metav1.GetControllerOf(get[corev1.Pod](old))).To(HaveField("Name", "front"))
+		Expect(f.proxyNames()).To(HaveLen(2))
+	})
 
 	DescribeTable("is refused as a world's pod",
 		func(change func(*corev1.Pod)) {
