@@ -22,8 +22,9 @@ const (
 	secretPollInterval = 2 * time.Second
 	// maxSecrets limits the secrets that a proxy keeps. The oldest is dropped first.
 	maxSecrets = 8
-	// keyringFile is the file in the state directory that holds the secrets across a restart.
-	keyringFile = "forwarding-secrets.json"
+	// keyringFile is the file in the state directory that holds the secrets across a restart. In a
+	// pod, its folder is an in-memory volume, so that no secret reaches the node's disk.
+	keyringFile = "secrets/forwarding.json"
 )
 
 // keyring holds the forwarding secrets of a proxy. It is never modified.
@@ -146,6 +147,9 @@ func saveSecrets(stateDir string, secrets [][]byte) error {
 		return fmt.Errorf("encoding the secrets: %w", err)
 	}
 	file := filepath.Join(stateDir, keyringFile)
+	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
+		return fmt.Errorf("saving the secrets: %w", err)
+	}
 	if err := os.WriteFile(file+".new", content, 0o600); err != nil {
 		return fmt.Errorf("saving the secrets: %w", err)
 	}

@@ -3,6 +3,7 @@
 package proxy
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -18,7 +19,7 @@ import (
 
 func mountSecret(t *testing.T, file, value string) {
 	t.Helper()
-	if err := os.WriteFile(file, []byte(value), 0o600); err != nil {
+	if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(value), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -68,7 +68,7 @@ func ProxyGraceSeconds(group *v1alpha1.ProxyGroup) int64 {
 }
 
 // BuildProxyPod builds a pod of a ProxyGroup. The pod runs as the image's user, which must not be
-// root. Any other user works, because the proxy writes only to an emptyDir.
+// root. Any other user works, because the proxy writes only to emptyDir volumes.
 func BuildProxyPod(in ProxyInputs, runtime ProxyRuntime) *corev1.Pod {
 	group := runtime.Group
 	network := group.Spec.NetworkRef.Name
@@ -88,6 +88,7 @@ func BuildProxyPod(in ProxyInputs, runtime ProxyRuntime) *corev1.Pod {
 		Containers:                    []corev1.Container{proxyContainer(in, runtime)},
 		Volumes: []corev1.Volume{
 			emptyVolume(volumeState),
+			runVolume(),
 			secretVolume(volumeForwarding, cmp.Or(in.forwardingSecret, ForwardingSecretName(network))),
 			configVolume(volumeChannel, ChannelConfigMap),
 			tokenVolume(),
@@ -142,6 +143,7 @@ func proxyContainer(in ProxyInputs, runtime ProxyRuntime) corev1.Container {
 		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
 		VolumeMounts: []corev1.VolumeMount{
 			writable(volumeState, stateDir),
+			writable(volumeRun, stateSecretsDir),
 			readOnly(volumeForwarding, serverspec.ForwardingDir),
 			readOnly(volumeChannel, serverspec.ChannelDir),
 			readOnly(volumeToken, path.Dir(serverspec.TokenFile)),

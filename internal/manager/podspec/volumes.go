@@ -31,6 +31,9 @@ const (
 	// stateDir is where a proxy saves the last list of servers that it received, so that the list
 	// survives a container restart.
 	stateDir = "/var/lib/spawnery"
+	// stateSecretsDir is where a proxy saves its forwarding secrets. It must match keyringFile in
+	// internal/proxy.
+	stateSecretsDir = stateDir + "/secrets"
 )
 
 // worldReadable is a file mode that lets any user read a mounted Secret. It is needed because the
@@ -41,8 +44,8 @@ func emptyVolume(name string) corev1.Volume {
 	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}
 }
 
-// runVolume returns the in-memory volume that passes secrets from the prepare container to the
-// agent.
+// runVolume returns an in-memory volume for secrets. It passes them from the prepare container to the
+// agent, and keeps those of a proxy across a container restart.
 func runVolume() corev1.Volume {
 	return corev1.Volume{Name: volumeRun, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{
 		Medium:    corev1.StorageMediumMemory,

@@ -55,6 +55,8 @@ spec:
     volumeMounts:
     - mountPath: /var/lib/spawnery
       name: spawnery-state
+    - mountPath: /var/lib/spawnery/secrets
+      name: spawnery-run
     - mountPath: /etc/spawnery/forwarding
       name: spawnery-forwarding
       readOnly: true
@@ -84,6 +86,10 @@ spec:
   volumes:
   - emptyDir: {}
     name: spawnery-state
+  - emptyDir:
+      medium: Memory
+      sizeLimit: 1Mi
+    name: spawnery-run
   - name: spawnery-forwarding
     secret:
       defaultMode: 292
