@@ -261,7 +261,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.2.0
-    createdAt: "2026-12-26T05:22:47Z"
+    createdAt: "2026-12-26T06:06:42Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -342,9 +342,9 @@ spec:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           onlineMode controls whether players must authenticate with the session server. Changing it
-          gives every player a different UUID. If the Network has PersistentVolumeClaims, a change
-          takes effect only after you set the annotation spawnery.cloud/confirm-online-mode to the new
-          value. Defaults to true.
+          gives every player a different UUID. If the namespace has claims that the operator manages, a
+          change takes effect only after you set the annotation spawnery.cloud/confirm-online-mode to the
+          new value. Defaults to true.
         displayName: Online mode
         path: onlineMode
         x-descriptors:

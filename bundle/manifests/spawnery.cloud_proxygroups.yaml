@@ -598,7 +598,8 @@ spec:
                     default: 120
                     description: |-
                       holdSeconds is the number of seconds that a player may wait at the proxy when no server has a
-                      free seat. With 0, the player is refused immediately. Defaults to 120.
+                      free seat. It also limits the wait for a sleeping group. With 0, the player is refused
+                      immediately. Defaults to 120.
                     format: int32
                     maximum: 3600
                     minimum: 0

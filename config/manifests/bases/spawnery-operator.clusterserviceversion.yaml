@@ -85,9 +85,9 @@ spec:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           onlineMode controls whether players must authenticate with the session server. Changing it
-          gives every player a different UUID. If the Network has PersistentVolumeClaims, a change
-          takes effect only after you set the annotation spawnery.cloud/confirm-online-mode to the new
-          value. Defaults to true.
+          gives every player a different UUID. If the namespace has claims that the operator manages, a
+          change takes effect only after you set the annotation spawnery.cloud/confirm-online-mode to the
+          new value. Defaults to true.
         displayName: Online mode
         path: onlineMode
         x-descriptors:

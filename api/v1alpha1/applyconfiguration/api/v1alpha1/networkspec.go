@@ -22,9 +22,9 @@ type NetworkSpecApplyConfiguration struct {
 	// value replaces the default. The two values are not merged.
 	Defaults *NetworkDefaultsApplyConfiguration `json:"defaults,omitempty"`
 	// onlineMode controls whether players must authenticate with the session server. Changing it
-	// gives every player a different UUID. If the Network has PersistentVolumeClaims, a change
-	// takes effect only after you set the annotation spawnery.cloud/confirm-online-mode to the new
-	// value. Defaults to true.
+	// gives every player a different UUID. If the namespace has claims that the operator manages, a
+	// change takes effect only after you set the annotation spawnery.cloud/confirm-online-mode to the
+	// new value. Defaults to true.
 	OnlineMode *bool `json:"onlineMode,omitempty"`
 	// permissions are the permission groups that the proxies use to authorize players. If unset, no
 	// player has any permission.

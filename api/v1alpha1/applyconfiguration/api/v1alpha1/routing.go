@@ -28,7 +28,8 @@ type RoutingApplyConfiguration struct {
 	// join. Defaults to Spread.
 	Strategy *apiv1alpha1.RoutingStrategy `json:"strategy,omitempty"`
 	// holdSeconds is the number of seconds that a player may wait at the proxy when no server has a
-	// free seat. With 0, the player is refused immediately. Defaults to 120.
+	// free seat. It also limits the wait for a sleeping group. With 0, the player is refused
+	// immediately. Defaults to 120.
 	HoldSeconds *int32 `json:"holdSeconds,omitempty"`
 }
 
