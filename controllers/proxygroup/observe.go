@@ -128,6 +128,12 @@ func (r *Reconciler) observeGroups(ctx context.Context, group *v1alpha1.ProxyGro
 	return err
 }
 
+// hasSpec reports whether a pod was built with a digest for a Network. The digest does not cover the
+// Network, and an adopted pod may come from another one.
+func hasSpec(pod *corev1.Pod, digest, network string) bool {
+	return pod.Annotations[podspec.AnnotationPodHash] == digest && pod.Labels[podspec.LabelNetwork] == network
+}
+
 // observeReplacements determines which proxies must be replaced. If there are any, it also checks whether
 // another group holds the rollout lock.
 func (r *Reconciler) observeReplacements(ctx context.Context, group *v1alpha1.ProxyGroup, observed *observation) error {
@@ -143,8 +149,7 @@ func (r *Reconciler) observeReplacements(ctx context.Context, group *v1alpha1.Pr
 	needsRollout := false
 	for i := range observed.pods {
 		pod := &observed.pods[i]
-		// The digest does not cover the Network, and an adopted pod may come from another one.
-		if pod.Annotations[podspec.AnnotationPodHash] != desired || pod.Labels[podspec.LabelNetwork] != group.Spec.NetworkRef.Name {
+		if !hasSpec(pod.Pod, desired, group.Spec.NetworkRef.Name) {
 			pod.reason = outdatedSpec
 		}
 		switch {
