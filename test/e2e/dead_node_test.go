@@ -73,6 +73,8 @@ var _ = Describe("A world on a stopped node", Label("persistent", slowLabel), or
 
 		By("checking the world")
 		expectSameClaim(ctx, claim)
+		// If the npm server ran on that node, it has failed, and its group would keep it for inspection.
+		kubectl(ctx, "delete", "servers", inNetwork, "-l", podspec.LabelGroup+"="+npm, "--wait=false")
 		resetNetwork(ctx)
 		players.Address = waitForAddress(ctx, edge)
 		Expect(joinWorld(ctx, players, "Xaver", group.name)).To(Equal(joins + 1))
