@@ -61,6 +61,10 @@ recipe() {
 		package=${1%-operator} module=olm
 		package=$framework/operator-lifecycle-manager/cmd/$package
 		flags=(-tags 'json1,containers_image_openpgp,exclude_graphdriver_btrfs') ;;
+	cpb)
+		module=olm package=$framework/operator-lifecycle-manager/util/cpb
+		flags=(-tags 'json1,containers_image_openpgp,exclude_graphdriver_btrfs') ;;
+	grpc-health-probe) module=olm package=github.com/grpc-ecosystem/grpc-health-probe ;;
 	render-catalog | validate-bundle)
 		module=olm package=./$1
 		flags=(-tags 'json1,containers_image_openpgp,exclude_graphdriver_btrfs') ;;
