@@ -3,7 +3,7 @@
 #
 # Generates bundle/ and bundle.Dockerfile from config/ and the markers in api/.
 #
-#   VERSION=0.1.0 RELEASE_IMG=name:v0.1.0 CHANNELS=a,b DEFAULT_CHANNEL=a hack/bundle.sh
+#   VERSION=0.1.0 RELEASE_IMG=name:v0.1.0 SCORECARD_IMG=other:v0.1.0 CHANNELS=a,b DEFAULT_CHANNEL=a hack/bundle.sh
 #
 # The same sources make the same files: operator-sdk dates the bundle anew each
 # time, and the old date is kept when nothing else changed.
@@ -43,6 +43,7 @@ if grep 'Skipping definitions parsing' "$log" >&2; then exit 1; fi
 
 cp -r config "$scratch/"
 (cd "$scratch/config/manager" && "$bin/kustomize" edit set image "spawnery-operator=$RELEASE_IMG")
+sed -i "s|image: spawnery-scorecard$|image: $SCORECARD_IMG|" "$scratch/config/scorecard/patches/custom.config.yaml"
 
 [[ ! -d bundle ]] || cp -r bundle "$scratch/old"
 # operator-sdk reads a pipe and no file.

@@ -8,6 +8,7 @@ IMAGE_TAG_BASE ?= ghcr.io/spawnery/spawnery-operator
 RELEASE_IMG ?= $(IMAGE_TAG_BASE):v$(VERSION)
 BUNDLE_IMG ?= $(IMAGE_TAG_BASE)-bundle:v$(VERSION)
 CATALOG_IMG ?= $(IMAGE_TAG_BASE)-catalog:v$(VERSION)
+SCORECARD_IMG ?= $(IMAGE_TAG_BASE)-scorecard:v$(VERSION)
 # opm's semver template gives its channels these names.
 CHANNELS ?= stable-v0,candidate-v0
 DEFAULT_CHANNEL ?= stable-v0
@@ -15,7 +16,7 @@ DEFAULT_CHANNEL ?= stable-v0
 OLM_BINARIES = operator-sdk scorecard-test opm render-catalog validate-bundle
 OLM_OPERATORS = olm-operator catalog-operator
 export BUNDLE_SETTINGS = BIN=$(BIN) VERSION=$(VERSION) IMAGE_TAG_BASE=$(IMAGE_TAG_BASE) RELEASE_IMG=$(RELEASE_IMG) \
-	BUNDLE_IMG=$(BUNDLE_IMG) CHANNELS=$(CHANNELS) DEFAULT_CHANNEL=$(DEFAULT_CHANNEL)
+	BUNDLE_IMG=$(BUNDLE_IMG) SCORECARD_IMG=$(SCORECARD_IMG) CHANNELS=$(CHANNELS) DEFAULT_CHANNEL=$(DEFAULT_CHANNEL)
 
 .PHONY: olm-tools
 olm-tools: ## Build operator-sdk, its scorecard and opm. The first build takes about two CPU minutes.
@@ -33,8 +34,12 @@ verify-bundle: tools olm-tools ## Check that the bundle is up to date.
 bundle-validate: olm-tools ## Validate the bundle with every suite. A warning is a failure.
 	@BIN=$(BIN) hack/bundle-validate.sh bundle
 
+.PHONY: scorecard-image
+scorecard-image: mkimage catalog ## Build the image of the custom scorecard tests, as bin/scorecard/image.tar.
+	@BIN=$(BIN) hack/scorecard-image.sh $(SCORECARD_IMG) $(BIN)/catalog
+
 .PHONY: scorecard-local
-scorecard-local: tools olm-tools ## Run the scorecard's built-in tests without a cluster.
+scorecard-local: tools olm-tools scorecard-image ## Run the scorecard's tests that need no cluster.
 	@hack/run-tests.sh scorecard
 
 .PHONY: catalog

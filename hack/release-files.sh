@@ -11,6 +11,7 @@
 #   operator.tar                  the image, with the recorded digest
 #   bundle/, bundle.Dockerfile    the stored bundle
 #   catalog/, catalog.Dockerfile  the catalog of all stored bundles
+#   scorecard.tar                 the image of the custom scorecard tests
 #   notes.md                      the version's section of the changelog
 #   assets/                       install.yaml, the chart, the kubectl plugin and checksums.txt
 set -euo pipefail
@@ -46,6 +47,11 @@ git archive "$(field commit)" | tar --extract --directory="$source"
 cd "$source"
 awk -v version="$version" '/^## / {inside = ($2 == version); next} inside' CHANGELOG.md >"$out/notes.md"
 make --no-print-directory installer chart BIN=bin DIST="$out/assets" IMG="$IMAGE_TAG_BASE:v$version@$digest"
+
+sed -i "s#${recorded%:*}-scorecard:#$IMAGE_TAG_BASE-scorecard:#" "$out/bundle/tests/scorecard/config.yaml"
+BIN=bin hack/binaries.sh mkimage
+BIN=bin hack/scorecard-image.sh "$IMAGE_TAG_BASE-scorecard:v$version" "$out/catalog"
+cp bin/scorecard/image.tar "$out/scorecard.tar"
 
 for platform in $PLUGIN_PLATFORMS; do
 	folder=plugin/$platform

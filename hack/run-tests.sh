@@ -56,6 +56,7 @@ scorecard | operatorhub | released | newkind | install)
 	flags+=(-count=1)
 	packages=("./test/packaging/$kind")
 	if [[ $kind = newkind ]]; then packages=(./test/newkind); fi
+	if [[ $kind = scorecard ]]; then packages+=(./test/scorecard/checks); fi
 	;;
 compat)
 	# It builds and runs the programs, which go test's cache does not notice.

@@ -65,10 +65,11 @@ jobs:
           password=${PASSWORD:-$TOKEN}
           docker login "${IMAGE_TAG_BASE%%/*}" --username "$USERNAME" --password-stdin \
             <<<"${password:?Set the secret REGISTRY_PASSWORD or the variable REGISTRY_USES_GITHUB_TOKEN.}"
-      - name: Push the image, the bundle and the catalog
+      - name: Push the images, the bundle and the catalog
         working-directory: bin/release-files
         run: |
           skopeo copy --all --preserve-digests oci-archive:operator.tar "docker://$IMAGE_TAG_BASE:$TAG"
+          skopeo copy oci-archive:scorecard.tar "docker://$IMAGE_TAG_BASE-scorecard:$TAG"
           for part in bundle catalog; do
             docker build -f "$part.Dockerfile" -t "$IMAGE_TAG_BASE-$part:$TAG" .
             docker push "$IMAGE_TAG_BASE-$part:$TAG"

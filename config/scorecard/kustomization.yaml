@@ -13,3 +13,9 @@ patches:
     version: v1alpha3
     kind: Configuration
     name: config
+- path: patches/custom.config.yaml
+  target:
+    group: scorecard.operatorframework.io
+    version: v1alpha3
+    kind: Configuration
+    name: config

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/operator-framework/api/pkg/manifests"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
@@ -31,6 +31,8 @@ type bundle struct {
 	objects map[string]unstructured.Unstructured
 	// annotations come from metadata/annotations.yaml.
 	annotations map[string]string
+	// parsed is the bundle as the scorecard's checks take it.
+	parsed *manifests.Bundle
 }
 
 // csv has the fields of a ClusterServiceVersion that the tests check.
@@ -63,25 +65,16 @@ type csvSpec struct {
 				Name string
 				Spec appsv1.DeploymentSpec
 			}
-			Permissions, ClusterPermissions []permission
 		}
 	}
 	CustomResourceDefinitions struct{ Owned, Required []crdDescription }
-}
-
-// permission holds the rules of one service account. If the operator watches all namespaces, OLM
-// creates ClusterRoles for both permissions and clusterPermissions.
-type permission struct {
-	ServiceAccountName string
-	Rules              []rbacv1.PolicyRule
 }
 
 // crdDescription is the entry for a CRD in a CSV.
 type crdDescription struct {
 	Name, Kind, Version, DisplayName, Description string
 
-	Resources                          []struct{ Kind, Version string }
-	SpecDescriptors, StatusDescriptors []struct{ Path, DisplayName, Description string }
+	Resources []struct{ Kind, Version string }
 }
 
 // load reads the bundle that `make operatorhub` prepared for submission. There must be exactly one
@@ -102,7 +95,11 @@ func load(t *testing.T) *bundle {
 // loadFrom reads the bundle in a folder.
 func loadFrom(t *testing.T, directory string) *bundle {
 	t.Helper()
-	b := &bundle{directory: directory, objects: map[string]unstructured.Unstructured{}}
+	parsed, err := manifests.GetBundleFromDir(directory)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := &bundle{directory: directory, parsed: parsed, objects: map[string]unstructured.Unstructured{}}
 	var metadata struct{ Annotations map[string]string }
 	read(t, filepath.Join(directory, "metadata/annotations.yaml"), &metadata)
 	b.annotations = metadata.Annotations
@@ -132,17 +129,6 @@ func read(t *testing.T, file string, into any) {
 	if err := yaml.Unmarshal(content, into); err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
-}
-
-// crds returns the bundled CRDs by name.
-func (b *bundle) crds() map[string]unstructured.Unstructured {
-	crds := map[string]unstructured.Unstructured{}
-	for _, object := range b.objects {
-		if object.GetKind() == "CustomResourceDefinition" {
-			crds[object.GetName()] = object
-		}
-	}
-	return crds
 }
 
 // examples returns the objects in the alm-examples annotation.

@@ -3,14 +3,14 @@
 package operatorhub_test
 
 import (
-	"maps"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/test/scorecard/checks"
 )
 
 // imageWithDigest matches an image reference with a digest.
@@ -18,25 +18,12 @@ var imageWithDigest = regexp.MustCompile(`^[a-z0-9.-]+(/[a-z0-9-]+)+@sha256:[0-9
 
 func TestRelatedImagesListAllImagesByDigest(t *testing.T) {
 	b := load(t)
-	used := map[string]bool{b.csv.Metadata.Annotations["containerImage"]: true}
-	for _, container := range b.pod(t).Containers {
-		used[container.Image] = true
-		for _, variable := range container.Env {
-			if strings.HasSuffix(variable.Name, "_IMAGE") || strings.HasPrefix(variable.Name, "RELATED_IMAGE_") {
-				used[variable.Value] = true
-			}
-		}
+	for _, problem := range checks.RelatedImages(b.parsed) {
+		t.Error(problem)
 	}
-	related := map[string]bool{}
-	for _, image := range b.csv.Spec.RelatedImages {
-		related[image.Image] = true
-	}
-	if diff := cmp.Diff(slices.Sorted(maps.Keys(used)), slices.Sorted(maps.Keys(related))); diff != "" {
-		t.Errorf("images (-used +related):\n%s", diff)
-	}
-	for image := range used {
-		if !imageWithDigest.MatchString(image) {
-			t.Errorf("image %q is not pinned by digest", image)
+	for _, related := range b.csv.Spec.RelatedImages {
+		if !imageWithDigest.MatchString(related.Image) {
+			t.Errorf("image %q is not pinned by digest", related.Image)
 		}
 	}
 }

@@ -6,42 +6,18 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/spawnery/spawnery-operator/internal/rbacaudit"
+	"github.com/spawnery/spawnery-operator/test/scorecard/checks"
 )
 
-// clusterWideGrants returns the permissions that OLM grants to the manager. All are cluster-wide,
-// because OLM turns Roles into ClusterRoles for an operator that watches all namespaces.
+// clusterWideGrants returns the permissions that OLM grants to the manager.
 func clusterWideGrants(t *testing.T) []rbacaudit.Grant {
 	t.Helper()
-	var grants []rbacaudit.Grant
-	spec := load(t).csv.Spec.Install.Spec
-	for _, permission := range slices.Concat(spec.Permissions, spec.ClusterPermissions) {
-		if permission.ServiceAccountName != "spawnery-manager" {
-			t.Errorf("the bundle grants permissions to the unexpected account %q", permission.ServiceAccountName)
-		}
-		grants = append(grants, rbacaudit.RoleGrants(rbacaudit.Cluster, permission.Rules)...)
-	}
+	grants := checks.Grants(load(t).parsed)
 	if len(grants) == 0 {
 		t.Fatal("the bundle grants nothing")
 	}
 	return grants
-}
-
-func TestRolesGrantExactlyRequiredPermissions(t *testing.T) {
-	granted := clusterWideGrants(t)
-	permissions := rbacaudit.Required()
-	for i := range permissions {
-		permissions[i].Scope = rbacaudit.Cluster
-	}
-	required := rbacaudit.Grants(permissions)
-	for _, grant := range rbacaudit.Without(required, granted) {
-		t.Errorf("required and not granted: %s", grant)
-	}
-	for _, grant := range rbacaudit.Without(granted, required) {
-		t.Errorf("granted and not required: %s", grant)
-	}
 }
 
 func TestRolesReadOnlyTheManagerSecret(t *testing.T) {
@@ -67,19 +43,6 @@ func TestRolesUseResourceNamesAndNoWildcards(t *testing.T) {
 		if slices.Contains([]string{grant.Group, grant.Resource, grant.Verb}, "*") {
 			t.Errorf("uses a wildcard: %s", grant)
 		}
-	}
-}
-
-func TestRolesHaveFiveVerbsOnClaims(t *testing.T) {
-	var verbs []string
-	for _, grant := range clusterWideGrants(t) {
-		if grant.Resource == "persistentvolumeclaims" {
-			verbs = append(verbs, grant.Verb)
-		}
-	}
-	slices.Sort(verbs)
-	if diff := cmp.Diff([]string{"create", "get", "list", "patch", "watch"}, verbs); diff != "" {
-		t.Errorf("verbs on claims (-want +got):\n%s", diff)
 	}
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package scorecard_test runs the built-in scorecard tests of operator-sdk on the bundle. They only
-// read files and need no cluster.
+// Package scorecard_test runs the scorecard's built-in and custom tests on the bundle, as far as they
+// need no cluster.
 package scorecard_test
 
 import (
@@ -15,15 +15,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	scorecard "github.com/operator-framework/api/pkg/apis/scorecard/v1alpha3"
 )
-
-// result is the output of one scorecard test.
-type result struct {
-	Name        string
-	State       string
-	Errors      []string
-	Suggestions []string
-}
 
 // noStatusSuggestion is the start of the only scorecard suggestion that the test accepts. A
 // ScaleBoost has no status on purpose: its group's status shows its effect, and a boost that a
@@ -37,7 +30,7 @@ func TestBuiltInTestsPassAndSuggestNothingElse(t *testing.T) {
 		"olm-crds-have-resources", "olm-spec-descriptors", "olm-status-descriptors",
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := run(t, root, name)
+			got := run(t, root, "/scorecard-test", name)
 			if got.Name != name || got.State != "pass" || len(got.Errors) > 0 {
 				t.Errorf("test %q has state %s and errors %q, want it to pass", got.Name, got.State, got.Errors)
 			}
@@ -72,13 +65,14 @@ func TestMissingDescriptorFails(t *testing.T) {
 	if err := os.WriteFile(files[0], []byte(broken), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := run(t, root, "olm-spec-descriptors"); got.State != "fail" {
+	if got := run(t, root, "/scorecard-test", "olm-spec-descriptors"); got.State != "fail" {
 		t.Errorf("state without a descriptor for maxPlayers = %s, want fail", got.State)
 	}
 }
 
-// newRoot creates a directory for chroot that contains the bundle and the scorecard program.
-func newRoot(t *testing.T) string {
+// newBundleRoot creates a directory for chroot that contains the bundle. It also returns the folder of
+// the built programs.
+func newBundleRoot(t *testing.T) (string, string) {
 	t.Helper()
 	bin := os.Getenv("SPAWNERY_TEST_BIN")
 	if bin == "" {
@@ -88,6 +82,13 @@ func newRoot(t *testing.T) string {
 	if err := os.CopyFS(filepath.Join(root, "bundle"), os.DirFS("../../../bundle")); err != nil {
 		t.Fatal(err)
 	}
+	return root, bin
+}
+
+// newRoot creates a directory for chroot that contains the bundle and the built-in tests.
+func newRoot(t *testing.T) string {
+	t.Helper()
+	root, bin := newBundleRoot(t)
 	program, err := os.ReadFile(filepath.Join(bin, "scorecard-test"))
 	if err != nil {
 		t.Fatal(err)
@@ -99,10 +100,11 @@ func newRoot(t *testing.T) string {
 }
 
 // run runs one scorecard test in a chroot, because the program always reads /bundle.
-func run(t *testing.T, root, name string) result {
+func run(t *testing.T, root, program string, args ...string) scorecard.TestResult {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), "/scorecard-test", name)
+	command := exec.CommandContext(t.Context(), program, args...)
 	command.Dir = "/"
+	command.Env = []string{}
 	command.SysProcAttr = &syscall.SysProcAttr{Chroot: root}
 	if os.Getuid() != 0 {
 		// An unprivileged user can only call chroot in a new user namespace.
@@ -110,13 +112,14 @@ func run(t *testing.T, root, name string) result {
 		command.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}}
 		command.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getgid(), Size: 1}}
 	}
-	output, err := command.Output()
+	// A pod's log has both streams.
+	output, err := command.CombinedOutput()
 	if err != nil {
-		t.Fatalf("running %s: %v", name, err)
+		t.Fatalf("running %s: %v\n%s", command, err, output)
 	}
-	var printed struct{ Results []result }
+	var printed scorecard.TestStatus
 	if err := json.Unmarshal(output, &printed); err != nil || len(printed.Results) != 1 {
-		t.Fatalf("%s printed %d results: %v", name, len(printed.Results), err)
+		t.Fatalf("%s printed %d results: %v\n%s", command, len(printed.Results), err, output)
 	}
 	return printed.Results[0]
 }
