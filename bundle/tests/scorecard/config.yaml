@@ -65,6 +65,58 @@ stages:
     storage:
       spec:
         mountPath: {}
+- parallel: true
+  tests:
+  - entrypoint:
+    - /spawnery-scorecard
+    - descriptors
+    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.2.0
+    labels:
+      suite: custom
+      test: descriptors
+    storage:
+      spec:
+        mountPath: {}
+  - entrypoint:
+    - /spawnery-scorecard
+    - related-images
+    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.2.0
+    labels:
+      suite: custom
+      test: related-images
+    storage:
+      spec:
+        mountPath: {}
+  - entrypoint:
+    - /spawnery-scorecard
+    - permissions
+    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.2.0
+    labels:
+      suite: custom
+      test: permissions
+    storage:
+      spec:
+        mountPath: {}
+  - entrypoint:
+    - /spawnery-scorecard
+    - upgrade-edges
+    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.2.0
+    labels:
+      suite: custom
+      test: upgrade-edges
+    storage:
+      spec:
+        mountPath: {}
+  - entrypoint:
+    - /spawnery-scorecard
+    - live
+    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.2.0
+    labels:
+      suite: custom
+      test: live
+    storage:
+      spec:
+        mountPath: {}
 storage:
   spec:
     mountPath: {}
