@@ -139,7 +139,7 @@ func (e *Env) Namespace(t testing.TB) string {
 func (e *Env) AsServiceAccount(namespace, name string) *rest.Config {
 	config := rest.CopyConfig(e.Config)
 	config.Impersonate = rest.ImpersonationConfig{
-		UserName: "system:serviceaccount:" + namespace + ":" + name,
+		UserName: ServiceAccountUser(namespace, name),
 		Groups:   []string{"system:serviceaccounts", "system:serviceaccounts:" + namespace, "system:authenticated"},
 	}
 	return config

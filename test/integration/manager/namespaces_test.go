@@ -111,7 +111,7 @@ func expectRolesSplitByScope() {
 // expectCallsOnlyIn checks that no request was forbidden, and that none left the team's namespaces.
 func expectCallsOnlyIn(t *team) {
 	GinkgoHelper()
-	calls := env.Calls(GinkgoTB(), "system:serviceaccount:"+t.namespace+":"+managerAccount)
+	calls := env.Calls(GinkgoTB(), testenv.ServiceAccountUser(t.namespace, managerAccount))
 	expectOnlyRequiredCalls(calls)
 	for _, call := range calls {
 		switch {

@@ -62,6 +62,7 @@ var _ = BeforeEach(func() {
 	}
 	createFromFiles("config/manager/namespace.yaml", "config/rbac/service_account.yaml",
 		"config/rbac/role.yaml", "config/rbac/role_binding.yaml")
+	Expect(env.WaitForPermissions(ctx, managerUser)).To(Succeed())
 
 	manager = exec.CommandContext(ctx, managerBinary, "--leader-elect", "--namespace="+managerNamespace,
 		"--operator-image=spawnery.test/operator:dev", "--health-probe-bind-address=0",

@@ -72,8 +72,9 @@ func installTeam(namespace, first, second string) *team {
 	Expect(run(env.Config, bindings+"kubectl create rolebinding owner --clusterrole=admin --user=owner -n "+namespace)).NotTo(BeEmpty())
 	owner := rest.CopyConfig(env.Config)
 	owner.Impersonate.UserName = "owner"
-	// The role admin is empty until the controller has aggregated it.
-	Eventually(run).WithArguments(owner, apply).Should(ContainSubstring("deployment.apps/spawnery-manager"))
+	Expect(env.WaitForPermissions(ctx, "owner")).To(Succeed())
+	Expect(run(owner, apply)).To(ContainSubstring("deployment.apps/spawnery-manager"))
+	Expect(env.WaitForPermissions(ctx, testenv.ServiceAccountUser(namespace, managerAccount))).To(Succeed())
 	return &team{namespace: namespace, watched: []string{first, second}}
 }
 

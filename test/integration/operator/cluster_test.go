@@ -77,6 +77,7 @@ func startCluster(createNamespace func(*testenv.Env, testing.TB) string) *cluste
 			Expect(c.Client.Create(ctx, object)).To(Succeed(), file)
 		}
 	}
+	Expect(c.WaitForPermissions(ctx, managerUser)).To(Succeed())
 	c.kube = newClientset(c.Config)
 	c.namespace = createNamespace(c.Env, GinkgoTB())
 	c.waitForClaimPolicy()

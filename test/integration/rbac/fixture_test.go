@@ -83,10 +83,8 @@ func (f *claimFixture) grantClusterAdmin(namespace, account string) client.Clien
 	binding.RoleRef = rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "cluster-admin"}
 	binding.Subjects = []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: namespace, Name: account}}
 	Expect(f.Client.Create(ctx, binding)).To(Succeed())
-	accountClient := f.clientFor(namespace, account)
-	Eventually(func() error { return accountClient.Delete(ctx, newStorageClass(), client.DryRunAll) }, 20*time.Second).
-		Should(Succeed(), "the binding must take effect")
-	return accountClient
+	Expect(f.WaitForPermissions(ctx, testenv.ServiceAccountUser(namespace, account))).To(Succeed())
+	return f.clientFor(namespace, account)
 }
 
 // enforcePolicy creates the admission policy and waits until the API server enforces it.

@@ -46,6 +46,7 @@ func startWithRoles() *testenv.Env {
 	} {
 		createAll(env, readManifests(file))
 	}
+	Expect(env.WaitForPermissions(ctx, managerUser)).To(Succeed())
 	return env
 }
 

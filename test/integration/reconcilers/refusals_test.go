@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
 var _ = Describe("The Accepted condition", Label("server", "servergroup", "proxygroup"), func() {
@@ -43,11 +44,7 @@ var _ = Describe("The Accepted condition", Label("server", "servergroup", "proxy
 		f.create(newEphemeralGroup())
 		f.restrictPermissions()
 		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 2 })
-		// The API server applies a new role after a short delay.
-		Eventually(func() error {
-			_, err := f.tryReconcile(serverGroupKind, "hub")
-			return err
-		}, 10*time.Second).Should(Succeed())
+		f.reconcile(serverGroupKind, "hub")
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		f.reconcileUntilStable(serverKind, "survival-0")
 		Expect(f.groupCondition("hub", "Accepted")).To(And(
@@ -93,6 +90,7 @@ func (f *fixture) restrictPermissions() {
 	binding.RoleRef = rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role.Name}
 	binding.Subjects = []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: "confined", Namespace: f.namespace}}
 	Expect(f.Client.Create(f.ctx, binding)).To(Succeed())
+	Expect(f.WaitForPermissions(f.ctx, testenv.ServiceAccountUser(f.namespace, "confined"))).To(Succeed())
 	confined, err := client.New(f.AsServiceAccount(f.namespace, "confined"), client.Options{Scheme: f.Scheme})
 	Expect(err).NotTo(HaveOccurred())
 	f.cache.Client = confined

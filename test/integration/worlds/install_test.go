@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
 const (
@@ -46,6 +47,7 @@ func (t *trial) install() {
 		// After an uninstallation, the API server refuses the objects until the old namespace is deleted.
 		t.eventually(func() error { return t.userClient.Create(t.ctx, object) }).Should(Succeed(), "installing the operator")
 	}
+	t.Expect(t.WaitForPermissions(t.ctx, testenv.ServiceAccountUser(t.operatorNamespace, managerAccount))).To(Succeed())
 	t.uninstalled = false
 }
 

@@ -71,7 +71,8 @@ func (c cluster) schemas() map[string]any {
 // The release shares its namespace with a network, where a wrong uninstallation would do most harm.
 var _ = Describe("A release of the chart", Ordered, func() {
 	const namespace, release = "minecraft", "any-name"
-	const account = "--as=system:serviceaccount:" + namespace + ":" + manager
+	const user = "system:serviceaccount:" + namespace + ":" + manager
+	const account = "--as=" + user
 	var c cluster
 
 	// kept lists the objects that must outlive the release, and shows a pending deletion.
@@ -90,10 +91,11 @@ var _ = Describe("A release of the chart", Ordered, func() {
 		c.kubectl("apply", "-f", "config/samples/namespace.yaml")
 	})
 
-	It("installs into a restricted namespace, under any name", func() {
+	It("installs into a restricted namespace, under any name", func(ctx SpecContext) {
 		Expect(c.helm("install", release, olderChart(), "-n", namespace)).NotTo(ContainSubstring("PodSecurity"))
 		expectImage(c.deployment(namespace), image)
 		Expect(installed()).To(ContainElement(HavePrefix("validatingadmissionpolicybinding")))
+		Expect(c.WaitForPermissions(ctx, user)).To(Succeed())
 		c.kubectl("auth", "can-i", "create", "pods", "-n", "default", account)
 		c.kubectl("auth", "can-i", "update", "leases/"+manager, "-n", namespace, account)
 	})
@@ -136,14 +138,16 @@ var _ = Describe("A release of the chart", Ordered, func() {
 		Expect(installed()).To(And(ContainElement(HavePrefix("poddisruptionbudget")), Not(ContainElement(HavePrefix("validatingadmission")))))
 	})
 
-	It("limits the manager to named namespaces", func() {
+	It("limits the manager to named namespaces", func(ctx SpecContext) {
 		c.helm("upgrade", release, chart(dist), "-n", namespace, "--set", "watchNamespaces={default,"+namespace+"}")
 		container := deploymentIn(c.deployment(namespace)).Spec.Template.Spec.Containers[0]
 		Expect(container.Args).To(ContainElement("--watch-namespaces=$(WATCH_NAMESPACES)"))
 		Expect(container.Env).To(ContainElement(corev1.EnvVar{Name: "WATCH_NAMESPACES", Value: "default," + namespace}))
-		Expect(c.kubectl("auth", "can-i", "--list", "-n", "default", account)).To(ContainSubstring("persistentvolumeclaims"))
-		Expect(c.kubectl("auth", "can-i", "--list", "-n", "kube-public", account)).To(And(
+		// The former cluster-wide permissions must end first, because they would hide a missing new one.
+		Eventually(c.kubectl, "1m", "200ms").WithArguments("auth", "can-i", "--list", "-n", "kube-public", account).Should(And(
 			ContainSubstring("tokenreviews"), Not(ContainSubstring("persistentvolumeclaims"))))
+		Expect(c.WaitForPermissions(ctx, user)).To(Succeed())
+		Expect(c.kubectl("auth", "can-i", "--list", "-n", "default", account)).To(ContainSubstring("persistentvolumeclaims"))
 	})
 
 	It("keeps the namespace, CRDs, networks and claims when it is uninstalled and installed again", func() {

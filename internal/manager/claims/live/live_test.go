@@ -7,9 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -44,27 +42,17 @@ func create(t *testing.T, env *testenv.Env, objects ...client.Object) {
 	}
 }
 
-// installUserRoles installs the user roles from config/rbac, and waits until Kubernetes has
-// aggregated them into the ClusterRole view.
+// installUserRoles installs the user roles from config/rbac, and starts the controller that
+// aggregates them into the ClusterRole view.
 func installUserRoles(t *testing.T, env *testenv.Env) {
 	t.Helper()
 	env.StartControllers(t, "clusterrole-aggregation-controller")
 	for _, role := range testenv.ReadManifests(t, testenv.Path(t, "config/rbac/user_roles.yaml")) {
 		create(t, env, role)
 	}
-	gomega.NewWithT(t).Eventually(func() []string {
-		var view rbacv1.ClusterRole
-		if err := env.Client.Get(t.Context(), client.ObjectKey{Name: "view"}, &view); err != nil {
-			return []string{err.Error()}
-		}
-		var resources []string
-		for _, rule := range view.Rules {
-			resources = append(resources, rule.Resources...)
-		}
-		return resources
-	}, time.Minute).Should(gomega.ContainElements("servergroups", "persistentvolumeclaims"))
 }
 
+// bind binds ClusterRoles to a user in a namespace, and waits until the user has their permissions.
 func bind(t *testing.T, env *testenv.Env, namespace, user string, roles ...string) {
 	t.Helper()
 	for _, role := range roles {
@@ -73,6 +61,9 @@ func bind(t *testing.T, env *testenv.Env, namespace, user string, roles ...strin
 			RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role},
 			Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
 		})
+	}
+	if err := env.WaitForPermissions(t.Context(), user); err != nil {
+		t.Fatal(err)
 	}
 }
 

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package testenv_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
+)
+
+// The role view is empty until its controller runs, so the test controls when the binding takes
+// effect.
+func TestWaitForPermissionsReturnsOnlyWhenTheUserHasThem(t *testing.T) {
+	g, env, ctx := NewWithT(t), testenv.StartWith(t), t.Context()
+	namespace := env.Namespace(t)
+	user := testenv.ServiceAccountUser(namespace, "default")
+	g.Expect(env.WaitForPermissions(ctx, user)).To(MatchError("no binding names the user " + user))
+
+	g.Expect(env.Client.Create(ctx, &rbacv1.RoleBinding{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "view"},
+		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "view"},
+		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: namespace, Name: "default"}},
+	})).To(Succeed())
+	short, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	g.Expect(env.WaitForPermissions(short, user)).NotTo(Succeed())
+
+	env.StartControllers(t, "clusterrole-aggregation-controller")
+	g.Expect(env.WaitForPermissions(ctx, user)).To(Succeed())
+	g.Expect(env.Calls(t, user)).To(BeEmpty())
+	account, err := client.New(env.AsServiceAccount(namespace, "default"), client.Options{Scheme: env.Scheme})
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(account.List(ctx, &corev1.PodList{}, client.InNamespace(namespace))).To(Succeed())
+}
