@@ -7,6 +7,7 @@ package admission
 import (
 	"context"
 	"testing"
+	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -41,6 +42,14 @@ var _ = BeforeSuite(func() {
 	}
 	create(podspec.BuildChannelConfig(namespace, podspec.Channel{Endpoint: "manager.test:9443"}))
 	create(podspec.BuildForwardingSecret(namespace, "production", []byte("not-so-secret")))
+
+	// Admission refuses a pod until its cache has the PriorityClass. Then Pod Security refuses this one.
+	probe := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "probe"}, Spec: corev1.PodSpec{
+		PriorityClassName: "worlds", ServiceAccountName: podspec.ServerServiceAccount,
+		Containers: []corev1.Container{{Name: "probe", Image: "example.test/probe"}},
+	}}
+	Eventually(func() error { return env.Client.Create(ctx, probe, client.DryRunAll) }, 30*time.Second).
+		Should(MatchError(ContainSubstring(`violates PodSecurity "restricted`)))
 })
 
 func create(object client.Object) {

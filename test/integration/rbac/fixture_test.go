@@ -47,7 +47,8 @@ func newClaimFixture(env *testenv.Env) *claimFixture {
 	claim.Status.Capacity = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("10Gi")}
 	Expect(f.Client.Status().Update(ctx, claim)).To(Succeed())
 	claim.Spec.Resources.Requests[corev1.ResourceStorage] = resource.MustParse("20Gi")
-	Expect(f.Client.Update(ctx, claim)).To(Succeed())
+	// Admission refuses the expansion until its cache has the StorageClass.
+	Eventually(func() error { return f.Client.Update(ctx, claim) }, 30*time.Second).Should(Succeed())
 	return f
 }
 

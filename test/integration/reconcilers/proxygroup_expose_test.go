@@ -9,7 +9,6 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -176,15 +175,9 @@ var _ = Describe("Exposing a ProxyGroup", Label("proxygroup", "expose"), func() 
 	})
 
 	It("explains how to allow a host port that Pod Security refuses", func() {
-		namespace := &corev1.Namespace{}
-		Expect(f.Client.Get(f.ctx, client.ObjectKey{Name: f.namespace}, namespace)).To(Succeed())
-		namespace.Labels["pod-security.kubernetes.io/enforce"] = "baseline"
-		Expect(f.Client.Update(f.ctx, namespace)).To(Succeed())
+		f.enforcePodSecurity("baseline")
 		f.createProxyGroup(1, v1alpha1.Expose{Type: v1alpha1.ExposeHostPort, HostPort: v1alpha1.ExposeByHostPort{Port: 25577}})
-		Eventually(func() string {
-			f.reconcile(proxyGroupKind, "front")
-			return f.proxyGroupCondition("Accepted")
-		}, 10*time.Second).Should(And(
+		Expect(f.proxyGroupCondition("Accepted")).To(And(
 			HavePrefix("False PodRefused"), ContainSubstring("hostPort 25577"),
 			ContainSubstring("label namespace "+f.namespace+" with pod-security.kubernetes.io/enforce=privileged")))
 		Expect(f.proxyGroupCondition("StartBlocked")).To(And(HavePrefix("True PodRefused"), ContainSubstring("violates PodSecurity")))

@@ -9,7 +9,6 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -86,32 +85,15 @@ var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
 	})
 
 	It("reports a quota that refuses pods", func() {
-		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "none"}}
-		quota.Spec.Hard = zeroPods()
-		f.create(quota)
-		quota.Status.Hard, quota.Status.Used = zeroPods(), zeroPods()
-		Expect(f.Client.Status().Update(f.ctx, quota)).To(Succeed())
+		f.exhaustPodQuota()
 		f.createProxyGroup(1, exposeClusterIP())
-		Eventually(func() string {
-			f.reconcile(proxyGroupKind, "front")
-			return f.proxyGroupCondition("Accepted")
-		}, 10*time.Second).Should(HavePrefix("False QuotaExceeded"))
+		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("False QuotaExceeded"))
 	})
 
 	It("reports a pod that admission refuses", func() {
-		limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Name: "tiny"}}
-		limits.Spec.Limits = []corev1.LimitRangeItem{{
-			Type: corev1.LimitTypePod, Max: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Mi")},
-		}}
-		f.create(limits)
+		f.limitPodMemory()
 		f.createProxyGroup(1, exposeClusterIP())
-		Eventually(func() string {
-			for _, name := range f.proxyNames() {
-				f.delete(get[corev1.Pod](name))
-			}
-			f.reconcile(proxyGroupKind, "front")
-			return f.proxyGroupCondition("Accepted")
-		}, 10*time.Second).Should(And(HavePrefix("False PodRefused"), ContainSubstring("memory")))
+		Expect(f.proxyGroupCondition("Accepted")).To(And(HavePrefix("False PodRefused"), ContainSubstring("memory")))
 	})
 
 	It("keeps its proxies and creates none without a Network", func() {

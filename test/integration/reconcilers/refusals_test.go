@@ -3,8 +3,6 @@
 package reconcilers
 
 import (
-	"time"
-
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
@@ -59,22 +57,20 @@ var _ = Describe("The Accepted condition", Label("server", "servergroup", "proxy
 		f.createProxyAndPersistentGroups()
 		for _, name := range []string{podspec.ServerServiceAccount, podspec.ProxyServiceAccount} {
 			f.delete(get[corev1.ServiceAccount](name))
+			pod := newProbePod()
+			pod.Spec.ServiceAccountName = name
+			f.waitForRefusal(pod, "error looking up service account")
 		}
 		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 2 })
-		Eventually(func() string {
-			f.reconcile(serverKind, "survival-0")
-			return f.serverCondition("survival-0", "Accepted")
-		}, 10*time.Second).Should(HavePrefix("False NamespaceNotPrepared"))
-		Eventually(func() string {
-			f.reconcile(proxyGroupKind, "front")
-			return f.proxyGroupCondition("Accepted")
-		}, 10*time.Second).Should(HavePrefix("False NamespaceNotPrepared"))
+		f.reconcileUntilStable(serverKind, "survival-0")
+		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("False NamespaceNotPrepared"))
+		f.reconcileUntilStable(proxyGroupKind, "front")
+		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("False NamespaceNotPrepared"))
 		f.reconcileUntilStable(networkKind, "production")
-		Eventually(func() string {
-			f.reconcile(serverKind, "survival-0")
-			f.reconcile(proxyGroupKind, "front")
-			return f.serverCondition("survival-0", "Accepted") + f.proxyGroupCondition("Accepted")
-		}, 10*time.Second).Should(MatchRegexp("^True.*True"))
+		f.reconcileUntilStable(serverKind, "survival-0")
+		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("True"))
+		f.reconcileUntilStable(proxyGroupKind, "front")
+		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("True"))
 	})
 })
 

@@ -87,5 +87,5 @@ func refusePodsWithIDs(message string) {
 		Expect(env.Client.Delete(ctx, binding)).To(Succeed())
 		Expect(env.Client.Delete(ctx, policy)).To(Succeed())
 	})
-	f.waitForPodRefusal(message)
+	f.waitForRefusal(newProbePod(), message)
 }

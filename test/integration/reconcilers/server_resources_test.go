@@ -34,7 +34,7 @@ var _ = Describe("The resources of the operator's containers", Label("server", "
 		f.create(quota)
 		quota.Status.Hard, quota.Status.Used = quota.Spec.Hard, limitsUsed("0", "0")
 		Expect(f.Client.Status().Update(f.ctx, quota)).To(Succeed())
-		f.waitForPodRefusal("failed quota: cpu")
+		f.waitForRefusal(newProbePod(), "failed quota: cpu")
 		f.reconcileUntilStable(serverKind, "survival-0")
 		Expect(f.serverCondition("survival-0", "Accepted")).To(And(
 			HavePrefix("False QuotaExceeded"), ContainSubstring("must specify limits.cpu for: agent,install,prepare,template")))

@@ -8,7 +8,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -80,15 +79,9 @@ var _ = Describe("A Server", Label("server"), func() {
 
 	It("reports a quota that refuses its pod, and retries", func() {
 		f.createPersistentGroup()
-		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "none"}}
-		quota.Spec.Hard = zeroPods()
-		f.create(quota)
-		quota.Status.Hard, quota.Status.Used = quota.Spec.Hard, quota.Spec.Hard
-		Expect(f.Client.Status().Update(f.ctx, quota)).To(Succeed())
-		Eventually(func() string {
-			f.reconcile(serverKind, "survival-0")
-			return f.serverCondition("survival-0", "Accepted")
-		}, 10*time.Second).Should(And(HavePrefix("False QuotaExceeded"), ContainSubstring("exceeded quota: none")))
+		quota := f.exhaustPodQuota()
+		f.reconcileUntilStable(serverKind, "survival-0")
+		Expect(f.serverCondition("survival-0", "Accepted")).To(And(HavePrefix("False QuotaExceeded"), ContainSubstring("exceeded quota: pods")))
 		Expect(f.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerPending))
 		Expect(f.reconcileUntilStable(serverKind, "survival-0").RequeueAfter).To(Equal(30 * time.Second))
 		f.delete(quota)
@@ -102,15 +95,9 @@ var _ = Describe("A Server", Label("server"), func() {
 	// here because server pods satisfy its strictest level.
 	It("reports a pod that admission refuses", func() {
 		f.createPersistentGroup()
-		limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Name: "tiny"}}
-		limits.Spec.Limits = []corev1.LimitRangeItem{{
-			Type: corev1.LimitTypePod, Max: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Mi")},
-		}}
-		f.create(limits)
-		Eventually(func() string {
-			f.reconcile(serverKind, "survival-0")
-			return f.serverCondition("survival-0", "Accepted")
-		}, 10*time.Second).Should(And(HavePrefix("False PodRefused"), ContainSubstring("memory")))
+		f.limitPodMemory()
+		f.reconcileUntilStable(serverKind, "survival-0")
+		Expect(f.serverCondition("survival-0", "Accepted")).To(And(HavePrefix("False PodRefused"), ContainSubstring("memory")))
 	})
 
 	It("is drained and saved before its pod is deleted", func() {

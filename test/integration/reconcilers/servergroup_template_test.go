@@ -6,7 +6,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -31,11 +30,7 @@ var _ = Describe("A server template", Label("servergroup", "template"), func() {
 	})
 
 	It("is admitted under the restricted Pod Security level", func() {
-		var namespace corev1.Namespace
-		namespace.Name = f.namespace
-		Expect(f.Client.Get(f.ctx, client.ObjectKey{Name: f.namespace}, &namespace)).To(Succeed())
-		namespace.Labels["pod-security.kubernetes.io/enforce"] = "restricted"
-		Expect(f.Client.Update(f.ctx, &namespace)).To(Succeed())
+		f.enforcePodSecurity("restricted")
 		f.createOrdinalWithTemplate(templateLayers(true))
 		pod := get[corev1.Pod]("survival-0")
 		Expect(podspec.LayerClaims(pod)).To(Equal([]string{"maps"}))

@@ -188,12 +188,13 @@ var _ = Describe("A ServerGroup", Label("servergroup"), func() {
 		f.create(quota)
 		quota.Status.Hard, quota.Status.Used = quota.Spec.Hard, quota.Spec.Hard
 		Expect(f.Client.Status().Update(f.ctx, quota)).To(Succeed())
+		f.waitForRefusal(&v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Name: "probe"}, Spec: v1alpha1.ServerSpec{
+			GroupRef: v1alpha1.GroupReference{Name: "hub"}, NetworkRef: newEphemeralGroup().Spec.NetworkRef,
+		}}, "exceeded quota")
 		f.create(newPersistentGroup(1), newEphemeralGroup())
 		for _, name := range []string{"survival", "hub"} {
-			Eventually(func() string {
-				f.reconcile(serverGroupKind, name)
-				return f.groupCondition(name, "Accepted")
-			}, 10*time.Second).Should(HavePrefix("False QuotaExceeded"))
+			f.reconcileUntilStable(serverGroupKind, name)
+			Expect(f.groupCondition(name, "Accepted")).To(HavePrefix("False QuotaExceeded"))
 		}
 		f.reconcileUntilStable(serverGroupKind, "hub")
 		Expect(f.groupStatus("survival").ObservedGeneration).To(HaveValue(BeEquivalentTo(1)))

@@ -13,7 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -313,33 +312,4 @@ func (f *fixture) refuseScheduling(name, message string) {
 		Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: message,
 	}}
 	Expect(f.Client.Status().Update(f.ctx, pod)).To(Succeed())
-}
-
-func (f *fixture) exhaustPodQuota() {
-	GinkgoHelper()
-	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "pods"}, Spec: corev1.ResourceQuotaSpec{Hard: zeroPods()}}
-	f.create(quota)
-	quota.Status.Hard, quota.Status.Used = zeroPods(), zeroPods()
-	Expect(f.Client.Status().Update(f.ctx, quota)).To(Succeed())
-	f.awaitRefusal("exceeded quota")
-}
-
-func (f *fixture) limitPodMemory() {
-	GinkgoHelper()
-	f.create(&corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Name: "tiny"}, Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{{
-		Type: corev1.LimitTypePod, Max: corev1.ResourceList{corev1.ResourceMemory: *quantity("1Mi")},
-	}}}})
-	f.awaitRefusal("maximum memory usage")
-}
-
-// awaitRefusal creates a pod as a dry run until the API server refuses it with this text. A new
-// quota or LimitRange takes effect after a short delay.
-func (f *fixture) awaitRefusal(text string) {
-	GinkgoHelper()
-	Eventually(func() error {
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "probe", Namespace: f.namespace}}
-		pod.Spec.ServiceAccountName = podspec.ServerServiceAccount
-		pod.Spec.Containers = []corev1.Container{{Name: "probe", Image: "example.test/probe"}}
-		return f.Client.Create(f.ctx, pod, client.DryRunAll)
-	}, 10*time.Second).Should(MatchError(ContainSubstring(text)))
 }
