@@ -151,7 +151,11 @@ func TestTicketCheckIsResentUntilAnswered(t *testing.T) {
 					l.tracker.Deliver(use.GetId(), &agentv1alpha1.TicketAnswer{Id: use.GetId(), State: row.state})
 				}
 			})
-			ctx, cancel := context.WithTimeout(t.Context(), 5*ticketResendInterval)
+			timeout := testTimeout
+			if errors.Is(row.err, context.DeadlineExceeded) {
+				timeout = 5 * ticketResendInterval
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
 			defer cancel()
 			first, err := l.MarkUsed(ctx, uuid.New())
 			if first != row.first || !errors.Is(err, row.err) {

@@ -24,8 +24,11 @@ var _ = Describe("docs/guides/network-policies.md", Label("docs"), func() {
 		Eventually(func() string { return c.run(describe) }).Should(And(
 			ContainSubstring("To Port: metrics/TCP"), ContainSubstring("To Port: voice/UDP")))
 		Eventually(func() bool {
-			status := c.group("hub").Status
-			return ptr.Deref(status.UpdatedReplicas, 0) > 0 && ptr.Deref(status.UpdatedReplicas, 0) == ptr.Deref(status.Replicas, 0)
+			group := c.group("hub")
+			status := group.Status
+			// The manager writes the policy before the status.
+			return ptr.Deref(status.ObservedGeneration, 0) == group.Generation &&
+				ptr.Deref(status.UpdatedReplicas, 0) > 0 && ptr.Deref(status.UpdatedReplicas, 0) == ptr.Deref(status.Replicas, 0)
 		}, 4*timeout).Should(BeTrue(), "servers declare the ports")
 		before := c.serverNames("hub")
 		c.run(page.block(`"Strict"`))

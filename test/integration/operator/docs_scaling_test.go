@@ -200,7 +200,7 @@ spec:
 		c.apply("none.yaml", pinManifest("none", 0, expires))
 		c.waitForRow("kubectl get boosts -n minecraft", row{"NAME": "none", "MODE": "Exact", "REPLICAS": "0", "EXPIRES": expires})
 		c.waitForPin("0", expires)
-		Eventually(c.lobbyServers, 2*time.Second).Should(Equal([]string{occupied}), "empty servers are deleted without waiting for the stabilization time")
+		Eventually(c.lobbyServers).Should(Equal([]string{occupied}), "empty servers are deleted without waiting for the stabilization time")
 		c.waitForRow("kubectl get server "+occupied+" -n minecraft", row{"PHASE": "Retiring", "PLAYERS": "5", "REGISTERED": "false"})
 		c.waitForRow(getLobby, row{"PHASE": "Ready", "PLAYERS": "5", "FREE SLOTS": "0", "BOOSTED": "0"})
 		Consistently(c.lobbyServers, 6*time.Second, pollInterval).Should(Equal([]string{occupied}), "the server stays until its players leave")

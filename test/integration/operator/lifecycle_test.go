@@ -84,12 +84,16 @@ var _ = Describe("The operator", Ordered, Label("lifecycle"), func() {
 	})
 
 	It("raises the floor until a boost expires", func() {
-		expiry := metav1.NewTime(time.Now().Add(4 * time.Second))
+		expiry := metav1.NewTime(time.Now().Add(time.Hour))
 		boost := &v1alpha1.ScaleBoost{ObjectMeta: metav1.ObjectMeta{Name: "hub-friday"}}
 		boost.Spec = v1alpha1.ScaleBoostSpec{GroupRef: v1alpha1.GroupReference{Name: "hub"}, Replicas: new(int32(2)), ExpiresAt: &expiry}
 		c.create(boost)
 		Eventually(c.readyHubs).Should(HaveLen(4), "minReplicas is 2 and the boost adds 2, without any players")
-		Expect(c.group("hub").Status.BoostedReplicas).To(HaveValue(BeEquivalentTo(2)))
+		Eventually(func() *int32 { return c.group("hub").Status.BoostedReplicas }).Should(HaveValue(BeEquivalentTo(2)))
+
+		// The expiry comes close only now, so that it does not race with the start of the servers.
+		boost.Spec.ExpiresAt = new(metav1.NewTime(time.Now().Add(2 * time.Second)))
+		Expect(c.Client.Update(ctx, boost)).To(Succeed())
 		Eventually(func() *int32 { return c.group("hub").Status.BoostedReplicas }).Should(HaveValue(BeEquivalentTo(0)))
 		Eventually(c.readyHubs).Should(HaveLen(2), "normal scale-down deletes the extra servers")
 	})
