@@ -7,7 +7,6 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -74,10 +73,9 @@ func takeSnapshot(ctx context.Context, cluster client.Reader) (*snapshot, error)
 	if err != nil {
 		return nil, err
 	}
-	holder, _, _ := strings.Cut(ptr.Deref(lease.Spec.HolderIdentity, ""), "_")
 	return &snapshot{
 		takenAt: takenAt, networks: networks.Items, proxyGroups: proxyGroups.Items, groups: groups.Items, servers: servers.Items,
-		pods: pods.Items, claims: claims.Items, managers: managers.Items, leader: holder,
+		pods: pods.Items, claims: claims.Items, managers: managers.Items, leader: framework.HolderPod(&lease),
 		objects: slices.Concat(namesOf("service/", services.Items), namesOf("configmap/", configMaps.Items), namesOf("pdb/", budgets.Items)),
 	}, nil
 }

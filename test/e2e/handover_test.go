@@ -15,7 +15,6 @@ import (
 	. "github.com/onsi/gomega"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -48,7 +47,7 @@ var _ = Describe("A standby manager", Label(slowLabel), orderHandover, Ordered, 
 		joinBots(ctx, players, names[:3]...)
 		Eventually(ctx, cluster.PlayerCount).Should(Equal(3))
 		before, oldLease := snapshotUIDs(ctx), managerLease(ctx)
-		Expect(holderPod(oldLease)).To(Equal(leader.Name))
+		Expect(framework.HolderPod(oldLease)).To(Equal(leader.Name))
 
 		By("making the leader fail, and filling the lobbies meanwhile")
 		endFault := fault(ctx, leader)
@@ -78,7 +77,7 @@ var _ = Describe("A standby manager", Label(slowLabel), orderHandover, Ordered, 
 				created = append(created, call.Resource)
 			}
 			// The old leader's pod can win the lease again after its container has restarted.
-			if call.Pod == leader.Name && holderPod(newLease) != leader.Name {
+			if call.Pod == leader.Name && framework.HolderPod(newLease) != leader.Name {
 				Expect(call.At).To(BeTemporally("<", electedAt), "the old leader wrote: %s %s", call.Verb, call.URI)
 			}
 		}
@@ -156,7 +155,7 @@ func waitForLeaderAndStandby(ctx context.Context) *corev1.Pod {
 			HaveField("DeletionTimestamp", BeNil()),
 			HaveField("Status.ContainerStatuses", ConsistOf(HaveField("Ready", true))))))
 		g.Expect(pods[0].Spec.NodeName).NotTo(Equal(pods[1].Spec.NodeName))
-		g.Expect(pods).To(ContainElement(HaveField("Name", holderPod(managerLease(ctx))), &leader))
+		g.Expect(pods).To(ContainElement(HaveField("Name", framework.HolderPod(managerLease(ctx))), &leader))
 	}).Should(Succeed())
 	return &leader
 }
@@ -166,11 +165,6 @@ func managerLease(ctx context.Context) *coordinationv1.Lease {
 	var lease coordinationv1.Lease
 	Expect(cluster.Get(ctx, client.ObjectKey{Namespace: framework.SystemNamespace, Name: framework.Manager}, &lease)).To(Succeed())
 	return &lease
-}
-
-func holderPod(lease *coordinationv1.Lease) string {
-	pod, _, _ := strings.Cut(ptr.Deref(lease.Spec.HolderIdentity, ""), "_")
-	return pod
 }
 
 // managerWritesSince returns the writes of all managers from the audit log. It omits token reviews,

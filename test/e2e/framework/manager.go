@@ -17,6 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
+// HolderPod returns the name of the manager pod that holds a lease, or "" if it has no holder.
+func HolderPod(lease *coordinationv1.Lease) string {
+	pod, _, _ := strings.Cut(ptr.Deref(lease.Spec.HolderIdentity, ""), "_")
+	return pod
+}
+
 // WaitForLeader waits until a manager pod other than old holds the lease, and returns the pod's name.
 func (c *Cluster) WaitForLeader(ctx context.Context, old string, timeout time.Duration) (string, error) {
 	leader := ""
@@ -25,7 +31,7 @@ func (c *Cluster) WaitForLeader(ctx context.Context, old string, timeout time.Du
 		if err := c.Get(ctx, client.ObjectKey{Namespace: SystemNamespace, Name: Manager}, &lease); err != nil {
 			return err.Error(), false
 		}
-		leader, _, _ = strings.Cut(ptr.Deref(lease.Spec.HolderIdentity, ""), "_")
+		leader = HolderPod(&lease)
 		if leader == "" {
 			return "no leader", false
 		}
