@@ -59,18 +59,6 @@ type Storage struct {
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
-// Consolidation selects whether a group retires servers that have few players.
-//
-// +kubebuilder:validation:Enum=Disabled;Enabled
-type Consolidation string
-
-const (
-	// ConsolidationDisabled keeps every server that has players.
-	ConsolidationDisabled Consolidation = "Disabled"
-	// ConsolidationEnabled retires a server when the other servers have room for its players.
-	ConsolidationEnabled Consolidation = "Enabled"
-)
-
 // UpdateStrategy selects which outdated servers a rollout may replace.
 //
 // +kubebuilder:validation:Enum=RollingUpdate;WhenEmpty

@@ -35,54 +35,6 @@ const (
 	GroupDegraded GroupPhase = "Degraded"
 )
 
-// Scaling configures how an Ephemeral group scales with the number of free seats.
-//
-// +kubebuilder:validation:XValidation:rule="self.minReplicas <= self.maxReplicas",message="minReplicas must not exceed maxReplicas"
-type Scaling struct {
-	// minReplicas is the minimum number of servers, even when no players are online. Active Add
-	// boosts raise it, and an Exact boost overrides it.
-	//
-	// +required
-	// +kubebuilder:validation:Minimum=0
-	// +kubebuilder:validation:Maximum=1000
-	MinReplicas *int32 `json:"minReplicas,omitempty"`
-
-	// maxReplicas is the maximum number of servers. Player demand, boosts and rollouts never exceed
-	// it. Retiring and draining servers are not counted.
-	//
-	// +required
-	// +kubebuilder:validation:Minimum=1
-	// +kubebuilder:validation:Maximum=1000
-	MaxReplicas int32 `json:"maxReplicas,omitempty"`
-
-	// spareSlots is the number of free seats that the group keeps available. The group adds servers
-	// when it has fewer free seats. Set it to the number of players who may join before a new
-	// server is ready.
-	//
-	// +required
-	// +kubebuilder:validation:Minimum=0
-	// +kubebuilder:validation:Maximum=1000000
-	SpareSlots *int32 `json:"spareSlots,omitempty"`
-
-	// scaleDownStabilizationSeconds is the number of seconds for which a server must be empty
-	// before a scale-down may delete it. Defaults to 300.
-	//
-	// +optional
-	// +default=300
-	// +kubebuilder:validation:Minimum=0
-	// +kubebuilder:validation:Maximum=604800
-	ScaleDownStabilizationSeconds *int32 `json:"scaleDownStabilizationSeconds,omitempty"`
-
-	// consolidation lets the group shrink even when every server has players. With Enabled, the
-	// group retires the emptiest server if its players would fit on the other servers with
-	// spareSlots still free. This must be true for scaleDownStabilizationSeconds before each
-	// retirement. The players stay until they leave. Defaults to Disabled.
-	//
-	// +optional
-	// +default="Disabled"
-	Consolidation Consolidation `json:"consolidation,omitempty"`
-}
-
 // ServerGroupSpec defines a group of identical servers.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.playableSlots) || self.playableSlots <= self.maxPlayers",message="playableSlots must not exceed maxPlayers"
