@@ -1,7 +1,10 @@
 # One image for the manager, the agent and the proxy. It contains the static
 # binaries and the CA certificates that verify the session server. `make image`
 # builds an equivalent image without Docker.
-FROM golang:1.26 AS build
+#
+# Go cross-compiles, so the compiler runs on the builder's own platform and needs
+# no emulation. The default is for builders that do not set BUILDPLATFORM.
+FROM --platform=${BUILDPLATFORM:-linux} golang:1.26 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

@@ -62,9 +62,20 @@ mkimage:
 image: mkimage ## Build the operator's image without Docker, as bin/image/operator.tar.
 	@digest=$$(BIN=$(BIN) hack/image.sh $(IMAGES)/operator.tar $(IMG)) && echo "$(IMG) $$digest"
 
+.PHONY: image-index
+image-index: mkimage ## Build the image for amd64 and arm64, and its SBOMs, in bin/image-index.
+	@rm -rf $(BIN)/image-index
+	@digest=$$(BIN=$(BIN) hack/image.sh $(BIN)/image-index/operator.tar $(IMG) all) && echo "$(IMG) $$digest"
+	@go run ./hack/release sbom $(BIN)/image-index/operator.tar $(BIN)/image-index
+
 .PHONY: image-check
-image-check: mkimage ## Check that two builds of the image have the same digest.
-	@BIN=$(BIN) hack/image-check.sh
+image-check: mkimage ## Check that two builds of the image have the same digest (IMAGE_PLATFORMS=all: of the index).
+	@BIN=$(BIN) hack/image-check.sh $(IMAGE_PLATFORMS)
+
+.PHONY: test-arm64
+test-arm64: image-index kube-api-binaries ## Test the image's arm64 manager, agent and proxy under qemu-user.
+	@hack/debian-packages.sh qemu-user
+	@BIN=$(BIN) hack/test-arm64.sh
 
 .PHONY: load
 load: ## Load the images in bin/image into every running node of the test cluster.

@@ -95,7 +95,7 @@ next-version: tools protoc olm-tools ## Start work on VERSION=x.y.z. It commits 
 	@hack/generate.sh java bundle docs
 
 .PHONY: released
-released: ## Rebuild the last stored version, or RELEASED=x.y.z, in bin/released.
+released: ## Rebuild the last stored version, or RELEASED=x.y.z, in bin/released (IMAGE_PLATFORMS=all: not only for this machine).
 	@BIN=$(BIN) hack/released.sh $(RELEASED)
 
 .PHONY: test-released

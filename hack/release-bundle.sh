@@ -14,7 +14,7 @@ go run ./hack/release check-commit "$version" "$commit"
 
 built=$(mktemp -d)
 trap 'rm -rf "$built"' EXIT
-hack/rebuild.sh "$commit" "$built"
+hack/rebuild.sh "$commit" "$built" all
 hack/bundle-validate.sh "$built/bundle"
 go run ./hack/release store "$version" "$commit" "$(<"$built/go")" "$built"
 sed -i "s|^  - image: WORKING_TREE|  - image: IMAGE_TAG_BASE-bundle:v$version\n&|" config/operatorhub/catalog-template.yaml

@@ -8,12 +8,12 @@
 #
 # Leaves in bin/release-files:
 #
-#   operator.tar                  the image, with the recorded digest
+#   operator.tar                  the image for all platforms, with the recorded digest
 #   bundle/, bundle.Dockerfile    the stored bundle
 #   catalog/, catalog.Dockerfile  the catalog of all stored bundles
 #   scorecard.tar                 the image of the custom scorecard tests
 #   notes.md                      the version's section of the changelog
-#   assets/                       install.yaml, the chart, the kubectl plugin and checksums.txt
+#   assets/                       install.yaml, the chart, the kubectl plugin, the SBOMs and checksums.txt
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$(realpath -m "${BIN:-bin}")
@@ -27,9 +27,10 @@ if [[ ! $IMAGE_TAG_BASE =~ ^[A-Za-z0-9.-]+(:[0-9]+)?(/[a-z0-9][a-z0-9._-]*)+$ ]]
 fi
 
 rm -rf "$out"
-hack/released.sh "$version"
+IMAGE_PLATFORMS=all hack/released.sh "$version"
 # field NAME prints a text of the release's record, which has one field per line.
-field() { sed -n "s/^ *\"$1\": \"\(.*\)\",$/\1/p" "bundles/$version.json"; }
+# The first digest is the one that the bundle names.
+field() { sed -n "s/^ *\"$1\": \"\(.*\)\",$/\1/p; T; q" "bundles/$version.json"; }
 digest=$(field digest) recorded=$(field name)
 if [[ $(<"$released/digest") != "$digest" ]]; then
 	echo "The image of $version does not have the digest that its bundle names. Build it with $(field go)." >&2
@@ -39,6 +40,7 @@ fi
 mkdir -p "$out/assets"
 cp -r "$released"/{operator.tar,bundle,bundle.Dockerfile} catalog catalog.Dockerfile "$out/"
 sed -i -E "s#${recorded%:*}(@sha256:|-bundle:)#$IMAGE_TAG_BASE\1#g" "$out"/bundle/manifests/*.yaml "$out"/catalog/*/*.yaml
+go run ./hack/release sbom "$out/operator.tar" "$out/assets"
 
 # The other files come from the released commit too, because main may have newer changes.
 source=$(mktemp -d)

@@ -5,11 +5,15 @@
 #
 #   hack/released.sh [VERSION]    default: the last one that is stored
 #
+# It builds the image for the host's platform only, unless IMAGE_PLATFORMS is
+# `all`. If the release is an index, the bundle names the index in both cases.
+#
 # Leaves in bin/released/VERSION:
 #
 #   manager, agent, proxy  the programs, out of the image
 #   operator.tar           the image, an archive that containerd and Docker read
-#   digest                 its digest: the recorded one, if Go has the recorded version
+#   digest                 its digest: the one recorded for the platform or the index,
+#                          if Go has the recorded version
 #   go                     the version of Go that built it
 #   bundle/                the stored bundle, unedited; it names the image by its recorded digest
 #   bundle.Dockerfile      what makes an image of it, with this folder as context
@@ -29,23 +33,29 @@ if [[ ! -f $record ]]; then
 	exit 1
 fi
 # field NAME is what the record says; it is written with one field a line.
-field() { sed -n "s/^ *\"$1\": \"\(.*\)\",$/\1/p" "$record"; }
+# The first digest is the one that the bundle names.
+field() { sed -n "s/^ *\"$1\": \"\(.*\)\",$/\1/p; T; q" "$record"; }
 commit=$(field commit)
+platforms=${IMAGE_PLATFORMS:-host}
+if [[ $platforms != host && $platforms != all ]]; then
+	echo "released: IMAGE_PLATFORMS must be host or all, not '$platforms'" >&2
+	exit 1
+fi
 
 mkdir -p "$bin/released"
 exec {lock}>"$bin/released/$version.lock"
 flock "$lock"
 result=$bin/released/$version
-inputs=$(sha256sum "$record" hack/rebuild.sh && go env GOVERSION)
+inputs=$(sha256sum "$record" hack/rebuild.sh && go env GOVERSION && echo "$platforms")
 if [[ $(cat "$result/inputs" 2>/dev/null) != "$inputs" ]]; then
 	if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
 		echo "released: $version is commit $commit, which is not in this clone; fetch it: git fetch --unshallow" >&2
 		exit 3
 	fi
 	rm -rf "$result" "$result.part"
-	hack/rebuild.sh "$commit" "$result.part"
-	# Another version of Go makes another digest; the rest of the bundle follows
-	# from the commit.
+	hack/rebuild.sh "$commit" "$result.part" "$platforms"
+	# Another version of Go makes another digest, and so does one platform of an
+	# index; the rest of the bundle follows from the commit.
 	sed -i "s|@$(<"$result.part/digest")|@$(field digest)|" "$result.part"/bundle/manifests/*.clusterserviceversion.yaml
 	if ! diff -r "$result.part/bundle" "bundles/$version" >&2; then
 		echo "released: bundles/$version is not the bundle of $commit" >&2

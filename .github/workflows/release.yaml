@@ -70,12 +70,12 @@ jobs:
         run: |
           skopeo copy --all --preserve-digests oci-archive:operator.tar "docker://$IMAGE_TAG_BASE:$TAG"
           skopeo copy oci-archive:scorecard.tar "docker://$IMAGE_TAG_BASE-scorecard:$TAG"
-          for part in bundle catalog; do
-            docker build -f "$part.Dockerfile" -t "$IMAGE_TAG_BASE-$part:$TAG" .
-            docker push "$IMAGE_TAG_BASE-$part:$TAG"
-          done
-          docker tag "$IMAGE_TAG_BASE-catalog:$TAG" "$IMAGE_TAG_BASE-catalog:latest"
-          docker push "$IMAGE_TAG_BASE-catalog:latest"
+          docker build -f bundle.Dockerfile -t "$IMAGE_TAG_BASE-bundle:$TAG" .
+          docker push "$IMAGE_TAG_BASE-bundle:$TAG"
+          # A bundle is only data, but a catalog runs opm on a node. BuildKit's own image has the emulator.
+          docker buildx create --driver docker-container --use
+          docker buildx build --platform linux/amd64,linux/arm64 --push -f catalog.Dockerfile \
+            -t "$IMAGE_TAG_BASE-catalog:$TAG" -t "$IMAGE_TAG_BASE-catalog:latest" .
       - name: Create the GitHub release
         env:
           GH_TOKEN: ${{ github.token }}

@@ -261,7 +261,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.2.0
-    createdAt: "2026-12-26T08:34:31Z"
+    createdAt: "2026-12-26T08:35:32Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -280,6 +280,7 @@ metadata:
     support: https://github.com/spawnery/spawnery-operator/issues
   labels:
     operatorframework.io/arch.amd64: supported
+    operatorframework.io/arch.arm64: supported
     operatorframework.io/os.linux: supported
   name: spawnery-operator.v0.2.0
   namespace: placeholder
@@ -1015,7 +1016,7 @@ spec:
 
     ## Before you start
 
-    * The cluster must run Kubernetes 1.33 or later, with Linux nodes on amd64.
+    * The cluster must run Kubernetes 1.33 or later, with Linux nodes on amd64 or arm64.
     * Each namespace can have one Network.
     * You must accept the [Minecraft EULA](https://aka.ms/MinecraftEULA), either in
       the server image or with `server.acceptEula: true` in the group. The examples
@@ -1201,6 +1202,7 @@ spec:
                         operator: In
                         values:
                         - amd64
+                        - arm64
                       - key: kubernetes.io/os
                         operator: In
                         values:

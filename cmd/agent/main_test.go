@@ -4,6 +4,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -17,6 +18,9 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
+
+// agentBinary is the program under test. make test-arm64 sets the variable.
+var agentBinary = cmp.Or(os.Getenv("SPAWNERY_TEST_AGENT"), os.Args[0])
 
 // TestMain runs the test binary as the agent if BE_THE_AGENT is set.
 func TestMain(m *testing.M) {
@@ -64,7 +68,7 @@ func (p fixture) command(t *testing.T, name string, extraArgs ...string) *exec.C
 	} {
 		args = append(args, "-"+flag, filepath.Join(p.dir, path))
 	}
-	cmd := exec.Command(os.Args[0], args...)
+	cmd := exec.Command(agentBinary, args...)
 	cmd.Env = append(os.Environ(), "BE_THE_AGENT=1", serverspec.Variable+"="+document)
 	return cmd
 }
@@ -178,7 +182,7 @@ func TestInvalidCommandExitsWithCode2(t *testing.T) {
 }
 
 func TestServeLocalWorksWithoutCluster(t *testing.T) {
-	cmd := exec.Command(os.Args[0], "serve", "--local", "--listen-local", "127.0.0.1:0", "--slots", "24")
+	cmd := exec.Command(agentBinary, "serve", "--local", "--listen-local", "127.0.0.1:0", "--slots", "24")
 	cmd.Env = append(os.Environ(), "BE_THE_AGENT=1")
 	output, err := cmd.StdoutPipe()
 	if err != nil {
@@ -229,7 +233,7 @@ func TestServeLocalListensOnlyOnLoopback(t *testing.T) {
 	for _, address := range []string{"0.0.0.0:0", ":0", "[::]:0", "192.0.2.1:0", "127.0.0.1"} {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		cmd := exec.CommandContext(ctx, os.Args[0], "serve", "--local", "--listen-local", address)
+		cmd := exec.CommandContext(ctx, agentBinary, "serve", "--local", "--listen-local", address)
 		cmd.Env = append(os.Environ(), "BE_THE_AGENT=1")
 		out, err := cmd.CombinedOutput()
 		if cmd.ProcessState.ExitCode() != 2 || !strings.Contains(string(out), "has to be a loopback address with a port, such as 127.0.0.1:9358") {

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -21,6 +22,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/proxytest"
 	"github.com/spawnery/spawnery-operator/internal/testing/seatstest"
 )
+
+// proxyBinary is the program under test. make test-arm64 sets the variable.
+var proxyBinary = cmp.Or(os.Getenv("SPAWNERY_TEST_PROXY"), os.Args[0])
 
 // TestMain runs the proxy's main function instead of the tests if BE_THE_PROXY is set. The tests
 // use this to start the proxy as a separate process.
@@ -90,7 +94,7 @@ func freeAddress(t *testing.T) string {
 // simulates a restart.
 func (p *program) start() {
 	p.t.Helper()
-	p.cmd = exec.CommandContext(p.ctx, os.Args[0], "--listen="+p.players, "--http="+p.http, "--channel-dir="+p.dir,
+	p.cmd = exec.CommandContext(p.ctx, proxyBinary, "--listen="+p.players, "--http="+p.http, "--channel-dir="+p.dir,
 		"--token-file="+filepath.Join(p.dir, "token"), "--secret-file="+filepath.Join(p.dir, "secret"),
 		"--state-dir="+filepath.Join(p.dir, "state"), "--session-server=http://127.0.0.1:1", "--linger=0s")
 	p.cmd.Env = append(os.Environ(), "BE_THE_PROXY=1")

@@ -15,7 +15,7 @@ spec:
             - matchExpressions:
               - key: kubernetes.io/arch
                 operator: In
-                values: [amd64]
+                values: [amd64, arm64]
               - key: kubernetes.io/os
                 operator: In
                 values: [linux]

@@ -9,7 +9,8 @@
 //	release baseline VERSION TREE          store the surface of TREE as the baseline of VERSION
 //	release check-commit VERSION COMMIT    check that the bundle of COMMIT can be stored as VERSION
 //	release store VERSION COMMIT GO BUILT  store the folder BUILT that hack/rebuild.sh built from COMMIT
-//	release unpack ARCHIVE FOLDER          write the programs of an image into FOLDER
+//	release unpack ARCHIVE ARCH FOLDER     write the programs of an image for ARCH into FOLDER
+//	release sbom ARCHIVE FOLDER            write an SBOM for each platform of an image into FOLDER
 //	release last                           print the last stored version
 //	release open VERSION                   start the development of VERSION
 package main
@@ -26,6 +27,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	channels "github.com/spawnery/spawnery-operator/api/agent/v1alpha1/released"
 	"github.com/spawnery/spawnery-operator/hack/release/compat"
+	"github.com/spawnery/spawnery-operator/hack/release/sbom"
 	"github.com/spawnery/spawnery-operator/hack/release/store"
 )
 
@@ -58,7 +60,8 @@ func run(ctx context.Context, args []string) error {
 		"baseline":     {2, func(a []string) error { return storeBaseline(ctx, a[0], a[1]) }},
 		"check-commit": {2, func(a []string) error { return checkCommit(ctx, a[0], a[1]) }},
 		"store":        {4, func(a []string) error { return storeRelease(a[0], a[1], a[2], a[3]) }},
-		"unpack":       {2, func(a []string) error { return unpack(a[0], a[1]) }},
+		"unpack":       {3, func(a []string) error { return unpack(a[0], a[1], a[2]) }},
+		"sbom":         {2, func(a []string) error { return writeSBOMs(a[0], a[1]) }},
 		"last":         {0, func([]string) error { return printLastVersion() }},
 		"open":         {1, func(a []string) error { return openVersion(a[0]) }},
 	}
@@ -175,12 +178,20 @@ func storeRelease(version, commit, goVersion, built string) error {
 	return store.Add(storeFolder, record, filepath.Join(built, "bundle"))
 }
 
-func unpack(archive, folder string) error {
+func unpack(archive, arch, folder string) error {
 	image, err := store.ReadImage(archive)
 	if err != nil {
 		return err
 	}
-	return image.Unpack(folder)
+	return image.Unpack("linux/"+arch, folder)
+}
+
+func writeSBOMs(archive, folder string) error {
+	image, err := store.ReadImage(archive)
+	if err != nil {
+		return err
+	}
+	return sbom.Write(folder, image)
 }
 
 func printLastVersion() error {

@@ -23,6 +23,7 @@ metadata:
     support: https://github.com/spawnery/spawnery-operator/issues
   labels:
     operatorframework.io/arch.amd64: supported
+    operatorframework.io/arch.arm64: supported
     operatorframework.io/os.linux: supported
   name: spawnery-operator.v0.0.0
   namespace: placeholder
@@ -758,7 +759,7 @@ spec:
 
     ## Before you start
 
-    * The cluster must run Kubernetes 1.33 or later, with Linux nodes on amd64.
+    * The cluster must run Kubernetes 1.33 or later, with Linux nodes on amd64 or arm64.
     * Each namespace can have one Network.
     * You must accept the [Minecraft EULA](https://aka.ms/MinecraftEULA), either in
       the server image or with `server.acceptEula: true` in the group. The examples

@@ -10,11 +10,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"path/filepath"
-	"reflect"
-	"slices"
 	"strings"
 )
 
@@ -22,14 +19,25 @@ import (
 // changes the image digest.
 var Programs = []string{"agent", "manager", "proxy"}
 
-// Image describes an OCI image with a single layer.
+// Image describes an OCI image with a single layer, or an index of such images.
 type Image struct {
-	// Name is the image name, including the tag.
-	Name   string `json:"name"`
+	// Name is the image name, including the tag. The images in an index have none.
+	Name   string `json:"name,omitempty"`
 	Digest string `json:"digest"`
-	Config Config `json:"config"`
+	Config Config `json:"config,omitzero"`
 	// Files has the entries of the layer by path. The path of a folder ends in "/".
-	Files map[string]File `json:"files"`
+	Files map[string]File `json:"files,omitempty"`
+	// Platforms has the images of an index by platform, such as "linux/arm64". An index has no Config
+	// and no Files.
+	Platforms map[string]*Image `json:"platforms,omitempty"`
+}
+
+// ByPlatform returns the images of an index, or else the image itself.
+func (i *Image) ByPlatform() map[string]*Image {
+	if i.Platforms != nil {
+		return i.Platforms
+	}
+	return map[string]*Image{i.Config.platform(): i}
 }
 
 // Config is the part of an image configuration that a container runtime uses.
@@ -44,14 +52,16 @@ type Config struct {
 	} `json:"config"`
 }
 
+func (c Config) platform() string { return c.OS + "/" + c.Architecture }
+
 // File is one entry of a layer. It has no owner or times, because mkimage always sets them to root
 // and the Unix epoch.
 type File struct {
 	Mode   string `json:"mode"`
 	SHA256 string `json:"sha256,omitempty"`
 	Link   string `json:"link,omitempty"`
-
-	content []byte
+	// Content is set only in an image that was read from an archive.
+	Content []byte `json:"-"`
 }
 
 // ReadImage reads an OCI archive that mkimage has written.
@@ -80,28 +90,44 @@ func readImage(packed io.Reader) (*Image, error) {
 		return nil, err
 	}
 	var index struct{ Manifests []descriptor }
-	if err := json.Unmarshal(files["index.json"].content, &index); err != nil {
+	if err := json.Unmarshal(files["index.json"].Content, &index); err != nil {
 		return nil, fmt.Errorf("reading the index: %w", err)
 	}
 	if len(index.Manifests) != 1 {
 		return nil, fmt.Errorf("want one image, got %d", len(index.Manifests))
 	}
-	var manifest struct {
-		Config descriptor
-		Layers []descriptor
-	}
-	blobs := blobs(files)
-	if err := blobs.decode(index.Manifests[0], &manifest); err != nil {
+	image, err := blobs(files).image(index.Manifests[0])
+	if err != nil {
 		return nil, err
+	}
+	image.Name = index.Manifests[0].Annotations["io.containerd.image.name"]
+	return image, nil
+}
+
+// blobs holds the files of an archive, in which each blob is named after its digest.
+type blobs map[string]File
+
+// image reads the image or the index that d points to.
+func (b blobs) image(d descriptor) (*Image, error) {
+	var manifest struct {
+		Config    descriptor
+		Layers    []descriptor
+		Manifests []descriptor
+	}
+	if err := b.decode(d, &manifest); err != nil {
+		return nil, err
+	}
+	if len(manifest.Manifests) > 0 {
+		return b.index(d, manifest.Manifests)
 	}
 	if len(manifest.Layers) != 1 {
 		return nil, fmt.Errorf("want one layer, got %d", len(manifest.Layers))
 	}
-	image := &Image{Name: index.Manifests[0].Annotations["io.containerd.image.name"], Digest: index.Manifests[0].Digest}
-	if err := blobs.decode(manifest.Config, &image.Config); err != nil {
+	image := &Image{Digest: d.Digest}
+	if err := b.decode(manifest.Config, &image.Config); err != nil {
 		return nil, err
 	}
-	layer, err := blobs.get(manifest.Layers[0])
+	layer, err := b.get(manifest.Layers[0])
 	if err != nil {
 		return nil, err
 	}
@@ -113,8 +139,17 @@ func readImage(packed io.Reader) (*Image, error) {
 	return image, err
 }
 
-// blobs holds the files of an archive, in which each blob is named after its digest.
-type blobs map[string]File
+func (b blobs) index(d descriptor, manifests []descriptor) (*Image, error) {
+	index := &Image{Digest: d.Digest, Platforms: map[string]*Image{}}
+	for _, manifest := range manifests {
+		image, err := b.image(manifest)
+		if err != nil {
+			return nil, err
+		}
+		index.Platforms[image.Config.platform()] = image
+	}
+	return index, nil
+}
 
 // get returns a blob. It fails if the blob is missing or does not match its digest.
 func (b blobs) get(d descriptor) ([]byte, error) {
@@ -122,7 +157,7 @@ func (b blobs) get(d descriptor) ([]byte, error) {
 	if !ok || "sha256:"+blob.SHA256 != d.Digest {
 		return nil, fmt.Errorf("no blob has the digest %q", d.Digest)
 	}
-	return blob.content, nil
+	return blob.Content, nil
 }
 
 func (b blobs) decode(d descriptor, into any) error {
@@ -145,56 +180,29 @@ func untar(packed io.Reader) (map[string]File, error) {
 		}
 		file := File{Mode: fmt.Sprintf("%04o", header.Mode), Link: header.Linkname}
 		if header.Typeflag == tar.TypeReg {
-			if file.content, err = io.ReadAll(in); err != nil {
+			if file.Content, err = io.ReadAll(in); err != nil {
 				return nil, err
 			}
-			file.SHA256 = checksum(file.content)
+			file.SHA256 = checksum(file.Content)
 		}
 		files[header.Name] = file
 	}
 }
 
-// Unpack writes the programs of an image into a folder.
-func (i *Image) Unpack(folder string) error {
+// Unpack writes the programs for a platform into a folder.
+func (i *Image) Unpack(platform, folder string) error {
+	image, ok := i.ByPlatform()[platform]
+	if !ok {
+		return fmt.Errorf("the image is for %v, not for %s", sortedKeys(i.ByPlatform()), platform)
+	}
 	for _, name := range Programs {
-		program, ok := i.Files[name]
+		program, ok := image.Files[name]
 		if !ok {
 			return fmt.Errorf("the image has no /%s", name)
 		}
-		if err := os.WriteFile(filepath.Join(folder, name), program.content, 0o755); err != nil {
+		if err := os.WriteFile(filepath.Join(folder, name), program.Content, 0o755); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// Differences lists how a rebuilt image differs from the recorded image. If the Go versions differ,
-// it ignores the image digest and the checksums of the programs.
-func (r *Record) Differences(built *Image, goVersion string) []string {
-	var differences []string
-	differ := func(what string, want, got any) {
-		if !reflect.DeepEqual(want, got) {
-			differences = append(differences, fmt.Sprintf("%s: recorded %v, built %v", what, want, got))
-		}
-	}
-	sameGo := goVersion == r.Go
-	if sameGo {
-		differ("digest", r.Image.Digest, built.Digest)
-	}
-	differ("name", r.Image.Name, built.Name)
-	differ("configuration", r.Image.Config, built.Config)
-	differ("files", slices.Sorted(maps.Keys(r.Image.Files)), slices.Sorted(maps.Keys(built.Files)))
-	for _, name := range slices.Sorted(maps.Keys(r.Image.Files)) {
-		recorded := r.Image.Files[name]
-		rebuilt, ok := built.Files[name]
-		if !ok {
-			continue
-		}
-		rebuilt.content = nil
-		if !sameGo && slices.Contains(Programs, name) {
-			recorded.SHA256, rebuilt.SHA256 = "", ""
-		}
-		differ("/"+name, recorded, rebuilt)
-	}
-	return differences
 }

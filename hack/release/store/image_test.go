@@ -20,29 +20,26 @@ import (
 )
 
 func TestImageIsReadFromItsArchive(t *testing.T) {
-	image, err := readImage(bytes.NewReader(sampleArchive(t, "one")))
-	if err != nil {
-		t.Fatal(err)
-	}
+	image := readSample(t, "amd64")
 	want := map[string]File{
 		"etc/":    {Mode: "0755"},
 		"sh":      {Mode: "0777", Link: "agent"},
-		"agent":   {Mode: "0755", SHA256: checksum([]byte("agent one"))},
-		"manager": {Mode: "0755", SHA256: checksum([]byte("manager one"))},
-		"proxy":   {Mode: "0755", SHA256: checksum([]byte("proxy one"))},
+		"agent":   {Mode: "0755", SHA256: checksum([]byte("agent amd64"))},
+		"manager": {Mode: "0755", SHA256: checksum([]byte("manager amd64"))},
+		"proxy":   {Mode: "0755", SHA256: checksum([]byte("proxy amd64"))},
 	}
-	if diff := cmp.Diff(want, image.Files, cmpopts.IgnoreUnexported(File{})); diff != "" {
+	if diff := cmp.Diff(want, image.Files, cmpopts.IgnoreFields(File{}, "Content")); diff != "" {
 		t.Errorf("files (-want +got):\n%s", diff)
 	}
 	if image.Name != "example.com/x:v1" || image.Config.Config.User != "65532" || !strings.HasPrefix(image.Digest, "sha256:") {
 		t.Errorf("unexpected name, digest or config: %s %s %+v", image.Name, image.Digest, image.Config)
 	}
 	folder := t.TempDir()
-	if err := image.Unpack(folder); err != nil {
+	if err := image.Unpack("linux/amd64", folder); err != nil {
 		t.Fatal(err)
 	}
 	content, err := os.ReadFile(filepath.Join(folder, "manager"))
-	if err != nil || string(content) != "manager one" {
+	if err != nil || string(content) != "manager amd64" {
 		t.Errorf("unpacked manager = %q, %v, want its content", content, err)
 	}
 }
@@ -51,7 +48,7 @@ func TestCorruptArchiveIsRejected(t *testing.T) {
 	if _, err := readImage(strings.NewReader("no archive, and long enough for one: " + strings.Repeat("x", 1024))); err == nil {
 		t.Error("readImage accepted input that is not an archive")
 	}
-	packed := sampleArchive(t, "one")
+	packed := sampleArchive(t, "amd64")
 	// Change a blob so that it no longer matches its digest.
 	broken := bytes.Replace(packed, []byte(`"User":"65532"`), []byte(`"User":"00000"`), 1)
 	_, err := readImage(bytes.NewReader(broken))
@@ -78,22 +75,79 @@ func TestRebuiltImageIsComparedWithRecord(t *testing.T) {
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			image, err := readImage(bytes.NewReader(sampleArchive(t, "one")))
-			if err != nil {
-				t.Fatal(err)
-			}
+			image := readSample(t, "amd64")
 			record := Record{Go: recordedGo, Image: roundTrip(t, image)}
 			c.change(image)
-			var got []string
-			for _, difference := range record.Differences(image, c.goVersion) {
-				what, _, _ := strings.Cut(difference, ":")
-				got = append(got, what)
-			}
-			if diff := cmp.Diff(c.want, got); diff != "" {
-				t.Errorf("differences (-want +got):\n%s", diff)
-			}
+			expectDifferences(t, record.Differences(image, c.goVersion), c.want)
 		})
 	}
+}
+
+func TestIndexIsReadWithItsPlatforms(t *testing.T) {
+	index := readSample(t, "amd64", "arm64")
+	for _, arch := range []string{"amd64", "arm64"} {
+		if got, want := index.Platforms["linux/"+arch].Digest, readSample(t, arch).Digest; got != want || got == index.Digest {
+			t.Errorf("digest for %s = %s, want %s, which is not the index's %s", arch, got, want, index.Digest)
+		}
+	}
+	folder := t.TempDir()
+	if err := index.Unpack("linux/arm64", folder); err != nil {
+		t.Fatal(err)
+	}
+	if content, err := os.ReadFile(filepath.Join(folder, "manager")); err != nil || string(content) != "manager arm64" {
+		t.Errorf("unpacked manager = %q, %v, want the one for arm64", content, err)
+	}
+	expectError(t, index.Unpack("linux/s390x", folder), "is for [linux/amd64 linux/arm64], not for linux/s390x")
+}
+
+func TestRebuiltPlatformsAreComparedWithRecordedIndex(t *testing.T) {
+	const recordedGo, otherGo = "go1.26.8", "go1.27.0"
+	both, unchanged := []string{"amd64", "arm64"}, func(*Image) {}
+	cases := map[string]struct {
+		built     []string
+		change    func(image *Image)
+		goVersion string
+		want      []string
+	}{
+		"all platforms":                {both, unchanged, recordedGo, nil},
+		"one platform":                 {[]string{"arm64"}, unchanged, recordedGo, nil},
+		"one platform, changed digest": {[]string{"arm64"}, func(i *Image) { i.Digest = "sha256:1" }, recordedGo, []string{"linux/arm64 digest"}},
+		"one platform, other Go":       {[]string{"arm64"}, func(i *Image) { i.Digest = "sha256:1" }, otherGo, nil},
+		"unknown platform":             {[]string{"s390x"}, unchanged, otherGo, []string{"linux/s390x"}},
+		"changed index":                {both, func(i *Image) { i.Digest = "sha256:1" }, recordedGo, []string{"digest"}},
+		"missing platform":             {both, func(i *Image) { delete(i.Platforms, "linux/arm64") }, otherGo, []string{"platforms"}},
+		"changed program":              {both, func(i *Image) { i.Platforms["linux/arm64"].Files["agent"] = File{} }, recordedGo, []string{"linux/arm64 /agent"}},
+	}
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) {
+			record := Record{Go: recordedGo, Image: roundTrip(t, readSample(t, both...))}
+			image := readSample(t, c.built...)
+			c.change(image)
+			expectDifferences(t, record.Differences(image, c.goVersion), c.want)
+		})
+	}
+}
+
+// expectDifferences compares the subject of each difference, which ends at a colon.
+func expectDifferences(t *testing.T, differences, want []string) {
+	t.Helper()
+	var got []string
+	for _, difference := range differences {
+		what, _, _ := strings.Cut(difference, ":")
+		got = append(got, what)
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("differences (-want +got):\n%s", diff)
+	}
+}
+
+func readSample(t *testing.T, architectures ...string) *Image {
+	t.Helper()
+	image, err := readImage(bytes.NewReader(sampleArchive(t, architectures...)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return image
 }
 
 func TestVersionIsStoredOnce(t *testing.T) {
@@ -113,7 +167,7 @@ func TestVersionIsStoredOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	record.Bundle = map[string]string{"manifests/a.yaml": checksum([]byte("a"))}
-	if diff := cmp.Diff(&record, got, cmpopts.IgnoreUnexported(File{})); diff != "" {
+	if diff := cmp.Diff(&record, got); diff != "" {
 		t.Errorf("record (-want +got):\n%s", diff)
 	}
 	if content, err := os.ReadFile(filepath.Join(folder, "0.1.0/manifests/a.yaml")); err != nil || string(content) != "a" {
@@ -145,13 +199,12 @@ func roundTrip(t *testing.T, image *Image) Image {
 	return kept
 }
 
-// sampleArchive returns an OCI archive. The content of each program in it is the program's name
-// followed by the text argument.
-func sampleArchive(t *testing.T, text string) []byte {
+// sampleLayer returns a layer in which each program holds its name and its architecture.
+func sampleLayer(t *testing.T, arch string) string {
 	t.Helper()
 	layer := map[string]string{"etc/": "", "sh": "-> agent"}
 	for _, name := range Programs {
-		layer[name] = name + " " + text
+		layer[name] = name + " " + arch
 	}
 	var zipped bytes.Buffer
 	writer := gzip.NewWriter(&zipped)
@@ -161,6 +214,12 @@ func sampleArchive(t *testing.T, text string) []byte {
 	if err := writer.Close(); err != nil {
 		t.Fatal(err)
 	}
+	return zipped.String()
+}
+
+// sampleArchive returns an OCI archive with one image, or with an index for several architectures.
+func sampleArchive(t *testing.T, architectures ...string) []byte {
+	t.Helper()
 	files := map[string]string{}
 	blob := func(content string) descriptor {
 		digest := checksum([]byte(content))
@@ -174,8 +233,15 @@ func sampleArchive(t *testing.T, text string) []byte {
 		}
 		return string(content)
 	}
-	config := blob(`{"os":"linux","architecture":"amd64","config":{"User":"65532"}}`)
-	manifest := blob(marshal(map[string]any{"config": config, "layers": []descriptor{blob(zipped.String())}}))
+	var manifests []descriptor
+	for _, arch := range architectures {
+		config := blob(`{"os":"linux","architecture":"` + arch + `","config":{"User":"65532"}}`)
+		manifests = append(manifests, blob(marshal(map[string]any{"config": config, "layers": []descriptor{blob(sampleLayer(t, arch))}})))
+	}
+	manifest := manifests[0]
+	if len(manifests) > 1 {
+		manifest = blob(marshal(map[string]any{"manifests": manifests}))
+	}
 	manifest.Annotations = map[string]string{"io.containerd.image.name": "example.com/x:v1"}
 	files["index.json"] = marshal(map[string]any{"manifests": []descriptor{manifest}})
 	return pack(t, files)

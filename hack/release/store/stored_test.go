@@ -74,9 +74,11 @@ func TestRecordsAreComplete(t *testing.T) {
 		if !regexp.MustCompile(`^go1\.[0-9.]+$`).MatchString(record.Go) {
 			t.Errorf("%s: Go = %q, want a Go version", record.Version, record.Go)
 		}
-		for _, program := range Programs {
-			if record.Image.Files[program].Mode != "0755" {
-				t.Errorf("%s: program %s = %+v, want mode 0755", record.Version, program, record.Image.Files[program])
+		for platform, image := range record.Image.ByPlatform() {
+			for _, program := range Programs {
+				if image.Files[program].Mode != "0755" {
+					t.Errorf("%s: program %s for %s = %+v, want mode 0755", record.Version, program, platform, image.Files[program])
+				}
 			}
 		}
 	}
@@ -85,16 +87,8 @@ func TestRecordsAreComplete(t *testing.T) {
 func TestStoredBundlesNameTheRecordedImage(t *testing.T) {
 	named := regexp.MustCompile(`ghcr\.io/spawnery/spawnery-operator[^\s"]*`)
 	for _, record := range records(t) {
-		files, err := filepath.Glob(filepath.Join(bundlesFolder, record.Version, "manifests/*.clusterserviceversion.yaml"))
-		if err != nil || len(files) != 1 {
-			t.Fatalf("%s has %d CSVs: %v", record.Version, len(files), err)
-		}
-		content, err := os.ReadFile(files[0])
-		if err != nil {
-			t.Fatal(err)
-		}
 		got := map[string]bool{}
-		for _, image := range named.FindAllString(string(content), -1) {
+		for _, image := range named.FindAllString(readCSV(t, record), -1) {
 			got[image] = true
 		}
 		want := []string{"ghcr.io/spawnery/spawnery-operator@" + record.Image.Digest}
@@ -102,4 +96,31 @@ func TestStoredBundlesNameTheRecordedImage(t *testing.T) {
 			t.Errorf("images of %s (-recorded +named):\n%s", record.Version, diff)
 		}
 	}
+}
+
+func TestStoredBundlesAreLabelledWithTheRecordedPlatforms(t *testing.T) {
+	label := regexp.MustCompile(`operatorframework\.io/arch\.(\w+): supported`)
+	for _, record := range records(t) {
+		var labelled []string
+		for _, match := range label.FindAllStringSubmatch(readCSV(t, record), -1) {
+			labelled = append(labelled, "linux/"+match[1])
+		}
+		if diff := cmp.Diff(sortedKeys(record.Image.ByPlatform()), labelled); diff != "" {
+			t.Errorf("platforms of %s (-recorded +labelled):\n%s", record.Version, diff)
+		}
+	}
+}
+
+// readCSV returns the ClusterServiceVersion of a stored bundle.
+func readCSV(t *testing.T, record *Record) string {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(bundlesFolder, record.Version, "manifests/*.clusterserviceversion.yaml"))
+	if err != nil || len(files) != 1 {
+		t.Fatalf("%s has %d CSVs: %v", record.Version, len(files), err)
+	}
+	content, err := os.ReadFile(files[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(content)
 }

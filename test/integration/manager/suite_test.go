@@ -48,6 +48,10 @@ var _ = BeforeSuite(func() {
 	SetDefaultEventuallyTimeout(time.Minute)
 	SetDefaultEventuallyPollingInterval(200 * time.Millisecond)
 
+	// make test-arm64 sets the variable.
+	if managerBinary = os.Getenv("SPAWNERY_TEST_MANAGER"); managerBinary != "" {
+		return
+	}
 	managerBinary = filepath.Join(GinkgoTB().TempDir(), "manager")
 	build := exec.CommandContext(ctx, "go", "build", "-o", managerBinary, ".")
 	build.Dir = testenv.Path(GinkgoTB())

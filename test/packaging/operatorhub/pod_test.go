@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/test/scorecard/checks"
@@ -28,7 +29,7 @@ func TestRelatedImagesListAllImagesByDigest(t *testing.T) {
 	}
 }
 
-func TestPlatformLabelsMatchNodeAffinity(t *testing.T) {
+func TestLabelsAndNodeAffinityAllowBothArchitectures(t *testing.T) {
 	b := load(t)
 	labelled := map[string][]string{}
 	for label, value := range b.csv.Metadata.Labels {
@@ -50,8 +51,11 @@ func TestPlatformLabelsMatchNodeAffinity(t *testing.T) {
 			scheduled[expression.Key] = append(scheduled[expression.Key], expression.Values...)
 		}
 	}
-	if diff := cmp.Diff(labelled, scheduled); diff != "" {
-		t.Errorf("platforms (-labels +affinity):\n%s", diff)
+	want := map[string][]string{"kubernetes.io/arch": {"amd64", "arm64"}, "kubernetes.io/os": {"linux"}}
+	for source, got := range map[string]map[string][]string{"labels": labelled, "node affinity": scheduled} {
+		if diff := cmp.Diff(want, got, cmpopts.SortSlices(strings.Compare)); diff != "" {
+			t.Errorf("platforms of the %s (-want +got):\n%s", source, diff)
+		}
 	}
 }
 

@@ -25,6 +25,9 @@ func TestReleasedCommitRebuildsRecordedImage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if os.Getenv("IMAGE_PLATFORMS") != "all" && image.Platforms != nil {
+		t.Error("all platforms were built, want only the host's, because each other one costs five CPU minutes")
+	}
 	goVersion := read(t, filepath.Join(folder, "go"))
 	if goVersion != record.Go {
 		t.Logf("%s was built with %s and rebuilt with %s, so the programs and the digest are not compared", record.Version, record.Go, goVersion)
@@ -89,6 +92,13 @@ func TestUnknownVersionIsRejected(t *testing.T) {
 	}
 	if !strings.Contains(output, "99.0.0 is not stored; there are: ") || !strings.Contains(output, lastRecord(t).Version+".json") {
 		t.Errorf("output = %q, want a list of the stored versions", output)
+	}
+}
+
+func TestUnknownPlatformsAreRejected(t *testing.T) {
+	output, err := runReleasedScript(t, "../../..", lastRecord(t).Version, "IMAGE_PLATFORMS=arm64")
+	if want := "IMAGE_PLATFORMS must be host or all"; exitCode(err) != 1 || !strings.Contains(output, want) {
+		t.Errorf("output = %q, %v, want exit code 1 and %q", output, err, want)
 	}
 }
 

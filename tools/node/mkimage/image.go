@@ -10,7 +10,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
+	"regexp"
+	"slices"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
@@ -22,7 +23,7 @@ import (
 )
 
 // newImage builds an OCI image with a single layer.
-func newImage(t tree, config v1.Config) (v1.Image, error) {
+func newImage(t tree, arch string, config v1.Config) (v1.Image, error) {
 	var content bytes.Buffer
 	if err := t.write(&content); err != nil {
 		return nil, err
@@ -44,12 +45,38 @@ func newImage(t tree, config v1.Config) (v1.Image, error) {
 		return nil, fmt.Errorf("reading the image's configuration: %w", err)
 	}
 	file = file.DeepCopy()
-	file.OS, file.Architecture, file.Config = "linux", runtime.GOARCH, config
+	file.OS, file.Architecture, file.Config = "linux", arch, config
 	return mutate.ConfigFile(image, file)
 }
 
-// writeArchive writes the image under its tag as an OCI archive.
-func writeArchive(out, tag string, image v1.Image) error {
+var architecture = regexp.MustCompile(`^[a-z0-9]+$`)
+
+// newIndex builds an OCI index of one image for each architecture.
+func newIndex(architectures []string, build func(arch string) (v1.Image, error)) (v1.ImageIndex, error) {
+	var index v1.ImageIndex = empty.Index
+	for i, arch := range architectures {
+		if !architecture.MatchString(arch) || slices.Contains(architectures[:i], arch) {
+			return nil, fmt.Errorf("-index: %q is invalid or repeated; list each architecture once, as in amd64,arm64", arch)
+		}
+		image, err := build(arch)
+		if err != nil {
+			return nil, err
+		}
+		index = mutate.AppendManifests(index, mutate.IndexAddendum{
+			Add: runnable{image}, Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: arch}},
+		})
+	}
+	return index, nil
+}
+
+// runnable is an image whose entry in an index has no artifactType. go-containerregistry v0.22.1
+// would set one, and then skopeo 1.9.3 refuses to copy the index with --preserve-digests.
+type runnable struct{ v1.Image }
+
+func (runnable) ArtifactType() (string, error) { return "", nil }
+
+// writeArchive writes an image or an index under its tag as an OCI archive.
+func writeArchive(out, tag string, content mutate.Appendable) error {
 	ref, err := name.NewTag(tag, name.StrictValidation)
 	if err != nil {
 		return fmt.Errorf("parsing the tag: %w", err)
@@ -60,15 +87,14 @@ func writeArchive(out, tag string, image v1.Image) error {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 
-	folder, err := layout.Write(dir, empty.Index)
-	if err != nil {
-		return fmt.Errorf("writing the index: %w", err)
-	}
-	err = folder.AppendImage(image, layout.WithAnnotations(map[string]string{
-		"io.containerd.image.name":          ref.Name(),
-		"org.opencontainers.image.ref.name": ref.TagStr(),
-	}))
-	if err != nil {
+	named := mutate.AppendManifests(empty.Index, mutate.IndexAddendum{
+		Add: content,
+		Descriptor: v1.Descriptor{Annotations: map[string]string{
+			"io.containerd.image.name":          ref.Name(),
+			"org.opencontainers.image.ref.name": ref.TagStr(),
+		}},
+	})
+	if _, err := layout.Write(dir, named); err != nil {
 		return fmt.Errorf("writing the image: %w", err)
 	}
 	return archive(dir, out)

@@ -8,9 +8,11 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -47,6 +49,47 @@ func TestChangedContentChangesDigest(t *testing.T) {
 	b, _ := build(t, second)
 	if a == b {
 		t.Errorf("both digests are %s", a)
+	}
+}
+
+func TestIndexHoldsTheImageOfEachArchitecture(t *testing.T) {
+	dir := t.TempDir()
+	architectures := []string{runtime.GOARCH, "mips"}
+	for _, arch := range architectures {
+		if err := os.WriteFile(filepath.Join(dir, arch), []byte(arch), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	o := options{out: filepath.Join(dir, "image.tar"), tag: "spawnery.test/sample:dev", files: []string{dir + "/{arch}=/x"}}
+	single, err := run(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	index, err := newIndex(architectures, o.image)
+	if err != nil {
+		t.Fatal(err)
+	}
+	manifest, err := index.IndexManifest()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, image := range manifest.Manifests {
+		got = append(got, fmt.Sprint(image.Platform, " same as alone: ", image.Digest == single))
+		if image.ArtifactType != "" {
+			t.Errorf("%s has the artifactType %s, want none", image.Platform, image.ArtifactType)
+		}
+	}
+	if want := []string{"linux/" + runtime.GOARCH + " same as alone: true", "linux/mips same as alone: false"}; !slices.Equal(got, want) {
+		t.Errorf("images = %q, want %q", got, want)
+	}
+}
+
+func TestInvalidArchitecturesAreRejected(t *testing.T) {
+	for _, index := range []string{"amd64,amd64", "amd64,", "linux/arm64"} {
+		if _, err := run(options{index: index}); err == nil || !strings.Contains(err.Error(), "list each architecture once") {
+			t.Errorf("-index %s: error = %v, want the remedy", index, err)
+		}
 	}
 }
 
