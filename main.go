@@ -21,11 +21,11 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
-	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderfence"
+	"github.com/spawnery/spawnery-operator/internal/manager/metricsserver"
 )
 
 // leaseName is the name of the leader election Lease.
@@ -48,9 +48,9 @@ var version = "dev"
 type options struct {
 	controllers.Options
 
-	leaderElect    bool
-	healthAddress  string
-	metricsAddress string
+	leaderElect   bool
+	healthAddress string
+	metrics       metricsserver.Flags
 }
 
 func main() {
@@ -59,7 +59,7 @@ func main() {
 	logging.AddFlags(flag.CommandLine)
 	flag.BoolVar(&opts.leaderElect, "leader-elect", false, "use leader election, so that only one replica is active at a time")
 	flag.StringVar(&opts.healthAddress, "health-probe-bind-address", ":8081", "address that serves /healthz and /readyz")
-	flag.StringVar(&opts.metricsAddress, "metrics-bind-address", "0", "address that serves /metrics; 0 turns metrics off")
+	opts.metrics = metricsserver.AddFlags(flag.CommandLine, os.Getenv)
 	flag.StringVar(&opts.Namespace, "namespace", cmp.Or(os.Getenv("POD_NAMESPACE"), "spawnery-system"), "namespace that the manager runs in")
 	flag.Func("watch-namespaces", "comma-separated namespaces to watch; can be repeated (default all namespaces)", opts.WatchNamespaces.Add)
 	flag.StringVar(&opts.Image, "operator-image", os.Getenv("OPERATOR_IMAGE"), "image of agents and proxies")
@@ -85,6 +85,10 @@ func run(ctx context.Context, opts options) error {
 	if err != nil {
 		return fmt.Errorf("loading the kubeconfig: %w", err)
 	}
+	metricsOptions, err := opts.metrics.Options(config)
+	if err != nil {
+		return err
+	}
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {
 		if err := add(scheme); err != nil {
@@ -99,7 +103,7 @@ func run(ctx context.Context, opts options) error {
 	manager, err := ctrl.NewManager(workConfig, ctrl.Options{
 		Scheme:                        scheme,
 		Cache:                         opts.WatchNamespaces.Restrict(controllers.CacheOptions()),
-		Metrics:                       server.Options{BindAddress: opts.metricsAddress},
+		Metrics:                       metricsOptions,
 		HealthProbeBindAddress:        opts.healthAddress,
 		LeaderElection:                opts.leaderElect,
 		LeaderElectionID:              leaseName,

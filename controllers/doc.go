@@ -5,6 +5,7 @@
 // that the manager itself needs.
 //
 // +kubebuilder:rbac:groups=authentication.k8s.io,resources=tokenreviews,verbs=create
+// +kubebuilder:rbac:groups=authorization.k8s.io,resources=subjectaccessreviews,verbs=create
 //
 // The rules for the manager's namespace list resource names, except for create, which RBAC cannot
 // limit by name. They therefore stay harmless if a package manager turns this Role into a ClusterRole.

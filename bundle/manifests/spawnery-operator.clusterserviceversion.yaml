@@ -261,7 +261,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.2.0
-    createdAt: "2026-12-26T08:35:32Z"
+    createdAt: "2026-12-26T08:58:47Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1107,6 +1107,12 @@ spec:
           - authentication.k8s.io
           resources:
           - tokenreviews
+          verbs:
+          - create
+        - apiGroups:
+          - authorization.k8s.io
+          resources:
+          - subjectaccessreviews
           verbs:
           - create
         - apiGroups:

@@ -38,14 +38,24 @@ standby:
   enabled: false
 
 metrics:
-  # Serves the manager's metrics on port 8080, as plain HTTP without authentication.
+  # Serves the manager's metrics. By default they are plain HTTP on port 8080,
+  # without authentication.
   enabled: false
+  # Serves them over HTTPS on port 8443 instead, and adds the Service
+  # spawnery-metrics. Clients need the ClusterRole spawnery-metrics-reader.
+  secure: false
+  # The name of a TLS Secret for secure metrics. Without one, the certificate is
+  # self-signed.
+  certSecret: ""
   prometheusOperator:
-    # Adds PodMonitors for the manager and the proxies, and a PrometheusRule with
+    # Adds monitors for the manager and the proxies, and a PrometheusRule with
     # the alerts. It needs metrics.enabled and the Prometheus Operator's CRDs.
     enabled: false
     # Labels for these objects, so that your Prometheus selects them.
     labels: {}
+    # The tlsConfig of the ServiceMonitor for secure metrics. If it is empty,
+    # Prometheus does not verify the certificate.
+    tlsConfig: {}
 
 # More flags for the manager, such as --startup-deadline=10m.
 extraArgs: []

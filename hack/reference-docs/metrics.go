@@ -17,8 +17,8 @@ const metricsHead = `<!-- Generated from controllers/servergroup/metrics.go and 
 ## Manager metrics
 
 The manager serves metrics at ` + "`/metrics`" + ` on the address in ` + "`--metrics-bind-address`" + `.
-Without this flag, metrics are disabled. The kustomize component ` + "`config/prometheus`" + `
-sets it. See [monitoring](../operations/monitoring.md).
+They are off by default. [Monitoring](../operations/monitoring.md) explains how to turn them on, as plain
+HTTP or as HTTPS with authentication.
 
 The metrics below are gauges that are read from the manager's caches at each scrape. A series
 disappears when its object is deleted. Only the leader serves them. The manager also serves the

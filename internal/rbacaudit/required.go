@@ -128,7 +128,13 @@ func supportPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Group: "authentication.k8s.io", Resource: "tokenreviews", Verbs: []string{"create"},
-			Reason: "Agents and proxies authenticate with ServiceAccount tokens, which the API server verifies.",
+			Reason: "Agents and proxies authenticate with ServiceAccount tokens, which the API server verifies. " +
+				"So do the clients of secure metrics.",
+		},
+		{
+			Scope: Cluster, Group: "authorization.k8s.io", Resource: "subjectaccessreviews", Verbs: []string{"create"},
+			Reason: "With secure metrics, the manager asks the API server whether a client may read them. The rule is " +
+				"always granted, because an OLM Subscription can turn metrics on but cannot add a permission.",
 		},
 	}
 }

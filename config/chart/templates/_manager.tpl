@@ -15,11 +15,7 @@
   {{- $_ := set $container "resources" ($values.resources | default dict) }}
 
   {{- if $values.metrics.enabled }}
-    {{- /* The JSON patch of config/prometheus appends to lists of the container. */}}
-    {{- range .root.Files.Get "files/prometheus/manager_metrics_patch.yaml" | fromYamlArray }}
-      {{- $list := .path | dir | base }}
-      {{- $_ := set $container $list (append (get $container $list) .value) }}
-    {{- end }}
+    {{- include "spawnery.metrics" . }}
   {{- end }}
   {{- with $values.watchNamespaces }}
     {{- $_ := set $container "args" (append $container.args "--watch-namespaces=$(WATCH_NAMESPACES)") }}
@@ -36,6 +32,30 @@
 
   {{- if $values.standby.enabled }}
     {{- include "spawnery.standby" . }}
+  {{- end }}
+{{- end }}
+
+{{/* Applies the patch of config/metrics or config/prometheus to .object, and mounts the certificate. */}}
+{{- define "spawnery.metrics" }}
+  {{- $metrics := .root.Values.metrics }}
+  {{- $pod := .object.spec.template.spec }}
+  {{- $container := first $pod.containers }}
+  {{- $patch := "files/prometheus/manager_metrics_patch.yaml" }}
+  {{- if $metrics.secure }}
+    {{- $patch = "files/metrics/manager_patch.yaml" }}
+  {{- end }}
+  {{- /* Both are JSON patches that append to lists of the container. */}}
+  {{- range .root.Files.Get $patch | fromYamlArray }}
+    {{- $list := .path | dir | base }}
+    {{- $_ := set $container $list (append (get $container $list) .value) }}
+  {{- end }}
+
+  {{- with $metrics.certSecret }}
+    {{- $mount := dict "name" "metrics-cert" "mountPath" "/etc/metrics-cert" "readOnly" true }}
+    {{- $volume := dict "name" $mount.name "secret" (dict "secretName" .) }}
+    {{- $_ := set $pod "volumes" (append ($pod.volumes | default list) $volume) }}
+    {{- $_ := set $container "volumeMounts" (append ($container.volumeMounts | default list) $mount) }}
+    {{- $_ := set $container "args" (append $container.args (print "--metrics-cert-path=" $mount.mountPath)) }}
   {{- end }}
 {{- end }}
 

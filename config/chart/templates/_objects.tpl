@@ -19,6 +19,9 @@
     {{- include "spawnery.manager" . }}
   {{- else if hasPrefix "monitoring.coreos.com/" .object.apiVersion }}
     {{- $_ := mergeOverwrite $metadata.labels (.root.Values.metrics.prometheusOperator.labels | default dict) }}
+    {{- if and (eq .object.kind "ServiceMonitor") .root.Values.metrics.prometheusOperator.tlsConfig }}
+      {{- $_ := set (first .object.spec.endpoints) "tlsConfig" .root.Values.metrics.prometheusOperator.tlsConfig }}
+    {{- end }}
   {{- end }}
 {{- end }}
 

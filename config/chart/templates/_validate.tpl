@@ -7,6 +7,12 @@
   {{- if and .Values.metrics.prometheusOperator.enabled (not .Values.metrics.enabled) }}
     {{- fail "metrics.prometheusOperator.enabled needs the manager's metrics. Set metrics.enabled to true." }}
   {{- end }}
+  {{- if and .Values.metrics.certSecret (not .Values.metrics.secure) }}
+    {{- fail "metrics.certSecret needs HTTPS. Set metrics.secure to true." }}
+  {{- end }}
+  {{- if and .Values.metrics.prometheusOperator.tlsConfig (not .Values.metrics.secure) }}
+    {{- fail "metrics.prometheusOperator.tlsConfig needs HTTPS. Set metrics.secure to true." }}
+  {{- end }}
 
   {{- $reserved := dict
     "--leader-elect" "Remove it. Two managers run during an upgrade, and only one may be active."
@@ -14,6 +20,8 @@
     "--watch-namespaces" "Use the value watchNamespaces instead."
     "--operator-image" "Use the value image instead."
     "--metrics-bind-address" "Use the value metrics.enabled instead."
+    "--metrics-secure" "Use the value metrics.secure instead."
+    "--metrics-cert-path" "Use the value metrics.certSecret instead."
     "--health-probe-bind-address" "Remove it. The probes need port 8081."
     "--agent-bind-address" "Remove it. The Service spawnery-agent needs port 9443." }}
   {{- range .Values.extraArgs }}

@@ -19,6 +19,13 @@
 {{- if .Values.watchNamespaces }}
   {{- $omitted = concat $omitted (list "ClusterRole/spawnery-manager-role" "ClusterRoleBinding/spawnery-manager") }}
 {{- end }}
+{{- if and .Values.metrics.enabled .Values.metrics.secure }}
+  {{- $files = append $files "files/metrics/service.yaml" }}
+  {{- if .Values.metrics.prometheusOperator.enabled }}
+    {{- $files = append $files "files/prometheus-secure/monitor.yaml" }}
+    {{- $omitted = append $omitted "PodMonitor/spawnery-manager" }}
+  {{- end }}
+{{- end }}
 
 {{- range $file := $files }}
   {{- range $document := $.Files.Get $file | splitList "\n---\n" }}

@@ -6,7 +6,7 @@ resources:
 - ../../rbac
 - roles.yaml
 patches:
-# Of config/rbac, only the roles for users are kept.
+# Of config/rbac, only the roles for users and for readers of metrics are kept.
 - target:
     name: spawnery-manager|spawnery-manager-role
   patch: |

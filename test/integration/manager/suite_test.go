@@ -68,10 +68,7 @@ var _ = BeforeEach(func() {
 		"config/rbac/role.yaml", "config/rbac/role_binding.yaml")
 	Expect(env.WaitForPermissions(ctx, managerUser)).To(Succeed())
 
-	manager = exec.CommandContext(ctx, managerBinary, "--leader-elect", "--namespace="+managerNamespace,
-		"--operator-image=spawnery.test/operator:dev", "--health-probe-bind-address=0",
-		"--agent-bind-address=127.0.0.1:0", "--agent-endpoint=127.0.0.1:9")
-	manager.Env = append(os.Environ(), "KUBECONFIG="+testenv.Kubeconfig(GinkgoTB(), env.AsServiceAccount(managerNamespace, managerAccount)))
+	manager = managerCommand()
 	manager.Stdout, manager.Stderr = GinkgoWriter, GinkgoWriter
 	Expect(manager.Start()).To(Succeed())
 	DeferCleanup(func() {
@@ -81,6 +78,16 @@ var _ = BeforeEach(func() {
 		}
 	})
 })
+
+// managerCommand returns the command for a manager with its own account and more flags.
+func managerCommand(flags ...string) *exec.Cmd {
+	command := exec.CommandContext(ctx, managerBinary, "--leader-elect", "--namespace="+managerNamespace,
+		"--operator-image=spawnery.test/operator:dev", "--health-probe-bind-address=0",
+		"--agent-bind-address=127.0.0.1:0", "--agent-endpoint=127.0.0.1:9")
+	command.Env = append(os.Environ(), "KUBECONFIG="+testenv.Kubeconfig(GinkgoTB(), env.AsServiceAccount(managerNamespace, managerAccount)))
+	command.Args = append(command.Args, flags...)
+	return command
+}
 
 func createFromFiles(files ...string) {
 	GinkgoHelper()

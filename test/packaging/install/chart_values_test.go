@@ -73,14 +73,18 @@ var _ = Describe("The chart", func() {
 		Expect(cmp.Diff(withoutHelm(installerObjects(dist)), withoutHelm(render()))).To(BeEmpty())
 	})
 
-	It("has the objects of the kustomize components when they are on", func() {
+	DescribeTable("has the objects of the kustomize components when they are on", func(components, values string) {
 		overlay := GinkgoT().TempDir()
 		Expect(os.CopyFS(filepath.Join(overlay, "config"), os.DirFS(path("config")))).To(Succeed())
 		Expect(os.WriteFile(filepath.Join(overlay, "kustomization.yaml"),
-			[]byte("resources: [config/default]\ncomponents: [config/standby, config/prometheus]\n"), 0o600)).To(Succeed())
-		rendered := render("--set", allComponents+",image.repository=spawnery-operator,image.tag=latest")
+			[]byte("resources: [config/default]\ncomponents: ["+components+"]\n"), 0o600)).To(Succeed())
+		rendered := render("--set", values+",image.repository=spawnery-operator,image.tag=latest")
 		Expect(cmp.Diff(withoutHelm(kustomize(overlay)), withoutHelm(rendered))).To(BeEmpty())
-	})
+	},
+		Entry("with plain metrics", "config/standby, config/prometheus", allComponents),
+		Entry("with secure metrics", "config/metrics", secureMetrics),
+		Entry("with secure metrics and monitors", "config/standby, config/prometheus-secure", allComponents+","+secureMetrics),
+	)
 
 	It("moves every object into the namespace of the release", func() {
 		Expect(helm(templateArgs(chart(dist), "-n", "games", "--set", allComponents)...)).NotTo(ContainSubstring(systemNamespace))
@@ -138,6 +142,9 @@ var _ = Describe("The chart", func() {
 		Entry("namespaces without their bindings", "extraArgs={--watch-namespaces=games}", "Use the value watchNamespaces instead"),
 		Entry("a label of the selector", `podLabels.app\.kubernetes\.io/name=other`, "podLabels must not set app.kubernetes.io/name"),
 		Entry("monitors without metrics", "metrics.prometheusOperator.enabled=true", "Set metrics.enabled to true"),
+		Entry("a certificate without HTTPS", "metrics.certSecret=metrics-tls", "metrics.certSecret needs HTTPS"),
+		Entry("a TLS configuration without HTTPS", "metrics.prometheusOperator.tlsConfig.serverName=a", "tlsConfig needs HTTPS"),
+		Entry("HTTPS without its port and monitor", "extraArgs={--metrics-secure}", "Use the value metrics.secure instead"),
 	)
 
 	It("refuses to render from its sources", func() {

@@ -50,7 +50,8 @@ func uninstall() period {
 		Expect(listOLM(kind)).To(BeEmpty(), "remaining objects of kind %s", kind)
 	}
 	// The ClusterRoles for users remain, as do the CRDs that they refer to.
-	Eventually(operatorObjects).Should(ConsistOf("*v1.ClusterRole spawnery-editor", "*v1.ClusterRole spawnery-viewer"))
+	Eventually(operatorObjects).Should(ConsistOf(
+		"*v1.ClusterRole spawnery-editor", "*v1.ClusterRole spawnery-viewer", "*v1.ClusterRole spawnery-metrics-reader"))
 	return removal
 }
 
