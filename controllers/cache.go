@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -18,7 +19,7 @@ import (
 // thousands of unrelated pods and claims.
 func CacheOptions() cache.Options {
 	managed := cache.ByObject{Label: labels.SelectorFromSet(podspec.ManagedLabels())}
-	return cache.Options{ByObject: map[client.Object]cache.ByObject{
+	return cache.Options{NewInformer: kube.NewInformer, ByObject: map[client.Object]cache.ByObject{
 		&corev1.Node{}:                  {Transform: trimNode},
 		&corev1.Pod{}:                   managed,
 		&corev1.PersistentVolumeClaim{}: managed,
