@@ -58,6 +58,11 @@ test-olm: tools olm-tools kube-api-binaries ## Test installation and upgrade wit
 	@BIN=$(BIN) hack/binaries.sh $(OLM_OPERATORS)
 	@hack/run-tests.sh olm
 
+.PHONY: e2e-olm
+e2e-olm: tools olm-tools cluster-tool scorecard-image ## Test upgrades under players and the scorecard, with OLM on a real node (RUN=release, commit or sdk). It needs root.
+	@BIN=$(BIN) hack/binaries.sh $(OLM_OPERATORS) cpb grpc-health-probe
+	@BIN=$(BIN) RUN='$(RUN)' hack/e2e-olm.sh
+
 .PHONY: bundle-build
 bundle-build: ## Build the bundle's image with Docker, as BUNDLE_IMG.
 	@$(CONTAINER_TOOL) build -f bundle.Dockerfile -t $(BUNDLE_IMG) .

@@ -16,11 +16,12 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
+	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
 )
 
 const (
-	packageName = "spawnery-operator"
-	csvFile     = "manifests/spawnery-operator.clusterserviceversion.yaml"
+	packageName = olmtest.PackageName
+	csvFile     = olmtest.CSVFile
 )
 
 // bundle is the OLM bundle of one version of the operator.

@@ -9,7 +9,8 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	"sigs.k8s.io/yaml"
+
+	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
 )
 
 const (
@@ -41,15 +42,16 @@ func (c *catalogServer) publish(b bundle) {
 
 	// `opm serve` keeps running after this spec, so use the suite's tempDir and not the spec's.
 	dir := filepath.Join(tempDir, "catalog-"+b.version)
-	Expect(os.MkdirAll(filepath.Join(dir, packageName), 0o755)).To(Succeed())
-	Expect(os.WriteFile(filepath.Join(dir, packageName, "catalog.yaml"), renderCatalog(c.bundles), 0o644)).To(Succeed())
-	opm := filepath.Join(binDir, "opm")
-	output, err := exec.Command(opm, "validate", dir).CombinedOutput()
-	Expect(err).NotTo(HaveOccurred(), "validating the catalog: %s", output)
+	var content olmtest.Catalog
+	for _, published := range c.bundles {
+		content.Stable = append(content.Stable, olmtest.Entry{Image: published.image(), Dir: published.dir})
+	}
+	content.Write(GinkgoTB(), binDir, dir)
 
 	c.stop()
-	command := exec.Command(opm, "serve", dir, "--port", catalogPort, "--termination-log", "", "--pprof-addr", "")
+	command := exec.Command(filepath.Join(binDir, "opm"), "serve", dir, "--port", catalogPort, "--termination-log", "", "--pprof-addr", "")
 	command.Env = append(os.Environ(), "HOME="+logDir)
+	var err error
 	c.process, err = startProcess(command, c.netns, logFile("opm"))
 	Expect(err).NotTo(HaveOccurred())
 }
@@ -58,32 +60,4 @@ func (c *catalogServer) stop() {
 	if c.process != nil {
 		c.process.stop(stopGracePeriod)
 	}
-}
-
-// renderCatalog renders config/operatorhub/catalog-template.yaml with the given bundles in the
-// candidate and stable channels.
-func renderCatalog(bundles []bundle) []byte {
-	GinkgoHelper()
-	shipped, err := os.ReadFile(projectPath("config/operatorhub/catalog-template.yaml"))
-	Expect(err).NotTo(HaveOccurred())
-	var template map[string]any
-	Expect(yaml.Unmarshal(shipped, &template)).To(Succeed())
-
-	templateFile := filepath.Join(GinkgoTB().TempDir(), "template.yaml")
-	args := []string{templateFile}
-	var images []any
-	for _, b := range bundles {
-		images = append(images, map[string]any{"image": b.image()})
-		args = append(args, b.image()+"="+b.dir)
-	}
-	for _, channel := range []string{"candidate", "stable"} {
-		template[channel] = map[string]any{"bundles": images}
-	}
-	writeYAML(templateFile, template)
-
-	command := exec.Command(filepath.Join(binDir, "render-catalog"), args...)
-	command.Stderr = GinkgoWriter
-	rendered, err := command.Output()
-	Expect(err).NotTo(HaveOccurred(), "rendering the catalog")
-	return rendered
 }

@@ -20,6 +20,6 @@
 //     address instead of a pod.
 //   - A race in OLM is forced in every run: an InstallPlan recreates the roles of a deleted version.
 //
-// The pods of game servers and proxies stay Pending. The e2e tests cover what an upgrade does to
-// players.
+// The pods of game servers and proxies stay Pending. test/packaging/e2eolm covers what an upgrade
+// does to players.
 package olm

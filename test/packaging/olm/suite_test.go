@@ -5,9 +5,7 @@ package olm
 import (
 	"context"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
 	"testing"
 	"time"
 
@@ -18,6 +16,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/testing/suite"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
+	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
 )
 
 const (
@@ -69,7 +68,7 @@ var _ = BeforeSuite(func() {
 // BeforeAll: if a spec fails, the cleanup then prints the controllers' errors in that spec's
 // output.
 func startCluster() {
-	env = testenv.StartWith(GinkgoTB(), olmCRDDir())
+	env = testenv.StartWith(GinkgoTB(), olmtest.CRDDir(GinkgoTB()))
 	env.StartControllers(GinkgoTB(), "serviceaccount-controller", "deployment-controller", "replicaset-controller",
 		"job-controller", "garbage-collector-controller", "namespace-controller")
 
@@ -99,18 +98,6 @@ func newTestNetns() *netns {
 	Expect(err).NotTo(HaveOccurred())
 	DeferCleanup(ns.close)
 	return ns
-}
-
-// olmCRDDir returns the directory of OLM's CRDs, in the module version that tools/olm requires.
-func olmCRDDir() string {
-	GinkgoHelper()
-	command := exec.Command("go", "mod", "download", "-json", "github.com/operator-framework/api")
-	command.Dir = projectPath("tools/olm")
-	output, err := command.Output()
-	Expect(err).NotTo(HaveOccurred(), "downloading the module with OLM's CRDs")
-	match := regexp.MustCompile(`"Dir": "(.*)"`).FindSubmatch(output)
-	Expect(match).NotTo(BeNil(), "go mod download printed no directory: %s", output)
-	return filepath.Join(string(match[1]), "crds")
 }
 
 // projectPath returns the absolute path of a file in the repository.

@@ -15,6 +15,8 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
 )
 
 type period struct{ start, end time.Time }
@@ -26,8 +28,8 @@ func (p period) contains(at time.Time) bool { return at.After(p.start) && at.Bef
 func uninstall() period {
 	GinkgoHelper()
 	By("running the removal steps of the manual")
-	steps := manualSteps(removalHeading)
-	Expect(steps).To(HaveLen(3), "code blocks under %q", removalHeading)
+	steps := olmtest.ManualSteps(GinkgoTB(), olmtest.RemovalHeading)
+	Expect(steps).To(HaveLen(3), "code blocks under %q", olmtest.RemovalHeading)
 	stopInstalling, stopManager, deleteRoles := steps[0], steps[1], steps[2]
 
 	runStep(stopInstalling)

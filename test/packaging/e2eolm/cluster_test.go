@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package e2eolm
+
+import (
+	"context"
+	"os/exec"
+	"path/filepath"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	operatorsv1alpha1 "github.com/operator-framework/api/pkg/operators/v1alpha1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/clientcmd"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/test/e2e/framework"
+	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
+)
+
+// Arguments of kubectl.
+const (
+	inNetwork = "--namespace=" + framework.Namespace
+	inSystem  = "--namespace=" + framework.SystemNamespace
+)
+
+var timeoutArg = "--timeout=" + timeout.String()
+
+// The cluster of the running container.
+var (
+	cluster  *framework.Cluster
+	registry *imageRegistry
+	// olmReader reads OLM's objects in the operator's namespace.
+	olmReader client.Reader
+)
+
+// inCluster returns a path in the cluster's folder.
+func inCluster(elements ...string) string {
+	return inBin("e2e-olm", "cluster", filepath.Join(elements...))
+}
+
+// startCluster starts a new cluster with a registry and OLM. Call it in BeforeAll.
+func startCluster(ctx context.Context) {
+	GinkgoHelper()
+	By("starting a cluster")
+	cluster = nil
+	controlCluster(ctx, "down")
+	DeferCleanup(controlCluster, "down")
+	controlCluster(ctx, "up")
+
+	var err error
+	cluster, err = framework.Open(inCluster("kubeconfig"), inBin("kubectl"))
+	Expect(err).NotTo(HaveOccurred())
+	config, err := clientcmd.BuildConfigFromFlags("", inCluster("kubeconfig"))
+	Expect(err).NotTo(HaveOccurred())
+	scheme := runtime.NewScheme()
+	Expect(operatorsv1alpha1.AddToScheme(scheme)).To(Succeed())
+	olmClient, err := client.New(config, client.Options{Scheme: scheme})
+	Expect(err).NotTo(HaveOccurred())
+	olmReader = client.NewNamespacedClient(olmClient, framework.SystemNamespace)
+
+	registry = startRegistry(config.Host)
+	for name, image := range toolImages {
+		registry.push(ctx, name, image)
+	}
+
+	By("installing OLM")
+	kubectl(ctx, "apply", "--server-side", "-f", olmtest.CRDDir(GinkgoTB()))
+	kubectl(ctx, "wait", "--for=condition=Established", "crd", "--all", timeoutArg)
+	kubectl(ctx, "apply", "-f", "testdata/olm.yaml")
+	kubectl(ctx, "wait", "--for=condition=Available", "deployment", "--all", "--namespace=olm", timeoutArg)
+}
+
+func controlCluster(ctx context.Context, action string) {
+	GinkgoHelper()
+	run(exec.CommandContext(ctx, inBin("testcluster"), "-bin", *binDir, "-folder", inCluster(), action))
+}
+
+// kubectl runs kubectl, expects it to succeed and returns its output.
+func kubectl(ctx context.Context, args ...string) string {
+	GinkgoHelper()
+	out, err := cluster.Kubectl(ctx, "", args...)
+	Expect(err).NotTo(HaveOccurred())
+	return out
+}
+
+func printDiagnostics(ctx context.Context) {
+	for _, args := range [][]string{
+		{"get", "pods,minecraft", "--all-namespaces", "-o", "wide"},
+		{"get", "pods,jobs,csv,installplan", inSystem},
+		{"get", "subscription,catalogsource", inSystem, "-o", "jsonpath={range .items[*]}{.status}{'\\n'}{end}"},
+		{"get", "events", "--all-namespaces", "--field-selector=type=Warning"},
+		{"logs", "deployment/catalog-operator", "--namespace=olm", "--tail=20"},
+		{"logs", "deployment/" + framework.Manager, inSystem, "--tail=50"},
+		{"logs", "--selector=spawnery.cloud/role", inNetwork, "--all-containers", "--prefix", "--tail=15"},
+	} {
+		out, err := cluster.Kubectl(ctx, "", args...)
+		GinkgoWriter.Printf("--- kubectl %v\n%s\n", args, out)
+		if err != nil {
+			GinkgoWriter.Println(err)
+		}
+	}
+}

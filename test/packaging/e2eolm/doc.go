@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package e2eolm tests the operator under the Operator Lifecycle Manager (OLM) on a real node. Run
+// it as root with `make e2e-olm`.
+//
+// Each top-level container starts a new cluster with OLM's two operators as pods. The node pulls
+// the images of OLM, the catalogs, the bundles and the operator from a registry on the cluster's
+// own network. The game servers are the test double, and the players are bots. OLM's package
+// server, which only serves the console's list of operators, is not installed.
+//
+// Comments about other programs describe operator-framework/operator-lifecycle-manager v0.46.0 and
+// operator-framework/operator-sdk v1.42.3.
+package e2eolm

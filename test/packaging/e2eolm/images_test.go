@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package e2eolm
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/layout"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
+)
+
+const (
+	// testdata names these three images.
+	olmImage    = "spawnery.test/olm:dev"
+	opmImage    = "spawnery.test/opm:dev"
+	doubleImage = "spawnery.test/double:dev"
+	// shellImage unpacks archives for operator-sdk. `run bundle-upgrade` has no flag for it, so it
+	// has the repository and the tag of DefaultInitImage in the SDK's internal/olm/fbcutil.
+	shellImage = "spawnery.test/ubi9/ubi:9.8"
+
+	// configsLabel tells opm and operator-sdk where an image has its file-based catalog.
+	configsLabel = "operators.operatorframework.io.index.configs.v1"
+	configsPath  = "/configs"
+)
+
+// toolImages are the images that every cluster needs, by name.
+var toolImages map[string]v1.Image
+
+func buildToolImages(ctx context.Context) {
+	GinkgoHelper()
+	busybox, err := exec.LookPath("busybox")
+	Expect(err).NotTo(HaveOccurred())
+	withShell := func(programs ...string) v1.Image {
+		return buildImage(ctx, slices.Concat([]string{
+			"-link=/bin/sh=busybox", "-link=/bin/cat=busybox", "-link=/bin/cp=busybox", "-link=/bin/gzip=busybox",
+			"-link=/bin/tar=busybox", busybox + "=/bin/busybox",
+		}, programs)...)
+	}
+	toolImages = map[string]v1.Image{
+		olmImage:    withShell(inBin("olm-operator")+"=/bin/olm", inBin("catalog-operator")+"=/bin/catalog", inBin("cpb")+"=/bin/cpb"),
+		opmImage:    withShell(inBin("opm")+"=/bin/opm", inBin("grpc-health-probe")+"=/bin/grpc_health_probe"),
+		shellImage:  withShell(),
+		doubleImage: buildImage(ctx, "-entrypoint=/double", "-workdir=/data", inBin("e2e-olm", "double")+"=/double"),
+	}
+}
+
+// buildImage builds an image that does not run as root. The arguments are those of mkimage.
+func buildImage(ctx context.Context, args ...string) v1.Image {
+	GinkgoHelper()
+	archive := filepath.Join(newDir(), "image.tar")
+	run(newCommand(ctx, inBin("mkimage"), slices.Concat([]string{"-o", archive, "-t=spawnery.test/image:dev", "-user=1000:1000"}, args)...))
+	return readImage(ctx, archive)
+}
+
+// readImage reads an OCI archive that contains one image.
+func readImage(ctx context.Context, archive string) v1.Image {
+	GinkgoHelper()
+	dir := newDir()
+	run(newCommand(ctx, "tar", "--extract", "--file", archive, "--directory", dir))
+	index, err := layout.ImageIndexFromPath(dir)
+	Expect(err).NotTo(HaveOccurred())
+	manifest, err := index.IndexManifest()
+	Expect(err).NotTo(HaveOccurred())
+	Expect(manifest.Manifests).To(HaveLen(1), "images in %s", archive)
+	image, err := index.Image(manifest.Manifests[0].Digest)
+	Expect(err).NotTo(HaveOccurred())
+	return image
+}
+
+// configure returns a copy of an image with a changed configuration.
+func configure(image v1.Image, change func(*v1.Config)) v1.Image {
+	GinkgoHelper()
+	file, err := image.ConfigFile()
+	Expect(err).NotTo(HaveOccurred())
+	config := file.Config.DeepCopy()
+	change(config)
+	changed, err := mutate.Config(image, *config)
+	Expect(err).NotTo(HaveOccurred())
+	return changed
+}
+
+// byDigest returns the name of an image in a repository.
+func byDigest(repository string, image v1.Image) string {
+	GinkgoHelper()
+	digest, err := image.Digest()
+	Expect(err).NotTo(HaveOccurred())
+	return repository + "@" + digest.String()
+}
+
+// catalogImage returns an image that serves a catalog.
+func catalogImage(ctx context.Context, catalog olmtest.Catalog) v1.Image {
+	GinkgoHelper()
+	dir := newDir()
+	catalog.Write(GinkgoTB(), *binDir, dir)
+	return servingImage(ctx, dir)
+}
+
+// emptyCatalogImage returns a catalog image without bundles.
+func emptyCatalogImage(ctx context.Context) v1.Image {
+	GinkgoHelper()
+	dir := newDir()
+	Expect(os.WriteFile(filepath.Join(dir, "catalog.yaml"), nil, 0o644)).To(Succeed())
+	return servingImage(ctx, dir)
+}
+
+// servingImage adds the catalog in dir to opm's image.
+func servingImage(ctx context.Context, dir string) v1.Image {
+	GinkgoHelper()
+	layers, err := buildImage(ctx, dir+"="+configsPath).Layers()
+	Expect(err).NotTo(HaveOccurred())
+	image, err := mutate.AppendLayers(toolImages[opmImage], layers...)
+	Expect(err).NotTo(HaveOccurred())
+	return configure(image, func(config *v1.Config) {
+		config.Entrypoint = []string{"/bin/opm", "serve", configsPath}
+		config.Labels = map[string]string{configsLabel: configsPath}
+	})
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package e2eolm
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"reflect"
+)
+
+// storedObject is the part of an object that an upgrade must keep.
+type storedObject map[string]any
+
+// storedObjects reads the network's objects, by kind and name. It keeps only the names of the
+// status fields, because the manager may change their values.
+func storedObjects(ctx context.Context) (map[string]storedObject, error) {
+	out, err := cluster.Kubectl(ctx, "", "get", "networks,proxygroups,servergroups,servers,scaleboosts,pvc,services,secrets",
+		inNetwork, "--output=json")
+	if err != nil {
+		return nil, err
+	}
+	var list struct{ Items []storedObject }
+	if err := json.Unmarshal([]byte(out), &list); err != nil {
+		return nil, fmt.Errorf("parsing the objects: %w", err)
+	}
+	objects := map[string]storedObject{}
+	for _, object := range list.Items {
+		metadata := object["metadata"].(map[string]any)
+		delete(metadata, "resourceVersion")
+		status, _ := object["status"].(map[string]any)
+		for field := range status {
+			status[field] = "set"
+		}
+		objects[fmt.Sprintf("%s %s", object["kind"], metadata["name"])] = object
+	}
+	return objects, nil
+}
+
+// differences describes the objects and fields of before that after lacks or has changed. New
+// objects and fields are allowed.
+func differences(before, after map[string]storedObject) []string {
+	var found []string
+	for name, object := range before {
+		found = append(found, lostFields(name, map[string]any(object), map[string]any(after[name]))...)
+	}
+	return found
+}
+
+func lostFields(path string, before, after any) []string {
+	oldFields, wasMap := before.(map[string]any)
+	newFields, isMap := after.(map[string]any)
+	if !wasMap || !isMap {
+		if reflect.DeepEqual(before, after) {
+			return nil
+		}
+		return []string{fmt.Sprintf("%s was %v and is %v", path, before, after)}
+	}
+	var found []string
+	for name, value := range oldFields {
+		found = append(found, lostFields(path+"."+name, value, newFields[name])...)
+	}
+	return found
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package e2eolm
+
+import (
+	"strings"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	scorecard "github.com/operator-framework/api/pkg/apis/scorecard/v1alpha3"
+
+	"github.com/spawnery/spawnery-operator/test/e2e/framework"
+	"github.com/spawnery/spawnery-operator/test/scorecard/broken"
+)
+
+var _ = Describe("operator-sdk", Ordered, ContinueOnFailure, Label("sdk"), func() {
+	var old, current version
+
+	BeforeAll(func(ctx SpecContext) {
+		startCluster(ctx)
+		old, current = publishFirstRelease(ctx), publishWorkingTree(ctx)
+	})
+
+	It("installs release 0.1.0 with run bundle", func(ctx SpecContext) {
+		const index = "spawnery.test/index:empty"
+		registry.push(ctx, index, emptyCatalogImage(ctx))
+		// The namespace is not restricted, because the SDK's catalog pod does not meet that level.
+		kubectl(ctx, "create", "namespace", framework.SystemNamespace)
+		run(newCommand(ctx, inBin("operator-sdk"), "run", "bundle", registry.directName(old.Image),
+			"--index-image", registry.directName(index), inSystem, timeoutArg))
+		waitUntilInstalled(ctx, old)
+	})
+
+	It("upgrades it with run bundle-upgrade", func(ctx SpecContext) {
+		run(newCommand(ctx, inBin("operator-sdk"), "run", "bundle-upgrade", registry.directName(current.Image), inSystem, timeoutArg))
+		waitUntilInstalled(ctx, current)
+	})
+
+	Describe("scorecard", func() {
+		var config string
+
+		BeforeAll(func(ctx SpecContext) {
+			config = prepareScorecard(ctx, current.Dir)
+		})
+
+		It("passes every test in pods", func(ctx SpecContext) {
+			results, err := runScorecard(ctx, current.Dir, "--config", config)
+			var report strings.Builder
+			for _, result := range results {
+				report.WriteString("\n" + result.Name + ": " + string(result.State))
+			}
+			AddReportEntry("scorecard", report.String())
+			Expect(results).To(HaveEach(HaveField("State", scorecard.PassState)))
+			Expect(results).To(HaveLen(6+len(broken.Bundles)), "the built-in and the custom tests")
+			Expect(err).NotTo(HaveOccurred())
+		})
+
+		for _, defect := range broken.Bundles {
+			It("fails the test "+defect.Test+" for a broken bundle", func(ctx SpecContext) {
+				dir := copyDir(current.Dir)
+				Expect(defect.Break(dir)).To(Succeed())
+				results, err := runScorecard(ctx, dir, "--config", config, "--selector=test="+defect.Test)
+				Expect(results).To(ConsistOf(And(
+					HaveField("State", scorecard.FailState),
+					HaveField("Errors", ContainElement(ContainSubstring(defect.WantError))),
+				)))
+				Expect(err).To(HaveOccurred(), "the exit code")
+			})
+		}
+	})
+
+	It("serves protected metrics after the Subscription turns them on", func(ctx SpecContext) {
+		patchSpec(ctx, strings.TrimSpace(kubectl(ctx, "get", "subscription", inSystem, "--output=name")),
+			`{"config": {"env": [{"name": "METRICS_BIND_ADDRESS", "value": ":8443"}, {"name": "METRICS_SECURE", "value": "true"}]}}`)
+		kubectl(ctx, "create", "serviceaccount", "prometheus", inSystem)
+		token := strings.TrimSpace(kubectl(ctx, "create", "token", "prometheus", inSystem))
+		Eventually(ctx, scrapeManager).WithArguments("").Should(HavePrefix("401 "))
+		Eventually(ctx, scrapeManager).WithArguments(token).Should(HavePrefix("403 "))
+
+		kubectl(ctx, "create", "clusterrolebinding", "prometheus", "--clusterrole=spawnery-metrics-reader",
+			"--serviceaccount="+framework.SystemNamespace+":prometheus")
+		Eventually(ctx, scrapeManager).WithArguments(token).Should(And(HavePrefix("200 "), ContainSubstring("spawnery_")))
+	})
+})
