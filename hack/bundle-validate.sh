@@ -30,7 +30,8 @@ log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 for suite in "${suites[@]}"; do
 	status=0
-	"$bin/operator-sdk" bundle validate "$bundle" ${suite:+--select-optional "$suite"} >"$log" 2>&1 || status=$?
+	# Without a PATH, the multiarch suite finds no Docker and contacts no registry.
+	PATH=/nonexistent "$bin/operator-sdk" bundle validate "$bundle" ${suite:+--select-optional "$suite"} >"$log" 2>&1 || status=$?
 	findings=$(grep -E 'level=(warning|error|fatal)|^(WARN|ERRO|FATA)' "$log" | grep -vE "$expected" || true)
 	if ((status)) || [[ $findings ]]; then
 		printf '%-28s FAILED\n' "${suite:-default}" >&2
@@ -40,7 +41,7 @@ for suite in "${suites[@]}"; do
 		printf '%-28s ok\n' "${suite:-default}"
 	fi
 done
-if "$bin/validate-bundle" "$bundle" >"$log" 2>&1; then
+if PATH=/nonexistent "$bin/validate-bundle" "$bundle" >"$log" 2>&1; then
 	printf '%-28s ok\n' 'newest validators'
 else
 	printf '%-28s FAILED\n' 'newest validators' >&2
