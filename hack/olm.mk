@@ -84,8 +84,10 @@ catalog-push: ## Push CATALOG_IMG with Docker.
 named_version = [[ '$(origin VERSION)' = 'command line' ]] || { echo 'make $@ VERSION=x.y.z: say which version' >&2; exit 1; }
 
 .PHONY: release
-release: tools protoc olm-tools test-crd-upgrade ## Prepare the release VERSION=x.y.z in the working tree. It commits nothing.
+release: tools protoc olm-tools test-crd-upgrade ## Prepare the release VERSION=x.y.z in the working tree, after make e2e-olm. It commits nothing.
 	@$(named_version)
+	@go run ./hack/release check $(VERSION)
+	@$(MAKE) --no-print-directory e2e-olm RUN= VERSION=$$(cat VERSION)
 	@hack/debian-packages.sh default-jdk-headless
 	@env $(BUNDLE_SETTINGS) hack/release.sh $(VERSION)
 

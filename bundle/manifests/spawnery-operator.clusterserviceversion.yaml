@@ -257,11 +257,11 @@ metadata:
           }
         }
       ]
-    capabilities: Basic Install
+    capabilities: Seamless Upgrades
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.2.0
-    createdAt: "2026-12-26T08:58:47Z"
+    createdAt: "2026-12-26T09:11:44Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1004,7 +1004,7 @@ spec:
     A sidecar connects each server to the operator, so your server image runs
     unmodified. The operator never edits the specs that you write, so GitOps tools see
     no drift. It cannot list or watch Secrets. Servers and proxies keep running while
-    the operator is down. Problems and delays are reported as status conditions.
+    the operator is down or is upgraded. Problems and delays are reported as status conditions.
 
     To get started, install the operator and create a namespace for your network.
     Create a Network, a ProxyGroup and a ServerGroup in it. The examples form a

@@ -3,7 +3,7 @@ kind: ClusterServiceVersion
 metadata:
   annotations:
     alm-examples: '[]'
-    capabilities: Basic Install
+    capabilities: Seamless Upgrades
     categories: Networking
     certified: "false"
     containerImage: spawnery-operator
@@ -747,7 +747,7 @@ spec:
     A sidecar connects each server to the operator, so your server image runs
     unmodified. The operator never edits the specs that you write, so GitOps tools see
     no drift. It cannot list or watch Secrets. Servers and proxies keep running while
-    the operator is down. Problems and delays are reported as status conditions.
+    the operator is down or is upgraded. Problems and delays are reported as status conditions.
 
     To get started, install the operator and create a namespace for your network.
     Create a Network, a ProxyGroup and a ServerGroup in it. The examples form a

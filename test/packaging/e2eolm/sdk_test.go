@@ -79,6 +79,6 @@ var _ = Describe("operator-sdk", Ordered, ContinueOnFailure, Label("sdk"), func(
 
 		kubectl(ctx, "create", "clusterrolebinding", "prometheus", "--clusterrole=spawnery-metrics-reader",
 			"--serviceaccount="+framework.SystemNamespace+":prometheus")
-		Eventually(ctx, scrapeManager).WithArguments(token).Should(And(HavePrefix("200 "), ContainSubstring("spawnery_")))
+		Eventually(ctx, scrapeManager).WithArguments(token).Should(And(HavePrefix("200 "), ContainSubstring(`controller="servergroup"`)))
 	})
 })

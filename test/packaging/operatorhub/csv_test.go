@@ -20,8 +20,8 @@ import (
 func TestCatalogAnnotationsAreValid(t *testing.T) {
 	annotations := load(t).csv.Metadata.Annotations
 	patterns := map[string]string{
-		// Declare a higher capability level only when tests prove it.
-		"capabilities":   `^Basic Install$`,
+		// Declare a higher capability level only when tests prove it. test/packaging/e2eolm proves this one.
+		"capabilities":   `^Seamless Upgrades$`,
 		"categories":     `^(Networking|Application Runtime|Developer Tools)$`,
 		"certified":      `^false$`,
 		"containerImage": `^[a-z0-9.-]+(/[a-z0-9-]+)+@sha256:[0-9a-f]{64}$`,

@@ -1,4 +1,5 @@
-# A network that uses only the fields of release 0.1.0.
+# A network that uses only the fields of release 0.1.0. The old agents leave the whitelist on, which
+# is the default since Minecraft 26.3.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -52,6 +53,8 @@ spec:
     spareSlots: 1
   server:
     acceptEula: true
+    properties:
+      white-list: "false"
 ---
 apiVersion: spawnery.cloud/v1alpha1
 kind: ScaleBoost
@@ -79,3 +82,5 @@ spec:
     size: 16Mi
   server:
     acceptEula: true
+    properties:
+      white-list: "false"
