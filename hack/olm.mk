@@ -48,7 +48,7 @@ catalog: olm-tools ## Render the catalog of the stored bundles. bin/catalog also
 	@env $(BUNDLE_SETTINGS) hack/catalog.sh $(BIN)/catalog $(VERSION)
 
 .PHONY: operatorhub
-operatorhub: tools mkimage catalog ## Prepare the files of a pull request to OperatorHub, and check its rules.
+operatorhub: tools mkimage catalog ## Prepare a test copy of a pull request to OperatorHub, and check its rules.
 	@env $(BUNDLE_SETTINGS) hack/operatorhub.sh
 	@hack/run-tests.sh operatorhub
 

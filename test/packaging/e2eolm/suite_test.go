@@ -13,6 +13,7 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/spawnery/spawnery-operator/internal/testing/suite"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
@@ -36,6 +37,7 @@ var _ = BeforeSuite(func(ctx SpecContext) {
 	SetDefaultEventuallyTimeout(timeout)
 	SetDefaultEventuallyPollingInterval(250 * time.Millisecond)
 	SetDefaultConsistentlyPollingInterval(250 * time.Millisecond)
+	log.SetLogger(GinkgoLogr)
 	tempDir = GinkgoTB().TempDir()
 	buildToolImages(ctx)
 })
