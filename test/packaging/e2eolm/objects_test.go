@@ -7,6 +7,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 // storedObject is the part of an object that an upgrade must keep.
@@ -61,4 +64,23 @@ func lostFields(path string, before, after any) []string {
 		found = append(found, lostFields(path+"."+name, value, newFields[name])...)
 	}
 	return found
+}
+
+func TestDifferences(t *testing.T) {
+	before := map[string]storedObject{"hub": {"spec": map[string]any{"replicas": 1}}}
+	for name, test := range map[string]struct {
+		after storedObject
+		want  []string
+	}{
+		"a new field is allowed": {after: storedObject{"spec": map[string]any{"replicas": 1, "image": "paper"}}},
+		"a changed field":        {storedObject{"spec": map[string]any{"replicas": 2}}, []string{"hub.spec.replicas was 1 and is 2"}},
+		"a lost field":           {storedObject{"spec": map[string]any{}}, []string{"hub.spec.replicas was 1 and is <nil>"}},
+		"a lost object":          {nil, []string{"hub.spec was map[replicas:1] and is <nil>"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if diff := cmp.Diff(test.want, differences(before, map[string]storedObject{"hub": test.after})); diff != "" {
+				t.Errorf("differences (-want +got):\n%s", diff)
+			}
+		})
+	}
 }
