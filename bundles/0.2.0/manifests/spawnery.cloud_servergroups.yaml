@@ -1,0 +1,1793 @@
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    controller-gen.kubebuilder.io/version: v0.23.0
+  name: servergroups.spawnery.cloud
+spec:
+  group: spawnery.cloud
+  names:
+    categories:
+    - minecraft
+    kind: ServerGroup
+    listKind: ServerGroupList
+    plural: servergroups
+    shortNames:
+    - mcgroup
+    singular: servergroup
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.type
+      name: Type
+      type: string
+    - jsonPath: .status.phase
+      name: Phase
+      type: string
+    - jsonPath: .status.readyReplicas
+      name: Ready
+      type: integer
+    - jsonPath: .status.replicas
+      name: Replicas
+      type: integer
+    - jsonPath: .status.onlinePlayers
+      name: Players
+      type: integer
+    - jsonPath: .status.freeSlots
+      name: Free Slots
+      type: integer
+    - jsonPath: .status.boostedReplicas
+      name: Boosted
+      type: integer
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: |-
+          ServerGroup runs a set of identical Minecraft servers, such as lobbies, minigame servers or
+          numbered survival worlds.
+        properties:
+          apiVersion:
+            description: |-
+              APIVersion defines the versioned schema of this representation of an object.
+              Servers should convert recognized schemas to the latest internal value, and
+              may reject unrecognized values.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            type: string
+          kind:
+            description: |-
+              Kind is a string value representing the REST resource this object represents.
+              Servers may infer this from the endpoint the client submits requests to.
+              Cannot be updated.
+              In CamelCase.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            type: string
+          metadata:
+            properties:
+              generateName:
+                description: See the standard object metadata of Kubernetes.
+                maxLength: 253
+                type: string
+              name:
+                description: See the standard object metadata of Kubernetes.
+                maxLength: 253
+                type: string
+            type: object
+          spec:
+            description: |-
+              spec is the desired state of the ServerGroup. Changing image, maxPlayers, server,
+              configOverlay, ports, env, mounts, resources, agentResources, scheduling or
+              terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows the settings
+              in update. A Persistent group drains and recreates one server at a time, and keeps each
+              server's claim. All other fields apply to running servers.
+            properties:
+              agentResources:
+                description: |-
+                  agentResources are the compute resources of the agent and of the operator's init containers.
+                  Set them for a CPU quota or for the QoS class Guaranteed. A memory limit must be at least
+                  128Mi. A change replaces the servers. Defaults to the Network's defaults.agentResources.
+                properties:
+                  claims:
+                    description: |-
+                      Claims lists the names of resources, defined in spec.resourceClaims,
+                      that are used by this container.
+
+                      This field depends on the
+                      DynamicResourceAllocation feature gate.
+
+                      This field is immutable. It can only be set for containers.
+                    items:
+                      description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                      properties:
+                        name:
+                          description: |-
+                            Name must match the name of one entry in pod.spec.resourceClaims of
+                            the Pod where this field is used. It makes that resource available
+                            inside a container.
+                          type: string
+                        request:
+                          description: |-
+                            Request is the name chosen for a request in the referenced claim.
+                            If empty, everything from the claim is made available, otherwise
+                            only the result of this request.
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                  limits:
+                    additionalProperties:
+                      anyOf:
+                      - type: integer
+                      - type: string
+                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      x-kubernetes-int-or-string: true
+                    description: |-
+                      Limits describes the maximum amount of compute resources allowed.
+                      More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                    type: object
+                  requests:
+                    additionalProperties:
+                      anyOf:
+                      - type: integer
+                      - type: string
+                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      x-kubernetes-int-or-string: true
+                    description: |-
+                      Requests describes the minimum amount of compute resources required.
+                      If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
+                      otherwise to an implementation-defined value. Requests cannot exceed Limits.
+                      More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                    type: object
+                type: object
+                x-kubernetes-validations:
+                - message: 'claims are not allowed: the operator''s containers use
+                    no devices'
+                  rule: '!has(self.claims)'
+                - message: limits.memory must be at least 128Mi
+                  rule: '!has(self.limits) || !(''memory'' in self.limits) || quantity(string(self.limits[''memory''])).compareTo(quantity(''128Mi''))
+                    >= 0'
+              configOverlay:
+                description: |-
+                  configOverlay applies files from ConfigMaps to the data directory before the game starts.
+                  Later entries are applied on top of earlier entries. The files may contain
+                  ${SPAWNERY_SERVER}, ${SPAWNERY_GROUP}, ${SPAWNERY_ORDINAL}, and ${env:NAME} for variables in
+                  server.overlayEnv. Write $${ for a literal ${. Keys that the operator manages are rejected.
+                  Edits to a ConfigMap apply only to servers that start later.
+                items:
+                  description: ConfigOverlay applies files from a ConfigMap to the
+                    server's data directory.
+                  properties:
+                    configMap:
+                      description: configMap names the ConfigMap that holds the files.
+                        Servers do not start while it is missing.
+                      properties:
+                        name:
+                          description: name is the name of an object in the same namespace.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    items:
+                      description: items lists the files to apply.
+                      items:
+                        description: ConfigOverlayItem maps a ConfigMap key to a file
+                          in the data directory.
+                        properties:
+                          key:
+                            description: |-
+                              key is the ConfigMap key that holds the file's content. Servers do not start while it is
+                              missing.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[-._a-zA-Z0-9]+$
+                            type: string
+                          path:
+                            description: |-
+                              path is the file's path relative to the data directory, such as plugins/Greeter/config.yml.
+                              Files that end in .properties, .yml, .yaml, .toml or .json are merged key by key, and lists
+                              in them are replaced. All other files are replaced completely.
+                            maxLength: 255
+                            minLength: 1
+                            pattern: ^[^/]+(/[^/]+)*$
+                            type: string
+                            x-kubernetes-validations:
+                            - message: path must not contain . or .. as a part
+                              rule: '!self.split(''/'').exists(part, part == ''..''
+                                || part == ''.'')'
+                            - message: 'eula.txt belongs to the operator: use server.acceptEula'
+                              rule: self != 'eula.txt'
+                            - message: names with .spawnery- belong to the operator
+                              rule: '!self.contains(''.spawnery-'')'
+                          unknownKeys:
+                            default: Refuse
+                            description: |-
+                              unknownKeys selects how to handle unknown keys in server.properties, config/paper-global.yml
+                              and config/FabricProxy-Lite.toml. With Refuse, a key that looks like a typo stops the server
+                              from starting, and other unknown keys are written with a warning in the pod's log. Allow
+                              writes all keys. Defaults to Refuse.
+                            enum:
+                            - Refuse
+                            - Allow
+                            type: string
+                        required:
+                        - key
+                        - path
+                        type: object
+                      maxItems: 64
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
+                  required:
+                  - configMap
+                  - items
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
+              displayName:
+                description: displayName is the name of the group that players see.
+                  Defaults to metadata.name.
+                maxLength: 64
+                minLength: 1
+                type: string
+              drain:
+                default:
+                  timeoutSeconds: 60
+                description: drain limits how long a server waits for its players
+                  to be moved before it is deleted.
+                minProperties: 1
+                properties:
+                  timeoutSeconds:
+                    default: 60
+                    description: |-
+                      timeoutSeconds is the number of seconds for which the operator tries to move players off a
+                      draining server. The server then stops, which disconnects the remaining players. A change
+                      also applies to running servers. Defaults to 60.
+                    format: int32
+                    maximum: 604800
+                    minimum: 1
+                    type: integer
+                type: object
+              enforcePlayableSlots:
+                default: false
+                description: |-
+                  enforcePlayableSlots refuses logins to a server whose playable seats are taken, even if the
+                  player requests that server by name. Players with the permission spawnery.join.full.<group>
+                  may still join, up to maxPlayers, and do not count towards this limit. A change applies to
+                  running servers and kicks no players. Defaults to false.
+                type: boolean
+              env:
+                description: |-
+                  env lists environment variables for the game container. Names that start with SPAWNERY_ and
+                  other variables that the operator sets are rejected.
+                items:
+                  description: EnvVar is an environment variable of the game container.
+                  properties:
+                    name:
+                      description: |-
+                        name is the name of the variable. The names of variables that the operator sets are rejected.
+                        The error then names the field to use instead.
+                      maxLength: 128
+                      minLength: 1
+                      pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
+                      type: string
+                    value:
+                      description: value is the value of the variable. Defaults to
+                        the empty string.
+                      maxLength: 4096
+                      minLength: 0
+                      type: string
+                    valueFrom:
+                      description: |-
+                        valueFrom reads the value from a Secret or a ConfigMap when the pod starts. Later changes to
+                        that object do not affect running servers.
+                      properties:
+                        configMapKeyRef:
+                          description: configMapKeyRef selects a key of a ConfigMap.
+                          properties:
+                            key:
+                              description: key is the key to select. The pod does
+                                not start if the key is missing.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                            name:
+                              description: name is the name of a Secret or ConfigMap
+                                in the same namespace.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                          required:
+                          - key
+                          - name
+                          type: object
+                        secretKeyRef:
+                          description: secretKeyRef selects a key of a Secret.
+                          properties:
+                            key:
+                              description: key is the key to select. The pod does
+                                not start if the key is missing.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                            name:
+                              description: name is the name of a Secret or ConfigMap
+                                in the same namespace.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                          required:
+                          - key
+                          - name
+                          type: object
+                      type: object
+                      x-kubernetes-validations:
+                      - message: exactly one of secretKeyRef and configMapKeyRef is
+                          required
+                        rule: has(self.secretKeyRef) != has(self.configMapKeyRef)
+                  required:
+                  - name
+                  type: object
+                  x-kubernetes-validations:
+                  - message: names beginning SPAWNERY_ belong to the operator
+                    rule: '!self.name.startsWith(''SPAWNERY_'')'
+                  - message: 'names beginning MANAGEMENT_SERVER_ belong to the operator:
+                      its agent uses the management protocol; spec.server.managementServer
+                      turns it off'
+                    rule: '!self.name.startsWith(''MANAGEMENT_SERVER_'')'
+                  - messageExpression: 'self.name + '' is not yours to set: '' + {''EULA'':
+                      ''use server.acceptEula'', ''SERVER_PORT'': ''use server.port'',
+                      ''SERVER_IP'': ''a server listens on every address of its pod'',
+                      ''ONLINE_MODE'': ''use onlineMode of the Network'', ''MAX_PLAYERS'':
+                      ''use maxPlayers'', ''ENABLE_STATUS'': ''the agent asks for
+                      the status'', ''STOP_DURATION'': ''use terminationGracePeriodSeconds'',
+                      ''ENABLE_AUTOPAUSE'': ''use scaling'', ''ENABLE_AUTOSTOP'':
+                      ''use scaling'', ''PREVENT_PROXY_CONNECTIONS'': ''players come
+                      through proxies'', ''ACCEPTS_TRANSFERS'': ''players come through
+                      proxies'', ''NETWORK_COMPRESSION_THRESHOLD'': ''proxies and
+                      servers share one'', ''PAPER_VELOCITY_SECRET'': ''use forwardingSecretRef
+                      of the Network''}[self.name]'
+                    rule: '!(self.name in [''EULA'', ''SERVER_PORT'', ''SERVER_IP'',
+                      ''ONLINE_MODE'', ''MAX_PLAYERS'', ''ENABLE_STATUS'', ''STOP_DURATION'',
+                      ''ENABLE_AUTOPAUSE'', ''ENABLE_AUTOSTOP'', ''PREVENT_PROXY_CONNECTIONS'',
+                      ''ACCEPTS_TRANSFERS'', ''NETWORK_COMPRESSION_THRESHOLD'', ''PAPER_VELOCITY_SECRET''])'
+                  - message: value and valueFrom exclude each other
+                    rule: '!(has(self.value) && has(self.valueFrom))'
+                maxItems: 64
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
+              failedRetentionSeconds:
+                default: 3600
+                description: |-
+                  failedRetentionSeconds is the number of seconds for which a failed server is kept for
+                  diagnosis. In a Persistent group, the server is not replaced during this time. Defaults to
+                  3600.
+                format: int32
+                maximum: 604800
+                minimum: 0
+                type: integer
+              image:
+                description: image is the container image of the Minecraft server.
+                maxLength: 512
+                minLength: 1
+                type: string
+              joinPermission:
+                description: |-
+                  joinPermission restricts which players may join this group, whether a proxy picks the server
+                  or the player is sent there by name. The proxies check it against the Network's permissions
+                  at each join. A change needs no restart and does not affect players who have already joined.
+                  If unset, all players may join.
+                properties:
+                  mode:
+                    description: |-
+                      mode is Required or DenyOnly. Required admits only players who are granted the permission.
+                      DenyOnly admits all players except those who are denied it. In offline mode, a grant applies
+                      only if its permission group sets trustOfflineNames.
+                    enum:
+                    - Required
+                    - DenyOnly
+                    type: string
+                  node:
+                    description: node is the permission node to check. Defaults to
+                      spawnery.join.<group>.
+                    maxLength: 128
+                    minLength: 1
+                    pattern: ^[a-z0-9_-]+(\.[a-z0-9_-]+)*$
+                    type: string
+                required:
+                - mode
+                type: object
+              maxPlayers:
+                description: maxPlayers is the maximum number of players on each server.
+                format: int32
+                maximum: 100000
+                minimum: 1
+                type: integer
+              mounts:
+                description: mounts lists Secrets and ConfigMaps to mount read-only
+                  in the game container.
+                items:
+                  description: Mount mounts a Secret or a ConfigMap read-only in the
+                    game container.
+                  properties:
+                    configMap:
+                      description: configMap names the ConfigMap to mount.
+                      properties:
+                        name:
+                          description: name is the name of an object in the same namespace.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    mountPath:
+                      description: |-
+                        mountPath is the absolute path of the mount in the container. It must not be the server's
+                        data directory or a parent of it.
+                      maxLength: 255
+                      minLength: 2
+                      pattern: ^(/[^/:]+)+$
+                      type: string
+                    secret:
+                      description: secret names the Secret to mount.
+                      properties:
+                        name:
+                          description: name is the name of an object in the same namespace.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    subPath:
+                      description: |-
+                        subPath selects a single key to mount as a file at mountPath. Running servers do not see
+                        later changes to that key. If unset, mountPath is a directory with one file for each key.
+                      maxLength: 253
+                      minLength: 1
+                      pattern: ^[-._a-zA-Z0-9]+$
+                      type: string
+                  required:
+                  - mountPath
+                  type: object
+                  x-kubernetes-validations:
+                  - message: exactly one of secret and configMap is required
+                    rule: has(self.secret) != has(self.configMap)
+                  - message: /spawnery and everything below it belongs to the operator
+                    rule: self.mountPath != '/spawnery' && !self.mountPath.startsWith('/spawnery/')
+                  - message: mountPath must not contain . or .. as a part
+                    rule: '!self.mountPath.split(''/'').exists(part, part == ''..''
+                      || part == ''.'')'
+                maxItems: 32
+                type: array
+                x-kubernetes-list-map-keys:
+                - mountPath
+                x-kubernetes-list-type: map
+              networkRef:
+                description: networkRef names the Network that this group belongs
+                  to. It is immutable.
+                properties:
+                  name:
+                    description: name is the name of a Network in the same namespace.
+                    maxLength: 40
+                    minLength: 1
+                    type: string
+                required:
+                - name
+                type: object
+                x-kubernetes-validations:
+                - message: networkRef is immutable
+                  rule: self == oldSelf
+              playableSlots:
+                description: |-
+                  playableSlots is the number of seats per server that count as capacity. The remaining seats
+                  up to maxPlayers are for spectators. A plugin can override the value for its server. Defaults
+                  to maxPlayers.
+                format: int32
+                maximum: 100000
+                minimum: 1
+                type: integer
+              ports:
+                description: |-
+                  ports lists additional ports of the game container, for example for voice chat, votes, web
+                  maps or metrics. The group's NetworkPolicy allows traffic to them. The operator creates no
+                  Service for them.
+                items:
+                  description: ServerPort is an additional port of the game container.
+                  properties:
+                    from:
+                      default: Cluster
+                      description: |-
+                        from selects the clients that the NetworkPolicy allows on this port. Cluster allows all pods
+                        in the cluster, and Anywhere allows any address. A change restarts no pods. Defaults to
+                        Cluster.
+                      enum:
+                      - Cluster
+                      - Anywhere
+                      type: string
+                    name:
+                      description: name is the name of the container port. Other objects,
+                        such as a Service, can refer to it.
+                      maxLength: 15
+                      minLength: 1
+                      type: string
+                      x-kubernetes-validations:
+                      - message: name of a port has lower case letters, digits and
+                          single dashes between them, and at least one letter
+                        rule: self.matches('^[a-z0-9]+(-[a-z0-9]+)*$') && self.matches('[a-z]')
+                      - message: the names minecraft and agent belong to the operator
+                        rule: '!(self in [''minecraft'', ''agent''])'
+                    port:
+                      description: port is the port number.
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    protocol:
+                      default: TCP
+                      description: protocol is TCP or UDP. Defaults to TCP.
+                      enum:
+                      - TCP
+                      - UDP
+                      type: string
+                  required:
+                  - name
+                  - port
+                  type: object
+                  x-kubernetes-validations:
+                  - message: ports 9357, 9358, 25585 and 25586 belong to the operator's
+                      agent
+                    rule: self.protocol != 'TCP' || !(self.port in [9357, 9358, 25585,
+                      25586])
+                maxItems: 16
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
+                x-kubernetes-validations:
+                - message: every port is given once with the same protocol
+                  rule: self.all(one, self.exists_one(other, other.port == one.port
+                    && other.protocol == one.protocol))
+              replicas:
+                description: |-
+                  replicas is the number of servers. It is required for a Persistent group and not allowed for
+                  an Ephemeral group. Lowering it drains and deletes the servers with the highest ordinals,
+                  even if they have players. Their claims are kept.
+                format: int32
+                maximum: 1000
+                minimum: 0
+                type: integer
+              resources:
+                description: |-
+                  resources are the compute resources of the game container. Defaults to the Network's
+                  defaults.resources.
+                properties:
+                  claims:
+                    items:
+                      properties:
+                        name:
+                          type: string
+                        request:
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                  limits:
+                    additionalProperties:
+                      anyOf:
+                      - type: integer
+                      - type: string
+                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      x-kubernetes-int-or-string: true
+                    type: object
+                  requests:
+                    additionalProperties:
+                      anyOf:
+                      - type: integer
+                      - type: string
+                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      x-kubernetes-int-or-string: true
+                    type: object
+                type: object
+              scaling:
+                description: |-
+                  scaling configures autoscaling. It is required for an Ephemeral group and not allowed for a
+                  Persistent group.
+                properties:
+                  consolidation:
+                    default: Disabled
+                    description: |-
+                      consolidation lets the group shrink even when every server has players. With Enabled, the
+                      group retires the emptiest server if its players would fit on the other servers with
+                      spareSlots still free. This must be true for scaleDownStabilizationSeconds before each
+                      retirement. The players stay until they leave. Defaults to Disabled.
+                    enum:
+                    - Disabled
+                    - Enabled
+                    type: string
+                  maxReplicas:
+                    description: |-
+                      maxReplicas is the maximum number of servers. Player demand, boosts and rollouts never exceed
+                      it. Retiring and draining servers are not counted.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
+                  minReplicas:
+                    description: |-
+                      minReplicas is the minimum number of servers, even when no players are online. Active Add
+                      boosts raise it, and an Exact boost overrides it.
+                    format: int32
+                    maximum: 1000
+                    minimum: 0
+                    type: integer
+                  scaleDownStabilizationSeconds:
+                    default: 300
+                    description: |-
+                      scaleDownStabilizationSeconds is the number of seconds for which a server must be empty
+                      before a scale-down may delete it. Defaults to 300.
+                    format: int32
+                    maximum: 604800
+                    minimum: 0
+                    type: integer
+                  spareSlots:
+                    description: |-
+                      spareSlots is the number of free seats that the group keeps available. The group adds servers
+                      when it has fewer free seats. Set it to the number of players who may join before a new
+                      server is ready.
+                    format: int32
+                    maximum: 1000000
+                    minimum: 0
+                    type: integer
+                required:
+                - maxReplicas
+                - minReplicas
+                - spareSlots
+                type: object
+                x-kubernetes-validations:
+                - message: minReplicas must not exceed maxReplicas
+                  rule: self.minReplicas <= self.maxReplicas
+              scheduling:
+                description: |-
+                  scheduling constrains the nodes on which the servers run. Defaults to the Network's
+                  defaults.scheduling.
+                properties:
+                  affinity:
+                    description: affinity holds the node affinity, pod affinity and
+                      pod anti-affinity rules of the pods.
+                    properties:
+                      nodeAffinity:
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                preference:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    matchFields:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                weight:
+                                  format: int32
+                                  type: integer
+                              required:
+                              - preference
+                              - weight
+                              type: object
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            properties:
+                              nodeSelectorTerms:
+                                items:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    matchFields:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                type: array
+                                x-kubernetes-list-type: atomic
+                            required:
+                            - nodeSelectorTerms
+                            type: object
+                            x-kubernetes-map-type: atomic
+                        type: object
+                      podAffinity:
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                podAffinityTerm:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    matchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    namespaces:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    topologyKey:
+                                      type: string
+                                  required:
+                                  - topologyKey
+                                  type: object
+                                weight:
+                                  format: int32
+                                  type: integer
+                              required:
+                              - podAffinityTerm
+                              - weight
+                              type: object
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                labelSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: string
+                                      type: object
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                matchLabelKeys:
+                                  items:
+                                    type: string
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                mismatchLabelKeys:
+                                  items:
+                                    type: string
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                namespaceSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: string
+                                      type: object
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                namespaces:
+                                  items:
+                                    type: string
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                topologyKey:
+                                  type: string
+                              required:
+                              - topologyKey
+                              type: object
+                            type: array
+                            x-kubernetes-list-type: atomic
+                        type: object
+                      podAntiAffinity:
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                podAffinityTerm:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    matchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                      x-kubernetes-map-type: atomic
+                                    namespaces:
+                                      items:
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    topologyKey:
+                                      type: string
+                                  required:
+                                  - topologyKey
+                                  type: object
+                                weight:
+                                  format: int32
+                                  type: integer
+                              required:
+                              - podAffinityTerm
+                              - weight
+                              type: object
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                labelSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: string
+                                      type: object
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                matchLabelKeys:
+                                  items:
+                                    type: string
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                mismatchLabelKeys:
+                                  items:
+                                    type: string
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                namespaceSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: string
+                                      type: object
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                namespaces:
+                                  items:
+                                    type: string
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                topologyKey:
+                                  type: string
+                              required:
+                              - topologyKey
+                              type: object
+                            type: array
+                            x-kubernetes-list-type: atomic
+                        type: object
+                    type: object
+                  nodeSelector:
+                    additionalProperties:
+                      type: string
+                    description: nodeSelector lists the labels that a node must have
+                      to run the pods.
+                    maxProperties: 32
+                    type: object
+                  priorityClassName:
+                    description: |-
+                      priorityClassName is the name of the pods' PriorityClass. If unset, the cluster's default
+                      applies.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  tolerations:
+                    description: tolerations lists the node taints that the pods tolerate.
+                    items:
+                      properties:
+                        effect:
+                          type: string
+                        key:
+                          type: string
+                        operator:
+                          type: string
+                        tolerationSeconds:
+                          format: int64
+                          type: integer
+                        value:
+                          type: string
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  topologySpreadConstraints:
+                    description: topologySpreadConstraints control how the pods are
+                      spread across zones or nodes.
+                    items:
+                      properties:
+                        labelSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        matchLabelKeys:
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        maxSkew:
+                          format: int32
+                          type: integer
+                        minDomains:
+                          format: int32
+                          type: integer
+                        nodeAffinityPolicy:
+                          type: string
+                        nodeTaintsPolicy:
+                          type: string
+                        topologyKey:
+                          type: string
+                        whenUnsatisfiable:
+                          type: string
+                      required:
+                      - maxSkew
+                      - topologyKey
+                      - whenUnsatisfiable
+                      type: object
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
+              server:
+                default:
+                  flavor: Paper
+                description: server configures the Minecraft server in the game container.
+                minProperties: 1
+                properties:
+                  acceptEula:
+                    default: false
+                    description: |-
+                      acceptEula accepts the Minecraft End User License Agreement (https://aka.ms/MinecraftEULA) on
+                      your behalf. If it is false, the server starts only if its image accepts the agreement.
+                      Defaults to false.
+                    type: boolean
+                  dataDir:
+                    default: /data
+                    description: |-
+                      dataDir is the absolute path of the game's working directory, which holds the world. Defaults
+                      to /data.
+                    maxLength: 255
+                    minLength: 2
+                    pattern: ^(/[^/:]+)+$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: /spawnery and everything below it belongs to the operator
+                      rule: self != '/spawnery' && !self.startsWith('/spawnery/')
+                    - message: dataDir must not contain . or .. as a part
+                      rule: '!self.split(''/'').exists(part, part == ''..'' || part
+                        == ''.'')'
+                  flavor:
+                    default: Paper
+                    description: |-
+                      flavor is the kind of server software: Paper, Vanilla, Fabric or Custom. It selects the
+                      configuration files that the agent prepares. Paper includes forks such as Purpur and Folia.
+                      Fabric requires the mod FabricProxy-Lite. Custom prepares only server.properties, and is for
+                      Forge, NeoForge and other servers whose forwarding you configure yourself. Defaults to Paper.
+                    enum:
+                    - Paper
+                    - Vanilla
+                    - Fabric
+                    - Custom
+                    type: string
+                  forwarding:
+                    default: Velocity
+                    description: |-
+                      forwarding selects how the server learns a player's identity. With Velocity, the proxy sends
+                      a signed identity. With None, the server accepts any player name. The flavor Vanilla requires
+                      None. Defaults to Velocity.
+                    enum:
+                    - Velocity
+                    - None
+                    type: string
+                  managementServer:
+                    description: |-
+                      managementServer is Enabled or Disabled. With Enabled, the agent uses the management server
+                      of Minecraft 1.21.9 and later to count players, save the world and stop the game. With
+                      Disabled, it counts players with the server list ping, and the game must save and stop on
+                      SIGTERM. Use Disabled for Folia. A change replaces the servers. Defaults to Enabled.
+                    enum:
+                    - Enabled
+                    - Disabled
+                    type: string
+                  overlayEnv:
+                    description: |-
+                      overlayEnv names the variables from env that configOverlay files may refer to as ${env:NAME}.
+                      If a listed variable refers to another variable with $(NAME), list that variable too.
+                    items:
+                      maxLength: 128
+                      minLength: 1
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: set
+                  port:
+                    default: 25565
+                    description: port is the port that the game listens on. Defaults
+                      to 25565.
+                    format: int32
+                    maximum: 65535
+                    minimum: 1
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: ports 9357 and 9358 belong to the operator's agent
+                      rule: self != 9357 && self != 9358
+                  properties:
+                    additionalProperties:
+                      type: string
+                    description: properties are merged into server.properties. Keys
+                      that the operator manages are rejected.
+                    maxProperties: 64
+                    type: object
+                    x-kubernetes-validations:
+                    - message: a property has a key of at most 64 and a value of at
+                        most 1024 characters
+                      rule: self.all(key, key.size() <= 64 && self[key].size() <=
+                        1024)
+                    - message: server-port, server-ip, online-mode, max-players, enable-status,
+                        prevent-proxy-connections, accepts-transfers, network-compression-threshold
+                        and management-server-* belong to the operator
+                      rule: self.all(key, !(key in ['server-port', 'server-ip', 'online-mode',
+                        'max-players', 'enable-status', 'prevent-proxy-connections',
+                        'accepts-transfers', 'network-compression-threshold']) &&
+                        !key.startsWith('management-server-'))
+                  template:
+                    description: |-
+                      template lists layers of files, such as plugins and maps, to copy into the data directory
+                      before the game's configuration is written. If several layers contain the same file, the last
+                      layer takes precedence. A change replaces the servers.
+                    items:
+                      description: TemplateLayer is a directory tree that is copied
+                        into the data directory before a server starts.
+                      properties:
+                        fromGameImage:
+                          description: |-
+                            fromGameImage is the absolute path of a directory in the game image to copy. It may be a path
+                            that the data volume hides at runtime. The image does not need a shell or other tools.
+                          maxLength: 255
+                          minLength: 2
+                          pattern: ^(/[^/]+)+$
+                          type: string
+                          x-kubernetes-validations:
+                          - message: fromGameImage must not contain . or .. as a part
+                            rule: '!self.split(''/'').exists(part, part == ''..''
+                              || part == ''.'')'
+                          - message: /proc, /sys, /dev and /spawnery are no part of
+                              the game's image
+                            rule: '!self.matches(''^/(proc|sys|dev|spawnery)(/|$)'')'
+                        image:
+                          description: |-
+                            image is a container image that holds the files. It does not need to contain a program. It
+                            must be referenced by digest, so that all servers get the same files. It is pulled with the
+                            same pull secrets as the game image. The control plane and the nodes must run Kubernetes 1.35
+                            or later.
+                          maxLength: 512
+                          minLength: 1
+                          type: string
+                          x-kubernetes-validations:
+                          - message: image of a layer must be named by its digest,
+                              as in registry.example.org/plugins@sha256:<64 digits>
+                            rule: self.matches('^[^@ ]+@sha256:[a-f0-9]{64}$')
+                        mode:
+                          description: |-
+                            mode selects how to handle each file that already exists. IfMissing keeps the file, so that
+                            edits survive a restart. Always overwrites it. Neither mode deletes files. Defaults to
+                            IfMissing in a Persistent group and to Always in an Ephemeral group.
+                          enum:
+                          - IfMissing
+                          - Always
+                          type: string
+                        path:
+                          description: |-
+                            path is the absolute path of the directory to copy from the image or claim. Defaults to the
+                            root directory.
+                          maxLength: 255
+                          minLength: 2
+                          pattern: ^(/[^/]+)+$
+                          type: string
+                          x-kubernetes-validations:
+                          - message: path must not contain . or .. as a part
+                            rule: '!self.split(''/'').exists(part, part == ''..''
+                              || part == ''.'')'
+                        persistentVolumeClaim:
+                          description: |-
+                            persistentVolumeClaim names a claim in the same namespace that holds the files. It is mounted
+                            read-only, and must be mountable on every node that runs the group. It must not be one of the
+                            group's world claims.
+                          properties:
+                            name:
+                              description: name is the name of an object in the same
+                                namespace.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                          required:
+                          - name
+                          type: object
+                      type: object
+                      x-kubernetes-validations:
+                      - message: path is only allowed with image and persistentVolumeClaim;
+                          fromGameImage is a path itself
+                        rule: '!has(self.path) || !has(self.fromGameImage)'
+                      - message: exactly one of the fields in [image fromGameImage
+                          persistentVolumeClaim] must be set
+                        rule: (has(self.image)?1:0)+(has(self.fromGameImage)?1:0)+(has(self.persistentVolumeClaim)?1:0)
+                          == 1
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  user:
+                    description: |-
+                      user is the Linux user that runs the game and the agent. Defaults to the Network's
+                      defaults.user.
+                    properties:
+                      fsGroup:
+                        description: |-
+                          fsGroup is the ID of the group that owns the volumes. It is only allowed with the policy
+                          Fixed, and defaults to 1000.
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 1
+                        type: integer
+                      gid:
+                        description: gid is the primary group ID. It is only allowed
+                          with the policy Fixed, and defaults to 1000.
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 1
+                        type: integer
+                      policy:
+                        default: Fixed
+                        description: |-
+                          policy selects how the user is chosen. Fixed runs all containers with uid, gid and fsGroup.
+                          Namespace sets no IDs, so that the cluster can assign them from the namespace's range.
+                          Defaults to Fixed.
+                        enum:
+                        - Fixed
+                        - Namespace
+                        type: string
+                      uid:
+                        description: uid is the user ID. It is only allowed with the
+                          policy Fixed, and defaults to 1000.
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 1
+                        type: integer
+                    type: object
+                    x-kubernetes-validations:
+                    - message: uid, gid and fsGroup are only allowed with policy Fixed
+                      rule: self.policy == 'Fixed' || !(has(self.uid) || has(self.gid)
+                        || has(self.fsGroup))
+                type: object
+                x-kubernetes-validations:
+                - message: forwarding must be None with flavor Vanilla
+                  rule: self.flavor != 'Vanilla' || self.forwarding == 'None'
+              slowRetrySeconds:
+                description: |-
+                  slowRetrySeconds makes the group try again after six starts in a row have failed. It waits this
+                  many seconds after each further failure, and stays Degraded until a start succeeds. If unset,
+                  the group waits for a change of its spec or of the annotation spawnery.cloud/retry.
+                format: int32
+                maximum: 604800
+                minimum: 180
+                type: integer
+              startupDeadlineSeconds:
+                description: |-
+                  startupDeadlineSeconds is the number of seconds that a server may take to become ready. After
+                  that time, the server fails. Large modpacks need 240 to 540 seconds. Defaults to the
+                  manager's --startup-deadline, which is 300 seconds by default.
+                format: int32
+                maximum: 604800
+                minimum: 1
+                type: integer
+              storage:
+                description: |-
+                  storage defines the PersistentVolumeClaim of each server. It is required for a Persistent
+                  group and not allowed for an Ephemeral group. The operator never deletes a claim.
+                properties:
+                  accessModes:
+                    default:
+                    - ReadWriteOnce
+                    description: |-
+                      accessModes are the access modes of the claims. They are immutable. Defaults to
+                      ReadWriteOnce.
+                    items:
+                      description: AccessMode is the access mode of a world's PersistentVolumeClaim.
+                      enum:
+                      - ReadWriteOnce
+                      - ReadWriteMany
+                      - ReadWriteOncePod
+                      type: string
+                    maxItems: 3
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: atomic
+                    x-kubernetes-validations:
+                    - message: accessModes is immutable
+                      rule: self == oldSelf
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      annotations are added to each claim when it is created, for example for provisioners,
+                      autoresizers or backup tools. Changes do not affect existing claims.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: an annotation has a qualified name as its key, and
+                        a value of at most 1024 characters
+                      rule: self.all(key, key.size() <= 317 && key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                        && self[key].size() <= 1024)
+                    - message: annotations of kubernetes.io, k8s.io and spawnery.cloud
+                        are not an owner's to set
+                      rule: '!self.exists(key, key.matches(''^([^/]*[.])?(kubernetes[.]io|k8s[.]io|spawnery[.]cloud)/''))'
+                  size:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: |-
+                      size is the requested size of each claim. It can be increased if the StorageClass allows
+                      volume expansion. It cannot be decreased.
+                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: size must be greater than zero
+                      rule: quantity(string(self)).isGreaterThan(quantity('0'))
+                    - message: size must not shrink
+                      rule: quantity(string(self)).compareTo(quantity(string(oldSelf)))
+                        >= 0
+                  storageClassName:
+                    description: |-
+                      storageClassName names the StorageClass of the claims. It cannot be added, changed or removed
+                      later. If unset, the cluster's default class is used.
+                    maxLength: 253
+                    minLength: 0
+                    type: string
+                required:
+                - size
+                type: object
+                x-kubernetes-validations:
+                - message: storageClassName is immutable
+                  rule: has(self.storageClassName) == has(oldSelf.storageClassName)
+                    && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
+              terminationGracePeriodSeconds:
+                default: 60
+                description: |-
+                  terminationGracePeriodSeconds is the number of seconds that a stopping server has to save its
+                  world before it is killed. Defaults to 60.
+                format: int32
+                maximum: 604800
+                minimum: 1
+                type: integer
+              type:
+                description: |-
+                  type is Ephemeral or Persistent. Ephemeral servers are interchangeable and lose their world
+                  when their pod is deleted. Their number depends on the free seats. Persistent servers are
+                  numbered, and each keeps its world on a PersistentVolumeClaim. The type is immutable.
+                enum:
+                - Ephemeral
+                - Persistent
+                type: string
+                x-kubernetes-validations:
+                - message: type is immutable
+                  rule: self == oldSelf
+              update:
+                description: |-
+                  update defines how the servers of an Ephemeral group are replaced when the spec changes. It
+                  is not allowed for a Persistent group. By default, servers are retired one at a time, and
+                  their players may stay without a time limit.
+                minProperties: 1
+                properties:
+                  maxStaleSeconds:
+                    default: 0
+                    description: |-
+                      maxStaleSeconds is the number of seconds that players may stay on a server that a rollout or
+                      a pin has retired. The server is then drained. The value 0 means no limit, and is required
+                      with the strategy WhenEmpty. Defaults to 0.
+                    format: int32
+                    maximum: 604800
+                    minimum: 0
+                    type: integer
+                  maxUnavailable:
+                    default: 1
+                    description: |-
+                      maxUnavailable is the maximum number of servers that a rollout may retire or drain at the
+                      same time. Defaults to 1.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
+                  minAvailable:
+                    description: |-
+                      minAvailable is the minimum number of joinable servers that a rollout must keep. It must be
+                      less than scaling.maxReplicas. If unset, there is no minimum.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
+                  strategy:
+                    default: RollingUpdate
+                    description: |-
+                      strategy is RollingUpdate or WhenEmpty. RollingUpdate retires outdated servers, so that they
+                      get no new players while their current players stay. WhenEmpty replaces a server only when it
+                      is empty. Defaults to RollingUpdate.
+                    enum:
+                    - RollingUpdate
+                    - WhenEmpty
+                    type: string
+                type: object
+                x-kubernetes-validations:
+                - message: maxStaleSeconds must be 0 with strategy WhenEmpty
+                  rule: self.strategy != 'WhenEmpty' || self.maxStaleSeconds == 0
+            required:
+            - image
+            - maxPlayers
+            - networkRef
+            - type
+            type: object
+            x-kubernetes-validations:
+            - message: playableSlots must not exceed maxPlayers
+              rule: '!has(self.playableSlots) || self.playableSlots <= self.maxPlayers'
+            - message: scaling is required for type Ephemeral and forbidden for Persistent
+              rule: has(self.scaling) == (self.type == 'Ephemeral')
+            - message: replicas is required for type Persistent and forbidden for
+                Ephemeral
+              rule: has(self.replicas) == (self.type == 'Persistent')
+            - message: storage is required for type Persistent and forbidden for Ephemeral
+              rule: has(self.storage) == (self.type == 'Persistent')
+            - message: update is only allowed for type Ephemeral
+              rule: '!has(self.update) || self.type == ''Ephemeral'''
+            - message: update.minAvailable must be less than scaling.maxReplicas
+              rule: '!has(self.update) || !has(self.update.minAvailable) || !has(self.scaling)
+                || self.update.minAvailable < self.scaling.maxReplicas'
+            - message: server.port is the game's own and needs no entry in ports
+              rule: '!has(self.ports) || !self.ports.exists(one, one.protocol == ''TCP''
+                && one.port == self.server.port)'
+            - message: a mount must not cover server.dataDir
+              rule: '!has(self.mounts) || self.mounts.all(mount, mount.mountPath !=
+                self.server.dataDir && !self.server.dataDir.startsWith(mount.mountPath
+                + ''/''))'
+            - message: server.overlayEnv must name variables of env
+              rule: '!has(self.server.overlayEnv) || self.server.overlayEnv.all(name,
+                has(self.env) && self.env.exists(variable, variable.name == name))'
+            - message: 'env names beginning FABRIC_PROXY_SECRET belong to the operator
+                with flavor Fabric: use forwardingSecretRef of the Network'
+              rule: self.server.flavor != 'Fabric' || self.server.forwarding != 'Velocity'
+                || !has(self.env) || !self.env.exists(variable, variable.name.startsWith('FABRIC_PROXY_SECRET'))
+          status:
+            description: status is the observed state of the ServerGroup.
+            minProperties: 1
+            properties:
+              boostedReplicas:
+                description: |-
+                  boostedReplicas is the sum of the replicas of all active Add boosts, even if maxReplicas
+                  limits their effect. It is 0 while the group is pinned.
+                format: int32
+                minimum: 0
+                type: integer
+              conditions:
+                description: |-
+                  conditions describe the state of the group. The types are Accepted, Available, Progressing,
+                  StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
+                  ScalingLimited, and a Persistent group also has StorageResize.
+                  Reconciling and Stalled are present only while they are True.
+                items:
+                  properties:
+                    lastTransitionTime:
+                      format: date-time
+                      type: string
+                    message:
+                      maxLength: 32768
+                      type: string
+                    observedGeneration:
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    reason:
+                      maxLength: 1024
+                      minLength: 1
+                      pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                      type: string
+                    status:
+                      enum:
+                      - "True"
+                      - "False"
+                      - Unknown
+                      type: string
+                    type:
+                      maxLength: 316
+                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+                      type: string
+                  required:
+                  - lastTransitionTime
+                  - message
+                  - reason
+                  - status
+                  - type
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
+              consecutiveFailures:
+                description: consecutiveFailures is the number of failed server starts
+                  since the last successful start.
+                format: int32
+                minimum: 0
+                type: integer
+              firstRegisteredAt:
+                description: |-
+                  firstRegisteredAt is the time at which a server of this group was first registered with the
+                  proxies. It is never cleared.
+                format: date-time
+                type: string
+              freeSlots:
+                description: |-
+                  freeSlots is the number of free seats that the proxies can send players to. Autoscaling
+                  compares it with scaling.spareSlots.
+                format: int32
+                minimum: 0
+                type: integer
+              lastDecision:
+                description: |-
+                  lastDecision describes the latest scaling decision, with its reason and the numbers that it
+                  is based on. It is updated when the decision changes.
+                maxLength: 1024
+                minLength: 1
+                type: string
+              lastFailureAt:
+                description: lastFailureAt is the time of the most recent failed start.
+                  It is unset until a start fails.
+                format: date-time
+                type: string
+              observedGeneration:
+                description: observedGeneration is the generation of the spec that
+                  this status is based on.
+                format: int64
+                minimum: 0
+                type: integer
+              observedRetry:
+                description: |-
+                  observedRetry is the last value of the annotation spawnery.cloud/retry that the operator has
+                  handled, truncated to 253 characters.
+                maxLength: 253
+                minLength: 1
+                type: string
+              onlinePlayers:
+                description: onlinePlayers is the total number of players on the servers
+                  of this group.
+                format: int32
+                minimum: 0
+                type: integer
+              phase:
+                description: phase summarizes the conditions as Pending, Ready or
+                  Degraded.
+                enum:
+                - Pending
+                - Ready
+                - Degraded
+                type: string
+              pinnedReplicas:
+                description: |-
+                  pinnedReplicas is the replicas value of the newest active Exact boost of an Ephemeral group,
+                  before maxReplicas is applied. It is unset unless the group is pinned.
+                format: int32
+                minimum: 0
+                type: integer
+              pinnedUntil:
+                description: |-
+                  pinnedUntil is the time at which the Exact boost that pins the group expires. It is unset if
+                  the group is not pinned or the boost never expires.
+                format: date-time
+                type: string
+              readyReplicas:
+                description: readyReplicas is the number of servers that accept players.
+                format: int32
+                minimum: 0
+                type: integer
+              replicas:
+                description: replicas is the current number of servers.
+                format: int32
+                minimum: 0
+                type: integer
+              updatedReplicas:
+                description: updatedReplicas is the number of servers that were created
+                  from the current spec.
+                format: int32
+                minimum: 0
+                type: integer
+            type: object
+        required:
+        - spec
+        type: object
+        x-kubernetes-validations:
+        - message: the name must be a DNS label of at most 40 characters
+          rule: self.metadata.name.size() <= 40 && self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+        - message: a layer must not be a claim of the group's own worlds
+          rule: self.spec.type != 'Persistent' || !has(self.spec.server.template)
+            || !self.spec.server.template.exists(layer, has(layer.persistentVolumeClaim)
+            && layer.persistentVolumeClaim.name.endsWith('-data') && layer.persistentVolumeClaim.name.startsWith(self.metadata.name
+            + '-') && layer.persistentVolumeClaim.name.substring(self.metadata.name.size()
+            + 1).matches('^[0-9]+-data$'))
+    served: true
+    storage: true
+    subresources:
+      status: {}
+status:
+  acceptedNames:
+    kind: ""
+    plural: ""
+  conditions: null
+  storedVersions: null
