@@ -260,8 +260,8 @@ metadata:
     capabilities: Seamless Upgrades
     categories: Networking
     certified: "false"
-    containerImage: ghcr.io/spawnery/spawnery-operator:v0.2.0
-    createdAt: "2026-12-26T09:11:44Z"
+    containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
+    createdAt: "2026-12-26T09:38:48Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -271,7 +271,7 @@ metadata:
     features.operators.openshift.io/token-auth-aws: "false"
     features.operators.openshift.io/token-auth-azure: "false"
     features.operators.openshift.io/token-auth-gcp: "false"
-    olm.skipRange: '>=0.1.0 <0.2.0'
+    olm.skipRange: '>=0.1.0 <0.3.0'
     operatorframework.io/suggested-namespace: spawnery-system
     operatorframework.io/suggested-namespace-template: '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"spawnery-system","labels":{"pod-security.kubernetes.io/enforce":"restricted","pod-security.kubernetes.io/audit":"restricted","pod-security.kubernetes.io/warn":"restricted"}}}'
     operators.operatorframework.io/builder: operator-sdk-v1.42.3
@@ -282,7 +282,7 @@ metadata:
     operatorframework.io/arch.amd64: supported
     operatorframework.io/arch.arm64: supported
     operatorframework.io/os.linux: supported
-  name: spawnery-operator.v0.2.0
+  name: spawnery-operator.v0.3.0
   namespace: placeholder
 spec:
   apiservicedefinitions: {}
@@ -1221,14 +1221,14 @@ spec:
                 - /manager
                 env:
                 - name: RELATED_IMAGE_OPERATOR
-                  value: ghcr.io/spawnery/spawnery-operator:v0.2.0
+                  value: ghcr.io/spawnery/spawnery-operator:v0.3.0
                 - name: POD_NAMESPACE
                   valueFrom:
                     fieldRef:
                       fieldPath: metadata.namespace
                 - name: OPERATOR_IMAGE
-                  value: ghcr.io/spawnery/spawnery-operator:v0.2.0
-                image: ghcr.io/spawnery/spawnery-operator:v0.2.0
+                  value: ghcr.io/spawnery/spawnery-operator:v0.3.0
+                image: ghcr.io/spawnery/spawnery-operator:v0.3.0
                 imagePullPolicy: IfNotPresent
                 livenessProbe:
                   httpGet:
@@ -1328,7 +1328,7 @@ spec:
     name: Spawnery
     url: https://github.com/spawnery
   relatedImages:
-  - image: ghcr.io/spawnery/spawnery-operator:v0.2.0
+  - image: ghcr.io/spawnery/spawnery-operator:v0.3.0
     name: operator
-  replaces: spawnery-operator.v0.1.0
-  version: 0.2.0
+  replaces: spawnery-operator.v0.2.0
+  version: 0.3.0
