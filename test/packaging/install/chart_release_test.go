@@ -175,7 +175,8 @@ var _ = Describe("A release of the chart", Ordered, func() {
 
 	It("leaves CRDs that one label selects for deletion", func() {
 		c.helm("uninstall", "renamed", "-n", namespace)
-		c.kubectl("delete", "crd", "-l", "app.kubernetes.io/name=spawnery-operator", "--timeout=1m")
+		c.kubectl("delete", "crd", "-l", "app.kubernetes.io/name=spawnery-operator", "--wait=false")
+		c.waitForCRDDeletion()
 		Expect(c.kubectl("get", "crd,pvc", "-A", "-o", "name")).To(Equal("persistentvolumeclaim/survival-0-data\n"))
 	})
 })

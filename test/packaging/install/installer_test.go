@@ -47,6 +47,7 @@ var _ = Describe("install.yaml", func() {
 
 		// No controller runs here that would finish the deletion of the namespace.
 		c.kubectl("delete", "--ignore-not-found", "--wait=false", "-f", next)
-		Eventually(c.kubectl, "1m", "200ms").WithArguments("get", "crd,deployments", "-A", "-o", "name").Should(BeEmpty())
+		c.waitForCRDDeletion()
+		Expect(c.kubectl("get", "deployments", "-A", "-o", "name")).To(BeEmpty())
 	})
 })

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -134,8 +135,30 @@ func startCluster() cluster {
 
 func (c cluster) kubectl(args ...string) string {
 	GinkgoHelper()
-	return run(filepath.Join(testenv.Assets(GinkgoTB()), "kubectl"),
+	output, err := c.tryKubectl(args...)
+	Expect(err).NotTo(HaveOccurred(), "kubectl %s:\n%s", strings.Join(args, " "), output)
+	return output
+}
+
+func (c cluster) tryKubectl(args ...string) (string, error) {
+	return try(filepath.Join(testenv.Assets(GinkgoTB()), "kubectl"),
 		append([]string{"--kubeconfig", c.kubeconfig, "--cache-dir", c.cache}, args...)...)
+}
+
+// waitForCRDDeletion waits until the API server has finished deleting all CRDs.
+//
+// If its first attempt fails and the retry conflicts, the API server waits five minutes or until
+// the CRD changes (k8s.io/apiextensions-apiserver v0.37.2, pkg/controller/finalizer). So the test
+// changes the remaining CRDs every ten seconds.
+func (c cluster) waitForCRDDeletion() {
+	GinkgoHelper()
+	attempt := 0
+	Eventually(func(g Gomega) {
+		attempt++
+		// This fails for a CRD that has just disappeared.
+		_, _ = c.tryKubectl("annotate", "crd", "--all", "--overwrite", "attempt="+strconv.Itoa(attempt))
+		g.Eventually(c.kubectl, "10s", "200ms").WithArguments("get", "crd", "-o", "name").Should(BeEmpty())
+	}, "2m").Should(Succeed())
 }
 
 func (c cluster) deployment(namespace string) objects {
