@@ -55,10 +55,10 @@ var _ = Describe("A world on a stopped node", Label("persistent", slowLabel), or
 		By("stopping the node")
 		DeferCleanup(func(ctx SpecContext) {
 			if CurrentSpecReport().Failed() {
-				changeNode(ctx, "start", nodeNumber)
+				controlCluster(ctx, "node", "start", nodeNumber)
 			}
 		})
-		changeNode(ctx, "stop", nodeNumber)
+		controlCluster(ctx, "node", "stop", nodeNumber)
 		expectWait(ctx, "--force")
 
 		By("force-deleting the pod, whose volume cannot leave the node")
@@ -66,7 +66,7 @@ var _ = Describe("A world on a stopped node", Label("persistent", slowLabel), or
 		expectWait(ctx, "No ready node can mount volume")
 
 		By("starting the node")
-		changeNode(ctx, "start", nodeNumber)
+		controlCluster(ctx, "node", "start", nodeNumber)
 		waitForSize(ctx, group.name, 1)
 		expectNoFailures(ctx, group.name)
 		Expect(timeline.String()).To(And(ContainSubstring(server+" Ready"), Not(ContainSubstring(server+" Failed"))))
@@ -91,12 +91,12 @@ func moveSystemPodsOff(ctx context.Context, node string) {
 	kubectl(ctx, "uncordon", node)
 }
 
-// changeNode runs `testcluster node` for the suite's cluster. That program is in the folder of
+// controlCluster runs `testcluster` for the suite's cluster. That program is in the folder of
 // kubectl, and the cluster's folder is the one that holds the kubeconfig.
-func changeNode(ctx context.Context, action, number string) {
+func controlCluster(ctx context.Context, args ...string) {
 	GinkgoHelper()
 	bin := filepath.Dir(*kubectlPath)
 	out, err := exec.CommandContext(ctx, filepath.Join(bin, "testcluster"),
-		"-bin", bin, "-folder", filepath.Dir(*kubeconfig), "node", action, number).CombinedOutput()
+		append([]string{"-bin", bin, "-folder", filepath.Dir(*kubeconfig)}, args...)...).CombinedOutput()
 	Expect(err).NotTo(HaveOccurred(), "%s", out)
 }

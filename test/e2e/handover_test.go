@@ -89,6 +89,32 @@ var _ = Describe("A standby manager", Label(slowLabel), orderHandover, Ordered, 
 		Entry("when the leader is cut off", leaderFault(cutOffLeader)),
 		Entry("in a rolling update", leaderFault(rollManagers)),
 	)
+
+	It("sees changes within 20 seconds after a long outage of the API server", func(ctx SpecContext) {
+		leader := waitForLeaderAndStandby(ctx)
+		players := startScenario(ctx)
+		joinBots(ctx, players, botNames(2)...)
+		DeferCleanup(replaceManagerPod, leader.Name)
+
+		By("stopping the API server for a minute")
+		controlCluster(ctx, "component", "kill", "kube-apiserver")
+		Consistently(ctx, players.Disconnected).WithTimeout(time.Minute).Should(Succeed())
+		controlCluster(ctx, "component", "restart", "kube-apiserver")
+		Eventually(ctx, cluster.Kubectl).WithArguments("", "get", "--raw=/readyz").Should(Equal("ok"))
+		// Kubernetes' own caches would need up to two minutes.
+		for _, name := range []string{"kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy"} {
+			controlCluster(ctx, "component", "restart", name)
+		}
+
+		// To create the pod, the manager must see the boost and then its own Server.
+		By("boosting the lobbies")
+		boostedAt := time.Now()
+		applyBoost(ctx, 1, boostedAt.Add(time.Hour))
+		Eventually(ctx, cluster.Servers).WithArguments(hub).WithTimeout(handoverLimit).
+			Should(SatisfyAll(HaveLen(minLobbies+1), HaveEach(HaveField("Status.PodUID", Not(BeEmpty())))))
+		AddReportEntry("new pod after", time.Since(boostedAt).Round(100*time.Millisecond))
+		waitForSize(ctx, hub, minLobbies+1)
+	})
 })
 
 func killLeader(_ context.Context, leader *corev1.Pod) func(context.Context) {
