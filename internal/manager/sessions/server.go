@@ -173,6 +173,11 @@ func (s *ServerSession) Receive(message *agentv1alpha1.ServerMessage) error {
 
 func (s *Store) handleServerReport(srv *server, report *agentv1alpha1.ServerReport, now time.Time) {
 	clampServerReport(report)
+	// The previous sample may have become stale since the last sweep. A reconcile that saw it stale
+	// must run again, even if this report changes nothing else.
+	if srv.updateFreshness(now) {
+		s.triggerForServer(srv.pod)
+	}
 	if !srv.recordTimes(report.GetSampledAt(), report.GetSentAt(), now) {
 		return
 	}

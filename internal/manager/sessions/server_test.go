@@ -419,3 +419,17 @@ func TestDisconnectedPodsExpire(t *testing.T) {
 		t.Errorf("%d servers and %d proxies are still stored, want none", len(f.servers), len(f.proxies))
 	}
 }
+
+func TestReportAfterBriefStalenessTriggersGroup(t *testing.T) {
+	for passed, want := range map[time.Duration]bool{MaxSampleAge: false, MaxSampleAge + time.Millisecond: true} {
+		f := newFixture(t)
+		session := f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{})
+		f.report(session, &agentv1alpha1.ServerReport{}, 0, 0)
+		f.takeTriggers()
+		f.clock.Step(passed)
+		f.report(session, &agentv1alpha1.ServerReport{}, 0, 0)
+		if _, got := f.takeTriggers()[Trigger{ServerGroup, objectKey("lobby")}]; got != want {
+			t.Errorf("group triggered by an unchanged report after %s = %v, want %v", passed, got, want)
+		}
+	}
+}
