@@ -26,7 +26,7 @@ const (
 
 var timeoutArg = "--timeout=" + timeout.String()
 
-// The cluster of the running container.
+// startCluster sets these variables for each new cluster.
 var (
 	cluster  *framework.Cluster
 	registry *imageRegistry

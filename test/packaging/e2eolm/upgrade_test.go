@@ -83,7 +83,7 @@ var _ = Describe("A Subscription to commit 615ca04, with players", Ordered, Labe
 // itKeepsTheNetwork adds the specs that follow an upgrade. Its arguments are pointers, because
 // BeforeAll sets the variables later.
 func itKeepsTheNetwork(network *runningNetwork, current *version) {
-	It("disconnects nobody, restarts no container, and keeps every object and the world's files", func(ctx SpecContext) {
+	It("keeps players connected and containers running, and changes no object or world file", func(ctx SpecContext) {
 		network.expectUnchanged(ctx)
 	})
 
