@@ -25,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderfence"
+	"github.com/spawnery/spawnery-operator/internal/manager/memorylimit"
 	"github.com/spawnery/spawnery-operator/internal/manager/metricsserver"
 )
 
@@ -50,6 +51,7 @@ type options struct {
 
 	leaderElect   bool
 	healthAddress string
+	pprofAddress  string
 	metrics       metricsserver.Flags
 }
 
@@ -59,6 +61,7 @@ func main() {
 	logging.AddFlags(flag.CommandLine)
 	flag.BoolVar(&opts.leaderElect, "leader-elect", false, "use leader election, so that only one replica is active at a time")
 	flag.StringVar(&opts.healthAddress, "health-probe-bind-address", ":8081", "address that serves /healthz and /readyz")
+	flag.StringVar(&opts.pprofAddress, "pprof-bind-address", "", "address that serves Go's profiles at /debug/pprof/, without authentication (default off)")
 	opts.metrics = metricsserver.AddFlags(flag.CommandLine, os.Getenv)
 	flag.StringVar(&opts.Namespace, "namespace", cmp.Or(os.Getenv("POD_NAMESPACE"), "spawnery-system"), "namespace that the manager runs in")
 	flag.Func("watch-namespaces", "comma-separated namespaces to watch; can be repeated (default all namespaces)", opts.WatchNamespaces.Add)
@@ -81,6 +84,7 @@ func main() {
 }
 
 func run(ctx context.Context, opts options) error {
+	memorylimit.Follow(ctx)
 	config, err := ctrl.GetConfig()
 	if err != nil {
 		return fmt.Errorf("loading the kubeconfig: %w", err)
@@ -105,6 +109,7 @@ func run(ctx context.Context, opts options) error {
 		Cache:                         opts.WatchNamespaces.Restrict(controllers.CacheOptions()),
 		Metrics:                       metricsOptions,
 		HealthProbeBindAddress:        opts.healthAddress,
+		PprofBindAddress:              opts.pprofAddress,
 		LeaderElection:                opts.leaderElect,
 		LeaderElectionID:              leaseName,
 		LeaderElectionNamespace:       opts.Namespace,

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package memorylimit tells Go's garbage collector how much memory the container has. Without a
+// limit, the heap grows to twice its live size before it is collected.
+package memorylimit
+
+import (
+	"context"
+	"math"
+	"time"
+
+	"github.com/KimMachineGun/automemlimit/memlimit"
+	logf "sigs.k8s.io/controller-runtime/pkg/log"
+)
+
+const (
+	// runtimeShare is the part of the container's limit that Go may use. The rest is for the pages
+	// of the binary, about 40 MiB, and for the kernel's socket buffers.
+	runtimeShare = 0.8
+	// refreshInterval is how often the limit is read again, because a pod can be resized in place.
+	refreshInterval = time.Minute
+)
+
+// Follow keeps Go's memory limit at a share of the cgroup's limit until ctx ends. It changes nothing
+// if GOMEMLIMIT is set, or if the cgroup has no limit or cannot be read.
+func Follow(ctx context.Context) {
+	follow(ctx, memlimit.FromCgroup)
+}
+
+func follow(ctx context.Context, containerLimit memlimit.Provider) {
+	limit, err := memlimit.Set(
+		memlimit.WithProvider(containerLimit),
+		memlimit.WithRatio(runtimeShare),
+		memlimit.WithRefreshInterval(ctx, refreshInterval),
+	)
+	switch log := logf.FromContext(ctx); {
+	case err != nil:
+		log.Info("Could not derive Go's memory limit from the container's limit; set GOMEMLIMIT instead", "reason", err)
+	case limit < math.MaxInt64:
+		log.Info("Go's memory is limited", "mebibytes", limit>>20)
+	}
+}
