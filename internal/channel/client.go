@@ -105,11 +105,14 @@ func RunServer(ctx context.Context, cfg Config, peer ServerPeer) error {
 }
 
 // RunProxy keeps a proxy's session open until ctx ends, and returns context.Cause(ctx). It sets
-// sent_at on every report and uses the logger in ctx.
+// sent_at on every report and uses the logger in ctx. If cfg and the manager both have
+// CapabilityRosterDeltas, it replaces the roster of a report with the changes, so Peer.Report must
+// return a new message each time.
 func RunProxy(ctx context.Context, cfg Config, peer ProxyPeer) error {
 	return run(ctx, cfg, peer, sessionKind[agentv1alpha1.ProxyMessage, agentv1alpha1.ProxyOrder]{
 		open: agentv1alpha1.ChannelClient.ProxySession, hello: proxyHello, stamp: stampProxy,
-		welcome: (*agentv1alpha1.ProxyOrder).GetWelcome,
+		welcome:     (*agentv1alpha1.ProxyOrder).GetWelcome,
+		proxyReport: (*agentv1alpha1.ProxyMessage).GetReport, resendRoster: (*agentv1alpha1.ProxyOrder).GetResendRoster,
 	})
 }
 
@@ -141,6 +144,9 @@ type sessionKind[Send, Receive any] struct {
 	hello   func(*agentv1alpha1.Hello) *Send
 	stamp   func(*Send, time.Time)
 	welcome func(*Receive) *agentv1alpha1.Welcome
+	// proxyReport and resendRoster are nil for agents, which have no roster.
+	proxyReport  func(*Send) *agentv1alpha1.ProxyReport
+	resendRoster func(*Receive) *agentv1alpha1.ResendRoster
 }
 
 func run[Send, Receive any](ctx context.Context, cfg Config, peer Peer[Send, Receive], kind sessionKind[Send, Receive]) error {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/roster"
 )
 
 // session is one stream on its own connection.
@@ -28,6 +30,10 @@ type session[Send, Receive any] struct {
 	openedAt  time.Time
 	activity  activity
 	running   sync.WaitGroup
+	// roster is nil unless this side can send roster deltas. Only write uses its methods.
+	roster *roster.Encoder
+	// resend tells write that the manager needs the whole roster.
+	resend chan struct{}
 }
 
 // establish dials the manager and exchanges Hello and Welcome. The returned session sends no
@@ -84,6 +90,9 @@ func (s *session[Send, Receive]) handshake() error {
 		return errors.New("the manager's first order is not a Welcome")
 	}
 	s.welcome = first
+	if s.connector.kind.proxyReport != nil && slices.Contains(s.connector.cfg.Capabilities, agentv1alpha1.CapabilityRosterDeltas) {
+		s.roster, s.resend = roster.NewEncoder(welcome), make(chan struct{}, 1)
+	}
 	if seconds := welcome.GetReportIntervalSeconds(); seconds > 0 {
 		s.interval = time.Duration(seconds) * time.Second
 	}
@@ -118,6 +127,13 @@ func (s *session[Send, Receive]) read(ctx context.Context) {
 			return
 		}
 		s.activity.received(s.connector.cfg.Clock.Now())
+		if s.roster != nil && s.connector.kind.resendRoster(order) != nil {
+			select {
+			case s.resend <- struct{}{}:
+			default:
+			}
+			continue
+		}
 		s.connector.handleOrder(ctx, s, order)
 	}
 }
@@ -131,6 +147,12 @@ func (s *session[Send, Receive]) write() {
 	due := clk.NewTimer(s.interval)
 	defer func() { due.Stop() }()
 	changed := s.connector.peer.Changed
+	reportSoon := func() {
+		// Ignore Changed until the next report is sent. That report includes any further changes.
+		changed = nil
+		due.Stop()
+		due = clk.NewTimer(max(0, timing.ReportSpacing-clk.Since(last)))
+	}
 	for {
 		select {
 		case <-s.ctx.Done():
@@ -141,11 +163,10 @@ func (s *session[Send, Receive]) write() {
 				return
 			}
 		case <-changed:
-			// Ignore Changed until the next report is sent. That report includes any further
-			// changes.
-			changed = nil
-			due.Stop()
-			due = clk.NewTimer(max(0, timing.ReportSpacing-clk.Since(last)))
+			reportSoon()
+		case <-s.resend:
+			s.roster.Reset()
+			reportSoon()
 		case <-due.C():
 			last = clk.Now()
 			s.report()
@@ -157,6 +178,9 @@ func (s *session[Send, Receive]) write() {
 
 func (s *session[Send, Receive]) report() {
 	if message := s.connector.peer.Report(); message != nil {
+		if s.roster != nil {
+			s.roster.Encode(s.connector.kind.proxyReport(message))
+		}
 		s.connector.kind.stamp(message, s.connector.cfg.Clock.Now())
 		// The error is ignored here, because the read loop receives its cause and ends the session.
 		_ = s.send(message)

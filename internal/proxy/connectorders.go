@@ -22,7 +22,10 @@ const maxConnectResults = 256
 const connectTimeout = 5 * time.Second
 
 // capabilities are the features that the proxy announces to the manager.
-var capabilities = []string{agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers, agentv1alpha1.CapabilityErrands}
+var capabilities = []string{
+	agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
+	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas,
+}
 
 // connectOrders remembers the manager's recent orders to move a player to another server.
 type connectOrders struct {

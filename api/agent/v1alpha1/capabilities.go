@@ -31,4 +31,7 @@ const (
 	CapabilityCloud = "cloud"
 	// CapabilityTickets means that a manager accepts TicketUse.
 	CapabilityTickets = "tickets"
+	// CapabilityRosterDeltas means that a manager accepts RosterDelta, or that a proxy accepts
+	// ResendRoster.
+	CapabilityRosterDeltas = "roster-deltas"
 )
