@@ -38,31 +38,49 @@ func (z *inflater) open(compressed []byte) error {
 	return nil
 }
 
-// inflateID decompresses only the ID of a packet.
+// firstPrefix is the number of compressed bytes that readHead tries first. It covers the Huffman
+// codes at the start of a typical stream and a few symbols after them.
+const firstPrefix = 256
+
+// readHead fills head with the start of a compressed packet.
+//
+// The zlib reader returns nothing until it has filled its 32 KiB window or its input ends
+// (klauspost/compress v1.20.4, flate/inflate.go). So it gets only a prefix of the input, and a
+// longer one if that was not enough.
+func (z *inflater) readHead(head, compressed []byte) error {
+	for prefix := firstPrefix; ; prefix *= 4 {
+		if err := z.open(compressed[:min(prefix, len(compressed))]); err != nil {
+			return err
+		}
+		_, err := io.ReadFull(z.zr, head)
+		if err == nil {
+			return nil
+		}
+		if prefix >= len(compressed) {
+			return malformed("inflate", err)
+		}
+	}
+}
+
+// inflateID returns the ID of a compressed packet. It does not validate the rest of the packet.
 func inflateID(compressed []byte, size int) (int32, error) {
+	if id, ok := peekID(compressed); ok {
+		return id, nil
+	}
 	z := inflaters.Get().(*inflater)
 	defer inflaters.Put(z)
-	if err := z.open(compressed); err != nil {
+	head := z.head[:min(len(z.head), size)]
+	if err := z.readHead(head, compressed); err != nil {
 		return 0, err
 	}
-	n, err := io.ReadAtLeast(z.zr, z.head[:min(len(z.head), size)], 1)
-	if err != nil {
-		return 0, malformed("inflate", err)
-	}
-	return packetID(z.head[:n])
+	return packetID(head)
 }
 
 // inflateHead fills head with the start of a compressed packet.
 func inflateHead(head, compressed []byte) error {
 	z := inflaters.Get().(*inflater)
 	defer inflaters.Put(z)
-	if err := z.open(compressed); err != nil {
-		return err
-	}
-	if _, err := io.ReadFull(z.zr, head); err != nil {
-		return malformed("inflate", err)
-	}
-	return nil
+	return z.readHead(head, compressed)
 }
 
 // inflateInto decompresses a packet, reusing dst if it is large enough. Like the game, it rejects a
@@ -81,8 +99,7 @@ func inflateInto(dst, compressed []byte, size int) ([]byte, error) {
 			return dst, malformed("inflate", err)
 		}
 	}
-	var extra [1]byte
-	if n, err := z.zr.Read(extra[:]); n != 0 || !errors.Is(err, io.EOF) {
+	if n, err := z.zr.Read(z.head[:1]); n != 0 || !errors.Is(err, io.EOF) {
 		return dst, fmt.Errorf("%w: packet is larger than its declared size of %d bytes", ErrMalformed, size)
 	}
 	return dst, nil
