@@ -15,10 +15,30 @@ const (
 	cfb8Decrypt
 )
 
-// cfb8 implements AES in 8-bit cipher feedback mode, which the standard library does not provide.
-// The shift register (the last 16 ciphertext bytes) slides through a larger buffer, so it is copied
-// only once per 512 bytes.
-type cfb8 struct {
+// cfb8 is one direction of a stream of AES-128 in 8-bit cipher feedback mode, which the standard
+// library does not provide. Each byte is XORed with the first byte of the encrypted shift register,
+// which holds the last 16 bytes of ciphertext.
+type cfb8 interface {
+	// xor encrypts or decrypts the next bytes of the stream in place.
+	xor(p []byte)
+}
+
+// newCFB8 returns the fastest available implementation. The secret is both the key and the
+// initialization vector.
+func newCFB8(secret []byte, direction cfb8Direction) (cfb8, error) {
+	if len(secret) != aes.BlockSize {
+		return nil, aes.KeySizeError(len(secret))
+	}
+	key := [aes.BlockSize]byte(secret)
+	if x, ok := newAssemblyCFB8(key, key, direction); ok {
+		return x, nil
+	}
+	return newPortableCFB8(key, key, direction)
+}
+
+// portableCFB8 calls crypto/aes for each byte. The shift register slides through a larger buffer,
+// so it is copied only once per 512 bytes.
+type portableCFB8 struct {
 	block     cipher.Block
 	direction cfb8Direction
 	window    [aes.BlockSize + 512]byte
@@ -26,20 +46,17 @@ type cfb8 struct {
 	out       [aes.BlockSize]byte
 }
 
-func newCFB8(secret []byte, direction cfb8Direction) (*cfb8, error) {
-	if len(secret) != aes.BlockSize {
-		return nil, aes.KeySizeError(len(secret))
-	}
-	block, err := aes.NewCipher(secret)
+func newPortableCFB8(key, iv [aes.BlockSize]byte, direction cfb8Direction) (cfb8, error) {
+	block, err := aes.NewCipher(key[:])
 	if err != nil {
 		return nil, err
 	}
-	x := &cfb8{block: block, direction: direction}
-	copy(x.window[:], secret)
+	x := &portableCFB8{block: block, direction: direction}
+	copy(x.window[:], iv[:])
 	return x, nil
 }
 
-func (x *cfb8) xor(p []byte) {
+func (x *portableCFB8) xor(p []byte) {
 	for i, in := range p {
 		if x.offset+aes.BlockSize == len(x.window) {
 			copy(x.window[:], x.window[x.offset:])
@@ -59,7 +76,7 @@ func (x *cfb8) xor(p []byte) {
 
 type cfb8Reader struct {
 	src    io.Reader
-	stream *cfb8
+	stream cfb8
 }
 
 func (r *cfb8Reader) Read(p []byte) (int, error) {
@@ -70,7 +87,7 @@ func (r *cfb8Reader) Read(p []byte) (int, error) {
 
 type cfb8Writer struct {
 	dst    io.Writer
-	stream *cfb8
+	stream cfb8
 	buf    []byte
 }
 

@@ -345,18 +345,6 @@ func BenchmarkRelayCompressed8K(b *testing.B) {
 	}
 }
 
-func BenchmarkCFB8(b *testing.B) {
-	x, err := newCFB8(make([]byte, 16), cfb8Encrypt)
-	if err != nil {
-		b.Fatal(err)
-	}
-	p := make([]byte, 4096)
-	b.SetBytes(int64(len(p)))
-	for b.Loop() {
-		x.xor(p)
-	}
-}
-
 func FuzzReadFrame(f *testing.F) {
 	f.Add(mustFrame(f, 256, 3, bytes.Repeat([]byte{7}, 600)), 256)
 	f.Add(mustFrame(f, 256, 3, []byte("short")), 256)
