@@ -205,4 +205,4 @@ undeploy: tools ## Drain all servers, and remove the operator and the CRDs. Clai
 	@BIN=$(BIN) hack/render-deploy.sh $(IMG) | $(KUBECTL) delete --ignore-not-found -f -
 
 include hack/tools.mk hack/olm.mk hack/install.mk
--include hack/kube.mk hack/demo.mk hack/workflows.mk
+-include hack/kube.mk hack/demo.mk hack/bench.mk hack/workflows.mk

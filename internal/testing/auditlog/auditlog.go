@@ -27,6 +27,8 @@ type Call struct {
 	Verb, URI string
 	// These fields are empty in a request without a resource, such as discovery.
 	Group, Resource, Subresource, Namespace, Name string
+	// Code is the HTTP status of the response.
+	Code int
 	// Forbidden is true if authorization denied the request. Reason explains the decision.
 	Forbidden bool
 	Reason    string
@@ -40,12 +42,27 @@ type Call struct {
 
 // Read returns the calls in a log file, oldest first. It ignores an incomplete last line,
 // because the API server may still be writing it.
-func Read(path string) ([]Call, error) {
-	file, err := os.Open(path)
+func Read(path string) ([]Call, error) { return (&Tail{Path: path}).Next() }
+
+// Tail reads a growing log file, and parses each line only once.
+type Tail struct {
+	Path string
+
+	// offset and lines measure the part of the file that has been read.
+	offset int64
+	lines  int
+}
+
+// Next is like Read, but returns only the calls that it has not returned before.
+func (t *Tail) Next() ([]Call, error) {
+	file, err := os.Open(t.Path)
 	if err != nil {
 		return nil, fmt.Errorf("reading the audit log: %w", err)
 	}
 	defer func() { _ = file.Close() }()
+	if _, err := file.Seek(t.offset, io.SeekStart); err != nil {
+		return nil, fmt.Errorf("reading the audit log: %w", err)
+	}
 
 	var calls []Call
 	for lines := bufio.NewReader(file); ; {
@@ -58,8 +75,9 @@ func Read(path string) ([]Call, error) {
 			err = json.Unmarshal(line, &e)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("reading line %d of %s: %w", len(calls)+1, path, err)
+			return nil, fmt.Errorf("reading line %d of %s: %w", t.lines+1, t.Path, err)
 		}
+		t.offset, t.lines = t.offset+int64(len(line)), t.lines+1
 		calls = append(calls, e.call())
 	}
 }
@@ -72,6 +90,7 @@ type event struct {
 	Annotations              map[string]string
 	RequestReceivedTimestamp time.Time
 	RequestObject            json.RawMessage
+	ResponseStatus           struct{ Code int }
 	ObjectRef                struct{ APIGroup, Resource, Subresource, Namespace, Name string }
 }
 
@@ -95,6 +114,7 @@ func (e event) call() Call {
 		Subresource:   e.ObjectRef.Subresource,
 		Namespace:     e.ObjectRef.Namespace,
 		Name:          e.ObjectRef.Name,
+		Code:          e.ResponseStatus.Code,
 		Forbidden:     e.Annotations["authorization.k8s.io/decision"] == "forbid",
 		Reason:        e.Annotations["authorization.k8s.io/reason"],
 		PolicyFailure: e.Annotations["validation.policy.admission.k8s.io/validation_failure"],

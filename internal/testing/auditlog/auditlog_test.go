@@ -57,3 +57,25 @@ func TestReadRejectsADamagedLine(t *testing.T) {
 		t.Errorf("error = %v, want one that names line 2", err)
 	}
 }
+
+func TestTailReturnsEachCallOnce(t *testing.T) {
+	tail := Tail{Path: filepath.Join(t.TempDir(), "audit.log")}
+	var log string
+	for _, step := range []struct {
+		appended string
+		want     []Call
+	}{
+		{`{"verb":"get"}` + "\n" + `{"verb":"pa`, []Call{{Verb: "get"}}},
+		{`tch","responseStatus":{"code":409}}` + "\n", []Call{{Verb: "patch", Code: 409}}},
+		{"", nil},
+	} {
+		log += step.appended
+		if err := os.WriteFile(tail.Path, []byte(log), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		got, err := tail.Next()
+		if diff := cmp.Diff(step.want, got); err != nil || diff != "" {
+			t.Errorf("after appending %q: error %v, calls differ (-want +got):\n%s", step.appended, err, diff)
+		}
+	}
+}

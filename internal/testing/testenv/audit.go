@@ -39,6 +39,9 @@ func (e *Env) AllCalls(t testing.TB) []auditlog.Call {
 	return slices.DeleteFunc(calls, func(call auditlog.Call) bool { return call.Resource == "" })
 }
 
+// TailAuditLog returns a reader of the audit log, for a test that reads a long log repeatedly.
+func (e *Env) TailAuditLog() *auditlog.Tail { return &auditlog.Tail{Path: e.auditLog} }
+
 func writeAuditPolicy(t testing.TB, policy string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "audit-policy.yaml")

@@ -93,7 +93,9 @@ func start(t testing.TB, policy string, crds []string, flags map[string]string) 
 		// Enable the ServiceAccount admission plugin, which envtest disables by default.
 		Disable("disable-admission-plugins").
 		Set("audit-policy-file", writeAuditPolicy(t, policy)).
-		Set("audit-log-path", env.auditLog)
+		Set("audit-log-path", env.auditLog).
+		// The size is in megabytes. Calls would be lost if the log were rotated.
+		Set("audit-log-maxsize", "10000")
 	for name, value := range flags {
 		control.ControlPlane.GetAPIServer().Configure().Set(name, value)
 	}
@@ -151,7 +153,7 @@ func Kubeconfig(t testing.TB, config *rest.Config) string {
 	content := clientcmdapi.NewConfig()
 	content.Clusters["test"] = &clientcmdapi.Cluster{Server: config.Host, CertificateAuthorityData: config.CAData}
 	content.AuthInfos["test"] = &clientcmdapi.AuthInfo{
-		ClientCertificateData: config.CertData, ClientKeyData: config.KeyData,
+		ClientCertificateData: config.CertData, ClientKeyData: config.KeyData, Token: config.BearerToken,
 		Impersonate: config.Impersonate.UserName, ImpersonateGroups: config.Impersonate.Groups,
 	}
 	content.Contexts["test"] = &clientcmdapi.Context{Cluster: "test", AuthInfo: "test"}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package fleet
+
+import (
+	"context"
+	"slices"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// proxyCapabilities are those of internal/proxy.
+var proxyCapabilities = []string{
+	agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
+	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas,
+}
+
+// proxy reports at the same moments as the real proxy does in internal/proxy/channel.go.
+type proxy struct {
+	fleet   *Fleet
+	changed trigger
+
+	// roster is sorted by name. An entry is replaced and never changed, because reports share it.
+	roster            []*agentv1alpha1.RosterEntry
+	directoryRevision uint64
+}
+
+// nextProxy returns the proxy for a new pod. A surplus pod gets a proxy without players.
+func (f *Fleet) nextProxy() *proxy {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.startedProxies == len(f.proxies) {
+		return &proxy{fleet: f, changed: newTrigger()}
+	}
+	f.startedProxies++
+	return f.proxies[f.startedProxies-1]
+}
+
+func (p *proxy) run(ctx context.Context, tokenFile string) {
+	// RunProxy returns only when ctx ends.
+	_ = channel.RunProxy(ctx, p.fleet.channelConfig(podspec.RoleProxy, tokenFile, proxyCapabilities), channel.ProxyPeer{
+		Report: p.report, Changed: p.changed, OnOrder: p.handleOrder, OnConnection: countConnection(&p.fleet.connectedProxies),
+	})
+}
+
+// handleOrder confirms Welcome, settings and directories with a report. The manager sends no other
+// orders, because no player logs in or runs a command.
+func (p *proxy) handleOrder(_ context.Context, order *agentv1alpha1.ProxyOrder, _ func(*agentv1alpha1.ProxyMessage)) {
+	p.fleet.mu.Lock()
+	defer p.fleet.mu.Unlock()
+	if directory := order.GetDirectory(); directory != nil {
+		p.directoryRevision = directory.GetRevision()
+	}
+	p.changed.requestReport()
+}
+
+func (p *proxy) report() *agentv1alpha1.ProxyMessage {
+	p.fleet.mu.Lock()
+	defer p.fleet.mu.Unlock()
+	return &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: &agentv1alpha1.ProxyReport{
+		SampledAt: timestamppb.Now(), Roster: slices.Clone(p.roster),
+		DirectoryRevision: p.directoryRevision, SecretDigests: []string{secretDigest},
+	}}}
+}

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package scale
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/test/scale/fleet"
+	"github.com/spawnery/spawnery-operator/test/scale/results"
+)
+
+const (
+	proxyGroupName = "edge"
+
+	// rampTimePerServer extends the timeout of the ramp.
+	rampTimePerServer = 200 * time.Millisecond
+	// quietTime without a write means that the manager has finished its work.
+	quietTime = 2 * time.Second
+	// settleTimeout limits the wait for that. A run continues after it, with a warning.
+	settleTimeout = time.Minute
+
+	maxTries = 150
+	// meanTrySpacing is the average time between the starts of two tries.
+	meanTrySpacing = 200 * time.Millisecond
+	tryTimeout     = 20 * time.Second
+
+	outageTime = 45 * time.Second
+	// outageAftermath is how long the servers are watched after all have reconnected.
+	outageAftermath = 6 * time.Second
+)
+
+// ramp creates all ServerGroups at once, and waits until their servers are Ready.
+func (b *testbed) ramp(ctx context.Context, phase *results.Phase) error {
+	began := time.Now()
+	for _, name := range b.size.Groups() {
+		if err := b.env.Client.Create(ctx, serverGroup(name)); err != nil {
+			return fmt.Errorf("creating ServerGroup %s: %w", name, err)
+		}
+	}
+	err := waitUntil(ctx, stepTimeout+time.Duration(b.size)*rampTimePerServer, "all servers are Ready and connected", func() bool {
+		servers := b.observer.servers()
+		return servers.ready >= max(int(b.size), servers.created) && b.fleet.Counts().Agents >= servers.ready
+	})
+	if err != nil {
+		return fmt.Errorf("%w (%d Ready, %d connected)", err, b.observer.servers().ready, b.fleet.Counts().Agents)
+	}
+	phase.CompleteSeconds = time.Since(began).Seconds()
+	return settle(ctx, phase, func() bool { return b.calls.quietFor(quietTime) })
+}
+
+func serverGroup(name string) *v1alpha1.ServerGroup {
+	return &v1alpha1.ServerGroup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: gameNamespace, Name: name},
+		Spec: v1alpha1.ServerGroupSpec{
+			NetworkRef: v1alpha1.NetworkReference{Name: networkName}, Type: v1alpha1.GroupEphemeral,
+			Image: "spawnery.test/paper:dev", MaxPlayers: fleet.Slots,
+			Scaling: v1alpha1.Scaling{
+				MinReplicas: new(int32(fleet.ServersPerGroup)), MaxReplicas: 2 * fleet.ServersPerGroup,
+				SpareSlots: new(int32(fleet.SpareSlots)), ScaleDownStabilizationSeconds: new(int32(3600)),
+			},
+		},
+	}
+}
+
+// connect starts the proxies, and waits until the manager has settled.
+func (b *testbed) connect(ctx context.Context, phase *results.Phase) error {
+	began := time.Now()
+	if err := b.startProxies(ctx); err != nil {
+		return err
+	}
+	phase.CompleteSeconds = time.Since(began).Seconds()
+	return settle(ctx, phase, func() bool { return b.calls.quietFor(quietTime) && b.statusShowsAllPlayers(ctx) })
+}
+
+// startProxies creates the ProxyGroup, and waits until all proxies are connected.
+func (b *testbed) startProxies(ctx context.Context) error {
+	err := b.env.Client.Create(ctx, &v1alpha1.ProxyGroup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: gameNamespace, Name: proxyGroupName},
+		Spec: v1alpha1.ProxyGroupSpec{
+			NetworkRef: v1alpha1.NetworkReference{Name: networkName}, Replicas: int32(b.size.Proxies()),
+			Expose:  v1alpha1.Expose{Type: v1alpha1.ExposeClusterIP, ClusterIP: v1alpha1.ExposeByClusterIP{Address: "localhost"}},
+			Routing: v1alpha1.Routing{FallbackGroups: b.size.Groups()[:1]},
+		},
+	})
+	if err != nil {
+		return fmt.Errorf("creating the ProxyGroup: %w", err)
+	}
+	return waitUntil(ctx, stepTimeout, "all proxies are connected", func() bool { return b.fleet.Counts().Proxies >= b.size.Proxies() })
+}
+
+// settle waits until the manager has done the work that a phase caused.
+func settle(ctx context.Context, phase *results.Phase, isSettled func() bool) error {
+	phase.Unsettled = waitUntil(ctx, settleTimeout, "the manager has settled", isSettled) != nil
+	return context.Cause(ctx)
+}
+
+// statusShowsAllPlayers reports whether the manager has written the player counts that it postpones.
+func (b *testbed) statusShowsAllPlayers(ctx context.Context) bool {
+	var (
+		network v1alpha1.Network
+		proxies v1alpha1.ProxyGroup
+		groups  v1alpha1.ServerGroupList
+	)
+	total := int32(b.size.Players())
+	if b.env.Client.Get(ctx, client.ObjectKey{Namespace: gameNamespace, Name: networkName}, &network) != nil ||
+		ptr.Deref(network.Status.OnlinePlayers, 0) != total {
+		return false
+	}
+	if b.env.Client.Get(ctx, client.ObjectKey{Namespace: gameNamespace, Name: proxyGroupName}, &proxies) != nil ||
+		ptr.Deref(proxies.Status.ConnectedPlayers, 0) != total || b.env.Client.List(ctx, &groups) != nil {
+		return false
+	}
+	for _, group := range groups.Items {
+		total -= ptr.Deref(group.Status.OnlinePlayers, 0)
+	}
+	return total == 0
+}
+
+// hold returns an action that only lets time pass.
+func hold(duration time.Duration) action {
+	return func(ctx context.Context, _ *results.Phase) error { return sleep(ctx, duration) }
+}
+
+// startMoves moves players until the returned function is called.
+func (b *testbed) startMoves(ctx context.Context, perMinute int) func() {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { b.fleet.MovePlayers(ctx, perMinute) })
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+// reaction takes the spare seats of one group after another, and times the manager's responses.
+// The tries start at random intervals, so that they do not keep step with a timer in the manager.
+func (b *testbed) reaction(ctx context.Context, phase *results.Phase) error {
+	var (
+		running         sync.WaitGroup
+		mu              sync.Mutex
+		toServer, toPod []results.Try
+	)
+	groups := b.size.Groups()
+	for _, group := range groups[:min(len(groups), maxTries)] {
+		if sleep(ctx, rand.N(2*meanTrySpacing)) != nil {
+			break
+		}
+		running.Go(func() {
+			server, first := b.timeNewServer(ctx, group)
+			var second []results.Try
+			if !first.TimedOut {
+				second = append(second, b.timeNewPod(ctx, server))
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			toServer, toPod = append(toServer, first), append(toPod, second...)
+		})
+	}
+	running.Wait()
+	phase.ToServer, phase.ToPod = results.Summarize(toServer), results.Summarize(toPod)
+	return context.Cause(ctx)
+}
+
+func (b *testbed) timeNewServer(ctx context.Context, group string) (createdServer, results.Try) {
+	existing, began := len(b.observer.createdIn(group)), time.Now()
+	freeSeats := b.fleet.TakeSeats(group, existing)
+	defer freeSeats()
+	if waitUntil(ctx, tryTimeout, "a Server is created", func() bool { return len(b.observer.createdIn(group)) > existing }) != nil {
+		return createdServer{}, results.Try{Took: time.Since(began), TimedOut: true}
+	}
+	server := b.observer.createdIn(group)[existing]
+	return server, results.Try{Took: server.seenAt.Sub(began)}
+}
+
+func (b *testbed) timeNewPod(ctx context.Context, server createdServer) results.Try {
+	if waitUntil(ctx, tryTimeout, "a pod is created", func() bool { return !b.observer.podOf(server.name).IsZero() }) != nil {
+		return results.Try{Took: time.Since(server.seenAt), TimedOut: true}
+	}
+	// Servers and pods have separate watches, so the pod can be seen first.
+	return results.Try{Took: max(0, b.observer.podOf(server.name).Sub(server.seenAt))}
+}
+
+// outage kills the manager, starts it again later, and waits until every pod has a session.
+func (b *testbed) outage(ctx context.Context, phase *results.Phase) error {
+	b.manager.kill()
+	if err := sleep(ctx, outageTime); err != nil {
+		return err
+	}
+	if counts := b.fleet.Counts(); counts.Agents+counts.Proxies > 0 {
+		return errors.New("some agents or proxies did not notice the outage")
+	}
+	began := time.Now()
+	if err := b.manager.start(); err != nil {
+		return err
+	}
+	err := waitUntil(ctx, stepTimeout, "all agents and proxies have reconnected", func() bool {
+		counts := b.fleet.Counts()
+		return counts.Agents+counts.Proxies >= counts.Pods
+	})
+	if err != nil {
+		return err
+	}
+	phase.CompleteSeconds = time.Since(began).Seconds()
+	return sleep(ctx, outageAftermath)
+}
