@@ -40,6 +40,7 @@ unit)
 	tested | { grep -vE "$needs_api_server|$elsewhere" || true; } | cut -d' ' -f1
 	# Those of its tests that need a cluster skip themselves.
 	go list ./test/cluster
+	go list ./test/proxybench
 	;;
 race) tested | { grep -vE "$needs_api_server|$elsewhere|$clients" || true; } | { grep -E "$concurrent" || true; } | cut -d' ' -f1 ;;
 env) tested | { grep -E "$needs_api_server" || true; } | { grep -vE "$needs_more" || true; } | cut -d' ' -f1 ;;

@@ -40,6 +40,11 @@ type BotSettings struct {
 
 	Clock clock.WithTicker
 
+	// WrapConn is optional. It replaces the bot's connection before the login.
+	WrapConn func(net.Conn) net.Conn
+	// OnIgnored is optional. It sees each play packet that the bot does not handle.
+	OnIgnored func(*protocol.Frame)
+
 	// intercept is optional. It sees each received packet before the bot does. If it returns true,
 	// the bot skips the packet.
 	intercept func(b *Bot, state protocol.State, id int32, payload []byte) (bool, error)
@@ -167,6 +172,9 @@ func Join(ctx context.Context, settings BotSettings) (*Bot, error) {
 	if err != nil {
 		return nil, fmt.Errorf("bot %s: %w", b.profile.Name, err)
 	}
+	if settings.WrapConn != nil {
+		nc = settings.WrapConn(nc)
+	}
 	if settings.Latency > 0 {
 		nc = newDelayedConn(nc, settings.Latency/2, settings.Clock)
 	}
@@ -229,6 +237,9 @@ func (b *Bot) handleNextPacket(ctx context.Context) error {
 	b.mu.Unlock()
 	id := b.frame.ID
 	if state == protocol.StatePlay && !b.handlesPlayPacket(id) {
+		if b.settings.OnIgnored != nil {
+			b.settings.OnIgnored(&b.frame)
+		}
 		return nil
 	}
 	payload, err := b.frame.Payload()

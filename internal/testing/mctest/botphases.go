@@ -364,18 +364,23 @@ func (b *Bot) handlePlayerPosition(payload []byte) error {
 	return b.send(protocol.StatePlay, b.version.PlayServer.TeleportConfirm, confirm)
 }
 
-// sendMovement sends the movement packets of a player who is standing still.
+// Move sends the movement packet of a player who is standing still.
+func (b *Bot) Move() error {
+	const onGround = 1
+	return b.send(protocol.StatePlay, b.version.PlayServer.Move, []byte{onGround})
+}
+
+// sendMovement calls Move at the configured rate.
 func (b *Bot) sendMovement() {
 	ticker := b.settings.Clock.NewTicker(time.Second / time.Duration(b.settings.Moves))
 	defer ticker.Stop()
-	onGround := []byte{1}
 	for {
 		select {
 		case <-b.done:
 			return
 		case <-ticker.C():
 			// Sending fails during a server switch, which is expected.
-			_ = b.send(protocol.StatePlay, b.version.PlayServer.Move, onGround)
+			_ = b.Move()
 		}
 	}
 }

@@ -111,6 +111,8 @@ func (p *session) handlePlayPacket(id int32, payload []byte) error {
 			p.server.Broadcast(fmt.Sprintf("<%s> %s", p.profile.Name, text))
 		}
 		return err
+	case ids.Move:
+		p.server.moves.Add(1)
 	case ids.ChatAck:
 		return p.handleChatAck(payload)
 	case ids.TeleportConfirm:

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
@@ -42,6 +43,7 @@ type Server struct {
 	hang       hangState
 
 	throttle throttle
+	moves    atomic.Int64
 
 	mu           sync.Mutex
 	players      map[string]*session // by lower-case name

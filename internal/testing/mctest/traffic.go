@@ -72,7 +72,7 @@ func (p *session) startTraffic() func() {
 	if settings == (Traffic{}) {
 		return func() {}
 	}
-	filler := p.fillerID()
+	filler := FillerID(p.version)
 	small, large := make([]byte, 20), noise(8<<10)
 	tick, smallSent, largeSent := 0, 0, 0
 	return p.every(time.Second/ticks, func() error {
@@ -113,7 +113,7 @@ func (p *session) sendWorld() error {
 	for sent := 0; sent < world.Bytes; sent += len(data) {
 		// Renew the deadline for each chunk, because the connection may be slow.
 		p.renewDeadline()
-		err := p.send(protocol.StatePlay, p.fillerID(), data[:min(len(data), world.Bytes-sent)])
+		err := p.send(protocol.StatePlay, FillerID(p.version), data[:min(len(data), world.Bytes-sent)])
 		if errors.Is(err, errPacketDropped) {
 			return nil
 		}
@@ -124,8 +124,25 @@ func (p *session) sendWorld() error {
 	return nil
 }
 
-// fillerID returns a packet ID that is not in the protocol table. Bots ignore such packets.
-func (p *session) fillerID() int32 { return p.version.PlayClient.Login + 2 }
+// FillerID returns the ID of a clientbound play packet that is not in the protocol table. Bots ignore
+// such packets.
+func FillerID(version *protocol.Version) int32 { return version.PlayClient.Login + 2 }
+
+// SendFrames sends encoded play packets to an online player in a single write.
+func (s *Server) SendFrames(name string, frames []byte) error {
+	player, err := s.player(name)
+	if err != nil {
+		return err
+	}
+	if s.settings.Authentication == Online {
+		return errors.New("encoded packets cannot be sent on an encrypted connection")
+	}
+	_, err = player.conn.NetConn().Write(frames)
+	return err
+}
+
+// Moves returns the number of movement packets that the server has received.
+func (s *Server) Moves() int { return int(s.moves.Load()) }
 
 // every starts a goroutine that calls the function do at each interval, until do fails or the
 // returned function is called. The returned function waits for the goroutine to exit.

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/login"
+	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
+)
+
+// load describes traffic. In every tick, each player sends and receives one small packet.
+type load struct {
+	name    string
+	players int // at fullSize
+	// online makes the proxy authenticate the players and encrypt their connections.
+	online bool
+	// ticksPerChunk is the interval at which each player also receives a chunk, or 0 for no chunks.
+	ticksPerChunk int
+	// cpuTarget is the target for the ratio of the proxy's CPU time to haproxy's.
+	cpuTarget float64
+}
+
+var loads = []load{
+	{name: "online", players: 300, online: true, ticksPerChunk: 4, cpuTarget: 1.6}, // 100 kB/s before compression
+	{name: "offline", players: 500, cpuTarget: 1.15},
+}
+
+const (
+	fullSize = 10
+	// delayTarget is the target for the ratio of the proxy's p99 delay to haproxy's.
+	delayTarget = 2
+
+	tick            = 50 * time.Millisecond
+	protocolVersion = 769
+	smallSize       = 20
+	distinctChunks  = 32
+)
+
+// generator sends a load. The ticks of the players are spread evenly over time. A step is one tick of
+// one player.
+type generator struct {
+	load   load
+	server *mctest.Server
+	bots   []*bot
+	id     int32
+	chunks [][]byte
+	start  time.Time
+	step   int // the next step
+	frames []byte
+}
+
+func newGenerator(load load, server *mctest.Server, bots []*bot) (*generator, error) {
+	versions, err := protocol.DefaultTable()
+	if err != nil {
+		return nil, err
+	}
+	version, ok := versions.Lookup(protocolVersion)
+	if !ok {
+		return nil, fmt.Errorf("protocol %d is unknown", protocolVersion)
+	}
+	g := &generator{load: load, server: server, bots: bots, id: mctest.FillerID(version)}
+	for seed := range uint64(distinctChunks) {
+		g.chunks = append(g.chunks, mctest.ChunkFrame(g.id, seed))
+	}
+	g.start = time.Now()
+	return g, nil
+}
+
+// stepsIn returns the number of steps in the whole ticks of d.
+func (g *generator) stepsIn(d time.Duration) int { return int(d/tick) * len(g.bots) }
+
+// packetsIn returns the number of packets that the first steps send, in both directions.
+func (g *generator) packetsIn(steps int) int {
+	packets := 2 * steps
+	for step := range steps {
+		if g.hasChunk(step) {
+			packets++
+		}
+	}
+	return packets
+}
+
+func (g *generator) hasChunk(step int) bool {
+	player, ticks := step%len(g.bots), step/len(g.bots)
+	return g.load.ticksPerChunk > 0 && (player+ticks)%g.load.ticksPerChunk == 0
+}
+
+// sendUntil sends each step before end when it is due. It stops early if ctx ends.
+func (g *generator) sendUntil(ctx context.Context, end int) error {
+	for ; g.step < end && ctx.Err() == nil; g.step++ {
+		time.Sleep(time.Until(g.start.Add(tick * time.Duration(g.step) / time.Duration(len(g.bots)))))
+		// A client's tick does not coincide with its server's.
+		mover := g.bots[(g.step+len(g.bots)/2)%len(g.bots)]
+		if err := errors.Join(g.sendToPlayer(), mover.Move()); err != nil {
+			return fmt.Errorf("sending the load: %w", err)
+		}
+	}
+	return nil
+}
+
+// sendToPlayer sends the packets of one tick in one write. The small packet carries the time of the
+// write. It comes last, so its delay includes the work on the chunk.
+func (g *generator) sendToPlayer() error {
+	g.frames = g.frames[:0]
+	if g.hasChunk(g.step) {
+		g.frames = append(g.frames, g.chunks[g.step/g.load.ticksPerChunk%len(g.chunks)]...)
+	}
+	var small [smallSize]byte
+	binary.BigEndian.PutUint64(small[:], uint64(time.Now().UnixNano()))
+	var err error
+	if g.frames, err = protocol.AppendFrame(g.frames, login.CompressionThreshold, g.id, small[:]); err != nil {
+		return err
+	}
+	return g.server.SendFrames(g.bots[g.step%len(g.bots)].name, g.frames)
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+package main
+
+import (
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
+)
+
+// This is the short form of the benchmark. It checks counts and no times.
+func TestProxyDeliversEveryPacketOfEachLoad(t *testing.T) {
+	binary := filepath.Join(t.TempDir(), "proxy")
+	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "../../cmd/proxy").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	const players, ticks = 5, 8
+	want := map[string]int{"online": players * (2*ticks + 2), "offline": players * 2 * ticks}
+	for _, load := range loads {
+		t.Run(load.name, func(t *testing.T) {
+			short := trial{load: load, players: players, timing: timing{window: ticks * tick, grace: time.Minute}, out: t.TempDir()}
+			got, err := short.run(t.Context(), spawnery(binary))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got.scheduled != want[load.name] || got.delivered != got.scheduled {
+				t.Errorf("%d of %d packets were delivered, want %d", got.delivered, got.scheduled, want[load.name])
+			}
+			if len(got.delays) != players*ticks {
+				t.Errorf("%d delays were recorded, want %d", len(got.delays), players*ticks)
+			}
+		})
+	}
+}
+
+func TestChunksCompressLikeTerrain(t *testing.T) {
+	for seed := range uint64(distinctChunks) {
+		if percent := 100 * len(mctest.ChunkFrame(0, seed)) / mctest.ChunkSize; percent < 27 || percent > 30 {
+			t.Errorf("chunk %d compresses to %d %%, want about 28", seed, percent)
+		}
+	}
+}
+
+func TestTableHasMediansAndRatiosOfEachRepeat(t *testing.T) {
+	run := func(cores float64, delay time.Duration, delivered int) result {
+		return result{cores: cores, peakMiB: 100 * cores, delays: []time.Duration{0, delay * time.Millisecond}, scheduled: 10000, delivered: delivered}
+	}
+	got := table([]loadReport{{load: loads[0], direct: results{run(0, 1, 0)}, rows: []comparison{{
+		size: 3, players: 90,
+		ours:    results{run(0.6, 2, 10000), run(0.2, 8, 9999), run(0.3, 3, 10000)},
+		haproxy: results{run(0.2, 2, 10000), run(0.2, 1, 10000), run(0.1, 2, 10000)},
+	}}}})
+	const want = "| online 3× | 90 | 0.300 / 0.200 | 3.00 (1.00–3.00) | 3.00 / 2.00 | 1.50 (1.00–8.00) | 30 / 20 | 99.9 / 100 |\n"
+	if !strings.Contains(got, want) {
+		t.Errorf("table:\n%s\nwant the row:\n%s", got, want)
+	}
+}

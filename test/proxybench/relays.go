@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"syscall"
+	"time"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
+	"github.com/spawnery/spawnery-operator/internal/testing/proxytest"
+	"github.com/spawnery/spawnery-operator/internal/testing/seatstest"
+)
+
+// relay is a program between the bots and the server.
+type relay struct {
+	name string
+	// forwardingSecret is the secret that the server requires, if any.
+	forwardingSecret string
+	// start starts the relay and returns the address for the bots.
+	start func(context.Context, *testbed) (string, error)
+}
+
+// testbed holds what runs during one trial.
+type testbed struct {
+	trial
+	dir      string // temporary
+	log      *os.File
+	server   *mctest.Server
+	sessions *mctest.SessionServer
+	pid      int // of the relay, or 0
+	cleanups []func()
+}
+
+// direct connects the bots to the server. It shows the delay that the benchmark itself causes.
+var direct = relay{name: "none", start: func(_ context.Context, t *testbed) (string, error) { return t.server.Address(), nil }}
+
+// haproxy runs with its default threads and buffers. It relays the same packets as the proxy, but
+// unencrypted. Its work is the same either way, and the bots and the server leave it more CPU time.
+var haproxy = relay{name: "haproxy", start: startHAProxy}
+
+const haproxyConfig = `defaults
+	mode tcp
+	timeout connect 5s
+	timeout client 30s
+	timeout server 30s
+listen players
+	bind %s
+	server lobby %s
+`
+
+func startHAProxy(ctx context.Context, t *testbed) (string, error) {
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return "", err
+	}
+	address := free.Addr().String()
+	free.Close()
+	config := filepath.Join(t.dir, "haproxy.cfg")
+	if err := os.WriteFile(config, fmt.Appendf(nil, haproxyConfig, address, t.server.Address()), 0o600); err != nil {
+		return "", err
+	}
+	if err := t.launch("haproxy", "-db", "-f", config); err != nil {
+		return "", err
+	}
+	return address, poll(ctx, func() bool {
+		conn, err := net.Dial("tcp", address)
+		return err == nil && conn.Close() == nil
+	})
+}
+
+const secret = "a forwarding secret"
+
+// servingLine matches the log line that names the proxy's address.
+var servingLine = regexp.MustCompile(`"players":"([^"]+)"`)
+
+// spawnery runs the proxy's binary with a fake manager and a fake agent.
+func spawnery(binary string) relay {
+	return relay{name: "proxy", forwardingSecret: secret, start: func(ctx context.Context, t *testbed) (string, error) {
+		manager, err := t.startManager()
+		if err != nil {
+			return "", err
+		}
+		secretFile := filepath.Join(t.dir, "secret")
+		if err := os.WriteFile(secretFile, []byte(secret), 0o600); err != nil {
+			return "", err
+		}
+		if err := t.launch(binary, "--listen=127.0.0.1:0", "--http=127.0.0.1:0", "--config-dir="+t.dir,
+			"--channel-dir="+t.dir, "--token-file="+filepath.Join(t.dir, "token"), "--secret-file="+secretFile,
+			"--session-server="+t.sessions.URL(), "--session-server-burst="+strconv.Itoa(t.players),
+		); err != nil {
+			return "", err
+		}
+		if _, err := manager.Await(ctx, func(r *agentv1alpha1.ProxyReport) bool { return r.GetDirectoryRevision() == 1 }); err != nil {
+			return "", err
+		}
+		log, err := os.ReadFile(t.log.Name())
+		match := servingLine.FindSubmatch(log)
+		if match == nil {
+			return "", errors.Join(errors.New("the proxy did not log its address"), err)
+		}
+		return string(match[1]), nil
+	}}
+}
+
+func (t *testbed) startManager() (*proxytest.Manager, error) {
+	agent, err := seatstest.Start(seatstest.Config{Server: "lobby-a", Playable: t.players, Slots: t.players, Secret: []byte(secret)})
+	if err != nil {
+		return nil, err
+	}
+	t.cleanups = append(t.cleanups, agent.Close)
+	manager, err := proxytest.StartManager(t.dir)
+	if err != nil {
+		return nil, err
+	}
+	t.cleanups = append(t.cleanups, manager.Stop)
+	manager.SetState(&agentv1alpha1.ProxySettings{
+		Network: "bench", FallbackGroups: []string{"lobby"}, HoldSeconds: 30, OnlineMode: t.load.online,
+		RateLimits: &agentv1alpha1.RateLimits{ExemptCidrs: []string{"127.0.0.0/8"}},
+	}, &agentv1alpha1.Directory{
+		Revision: 1, Full: true, Groups: []*agentv1alpha1.DirectoryGroup{{Name: "lobby"}},
+		Servers: []*agentv1alpha1.DirectoryServer{{
+			Name: "lobby-a", Group: "lobby", Address: t.server.Address(), SeatAddress: agent.Address(),
+			Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Phase: "Ready", Forwarding: true,
+			Players: new(int32(0)), PlayableSlots: int32(t.players), Slots: int32(t.players),
+		}},
+	})
+	return manager, nil
+}
+
+// launch starts the relay's process. It is killed when the trial ends.
+func (t *testbed) launch(program string, args ...string) error {
+	cmd := exec.Command(program, args...)
+	cmd.Stdout, cmd.Stderr = t.log, t.log
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	t.pid = cmd.Process.Pid
+	t.cleanups = append(t.cleanups, func() {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait()
+	})
+	return nil
+}
+
+// poll waits until condition is true or ctx ends.
+func poll(ctx context.Context, condition func() bool) error {
+	for !condition() {
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		time.Sleep(5 * time.Millisecond)
+	}
+	return nil
+}
