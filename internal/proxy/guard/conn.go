@@ -38,7 +38,7 @@ func (c *Conn) CountTraffic(traffic *Traffic) { c.traffic = traffic }
 
 // NewConn wraps a connection.
 func NewConn(nc net.Conn, clk clock.PassiveClock) *Conn {
-	c := &Conn{Conn: nc, clock: clk}
+	c := &Conn{Conn: newSocket(nc), clock: clk}
 	c.writeTimeout.Store(int64(WriteTimeout))
 	return c
 }

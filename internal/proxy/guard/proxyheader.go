@@ -28,7 +28,7 @@ func ReadHeader(nc net.Conn, peer netip.Addr) (net.Conn, netip.Addr, error) {
 	if source, _, ok := header.TCPAddrs(); ok && !header.Command.IsLocal() {
 		from = source.AddrPort().Addr().Unmap()
 	}
-	return &bufferedConn{Conn: nc, rest: rest}, from, nil
+	return &bufferedConn{Conn: newSocket(nc), rest: rest}, from, nil
 }
 
 // bufferedConn is a connection with buffered bytes that followed the PROXY header.
