@@ -15,20 +15,24 @@ type writeBuffer struct {
 	err error
 }
 
+// writeBufferSize is large enough for a compressed chunk and the small packets around it, so that they
+// take one system call.
+const writeBufferSize = 16 << 10
+
 var writeBufferPool = sync.Pool{New: func() any {
-	b := make([]byte, 0, bufferSize)
+	b := make([]byte, 0, writeBufferSize)
 	return &b
 }}
 
 // Write buffers p. A large p is written directly.
 func (o *writeBuffer) Write(p []byte) (int, error) {
-	if o.buf != nil && len(*o.buf)+len(p) > bufferSize {
+	if o.buf != nil && len(*o.buf)+len(p) > writeBufferSize {
 		o.send()
 	}
 	if o.err != nil {
 		return 0, o.err
 	}
-	if len(p) >= bufferSize {
+	if len(p) >= writeBufferSize {
 		n, err := o.dst.Write(p)
 		o.err = err
 		return n, err

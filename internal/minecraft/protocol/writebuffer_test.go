@@ -14,7 +14,7 @@ func TestWriteBufferWritesAllDataInOrder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var got, want bytes.Buffer
 		buffer := writeBuffer{dst: &got}
-		for _, size := range rapid.SliceOfN(rapid.IntRange(0, 3*bufferSize), 0, 20).Draw(t, "sizes") {
+		for _, size := range rapid.SliceOfN(rapid.IntRange(0, 3*writeBufferSize), 0, 20).Draw(t, "sizes") {
 			p := bytes.Repeat([]byte{byte(size)}, size)
 			want.Write(p)
 			if n, err := buffer.Write(p); n != size || err != nil {
@@ -51,7 +51,7 @@ func TestWriteBufferKeepsFailingAfterError(t *testing.T) {
 	if err := buffer.Flush(); !errors.Is(err, errWrite) || buffer.buf != nil {
 		t.Errorf("Flush() = %v, want the write error and a released buffer", err)
 	}
-	for _, p := range [][]byte{[]byte("small"), make([]byte, 2*bufferSize)} {
+	for _, p := range [][]byte{[]byte("small"), make([]byte, 2*writeBufferSize)} {
 		if _, err := buffer.Write(p); !errors.Is(err, errWrite) {
 			t.Errorf("Write() = %v, want the earlier write error", err)
 		}

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/netip"
 	"runtime"
+	"slices"
 	"testing"
 	"time"
 
@@ -23,6 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/routing"
+	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
 // fakeConn is a connection that replays fixed input and counts the written bytes.
@@ -33,6 +35,7 @@ type fakeConn struct {
 	offset  int
 	written bytes.Buffer
 	bytes   int
+	writes  int
 	record  bool
 }
 
@@ -50,6 +53,7 @@ func (t *fakeConn) Read(p []byte) (int, error) {
 
 func (t *fakeConn) Write(p []byte) (int, error) {
 	t.bytes += len(p)
+	t.writes++
 	if t.record {
 		return t.written.Write(p)
 	}
@@ -162,6 +166,33 @@ func TestRelayingSmallPacketsDoesNotAllocate(t *testing.T) {
 	})
 }
 
+// A burst is what a server sends to a player in one tick. Each write is a system call and a TCP segment.
+func TestBurstReachesEncryptedClientInOneWrite(t *testing.T) {
+	const bursts = 1000
+	id := mctest.FillerID(testProtocol(t))
+	small, chunk := mustFrame(t, id, make([]byte, 20)), mctest.ChunkFrame(id, 0)
+	for name, burst := range map[string][]byte{
+		"one small packet":              small,
+		"many small packets":            bytes.Repeat(small, 100),
+		"a chunk between small packets": slices.Concat(small, chunk, small),
+	} {
+		t.Run(name, func(t *testing.T) {
+			client := &fakeConn{}
+			p, l := newPlayerInWorld(t, client, &fakeConn{in: burst, repeat: bursts})
+			if err := p.conn.EnableEncryption(make([]byte, 16)); err != nil {
+				t.Fatal(err)
+			}
+			// The tolerance covers buffers and pools that are filled once.
+			if n := mallocs(func() { _ = p.relayServer(l) }); countsAllocations && n > bursts/4 {
+				t.Errorf("%d allocations for %d bursts, want none for each", n, bursts)
+			}
+			if client.writes != bursts || client.bytes != bursts*len(burst) {
+				t.Errorf("%d bytes arrived in %d writes, want %d in %d", client.bytes, client.writes, bursts*len(burst), bursts)
+			}
+		})
+	}
+}
+
 func BenchmarkRelayToClient(b *testing.B) {
 	small := mustFrame(b, testProtocol(b).PlayServer.Move, bytes.Repeat([]byte{7}, 20))
 	p, l := newPlayerInWorld(b, &fakeConn{}, &fakeConn{in: small, repeat: b.N})
@@ -179,11 +210,7 @@ func BenchmarkRelayToServer(b *testing.B) {
 }
 
 func BenchmarkRelayLargeToClient(b *testing.B) {
-	payload := make([]byte, 8<<10)
-	for i := range payload {
-		payload[i] = byte(i * i >> 3)
-	}
-	large := mustFrame(b, testProtocol(b).PlayServer.Move, payload)
+	large := mctest.ChunkFrame(mctest.FillerID(testProtocol(b)), 0)
 	p, l := newPlayerInWorld(b, &fakeConn{}, &fakeConn{in: large, repeat: b.N})
 	b.ReportAllocs()
 	b.SetBytes(int64(len(large)))
