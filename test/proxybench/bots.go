@@ -147,7 +147,7 @@ func (c *stampedConn) Read(p []byte) (int, error) {
 	var readErr error
 	err := c.raw.Read(func(fd uintptr) bool {
 		n, controlLen, _, _, readErr = unix.Recvmsg(int(fd), p, c.control[:], 0)
-		return readErr != unix.EAGAIN //nolint:errorlint // a system call's error is not wrapped
+		return readErr != unix.EAGAIN
 	})
 	switch {
 	case err != nil:

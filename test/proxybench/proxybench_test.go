@@ -48,8 +48,8 @@ func TestChunksCompressLikeTerrain(t *testing.T) {
 }
 
 func TestTableHasMediansAndRatiosOfEachRepeat(t *testing.T) {
-	run := func(cores float64, delay time.Duration, delivered int) result {
-		return result{cores: cores, peakMiB: 100 * cores, delays: []time.Duration{0, delay * time.Millisecond}, scheduled: 10000, delivered: delivered}
+	run := func(cores float64, delayMillis, delivered int) result {
+		return result{cores: cores, peakMiB: 100 * cores, delays: []time.Duration{0, time.Duration(delayMillis) * time.Millisecond}, scheduled: 10000, delivered: delivered}
 	}
 	got := table([]loadReport{{load: loads[0], direct: results{run(0, 1, 0)}, rows: []comparison{{
 		size: 3, players: 90,

@@ -115,7 +115,9 @@ func spawnery(binary string) relay {
 }
 
 func (t *testbed) startManager() (*proxytest.Manager, error) {
-	agent, err := seatstest.Start(seatstest.Config{Server: "lobby-a", Playable: t.players, Slots: t.players, Secret: []byte(secret)})
+	// The spare seats are for requests that the proxy repeats on a busy machine.
+	seats := 2 * t.players
+	agent, err := seatstest.Start(seatstest.Config{Server: "lobby-a", Playable: seats, Slots: seats, Secret: []byte(secret)})
 	if err != nil {
 		return nil, err
 	}
@@ -133,7 +135,7 @@ func (t *testbed) startManager() (*proxytest.Manager, error) {
 		Servers: []*agentv1alpha1.DirectoryServer{{
 			Name: "lobby-a", Group: "lobby", Address: t.server.Address(), SeatAddress: agent.Address(),
 			Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Phase: "Ready", Forwarding: true,
-			Players: new(int32(0)), PlayableSlots: int32(t.players), Slots: int32(t.players),
+			Players: new(int32(0)), PlayableSlots: int32(seats), Slots: int32(seats),
 		}},
 	})
 	return manager, nil

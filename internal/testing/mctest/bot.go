@@ -143,6 +143,9 @@ func Join(ctx context.Context, settings BotSettings) (*Bot, error) {
 	if settings.Clock == nil {
 		settings.Clock = clock.RealClock{}
 	}
+	if settings.OnIgnored == nil {
+		settings.OnIgnored = func(*protocol.Frame) {}
+	}
 	table, err := tableWith(settings.ExtraVersions)
 	if err != nil {
 		return nil, err
@@ -237,9 +240,7 @@ func (b *Bot) handleNextPacket(ctx context.Context) error {
 	b.mu.Unlock()
 	id := b.frame.ID
 	if state == protocol.StatePlay && !b.handlesPlayPacket(id) {
-		if b.settings.OnIgnored != nil {
-			b.settings.OnIgnored(&b.frame)
-		}
+		b.settings.OnIgnored(&b.frame)
 		return nil
 	}
 	payload, err := b.frame.Payload()
