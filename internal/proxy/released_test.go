@@ -49,7 +49,10 @@ func TestProxyWorksWithEachReleasedManager(t *testing.T) {
 				t.Errorf("ready() = %v, want nil", err)
 			}
 			n.join(p, "Ada", "lobby-a")
-			await("report", `"name":"Ada"`, `"server":"lobby-a"`)
+			// This manager does not know roster deltas, so every report has the whole roster.
+			for range 2 {
+				await("report", `"name":"Ada"`, `"server":"lobby-a"`)
+			}
 		})
 	}
 }

@@ -157,7 +157,8 @@ func TestProxiesOfReleasedVersionsAreServed(t *testing.T) {
 		f.store.SetDirectory(production, sessions.Directory{Groups: groups})
 		proxy.expect("directory", `"removed":["pod-a"]`)
 
-		now := time.Now().UTC().Format(time.RFC3339Nano)
+		sent := time.Now().UTC()
+		now := sent.Format(time.RFC3339Nano)
 		proxy.send(`{"report":{"sampledAt":"` + now + `","sentAt":"` + now + `","withdrawn":true,
 			"roster":[{"player":{"name":"Ada"},"server":"pod-a"},{"player":{"name":"Ben"},"destination":"pod-a"}],
 			"waiting":[{"group":"lobby","players":1}],"moves":[{"server":"pod-a","remaining":1,"withoutSeat":1}]}}`)
@@ -170,6 +171,14 @@ func TestProxiesOfReleasedVersionsAreServed(t *testing.T) {
 		if waiting := f.store.CountPlayers(types.NamespacedName{Namespace: "minecraft", Name: "lobby"}, nil).Waiting; waiting != 1 {
 			t.Errorf("waiting = %d, want 1", waiting)
 		}
+
+		// The manager ignores the outdated report, and must not send ResendRoster for it. The next
+		// whole roster replaces the first.
+		proxy.send(`{"report":{"sentAt":"` + sent.Add(-time.Second).Format(time.RFC3339Nano) + `"}}`)
+		f.store.SetDirectory(production, sessions.Directory{Groups: groups, Players: 1})
+		proxy.expect("directory", `"networkPlayers":1`)
+		proxy.send(`{"report":{"sampledAt":"` + now + `","sentAt":"` + now + `","roster":[{"player":{"name":"Ben"},"server":"pod-a"}]}}`)
+		f.eventually("the second roster", func() bool { return f.store.Presence(on) == sessions.Presence{Online: 1} })
 	})
 }
 

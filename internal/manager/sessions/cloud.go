@@ -4,6 +4,7 @@ package sessions
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -109,11 +110,12 @@ func cloudTarget(request *agentv1alpha1.CloudAsk) string {
 
 // ListPlayers lists the players of the requester's network and their servers.
 func (s *Store) ListPlayers(request Request) *agentv1alpha1.CloudAnswer {
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	response := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
-	for p := range s.connectedProxies(request.Proxy) {
-		for _, entry := range p.report.GetRoster() {
+	s.mu.RLock()
+	proxies := slices.Collect(s.connectedProxies(request.Proxy))
+	s.mu.RUnlock()
+	for _, p := range proxies {
+		for _, entry := range p.roster.list(maxListedPlayers + 1 - len(response.Players)) {
 			if len(response.Players) == maxListedPlayers {
 				response.Detail = fmt.Sprintf("only the first %d players are listed", maxListedPlayers)
 				return response

@@ -58,6 +58,15 @@ func (conn *connection) checkTimeouts(now time.Time) error {
 	return nil
 }
 
+// nextTimeout returns the time at which checkTimeouts fails if nothing is sent or received.
+func (conn *connection) nextTimeout() time.Time {
+	next := earlier(conn.openedAt.Add(MaxSessionAge), conn.receivedAt.Add(receiveTimeout))
+	if !conn.sendingSince.IsZero() {
+		next = earlier(next, conn.sendingSince.Add(sendTimeout))
+	}
+	return next
+}
+
 // nextOrder blocks until pick returns an order. It sets sendingSince, and the next call clears it.
 // checkTimeouts uses that field to detect a peer that has stopped reading.
 func nextOrder[Order any](ctx context.Context, conn *connection, pick func(now time.Time) (*Order, time.Duration)) (*Order, error) {
@@ -108,6 +117,9 @@ type peer struct {
 	reportedAt    time.Time
 	freshSince    time.Time
 	lastFreshness Freshness
+	// forgotten is true once the store has dropped the pod. Its sessions can still deliver reports
+	// for a moment, and those must not enter the index.
+	forgotten bool
 }
 
 func (p *peer) connected() bool { return len(p.connections) > 0 }
@@ -144,11 +156,11 @@ func (p *peer) close(conn *connection, now time.Time) {
 	}
 }
 
-func (p *peer) terminate() {
+func (p *peer) forget() {
 	for _, conn := range p.connections {
 		conn.terminate(errPodDeleted)
 	}
-	p.connections = nil
+	p.connections, p.forgotten = nil, true
 }
 
 func (p *peer) notify() {
@@ -157,27 +169,28 @@ func (p *peer) notify() {
 	}
 }
 
-// recordTimes records the timestamps of a report. It returns false if a newer report has already
-// arrived. That can happen because the old and the new session overlap while a peer renews its
-// session. A report that is much older is accepted, because this means that the pod's clock was
-// reset.
-func (p *peer) recordTimes(sampled, sent *timestamppb.Timestamp, now time.Time) bool {
-	if sent != nil {
-		if stepBack := p.sentAt.Sub(sent.AsTime()); stepBack > 0 && stepBack < receiveTimeout {
-			return false
-		}
-		p.sentAt = sent.AsTime()
+// isOutdated reports whether a newer report has already arrived. That can happen because the old
+// and the new session overlap while a peer renews its session. A report that is much older is not
+// outdated, because this means that the pod's clock was reset.
+func (p *peer) isOutdated(sent *timestamppb.Timestamp) bool {
+	stepBack := p.sentAt.Sub(sent.AsTime())
+	return sent != nil && stepBack > 0 && stepBack < receiveTimeout
+}
+
+// recordSample records the timestamps of a report, and reports whether the freshness has changed.
+// That includes a previous sample that became stale after the last sweep. A reconcile that saw it
+// stale must run again, even if this report changes nothing else.
+func (p *peer) recordSample(sampled, sent *timestamppb.Timestamp, now time.Time) bool {
+	changed := p.updateFreshness(now)
+	if p.lastFreshness != Fresh {
+		p.freshSince = now
 	}
-	before := freshness(p.sampledAt, now)
 	p.skew.observe(sent, now)
 	p.sampledAt, p.reportedAt = p.skew.toManagerTime(sampled, now), now
 	if sent != nil {
-		p.reportedAt = p.skew.toManagerTime(sent, now)
+		p.sentAt, p.reportedAt = sent.AsTime(), p.skew.toManagerTime(sent, now)
 	}
-	if before != Fresh {
-		p.freshSince = now
-	}
-	return true
+	return p.updateFreshness(now) || changed
 }
 
 // healthySince returns the time since which the peer's samples have been fresh without a gap. It

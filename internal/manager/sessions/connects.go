@@ -70,7 +70,7 @@ func (s *Store) queueConnect(request Request) (*proxy, *pendingConnect, *agentv1
 		return connectResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("there is no server and no group %q in this network", to))
 	}
 	holder, entry := s.findPlayer(network, spec.GetPlayer())
-	current, requester := entry.GetServer(), s.servers[request.Pod.UID]
+	current, requester := entry.serverName(), s.servers[request.Pod.UID]
 	switch {
 	case current != from && dir.matchesTarget(current, to) && requester.requestedMove(spec, s.clock.Now()):
 		return connectResponse(agentv1alpha1.Verdict_VERDICT_DONE, "the player is already there")
@@ -83,7 +83,7 @@ func (s *Store) queueConnect(request Request) (*proxy, *pendingConnect, *agentv1
 	}
 	pending := &pendingConnect{
 		order: &agentv1alpha1.ConnectOrder{
-			Id: string(request.Pod.UID) + "/" + request.Ask.GetId(), Player: entry.GetPlayer(), From: from, To: to,
+			Id: string(request.Pod.UID) + "/" + request.Ask.GetId(), Player: entry.identity(), From: from, To: to,
 		},
 		result: make(chan *agentv1alpha1.ConnectResult, 1),
 	}
@@ -133,15 +133,13 @@ func connectResponse(verdict agentv1alpha1.Verdict, detail string) (*proxy, *pen
 }
 
 // findPlayer returns the connected proxy that has the player, and the player's roster entry.
-func (s *Store) findPlayer(network types.NamespacedName, player *agentv1alpha1.Player) (*proxy, *agentv1alpha1.RosterEntry) {
+func (s *Store) findPlayer(network types.NamespacedName, player *agentv1alpha1.Player) (*proxy, *rosterEntry) {
 	for p := range s.proxiesIn(network.Namespace) {
 		if p.pod.Network != network.Name || !p.connected() {
 			continue
 		}
-		for _, entry := range p.report.GetRoster() {
-			if matchesPlayer(entry.GetPlayer(), player) {
-				return p, entry
-			}
+		if entry := p.roster.find(player); entry != nil {
+			return p, entry
 		}
 	}
 	return nil, nil

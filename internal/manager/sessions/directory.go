@@ -3,7 +3,7 @@
 package sessions
 
 import (
-	"maps"
+	"cmp"
 	"slices"
 	"time"
 
@@ -25,94 +25,159 @@ type Directory struct {
 // pointer with the previous revision, so they can be compared by identity.
 type directory struct {
 	revision uint64
-	servers  map[string]*agentv1alpha1.DirectoryServer
-	groups   []*agentv1alpha1.DirectoryGroup
-	players  int32
+	// servers is sorted by name.
+	servers []*agentv1alpha1.DirectoryServer
+	groups  []*agentv1alpha1.DirectoryGroup
+	players int32
 	// proxies lists the proxy groups. It is set only in the directory that is sent to game servers.
 	proxies []*agentv1alpha1.DirectoryProxies
+	// changes lists the revisions of the last changeRetention that changed servers, oldest first.
+	changes []directoryChange
+	// origin is the same for all revisions until the directory is dropped.
+	origin *uint64
 }
+
+// directoryChange names the servers that one revision has added, changed or removed.
+type directoryChange struct {
+	revision uint64
+	at       time.Time
+	servers  []string
+}
+
+// changeRetention is longer than any session can be behind, because each resync is complete.
+const changeRetention = 2 * ResyncInterval
 
 // SetDirectory sets the directory of a network and sends the changes to its proxies. An unchanged
 // directory sends nothing. The caller must not modify the messages afterwards.
 func (s *Store) SetDirectory(network types.NamespacedName, wanted Directory) {
+	s.publishing.Lock()
+	defer s.publishing.Unlock()
+	s.mu.RLock()
+	before, previousView, proxies := s.directories[network], s.views[network], s.countProxies(network)
+	s.mu.RUnlock()
+
+	now := s.clock.Now()
+	servers, changed := before.merge(wanted.Servers)
+	after := before.revise(&directory{servers: servers, groups: wanted.Groups, players: wanted.Players}, changed, now)
+	view := previousView.revise(&directory{
+		servers: previousView.withoutAddresses(servers, changed), groups: wanted.Groups, players: wanted.Players, proxies: proxies,
+	}, changed, now)
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	before := s.directories[network]
-	after := &directory{
-		servers: make(map[string]*agentv1alpha1.DirectoryServer, len(wanted.Servers)),
-		groups:  wanted.Groups, players: wanted.Players,
-	}
-	for _, entry := range wanted.Servers {
-		if existing := before.entry(entry.GetName()); existing != nil && proto.Equal(existing, entry) {
-			entry = existing
-		}
-		after.servers[entry.GetName()] = entry
-	}
-	previousView := s.views[network]
-	s.views[network] = s.buildView(network, before, after)
-	if s.views[network] != previousView {
-		s.notifySubscribers(network)
-	}
-	if before.equal(after) {
+	s.directories[network], s.views[network] = after, view
+	ns, ok := s.namespaces[network.Namespace]
+	if !ok {
 		return
 	}
-	after.setRevisionAfter(before, s.clock.Now())
-	s.directories[network] = after
-	for _, existing := range s.proxies {
-		if existing.pod.Pod.Namespace == network.Namespace && existing.pod.Network == network.Name {
-			existing.notify()
+	if view != previousView {
+		ns.notifyViewers(network)
+	}
+	for _, p := range ns.proxies {
+		if after != before && p.pod.Network == network.Name {
+			p.notify()
 		}
 	}
 }
 
 // DropDirectory removes the directory of a deleted network. Proxies and agents keep their copies.
 func (s *Store) DropDirectory(network types.NamespacedName) {
+	s.publishing.Lock()
+	defer s.publishing.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.directories, network)
 	delete(s.views, network)
 }
 
-// setRevisionAfter assigns a revision that is higher than the previous revision. Revisions are
-// based on the current time, so they keep increasing when another manager becomes the leader.
-func (d *directory) setRevisionAfter(before *directory, now time.Time) {
-	d.revision = uint64(max(now.UnixMilli(), 1))
-	if before != nil {
-		d.revision = max(d.revision, before.revision+1)
+// merge returns the wanted servers in order, with d's own entries for those that are unchanged. It
+// also returns the sorted names of the servers that are added, changed or removed.
+func (d *directory) merge(wanted []*agentv1alpha1.DirectoryServer) ([]*agentv1alpha1.DirectoryServer, []string) {
+	var old []*agentv1alpha1.DirectoryServer
+	if d != nil {
+		old = d.servers
 	}
+	servers := slices.Clone(wanted)
+	slices.SortFunc(servers, func(a, b *agentv1alpha1.DirectoryServer) int { return cmp.Compare(a.GetName(), b.GetName()) })
+	var changed []string
+	for i, entry := range servers {
+		for len(old) > 0 && old[0].GetName() < entry.GetName() {
+			changed, old = append(changed, old[0].GetName()), old[1:]
+		}
+		var existing *agentv1alpha1.DirectoryServer
+		if len(old) > 0 && old[0].GetName() == entry.GetName() {
+			existing, old = old[0], old[1:]
+		}
+		if proto.Equal(existing, entry) {
+			servers[i] = existing
+		} else {
+			changed = append(changed, entry.GetName())
+		}
+	}
+	for _, entry := range old {
+		changed = append(changed, entry.GetName())
+	}
+	return servers, changed
+}
+
+// revise makes next the revision after d. It returns d if nothing has changed. Revisions are based
+// on the current time, so they keep increasing when another manager becomes the leader.
+func (d *directory) revise(next *directory, changed []string, now time.Time) *directory {
+	next.revision = uint64(max(now.UnixMilli(), 1))
+	if d == nil {
+		next.origin = new(next.revision)
+		return next
+	}
+	if len(changed) == 0 && d.players == next.players && equalMessages(d.groups, next.groups) && equalMessages(d.proxies, next.proxies) {
+		return d
+	}
+	next.revision, next.origin, next.changes = max(next.revision, d.revision+1), d.origin, d.changes
+	for len(next.changes) > 0 && now.Sub(next.changes[0].at) > changeRetention {
+		next.changes = next.changes[1:]
+	}
+	if len(changed) > 0 {
+		// Earlier revisions share the array, but none of them reads beyond its own length.
+		next.changes = append(next.changes, directoryChange{next.revision, now, changed})
+	}
+	return next
+}
+
+func equalMessages[M proto.Message](a, b []M) bool {
+	return slices.EqualFunc(a, b, func(a, b M) bool { return proto.Equal(a, b) })
 }
 
 func (d *directory) entry(name string) *agentv1alpha1.DirectoryServer {
 	if d == nil {
 		return nil
 	}
-	return d.servers[name]
-}
-
-func (d *directory) equal(other *directory) bool {
-	return d != nil && d.players == other.players && maps.Equal(d.servers, other.servers) &&
-		slices.EqualFunc(d.groups, other.groups, func(a, b *agentv1alpha1.DirectoryGroup) bool { return proto.Equal(a, b) }) &&
-		slices.EqualFunc(d.proxies, other.proxies, func(a, b *agentv1alpha1.DirectoryProxies) bool { return proto.Equal(a, b) })
+	i, found := slices.BinarySearchFunc(d.servers, name, func(entry *agentv1alpha1.DirectoryServer, name string) int {
+		return cmp.Compare(entry.GetName(), name)
+	})
+	if !found {
+		return nil
+	}
+	return d.servers[i]
 }
 
 func (d *directory) full() *agentv1alpha1.Directory {
-	order := &agentv1alpha1.Directory{Revision: d.revision, Full: true, NetworkPlayers: d.players, Groups: d.groups, Proxies: d.proxies}
-	for _, name := range slices.Sorted(maps.Keys(d.servers)) {
-		order.Servers = append(order.Servers, d.servers[name])
-	}
-	return order
+	return &agentv1alpha1.Directory{Revision: d.revision, Full: true, Servers: d.servers, NetworkPlayers: d.players, Groups: d.groups, Proxies: d.proxies}
 }
 
 // deltaSince returns the changes from an earlier revision to d.
 func (d *directory) deltaSince(before *directory) *agentv1alpha1.Directory {
-	order := &agentv1alpha1.Directory{Revision: d.revision, NetworkPlayers: d.players, Groups: d.groups, Proxies: d.proxies}
-	for _, name := range slices.Sorted(maps.Keys(d.servers)) {
-		if d.servers[name] != before.servers[name] {
-			order.Servers = append(order.Servers, d.servers[name])
+	var names []string
+	for _, change := range slices.Backward(d.changes) {
+		if change.revision <= before.revision {
+			break
 		}
+		names = append(names, change.servers...)
 	}
-	for _, name := range slices.Sorted(maps.Keys(before.servers)) {
-		if d.servers[name] == nil {
+	slices.Sort(names)
+	order := &agentv1alpha1.Directory{Revision: d.revision, NetworkPlayers: d.players, Groups: d.groups, Proxies: d.proxies}
+	for _, name := range slices.Compact(names) {
+		if entry := d.entry(name); entry != nil {
+			order.Servers = append(order.Servers, entry)
+		} else if before.entry(name) != nil {
 			order.Removed = append(order.Removed, name)
 		}
 	}
@@ -130,7 +195,7 @@ type directoryCursor struct {
 // Changes are merged, so at most one delta is pending even for a slow peer.
 func (c *directoryCursor) advance(wanted *directory, minInterval time.Duration, now time.Time) (*agentv1alpha1.Directory, time.Duration) {
 	switch {
-	case c.sent == nil || now.Sub(c.fullAt) >= ResyncInterval:
+	case c.sent == nil || c.sent.origin != wanted.origin || now.Sub(c.fullAt) >= ResyncInterval:
 		*c = directoryCursor{sent: wanted, fullAt: now, changedAt: now}
 		return wanted.full(), 0
 	case wanted == c.sent:

@@ -3,8 +3,7 @@
 package sessions
 
 import (
-	"bytes"
-	"iter"
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -134,13 +133,13 @@ func (s *Store) handleLoginClaim(from *proxy, request *agentv1alpha1.Newcomer, n
 	}
 	claim := &loginClaim{id: id, player: request.GetPlayer(), precedence: request.GetPrecedence(), proxy: from, at: now}
 	from.claims.add(claim)
-	for other := range s.otherProxies(from) {
+	for other := range from.peers {
 		if blocker := other.blockingPlayer(claim, now); blocker != "" {
 			claim.resolve(agentv1alpha1.Way_WAY_TAKEN, blocker, now)
 			return nil
 		}
 	}
-	for other := range s.otherProxies(from) {
+	for other := range from.peers {
 		if !slices.Contains(other.capabilities, agentv1alpha1.CapabilityNewcomers) {
 			continue
 		}
@@ -154,13 +153,11 @@ func (s *Store) handleLoginClaim(from *proxy, request *agentv1alpha1.Newcomer, n
 	return nil
 }
 
-// otherProxies yields the other connected proxies of the same network.
-func (s *Store) otherProxies(self *proxy) iter.Seq[*proxy] {
-	return func(yield func(*proxy) bool) {
-		for _, p := range s.proxies {
-			if p.isPeerOf(self) && !yield(p) {
-				return
-			}
+// peers yields the other connected proxies of the same network.
+func (p *proxy) peers(yield func(*proxy) bool) {
+	for _, other := range p.namespace.proxies {
+		if other.isPeerOf(p) && !yield(other) {
+			return
 		}
 	}
 }
@@ -185,26 +182,19 @@ func (p *proxy) blockingPlayer(claim *loginClaim, now time.Time) string {
 	if newest || slices.Contains(p.capabilities, agentv1alpha1.CapabilityNewcomers) || freshness(p.sampledAt, now) != Fresh {
 		return ""
 	}
-	for _, entry := range p.report.GetRoster() {
-		if samePlayer(entry.GetPlayer(), claim.player) {
-			return entry.GetPlayer().GetName()
-		}
+	// A game server does not allow two players with the same UUID or the same name.
+	if entry := cmp.Or(p.roster.find(claim.player), p.roster.findByName(claim.player.GetName())); entry != nil {
+		return entry.name
 	}
 	return ""
 }
 
 // responseTimeoutFor returns how long the proxy has for its first response to an eviction order.
 func (p *proxy) responseTimeoutFor(claim *loginClaim, now time.Time) time.Duration {
-	if _, listed := p.index.names[playerKey(claim.player)]; listed && freshness(p.sampledAt, now) == Fresh {
+	if p.roster.findByName(claim.player.GetName()) != nil && freshness(p.sampledAt, now) == Fresh {
 		return busyResponseTimeout
 	}
 	return firstResponseTimeout
-}
-
-// samePlayer reports whether two players have the same UUID or the same name, ignoring case. A game
-// server does not allow two such players at the same time.
-func samePlayer(a, b *agentv1alpha1.Player) bool {
-	return len(a.GetUuid()) > 0 && bytes.Equal(a.GetUuid(), b.GetUuid()) || strings.EqualFold(a.GetName(), b.GetName())
 }
 
 // orderID returns an ID that is unique among the claims of all proxies.
@@ -265,7 +255,7 @@ func (c *loginClaim) removeEviction(p *proxy, now time.Time) {
 // receive orders.
 func (s *Store) dropEvictions(disconnected *proxy, now time.Time) {
 	disconnected.outbox.cancelEvictions()
-	for _, p := range s.proxies {
+	for _, p := range disconnected.namespace.proxies {
 		for _, claim := range p.claims.pending {
 			claim.removeEviction(disconnected, now)
 		}

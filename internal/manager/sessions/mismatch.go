@@ -13,6 +13,11 @@ import (
 // between two reports.
 const ComparisonPeriod = 6 * ReportInterval
 
+// maxAgreementsPerSweep limits how many Servers a sweep triggers because their counts agree for the
+// first time. All servers get there in the same second when the proxies connect. Their status
+// writes are not urgent, and must not delay other reconciles.
+const maxAgreementsPerSweep = 20
+
 // Agreement is the result of comparing the game's player count with the proxies' count.
 type Agreement int
 
@@ -46,7 +51,12 @@ func (s *Store) CompareCounts(pod types.UID, proxies []types.UID) CountCompariso
 		}
 	}
 	if state, ok := s.servers[pod]; ok && len(proxies) > 0 {
-		return s.compare(state, now)
+		before := state.comparison
+		counts := s.compare(state, now)
+		if state.comparison != before {
+			s.checkSoon(state)
+		}
+		return counts
 	}
 	return CountComparison{}
 }
@@ -62,8 +72,8 @@ type comparison struct {
 
 // compare updates a server's comparison and returns the result if it is stable.
 func (s *Store) compare(srv *server, now time.Time) CountComparison {
-	presence, ok := s.freshPresence(srv.pod, now)
-	if !ok || !srv.connected() || freshness(srv.sampledAt, now) != Fresh {
+	presence := srv.place.presence()
+	if !srv.connected() || freshness(srv.sampledAt, now) != Fresh || !s.proxiesAreFresh(srv.network(), now) {
 		srv.comparison = comparison{reported: srv.comparison.reported}
 		return CountComparison{}
 	}
@@ -87,34 +97,40 @@ func (s *Store) compare(srv *server, now time.Time) CountComparison {
 	return counts
 }
 
-// freshPresence counts a server's players from the reports of its network's proxies. It returns
-// false if there is no proxy or a report is stale.
-func (s *Store) freshPresence(pod ServerPod, now time.Time) (Presence, bool) {
-	var all Presence
+// proxiesAreFresh reports whether a network has a proxy, and all its proxies' reports are fresh.
+func (s *Store) proxiesAreFresh(network types.NamespacedName, now time.Time) bool {
 	found := false
-	for p := range s.proxiesIn(pod.Server.Namespace) {
-		if p.pod.Network != pod.Network {
+	for p := range s.proxiesIn(network.Namespace) {
+		if p.pod.Network != network.Name {
 			continue
 		}
 		if freshness(p.sampledAt, now) != Fresh {
-			return Presence{}, false
+			return false
 		}
 		found = true
-		presence := p.index.presence[pod.Server.Name]
-		all.Online += presence.Online
-		all.Incoming += presence.Incoming
 	}
-	return all, found
+	return found
 }
 
-// compareAll compares the counts of every server and triggers a reconcile where the result has
-// changed.
-func (s *Store) compareAll(now time.Time) {
-	for _, srv := range s.servers {
-		agreement := s.compare(srv, now).Agreement
-		if agreement != AgreementUnknown && agreement != srv.comparison.reported {
-			srv.comparison.reported = agreement
-			s.triggers.add(Server, srv.pod.Server.Namespace, srv.pod.Server.Name)
-		}
+// recordAgreement compares the counts of a server and triggers a reconcile if the result has changed.
+func (s *Store) recordAgreement(srv *server, now time.Time) {
+	agreement, reported := s.compare(srv, now).Agreement, srv.comparison.reported
+	if agreement == AgreementUnknown || agreement == reported {
+		return
 	}
+	srv.comparison.reported = agreement
+	if agreement == CountsAgree && reported == AgreementUnknown {
+		s.agreed = append(s.agreed, srv.pod.Server)
+		return
+	}
+	s.triggers.add(Server, srv.pod.Server.Namespace, srv.pod.Server.Name)
+}
+
+// triggerForAgreements triggers the next servers whose counts have agreed for the first time.
+func (s *Store) triggerForAgreements() {
+	n := min(len(s.agreed), maxAgreementsPerSweep)
+	for _, server := range s.agreed[:n] {
+		s.triggers.add(Server, server.Namespace, server.Name)
+	}
+	s.agreed = s.agreed[n:]
 }

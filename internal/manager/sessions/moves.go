@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"maps"
 	"slices"
 	"sync"
 
@@ -97,8 +98,8 @@ func (s *Store) executeMove(ctx context.Context, move plannedMove) *agentv1alpha
 // planMoves returns the moves for a request. If there are none, it returns a response that explains
 // why.
 func (s *Store) planMoves(request Request) ([]plannedMove, *agentv1alpha1.CloudAnswer) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.mu.RLock()
+	defer s.mu.RUnlock()
 	spec := request.Cloud.GetMovePlayers()
 	dir := s.directories[types.NamespacedName{Namespace: request.Proxy.Pod.Namespace, Name: request.Proxy.Network}]
 	if !dir.hasTarget(spec.GetTo()) {
@@ -107,24 +108,21 @@ func (s *Store) planMoves(request Request) ([]plannedMove, *agentv1alpha1.CloudA
 	var moves []plannedMove
 	var alreadyThere bool
 	var outdated *proxy
-	for p := range s.connectedProxies(request.Proxy) {
-		for _, entry := range p.report.GetRoster() {
-			switch {
-			case !selects(spec, entry):
-			case dir.matchesTarget(entry.GetServer(), spec.GetTo()):
-				alreadyThere = true
-			case entry.GetServer() == "":
-			case !slices.Contains(p.capabilities, agentv1alpha1.CapabilityConnect):
-				outdated = p
-			default:
-				moves = append(moves, plannedMove{p, &pendingConnect{
-					order: &agentv1alpha1.ConnectOrder{
-						Id:     fmt.Sprintf("%s/%s/%d", request.Proxy.UID, request.Cloud.GetId(), len(moves)),
-						Player: entry.GetPlayer(), From: entry.GetServer(), To: spec.GetTo(),
-					},
-					result: make(chan *agentv1alpha1.ConnectResult, 1),
-				}})
-			}
+	for _, entry := range s.selectPlayers(request.Proxy, spec) {
+		switch {
+		case dir.matchesTarget(entry.serverName(), spec.GetTo()):
+			alreadyThere = true
+		case entry.server == nil:
+		case !slices.Contains(entry.proxy.capabilities, agentv1alpha1.CapabilityConnect):
+			outdated = entry.proxy
+		default:
+			moves = append(moves, plannedMove{entry.proxy, &pendingConnect{
+				order: &agentv1alpha1.ConnectOrder{
+					Id:     fmt.Sprintf("%s/%s/%d", request.Proxy.UID, request.Cloud.GetId(), len(moves)),
+					Player: entry.identity(), From: entry.server.name, To: spec.GetTo(),
+				},
+				result: make(chan *agentv1alpha1.ConnectResult, 1),
+			}})
 		}
 	}
 	switch {
@@ -144,15 +142,20 @@ func noMoveResponse(verdict agentv1alpha1.Verdict, detail string) *agentv1alpha1
 	return &agentv1alpha1.CloudAnswer{Verdict: verdict, Detail: detail}
 }
 
-// selects reports whether the request selects the player.
-func selects(spec *agentv1alpha1.MovePlayers, entry *agentv1alpha1.RosterEntry) bool {
-	switch selector := spec.GetWho().(type) {
-	case *agentv1alpha1.MovePlayers_Player:
-		return matchesPlayer(entry.GetPlayer(), selector.Player)
-	case *agentv1alpha1.MovePlayers_Server:
-		return entry.GetServer() == selector.Server
-	case *agentv1alpha1.MovePlayers_Everybody:
-		return entry.GetServer() != ""
+// selectPlayers returns the players that a request selects, on the connected proxies of the
+// requester's network.
+func (s *Store) selectPlayers(requester ProxyPod, spec *agentv1alpha1.MovePlayers) []*rosterEntry {
+	var selected []*rosterEntry
+	at := s.findPlace(types.NamespacedName{Namespace: requester.Pod.Namespace, Name: spec.GetServer()})
+	for p := range s.connectedProxies(requester) {
+		switch entry := p.roster.find(spec.GetPlayer()); {
+		case entry != nil:
+			selected = append(selected, entry)
+		case spec.GetEverybody() != nil:
+			selected = slices.AppendSeq(selected, maps.Values(p.roster.byKey))
+		case at != nil:
+			selected = append(selected, slices.DeleteFunc(slices.Clone(at.entries), func(e *rosterEntry) bool { return e.proxy != p })...)
+		}
 	}
-	return false
+	return selected
 }

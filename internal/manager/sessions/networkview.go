@@ -16,28 +16,22 @@ import (
 // minViewInterval is the minimum time between two updates of a server's network view.
 const minViewInterval = time.Second
 
-// buildView builds the network view, which is the version of the directory that is sent to game
-// servers. The view omits the addresses of games and agents, and adds the proxies. If nothing has
-// changed, the previous view is returned.
-func (s *Store) buildView(network types.NamespacedName, before, after *directory) *directory {
-	previous := s.views[network]
-	view := &directory{
-		servers: make(map[string]*agentv1alpha1.DirectoryServer, len(after.servers)),
-		groups:  after.groups, players: after.players, proxies: s.countProxies(network),
+// withoutAddresses returns the servers of the next network view, which is the version of the
+// directory that is sent to game servers. The view omits the addresses of games and agents. Servers
+// that are not in changed keep their entries from d, the previous view.
+func (d *directory) withoutAddresses(servers []*agentv1alpha1.DirectoryServer, changed []string) []*agentv1alpha1.DirectoryServer {
+	if d != nil && len(changed) == 0 {
+		return d.servers
 	}
-	for name, entry := range after.servers {
-		if previous != nil && before.entry(name) == entry {
-			view.servers[name] = previous.entry(name)
+	view := make([]*agentv1alpha1.DirectoryServer, len(servers))
+	for i, entry := range servers {
+		if _, isChanged := slices.BinarySearch(changed, entry.GetName()); !isChanged {
+			view[i] = d.entry(entry.GetName())
 			continue
 		}
-		stripped := proto.CloneOf(entry)
-		stripped.Address, stripped.SeatAddress = "", ""
-		view.servers[name] = stripped
+		view[i] = proto.CloneOf(entry)
+		view[i].Address, view[i].SeatAddress = "", ""
 	}
-	if previous.equal(view) {
-		return previous
-	}
-	view.setRevisionAfter(previous, s.clock.Now())
 	return view
 }
 
@@ -54,7 +48,7 @@ func (s *Store) countProxies(network types.NamespacedName) []*agentv1alpha1.Dire
 			groups[p.pod.Group] = group
 		}
 		group.Proxies++
-		group.Players += int32(p.index.players)
+		group.Players += int32(p.roster.size())
 	}
 	var all []*agentv1alpha1.DirectoryProxies
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
@@ -63,11 +57,13 @@ func (s *Store) countProxies(network types.NamespacedName) []*agentv1alpha1.Dire
 	return all
 }
 
-// notifySubscribers notifies the servers that subscribe to the network's view.
-func (s *Store) notifySubscribers(network types.NamespacedName) {
-	for _, srv := range s.servers {
-		if srv.report.GetNetworkWanted() && srv.network() == network {
+// notifyViewers wakes the servers that have the network's latest view. The other subscribers already
+// wait for the end of minViewInterval.
+func (ns *namespace) notifyViewers(network types.NamespacedName) {
+	for srv := range ns.viewers {
+		if srv.network() == network {
 			srv.notify()
+			ns.viewers.Delete(srv)
 		}
 	}
 }
@@ -79,12 +75,20 @@ func (s *server) network() types.NamespacedName {
 // pickView returns the full network view after each new subscription, and the changes after
 // that.
 func (s *ServerSession) pickView(now time.Time) (*agentv1alpha1.Directory, time.Duration) {
-	wanted := s.store.views[s.server.network()]
-	if !s.server.report.GetNetworkWanted() || wanted == nil {
+	if !s.server.report.GetNetworkWanted() {
 		return nil, ResyncInterval
 	}
 	if s.subscription != s.server.subscriptions {
 		s.subscription, s.view = s.server.subscriptions, directoryCursor{}
 	}
-	return s.view.advance(wanted, minViewInterval, now)
+	wanted := s.store.views[s.server.network()]
+	var order *agentv1alpha1.Directory
+	wait := ResyncInterval
+	if wanted != nil {
+		order, wait = s.view.advance(wanted, minViewInterval, now)
+	}
+	if wanted == nil || s.view.sent == wanted {
+		s.server.namespace.viewers.Insert(s.server)
+	}
+	return order, wait
 }

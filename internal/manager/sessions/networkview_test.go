@@ -141,3 +141,28 @@ func TestDropDirectoryRemovesNetwork(t *testing.T) {
 		t.Errorf("directory of the recreated network = %v, want server b and a higher revision than %v", again, before)
 	}
 }
+
+func TestViewerIsWokenOnceUntilItsNextUpdate(t *testing.T) {
+	f := newFixture(t)
+	session := f.OpenServer(serverPod("1"), &agentv1alpha1.Hello{})
+	f.order(session)
+	f.subscribe(session, true)
+	<-session.signal
+	f.wantIdle(anyOrder(session.pick))
+	woken := func(players int32) bool {
+		f.setServers(serverWithAddresses("a", players))
+		select {
+		case <-session.signal:
+			session.pick(f.clock.Now())
+			return true
+		default:
+			return false
+		}
+	}
+	got := []bool{woken(1), woken(1), woken(2), woken(3)}
+	f.clock.Step(minViewInterval)
+	f.order(session)
+	if diff := cmp.Diff([]bool{true, false, true, false, true}, append(got, woken(4))); diff != "" {
+		t.Errorf("woken by the first view, by no change, by two changes, and after an update (-want +got):\n%s", diff)
+	}
+}

@@ -4,15 +4,11 @@ package sessions
 
 import (
 	"cmp"
-	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
-
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 )
 
 // PlayerCounts holds the player counts of a group. Each player is counted once, even if several reports
@@ -28,168 +24,193 @@ type PlayerCounts struct {
 //
 // Reports arrive from many pods at different times. A player can therefore appear as held by a
 // proxy, seated by one agent and online at another agent, all at once. Only the newest observation
-// of each player counts.
+// of such a contested player counts. All other players are already counted.
 func (s *Store) CountPlayers(group types.NamespacedName, pods map[string]types.UID) PlayerCounts {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	c := playerCounter{group: group.Name, servers: map[string]*server{}, unlisted: map[string]sets.Set[string]{}}
-	players := 0
+	count := PlayerCounts{Seated: make(map[string]int, len(pods))}
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	c := playerCounter{
+		namespace: s.namespaces[group.Namespace], group: group.Name, pods: pods, now: s.clock.Now(),
+		located: map[*player]observation{},
+	}
 	for name, uid := range pods {
-		c.servers[name] = cmp.Or(s.servers[uid], &server{})
-		players += len(c.servers[name].online)
+		count.Seated[name] = c.countSeated(s.findPlace(types.NamespacedName{Namespace: group.Namespace, Name: name}), s.servers[uid])
 	}
-	c.observations = make(map[string]observation, players)
-	// Servers are added last, so the game's observation wins if the timestamps are equal.
 	for p := range s.proxiesIn(group.Namespace) {
-		c.addProxy(p)
-	}
-	for _, name := range slices.Sorted(maps.Keys(c.servers)) {
-		c.addServer(name)
-	}
-	count := PlayerCounts{Seated: c.countRouted()}
-	for name := range c.servers {
-		count.Seated[name] = max(count.Seated[name], c.countOnline(name))
-	}
-	now := s.clock.Now()
-	for p := range s.proxiesIn(group.Namespace) {
-		if freshness(p.sampledAt, now) == Fresh {
+		if freshness(p.sampledAt, c.now) == Fresh {
 			count.Waiting += c.countWaiting(p)
 		}
 	}
 	return count
 }
 
-// playerCounter collects the newest observation of every player.
+// playerCounter counts the players of one group.
 type playerCounter struct {
-	group        string
-	servers      map[string]*server
-	observations map[string]observation
-	// unlisted holds, for each server, the players that the game may have counted without listing
-	// their names. countOnline subtracts those that a newer report shows elsewhere.
-	unlisted map[string]sets.Set[string]
+	namespace *namespace
+	group     string
+	pods      map[string]types.UID
+	now       time.Time
+	// located caches the results of locate.
+	located map[*player]observation
 }
 
 // observation is the location of one player according to one report.
 type observation struct {
-	at time.Time
+	at     time.Time
+	source source
+	// sender is the UID of a proxy or the name of a server.
+	sender string
 	// server is the group's server that the player is on or is connecting to, if any.
-	server string
+	server *place
 	// heldWith is the set of waiting players that this player belongs to. It is nil if the player
 	// is not waiting for a seat.
-	heldWith *heldPlayers
+	heldWith *nameList
 	// routed is true if any proxy report or seat reservation mentions the player.
 	routed bool
 }
 
-func (c *playerCounter) observe(player string, newer observation) {
-	older := c.observations[player]
-	newer.routed = newer.routed || older.routed
-	if newer.at.Before(older.at) {
-		older.routed = newer.routed
-		newer = older
+// merge keeps the newer of two observations. A server wins against a proxy if the times are equal.
+func (o *observation) merge(other observation) {
+	routed := o.routed || other.source != listedByGame
+	if cmp.Or(other.at.Compare(o.at), cmp.Compare(other.source.rank(), o.source.rank()),
+		cmp.Compare(other.sender, o.sender), cmp.Compare(other.source, o.source)) >= 0 {
+		*o = other
 	}
-	c.observations[player] = newer
+	o.routed = routed
 }
 
-func (c *playerCounter) addProxy(p *proxy) {
-	at := p.sampledAt
-	for _, entry := range p.index.roster {
-		c.observe(entry.player, observation{at: at, server: c.firstInGroup(entry.destination, entry.server), routed: true})
-		c.addUnlisted(entry.player, entry.server)
+// rank is 0 for the reports of proxies and 1 for the reports of servers.
+func (s source) rank() int {
+	if s == inRoster || s == heldByProxy {
+		return 0
 	}
-	for _, held := range p.index.waiting[c.group] {
-		for _, player := range held.players {
-			c.observe(player, observation{at: at, heldWith: held, routed: true})
+	return 1
+}
+
+// locate returns the newest observation of a player. It ignores the servers of other groups, and
+// the players who wait for other groups.
+func (c *playerCounter) locate(pl *player) observation {
+	latest, ok := c.located[pl]
+	if ok {
+		return latest
+	}
+	for entry := pl.entries; entry != nil; entry = entry.next {
+		latest.merge(observation{
+			at: entry.proxy.sampledAt, source: inRoster, sender: string(entry.proxy.pod.UID),
+			server: c.firstInGroup(entry.destination, entry.server),
+		})
+	}
+	for _, list := range pl.lists {
+		switch srv := list.server; {
+		case list.source == heldByProxy:
+			if list.group == c.group {
+				latest.merge(observation{at: list.proxy.sampledAt, source: heldByProxy, sender: string(list.proxy.pod.UID), heldWith: list})
+			}
+		case c.pods[srv.place.name] != srv.pod.UID:
+		case list.source == admittedByAgent:
+			latest.merge(observation{at: srv.reportedAt, source: admittedByAgent, sender: srv.place.name, server: srv.place})
+		default:
+			latest.merge(observation{at: srv.sampledAt, source: listedByGame, sender: srv.place.name, server: srv.place})
 		}
 	}
-	for _, left := range p.departures {
-		// A player who left after the game was queried is still included in the game's count.
-		if srv := c.servers[left.server]; srv != nil && left.at.After(srv.sampledAt) {
-			c.addUnlisted(left.player, left.server)
-		}
-	}
+	c.located[pl] = latest
+	return latest
 }
 
 // firstInGroup returns the first of the given servers that belongs to the group. Callers pass the
 // destination first, so a player who switches within the group takes a seat on the destination
 // only.
-func (c *playerCounter) firstInGroup(servers ...string) string {
-	for _, name := range servers {
-		if _, ok := c.servers[name]; ok {
-			return name
+func (c *playerCounter) firstInGroup(servers ...*place) *place {
+	for _, at := range servers {
+		if _, ok := c.pods[at.getName()]; ok {
+			return at
 		}
 	}
-	return ""
+	return nil
 }
 
-func (c *playerCounter) addUnlisted(player, server string) {
-	if srv := c.servers[server]; srv == nil || srv.unlistedCount() == 0 {
-		return
+// countSeated returns the higher of two counts: the players according to proxy reports and seat
+// reservations, and the players according to the game. The counts must not be added, because the
+// game may list a player under a different name or not at all. Both arguments may be nil.
+func (c *playerCounter) countSeated(at *place, srv *server) int {
+	if at == nil {
+		return 0
 	}
-	if c.unlisted[server] == nil {
-		c.unlisted[server] = sets.New[string]()
-	}
-	c.unlisted[server].Insert(player)
-}
-
-func (c *playerCounter) addServer(name string) {
-	srv := c.servers[name]
-	for _, player := range srv.admitted {
-		c.observe(player, observation{at: srv.reportedAt, server: name, routed: true})
-		c.addUnlisted(player, name)
-	}
-	for _, player := range srv.online {
-		c.observe(player, observation{at: srv.sampledAt, server: name})
-	}
-}
-
-// countRouted counts the players of each server according to proxy reports and seat reservations.
-func (c *playerCounter) countRouted() map[string]int {
-	counts := make(map[string]int, len(c.servers))
-	for _, latest := range c.observations {
-		if latest.routed && latest.server != "" {
-			counts[latest.server]++
+	routed := at.settled
+	for pl := range at.contested {
+		if latest := c.locate(pl); latest.routed && latest.server == at {
+			routed++
 		}
 	}
-	return counts
+	if srv == nil {
+		return routed
+	}
+	return max(routed, c.countOnline(at, srv))
 }
 
 // countOnline returns the game's player count, minus the players who are elsewhere according to a
-// newer observation. The result must not be added to the count from the proxies, because the game
-// may list a player under a different name or not at all.
-func (c *playerCounter) countOnline(name string) int {
-	srv := c.servers[name]
+// newer observation.
+func (c *playerCounter) countOnline(at *place, srv *server) int {
 	online := int(srv.report.GetOnline())
-	for _, player := range srv.online {
-		if c.observations[player].server != name {
-			online--
+	unlisted := max(0, online-len(srv.online.players))
+	for pl := range at.contested {
+		if c.locate(pl).server != at {
+			online -= pl.timesIn(&srv.online)
 		}
 	}
-	movedAway := 0
-	for player := range c.unlisted[name].Difference(sets.New(srv.online...)) {
-		if c.observations[player].server != name {
-			movedAway++
-		}
+	if unlisted > 0 {
+		online -= min(unlisted, c.countUnlistedElsewhere(at, srv))
 	}
-	return max(0, online-min(movedAway, srv.unlistedCount()))
+	return online
 }
 
-// unlistedCount returns the number of online players that the game does not list by name.
-func (s *server) unlistedCount() int { return max(0, int(s.report.GetOnline())-len(s.online)) }
+// countUnlistedElsewhere counts the players whom the game may have counted without listing their
+// names, and who are no longer on the server.
+func (c *playerCounter) countUnlistedElsewhere(at *place, srv *server) int {
+	candidates := sets.New[string]()
+	for pl := range at.contested {
+		if pl.isOn(at) || pl.timesIn(&srv.admitted) > 0 {
+			candidates.Insert(pl.key)
+		}
+	}
+	for _, left := range at.departures {
+		// A player who left after the game was queried is still included in the game's count.
+		if left.at.After(srv.sampledAt) && !left.expired(c.now) {
+			candidates.Insert(left.player)
+		}
+	}
+	elsewhere := 0
+	for key := range candidates {
+		if pl := c.namespace.players[key]; pl == nil || pl.timesIn(&srv.online) == 0 && c.locate(pl).server != at {
+			elsewhere++
+		}
+	}
+	return elsewhere
+}
+
+// isOn reports whether any roster shows the player on the server.
+func (pl *player) isOn(at *place) bool {
+	for entry := pl.entries; entry != nil; entry = entry.next {
+		if entry.server == at {
+			return true
+		}
+	}
+	return false
+}
 
 // countWaiting counts the players who wait at a proxy for a seat. It omits players who are
 // elsewhere according to a newer observation.
 func (c *playerCounter) countWaiting(p *proxy) int {
 	sum := 0
-	for _, held := range p.index.waiting[c.group] {
+	for _, held := range p.waiting[c.group] {
 		if len(held.players) == 0 {
 			// Older proxies report only a number, without names.
 			sum += held.count
 			continue
 		}
 		stillHeld := 0
-		for _, player := range held.players {
-			if c.observations[player].heldWith == held {
+		for _, pl := range held.players {
+			if c.locate(pl).heldWith == held {
 				stillHeld++
 			}
 		}
@@ -198,51 +219,25 @@ func (c *playerCounter) countWaiting(p *proxy) int {
 	return sum
 }
 
-// heldPlayers is a set of players who wait at a proxy for a seat. Scaling uses count, which can be
-// less than len(players). Several players from one address may count as one, because anyone can use
-// any name in offline mode.
-type heldPlayers struct {
-	count   int
-	players []string
-}
-
-func (h *heldPlayers) equal(other *heldPlayers) bool {
-	return h.count == other.count && slices.Equal(h.players, other.players)
-}
-
-// rosterEntry is one entry of a proxy's roster.
-type rosterEntry struct{ player, server, destination string }
-
 // departure records that a player left a server, according to a proxy.
 type departure struct {
-	player, server string
-	at             time.Time
+	player string
+	at     time.Time
 }
 
-// recordDepartures records the players that left a server between two reports of the proxy. It
-// drops departures that are too old to be included in any fresh count.
-func (p *proxy) recordDepartures(before []rosterEntry, now time.Time) {
-	p.departures = slices.DeleteFunc(p.departures, func(d departure) bool { return now.Sub(d.at) > MaxSampleAge })
-	serverOf := make(map[string]string, len(p.index.roster))
-	for _, entry := range p.index.roster {
-		serverOf[entry.player] = entry.server
-	}
-	for _, entry := range before {
-		if entry.server != "" && serverOf[entry.player] != entry.server {
-			p.departures = append(p.departures, departure{entry.player, entry.server, p.sampledAt})
-		}
+// expired reports whether the departure is too old to be included in any fresh count.
+func (d departure) expired(now time.Time) bool { return now.Sub(d.at) > MaxSampleAge }
+
+func (at *place) recordDepartures(players []string, sampledAt, now time.Time) {
+	at.expireDepartures(now)
+	for _, key := range players {
+		at.departures = append(at.departures, departure{key, sampledAt})
 	}
 }
 
-// playerKeys applies playerKey to every player.
-func playerKeys(players []*agentv1alpha1.Player) []string {
-	list := make([]string, 0, len(players))
-	for _, player := range players {
-		list = append(list, playerKey(player))
+func (at *place) expireDepartures(now time.Time) {
+	at.departures = slices.DeleteFunc(at.departures, func(d departure) bool { return d.expired(now) })
+	if len(at.departures) == 0 {
+		at.departures = nil
 	}
-	return list
 }
-
-// playerKey returns a player's name in lower case, because games ignore case. The name is the only
-// identifier that all reports share, because a game without forwarding assigns different UUIDs.
-func playerKey(player *agentv1alpha1.Player) string { return strings.ToLower(player.GetName()) }

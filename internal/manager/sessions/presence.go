@@ -3,7 +3,6 @@
 package sessions
 
 import (
-	"iter"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -11,54 +10,44 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 )
 
-// proxiesIn yields the proxies of a namespace that have sent a report. The caller holds the lock.
-func (s *Store) proxiesIn(namespace string) iter.Seq[*proxy] {
-	return func(yield func(*proxy) bool) {
-		for _, p := range s.proxies {
-			if p.report != nil && p.pod.Pod.Namespace == namespace && !yield(p) {
-				return
-			}
-		}
-	}
-}
-
 // Presence counts the players that are on a server or connecting to it, from the latest report of
 // every proxy in the namespace. The last report of an unreachable proxy is used until RosterTTL has
 // passed, because its players may still be on the server.
 func (s *Store) Presence(server types.NamespacedName) Presence {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	var all Presence
-	for p := range s.proxiesIn(server.Namespace) {
-		presence := p.index.presence[server.Name]
-		all.Online += presence.Online
-		all.Incoming += presence.Incoming
-	}
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	all := s.findPlace(server).presence()
 	if _, expected := s.transferDeadlines[server]; expected {
 		all.Incoming = max(all.Incoming, 1)
 	}
 	return all
 }
 
-// EmptySince returns the time since which all given proxies have been connected, have sent fresh
-// reports, and have reported no player on the server or connecting to it. It returns false if any
-// proxy does not meet these conditions, or if proxies is empty. The caller must pass every proxy
-// pod of the network.
+// EmptySince returns the time since which all given proxies have been connected and have sent fresh
+// reports, and no proxy has reported a player on the server or connecting to it. It returns false if
+// these conditions are not met now, or if proxies is empty. The caller must pass every proxy pod of
+// the network.
 func (s *Store) EmptySince(server types.NamespacedName, proxies []types.UID) (time.Time, bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.mu.RLock()
+	defer s.mu.RUnlock()
 	now := s.clock.Now()
 	var since time.Time
+	if at := s.findPlace(server); at != nil {
+		if at.presence() != (Presence{}) {
+			return time.Time{}, false
+		}
+		since = at.lastSeen
+	}
 	for _, uid := range proxies {
 		p, ok := s.proxies[uid]
 		if !ok {
 			return time.Time{}, false
 		}
-		reportEmpty, ok := p.healthySince(now)
-		if !ok || p.index.presence[server.Name] != (Presence{}) {
+		healthySince, ok := p.healthySince(now)
+		if !ok {
 			return time.Time{}, false
 		}
-		since = later(since, later(reportEmpty, p.lastSeen[server.Name]))
+		since = later(since, healthySince)
 	}
 	return since, len(proxies) > 0
 }
@@ -66,15 +55,15 @@ func (s *Store) EmptySince(server types.NamespacedName, proxies []types.UID) (ti
 // MoveProgress returns the progress of moving players off a server. It returns false if no proxy reports
 // a move from that server.
 func (s *Store) MoveProgress(server types.NamespacedName) (MoveProgress, bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.mu.RLock()
+	defer s.mu.RUnlock()
 	var all MoveProgress
 	reported := false
 	for p := range s.proxiesIn(server.Namespace) {
-		move, ok := p.index.moves[server.Name]
-		reported = reported || ok
-		all.Remaining += move.Remaining
-		all.WithoutSeat += move.WithoutSeat
+		note := p.notes[server.Name]
+		reported = reported || note.moving
+		all.Remaining += note.move.Remaining
+		all.WithoutSeat += note.move.WithoutSeat
 	}
 	return all, reported
 }
@@ -82,11 +71,11 @@ func (s *Store) MoveProgress(server types.NamespacedName) (MoveProgress, bool) {
 // ForwardingProblem returns the reason why proxies refuse to connect players to a server. It
 // returns FORWARDING_STATE_UNSPECIFIED if no proxy refuses.
 func (s *Store) ForwardingProblem(server types.NamespacedName) agentv1alpha1.ForwardingState {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.mu.RLock()
+	defer s.mu.RUnlock()
 	worst := agentv1alpha1.ForwardingState_FORWARDING_STATE_UNSPECIFIED
 	for p := range s.proxiesIn(server.Namespace) {
-		worst = max(worst, p.index.problems[server.Name])
+		worst = max(worst, p.notes[server.Name].problem)
 	}
 	return worst
 }
@@ -94,12 +83,12 @@ func (s *Store) ForwardingProblem(server types.NamespacedName) agentv1alpha1.For
 // NetworkPlayers counts the authenticated players on all proxies of a network that have a fresh
 // report.
 func (s *Store) NetworkPlayers(network types.NamespacedName) int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.mu.RLock()
+	defer s.mu.RUnlock()
 	players, now := 0, s.clock.Now()
 	for p := range s.proxiesIn(network.Namespace) {
 		if p.pod.Network == network.Name && freshness(p.sampledAt, now) == Fresh {
-			players += p.index.players
+			players += p.roster.size()
 		}
 	}
 	return players

@@ -42,6 +42,8 @@ type relayQueue struct {
 	requests []*agentv1alpha1.Errand
 	// results are the unsent results of this proxy's requests.
 	results []*agentv1alpha1.ErrandResult
+	// lists are the IDs of this proxy's ListPlayers requests that have no result yet.
+	lists []string
 	// pending are the requests that this proxy has not responded to, by their relayed ID.
 	pending                   map[string]relayOrigin
 	countLimiter, sizeLimiter *rate.Limiter
@@ -65,7 +67,7 @@ func (q *relayQueue) allow(size int, now time.Time) bool {
 
 // drop discards everything that is queued for a disconnected proxy, because the messages would be
 // out of date when the proxy reconnects.
-func (q *relayQueue) drop() { q.requests, q.results, q.pending = nil, nil, nil }
+func (q *relayQueue) drop() { q.requests, q.results, q.lists, q.pending = nil, nil, nil, nil }
 
 // next removes and returns the next order for the proxy, or nil.
 func (q *relayQueue) next() *agentv1alpha1.ProxyOrder {
@@ -117,12 +119,15 @@ func (p *proxy) queueRelayResult(id string, result *agentv1alpha1.ErrandResult) 
 	}
 }
 
-// routeRelayRequest returns the result of a request, or nil if the receiving proxy will send the
-// result.
+// routeRelayRequest returns the result of a request, or nil if the result is sent later.
 func (s *Store) routeRelayRequest(from *proxy, request *agentv1alpha1.Errand, now time.Time) *agentv1alpha1.ErrandResult {
 	switch body := request.GetErrand().(type) {
 	case *agentv1alpha1.Errand_ListPlayers:
-		return s.listOtherPlayers(from, now)
+		if len(from.relay.lists) < maxQueuedRelays {
+			from.relay.lists = append(from.relay.lists, request.GetId())
+			from.notify()
+		}
+		return nil
 	case *agentv1alpha1.Errand_FindPlayer:
 		return s.relayToPlayer(from, request, body.FindPlayer.GetPlayer(), now)
 	case *agentv1alpha1.Errand_SendPlayer:
@@ -143,22 +148,27 @@ func (s *Store) routeRelayRequest(from *proxy, request *agentv1alpha1.Errand, no
 	return relayFailure(agentv1alpha1.Verdict_VERDICT_MALFORMED, "the manager does not support this request; upgrade the operator")
 }
 
-// listOtherPlayers lists the players on the network's other proxies.
-func (s *Store) listOtherPlayers(from *proxy, now time.Time) *agentv1alpha1.ErrandResult {
-	result := &agentv1alpha1.ErrandResult{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
-	for other := range s.otherProxies(from) {
+// pickPlayerList returns the result of the next ListPlayers request, or nil. Next adds the players of
+// the network's other proxies to it, so a session holds only one such list at a time.
+func (s *ProxySession) pickPlayerList(now time.Time) *agentv1alpha1.ProxyOrder {
+	queue := &s.proxy.relay
+	if len(queue.lists) == 0 {
+		return nil
+	}
+	result := &agentv1alpha1.ErrandResult{Id: queue.lists[0], Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
+	queue.lists = queue.lists[1:]
+	for other := range s.proxy.peers {
 		if freshness(other.sampledAt, now) == Fresh {
-			result.Roster = append(result.Roster, other.report.GetRoster()...)
+			s.toList = append(s.toList, &other.roster)
 		}
 	}
-	return result
+	return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_ErrandResult{ErrandResult: result}}
 }
 
 // relayToPlayer relays a request to the proxy that has the player. This can be the requester
 // itself, if the player has just connected to it.
 func (s *Store) relayToPlayer(from *proxy, request *agentv1alpha1.Errand, player *agentv1alpha1.Player, now time.Time) *agentv1alpha1.ErrandResult {
-	network := types.NamespacedName{Namespace: from.pod.Pod.Namespace, Name: from.pod.Network}
-	holder, _ := s.findPlayer(network, player)
+	holder, _ := s.findPlayer(from.network(), player)
 	if holder == nil {
 		return relayFailure(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, "player "+describePlayer(player)+" was not found on any proxy")
 	}
@@ -204,7 +214,7 @@ func (p *proxy) enqueue(request *agentv1alpha1.Errand) bool {
 // relayToAll relays a request to all other proxies.
 func (s *Store) relayToAll(from *proxy, request *agentv1alpha1.Errand) *agentv1alpha1.ErrandResult {
 	relayed := false
-	for other := range s.otherProxies(from) {
+	for other := range from.peers {
 		// A proxy that has never reported has no players yet.
 		relayed = other.report != nil && other.enqueue(request) || relayed
 	}
@@ -216,29 +226,21 @@ func (s *Store) relayToAll(from *proxy, request *agentv1alpha1.Errand) *agentv1a
 
 // relayToServers relays a payload to one proxy for each target server that has players.
 func (s *Store) relayToServers(from *proxy, wanted *agentv1alpha1.PluginPayload) *agentv1alpha1.ErrandResult {
-	missing := map[string]struct{}{}
-	for _, server := range wanted.GetServers() {
-		missing[server] = struct{}{}
-	}
-	relayed := false
-	for other := range s.otherProxies(from) {
-		var servers []string
-		for server := range missing {
-			if other.index.presence[server].Online > 0 {
-				servers = append(servers, server)
-			}
-		}
-		slices.Sort(servers)
-		payload := &agentv1alpha1.PluginPayload{Servers: servers, Payload: wanted.GetPayload()}
-		if len(servers) == 0 || !other.enqueue(&agentv1alpha1.Errand{
-			Id: "servers", Errand: &agentv1alpha1.Errand_PluginPayload{PluginPayload: payload},
-		}) {
+	carriers := map[*proxy][]string{}
+	for _, server := range slices.Compact(slices.Sorted(slices.Values(wanted.GetServers()))) {
+		at := from.namespace.places[server]
+		if at == nil {
 			continue
 		}
-		relayed = true
-		maps.DeleteFunc(missing, func(server string, _ struct{}) bool { return slices.Contains(servers, server) })
+		if i := slices.IndexFunc(at.entries, func(e *rosterEntry) bool { return e.proxy.isPeerOf(from) && e.proxy.acceptsRelays() }); i >= 0 {
+			carriers[at.entries[i].proxy] = append(carriers[at.entries[i].proxy], server)
+		}
 	}
-	if !relayed {
+	for carrier, servers := range carriers {
+		payload := &agentv1alpha1.PluginPayload{Servers: servers, Payload: wanted.GetPayload()}
+		carrier.enqueue(&agentv1alpha1.Errand{Id: "servers", Errand: &agentv1alpha1.Errand_PluginPayload{PluginPayload: payload}})
+	}
+	if len(carriers) == 0 {
 		return relayFailure(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, "no other proxy has players on "+formatServers(wanted.GetServers()))
 	}
 	return &agentv1alpha1.ErrandResult{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -33,17 +32,21 @@ type ServerState struct {
 	SampledAt time.Time
 	// GameStateSince is the time at which the reported game state last changed.
 	GameStateSince time.Time
-	// Report is the latest report, or nil. Callers must not modify it.
+	// Report is the latest report without its lists of players, or nil. Callers must not modify it.
 	Report *agentv1alpha1.ServerReport
 }
 
 // server is the state of one server pod.
 type server struct {
 	peer
-	pod        ServerPod
+	pod ServerPod
+	// namespace and place are nil until the first session of the pod.
+	namespace  *namespace
+	place      *place
+	check      deadline
 	report     *agentv1alpha1.ServerReport
-	online     []string // players that the game lists by name
-	admitted   []string // players that have a seat but are not listed yet
+	online     nameList // players that the game lists by name
+	admitted   nameList // players that have a seat but are not listed yet
 	stateSince time.Time
 	settings   *agentv1alpha1.ServerSettings
 	save       *saveOrder
@@ -83,8 +86,15 @@ func (s *Store) OpenServer(pod ServerPod, hello *agentv1alpha1.Hello) *ServerSes
 	if !session.server.connected() || session.server.version != hello.GetVersion() {
 		s.triggerForServer(pod)
 	}
+	if session.server.pod.Server != pod.Server {
+		s.removeServer(session.server, session.openedAt)
+	}
 	session.server.pod = pod
+	if session.server.place == nil {
+		s.addServer(session.server)
+	}
 	session.server.open(session.connection, hello)
+	s.checkSoon(session.server)
 	return session
 }
 
@@ -92,7 +102,15 @@ func (s *Store) getOrCreateServer(uid types.UID) *server {
 	found, ok := s.servers[uid]
 	if !ok {
 		found = &server{peer: peer{since: s.clock.Now()}}
+		found.online, found.admitted = nameList{source: listedByGame, server: found}, nameList{source: admittedByAgent, server: found}
+		found.check.run = func(now time.Time) {
+			s.checkServer(found, now)
+			if found.expired(now) {
+				s.forget(uid)
+			}
+		}
 		s.servers[uid] = found
+		s.checkSoon(found)
 	}
 	return found
 }
@@ -104,6 +122,7 @@ func (s *ServerSession) Close() {
 	s.server.close(s.connection, s.store.clock.Now())
 	if !s.server.connected() {
 		s.store.triggerForServer(s.server.pod)
+		s.store.checkSoon(s.server)
 	}
 }
 
@@ -152,7 +171,7 @@ func (s *ServerSession) pickUpdate(now time.Time) (*agentv1alpha1.ServerOrder, t
 }
 
 // Receive handles one message. An error means that the peer violated the protocol and the session
-// must end.
+// must end. Receive modifies and keeps the message, so the caller must not use it afterwards.
 func (s *ServerSession) Receive(message *agentv1alpha1.ServerMessage) error {
 	s.store.mu.Lock()
 	defer s.store.mu.Unlock()
@@ -172,17 +191,17 @@ func (s *ServerSession) Receive(message *agentv1alpha1.ServerMessage) error {
 }
 
 func (s *Store) handleServerReport(srv *server, report *agentv1alpha1.ServerReport, now time.Time) {
-	clampServerReport(report)
-	// The previous sample may have become stale since the last sweep. A reconcile that saw it stale
-	// must run again, even if this report changes nothing else.
-	if srv.updateFreshness(now) {
-		s.triggerForServer(srv.pod)
-	}
-	if !srv.recordTimes(report.GetSampledAt(), report.GetSentAt(), now) {
+	if srv.forgotten || srv.isOutdated(report.GetSentAt()) {
 		return
 	}
-	before, wereOnline, wereAdmitted := srv.report, srv.online, srv.admitted
-	srv.report, srv.online, srv.admitted = report, playerKeys(report.GetPlayers()), playerKeys(report.GetAdmitted())
+	clampServerReport(report)
+	freshnessChanged := srv.recordSample(report.GetSampledAt(), report.GetSentAt(), now)
+	before := srv.report
+	srv.report = report
+	if srv.takeLists(report) {
+		s.triggers.add(ServerGroup, srv.pod.Server.Namespace, srv.pod.Group)
+	}
+	srv.place.expireDepartures(now)
 	if report.GetNetworkWanted() && !before.GetNetworkWanted() {
 		srv.subscriptions++
 		srv.notify()
@@ -190,11 +209,35 @@ func (s *Store) handleServerReport(srv *server, report *agentv1alpha1.ServerRepo
 	if before.GetGameState() != report.GetGameState() {
 		srv.stateSince = now
 	}
-	switch {
-	case srv.updateFreshness(now) || before == nil || decisionFieldsOf(before) != decisionFieldsOf(report):
+	if freshnessChanged {
 		s.triggerForServer(srv.pod)
-	case !slices.Equal(wereOnline, srv.online) || !slices.Equal(wereAdmitted, srv.admitted):
+		s.checkSoon(srv)
+	}
+	s.triggerForChanges(srv, before)
+	s.postponeCheck(srv, now)
+}
+
+// takeLists moves the lists of players from a report to the index, and reports whether they changed.
+func (s *server) takeLists(report *agentv1alpha1.ServerReport) bool {
+	online, admitted := report.GetPlayers(), report.GetAdmitted()
+	report.Players, report.Admitted = nil, nil
+	changed := s.namespace.setList(&s.online, len(online), func(i int) string { return online[i].GetName() })
+	return s.namespace.setList(&s.admitted, len(admitted), func(i int) string { return admitted[i].GetName() }) || changed
+}
+
+// triggerForChanges wakes what depends on the fields that differ from the previous report. The
+// Network uses only the player count.
+func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerReport) {
+	switch {
+	case before == nil || before.GetOnline() != srv.report.GetOnline():
+		s.triggerForServer(srv.pod)
+		s.checkSoon(srv)
+	case decisionFieldsOf(before) != decisionFieldsOf(srv.report):
+		s.triggers.add(Server, srv.pod.Server.Namespace, srv.pod.Server.Name)
 		s.triggers.add(ServerGroup, srv.pod.Server.Namespace, srv.pod.Group)
+	}
+	if before.GetSeatsPending() != srv.report.GetSeatsPending() {
+		s.checkSoon(srv)
 	}
 }
 
@@ -203,7 +246,6 @@ type decisionFields struct {
 	state      agentv1alpha1.GameState
 	forwarding agentv1alpha1.ForwardingState
 	detail     string
-	online     int32
 	slots      int32
 	playable   int32
 	joinsOpen  bool
@@ -221,7 +263,7 @@ func decisionFieldsOf(report *agentv1alpha1.ServerReport) decisionFields {
 	}
 	return decisionFields{
 		state: report.GetGameState(), forwarding: report.GetForwarding(), detail: report.GetDetail(),
-		online: report.GetOnline(), slots: report.GetSlots(), playable: playable, joinsOpen: report.GetJoinsOpen(),
+		slots: report.GetSlots(), playable: playable, joinsOpen: report.GetJoinsOpen(),
 		roundEnded:   report.GetRoundEnded(),
 		seatReserved: report.GetSeatsPending() > 0,
 		secret:       report.GetSecretDigest(), mountedSecret: report.GetMountedSecretDigest(),
@@ -249,8 +291,8 @@ const maxDetailRunes = 256
 // Server returns the state of the agent in the pod with the given UID. It returns the zero value
 // for an unknown pod.
 func (s *Store) Server(uid types.UID) ServerState {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.mu.RLock()
+	defer s.mu.RUnlock()
 	srv, ok := s.servers[uid]
 	if !ok {
 		return ServerState{}

@@ -22,15 +22,15 @@ import (
 var start = time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)
 
 type fixture struct {
-	*testing.T
+	testing.TB
 	*Store
 	clock *clocktesting.FakeClock
 }
 
-func newFixture(t *testing.T) *fixture {
+func newFixture(t testing.TB) *fixture {
 	t.Helper()
 	clk := clocktesting.NewFakeClock(start)
-	return &fixture{T: t, Store: New(Config{Version: "1.2.3", Clock: clk}), clock: clk}
+	return &fixture{TB: t, Store: New(Config{Version: "1.2.3", Clock: clk}), clock: clk}
 }
 
 func objectKey(name string) types.NamespacedName {
@@ -57,7 +57,7 @@ func (f *fixture) report(session *ServerSession, report *agentv1alpha1.ServerRep
 func (f *fixture) receive(session *ServerSession, report *agentv1alpha1.ServerReport, sampled, sent time.Time) {
 	f.Helper()
 	report.SampledAt, report.SentAt = timestamppb.New(sampled), timestamppb.New(sent)
-	if err := session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Report{Report: report}}); err != nil {
+	if err := session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Report{Report: proto.CloneOf(report)}}); err != nil {
 		f.Fatal(err)
 	}
 }
@@ -71,7 +71,7 @@ func (f *fixture) proxyReport(session *ProxySession, report *agentv1alpha1.Proxy
 func (f *fixture) receiveProxy(session *ProxySession, report *agentv1alpha1.ProxyReport, sent time.Time) {
 	f.Helper()
 	report.SampledAt, report.SentAt = timestamppb.New(sent), timestamppb.New(sent)
-	if err := session.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: report}}); err != nil {
+	if err := session.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: proto.CloneOf(report)}}); err != nil {
 		f.Fatal(err)
 	}
 }
@@ -176,6 +176,7 @@ func TestDelayedReportIsStale(t *testing.T) {
 
 func TestReportTriggersOnlyOnRelevantChange(t *testing.T) {
 	all := map[Trigger]struct{}{{Server, objectKey("lobby-a")}: {}, {ServerGroup, objectKey("lobby")}: {}, {Network, objectKey("production")}: {}}
+	local := map[Trigger]struct{}{{Server, objectKey("lobby-a")}: {}, {ServerGroup, objectKey("lobby")}: {}}
 	group := map[Trigger]struct{}{{ServerGroup, objectKey("lobby")}: {}}
 	base := func() *agentv1alpha1.ServerReport {
 		return &agentv1alpha1.ServerReport{GameState: agentv1alpha1.GameState_GAME_STATE_READY, Online: 3, Slots: 20, JoinsOpen: true}
@@ -184,18 +185,18 @@ func TestReportTriggersOnlyOnRelevantChange(t *testing.T) {
 		change func(*agentv1alpha1.ServerReport)
 		want   map[Trigger]struct{}
 	}{
-		"the round ended":              {func(r *agentv1alpha1.ServerReport) { r.RoundEnded = true }, all},
+		"the round ended":              {func(r *agentv1alpha1.ServerReport) { r.RoundEnded = true }, local},
 		"nothing changed":              {func(*agentv1alpha1.ServerReport) {}, map[Trigger]struct{}{}},
-		"a seat was reserved":          {func(r *agentv1alpha1.ServerReport) { r.SeatsPending = 1 }, all},
+		"a seat was reserved":          {func(r *agentv1alpha1.ServerReport) { r.SeatsPending = 1 }, local},
 		"a player joined":              {func(r *agentv1alpha1.ServerReport) { r.Online++ }, all},
 		"the admitted players changed": {func(r *agentv1alpha1.ServerReport) { r.Admitted = players("Ada") }, group},
 		"the listed players changed":   {func(r *agentv1alpha1.ServerReport) { r.Players = players("Ada") }, group},
-		"the door closed":              {func(r *agentv1alpha1.ServerReport) { r.JoinsOpen = false }, all},
-		"playable seats set to 0":      {func(r *agentv1alpha1.ServerReport) { r.PlayableSlots = proto.Int32(0) }, all},
-		"the game is not ready":        {func(r *agentv1alpha1.ServerReport) { r.GameState = agentv1alpha1.GameState_GAME_STATE_STARTING }, all},
+		"the door closed":              {func(r *agentv1alpha1.ServerReport) { r.JoinsOpen = false }, local},
+		"playable seats set to 0":      {func(r *agentv1alpha1.ServerReport) { r.PlayableSlots = proto.Int32(0) }, local},
+		"the game is not ready":        {func(r *agentv1alpha1.ServerReport) { r.GameState = agentv1alpha1.GameState_GAME_STATE_STARTING }, local},
 		"the forwarding state changed": {func(r *agentv1alpha1.ServerReport) {
 			r.Forwarding = agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE
-		}, all},
+		}, local},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -251,7 +252,7 @@ func TestServerOrdersAreSentInOrderAndResynced(t *testing.T) {
 	f.SetServerSettings("u", settings)
 	session := f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{})
 	welcome := &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: &agentv1alpha1.Welcome{
-		Version: "1.2.3", Capabilities: []string{"network", "boosts", "retire", "connect", "newcomers", "errands", "cloud", "tickets"}, ReportIntervalSeconds: 5,
+		Version: "1.2.3", Capabilities: []string{"network", "boosts", "retire", "connect", "newcomers", "errands", "cloud", "tickets", "roster-deltas"}, ReportIntervalSeconds: 5,
 	}}}
 	settingsOrder := &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Settings{Settings: settings}}
 	f.wantOrder(session, welcome)

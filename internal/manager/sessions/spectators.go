@@ -24,7 +24,10 @@ func (s *ServerSession) pickSpectators(now time.Time) (*agentv1alpha1.Watchers, 
 	if !slices.Contains(s.server.capabilities, agentv1alpha1.CapabilityWatchers) {
 		return nil, ResyncInterval
 	}
-	wanted := s.store.spectatorsOn(s.server.pod)
+	if s.spectators.spectators == nil && s.server.place.spectators == 0 {
+		return nil, ResyncInterval
+	}
+	wanted := s.server.listSpectators()
 	switch {
 	case s.spectators.spectators == nil && len(wanted.GetPlayers()) == 0:
 		return nil, ResyncInterval
@@ -35,32 +38,17 @@ func (s *ServerSession) pickSpectators(now time.Time) (*agentv1alpha1.Watchers, 
 	return wanted, 0
 }
 
-// spectatorsOn lists the spectators on a server, from the latest reports of its network's proxies.
+// listSpectators lists the spectators on a server, from the latest reports of its network's proxies.
 // A spectator is a player who joined with the permission to join full servers.
-func (s *Store) spectatorsOn(pod ServerPod) *agentv1alpha1.Watchers {
+func (s *server) listSpectators() *agentv1alpha1.Watchers {
 	list := &agentv1alpha1.Watchers{}
-	for p := range s.proxiesIn(pod.Server.Namespace) {
-		if p.pod.Network == pod.Network {
-			list.Players = append(list.Players, p.index.spectators[pod.Server.Name]...)
+	for _, entry := range s.place.entries {
+		if entry.spectator && entry.proxy.pod.Network == s.pod.Network {
+			list.Players = append(list.Players, entry.identity())
 		}
 	}
-	slices.SortFunc(list.Players, func(a, b *agentv1alpha1.Player) int { return cmp.Compare(playerKey(a), playerKey(b)) })
-	return list
-}
-
-// notifySpectatorChanges notifies the servers whose spectators differ between two reports of a
-// proxy.
-func (s *Store) notifySpectatorChanges(from *proxy, before, after reportIndex) {
-	changed := map[string]struct{}{}
-	addChangedKeysFunc(changed, before.spectators, after.spectators, func(a, b []*agentv1alpha1.Player) bool {
-		return slices.EqualFunc(a, b, func(a, b *agentv1alpha1.Player) bool { return proto.Equal(a, b) })
+	slices.SortFunc(list.Players, func(a, b *agentv1alpha1.Player) int {
+		return cmp.Compare(playerKey(a.GetName()), playerKey(b.GetName()))
 	})
-	if len(changed) == 0 {
-		return
-	}
-	for _, srv := range s.servers {
-		if _, affected := changed[srv.pod.Server.Name]; affected && srv.pod.Server.Namespace == from.pod.Pod.Namespace {
-			srv.notify()
-		}
-	}
+	return list
 }

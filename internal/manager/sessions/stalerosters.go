@@ -3,57 +3,36 @@
 package sessions
 
 import (
-	"k8s.io/apimachinery/pkg/util/sets"
+	"slices"
+	"time"
 )
 
-// pruneStaleRosters takes the players that the given proxy has reported and removes them from the
-// rosters of disconnected proxies. The players of a crashed proxy reconnect through another proxy,
-// and must be counted only once. Connected proxies are skipped because they correct their rosters
-// with the next report.
-func (s *Store) pruneStaleRosters(reporter *proxy) {
-	var reported sets.Set[string]
-	for stale := range s.proxiesIn(reporter.pod.Pod.Namespace) {
-		if stale.pod.Network != reporter.pod.Network || stale.connected() || len(stale.index.roster) == 0 || !stale.sampledAt.Before(reporter.sampledAt) {
-			continue
+// pruneStaleRosters removes players from the rosters of disconnected proxies if a connected proxy
+// has reported them since. The players of a crashed proxy reconnect through another proxy, and must
+// be counted only once. Connected proxies correct their rosters themselves.
+func (s *Store) pruneStaleRosters(ns *namespace, now time.Time) {
+	removals := map[*proxy][]rosterChange{}
+	for pl := range ns.shared {
+		for entry := pl.entries; entry != nil; entry = entry.next {
+			if !entry.proxy.connected() && pl.reportedAfter(entry.proxy) {
+				removals[entry.proxy] = append(removals[entry.proxy], rosterChange{key: pl.key})
+			}
 		}
-		if reported == nil {
-			reported = reporter.index.playerNames()
-		}
-		before := stale.index
-		if stale.pruneRoster(reported) {
-			s.triggerForRoster(stale, before, stale.index)
-			s.triggerForProxy(stale.pod)
-		}
+	}
+	for stale, changes := range removals {
+		s.updateRoster(stale, changes, now)
+		stale.deltas.session = nil
 	}
 }
 
-// playerNames returns the names of all players in the report, including held players.
-func (r reportIndex) playerNames() sets.Set[string] {
-	names := sets.New[string]()
-	for _, entry := range r.roster {
-		names.Insert(entry.player)
-	}
-	for _, groups := range r.waiting {
-		for _, held := range groups {
-			names.Insert(held.players...)
+// reportedAfter reports whether another connected proxy of the same network has the player in a
+// newer report.
+func (pl *player) reportedAfter(stale *proxy) bool {
+	newer := func(p *proxy) bool { return p != nil && p.isPeerOf(stale) && p.sampledAt.After(stale.sampledAt) }
+	for entry := pl.entries; entry != nil; entry = entry.next {
+		if newer(entry.proxy) {
+			return true
 		}
 	}
-	return names
-}
-
-// pruneRoster indexes the last report again without the given players. It reports whether the
-// roster contained any of them.
-func (p *proxy) pruneRoster(reported sets.Set[string]) bool {
-	pruned := sets.New[string]()
-	for _, entry := range p.index.roster {
-		if reported.Has(entry.player) {
-			pruned.Insert(entry.player)
-		}
-	}
-	if len(pruned) == 0 {
-		return false
-	}
-	p.reconnected = p.reconnected.Union(pruned)
-	p.index = indexReport(p.report, p.reconnected)
-	return true
+	return slices.ContainsFunc(pl.lists, func(list *nameList) bool { return newer(list.proxy) })
 }

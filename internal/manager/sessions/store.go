@@ -3,10 +3,14 @@
 // Package sessions tracks the agents and proxies that are connected to the manager. It stores the
 // latest report of each pod and the age of that report, and it selects the orders that each session
 // still needs. An order is any message from the manager to an agent or a proxy.
+//
+// The work for a report or a read is proportional to what has changed or is asked for, and not to
+// the size of the network. The type namespace holds the index that makes this possible.
 package sessions
 
 import (
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -80,7 +84,15 @@ type Store struct {
 	clock    clock.WithTicker
 	triggers triggerQueue
 
-	mu          sync.Mutex
+	// publishing serializes the changes of directories. It is taken before mu.
+	publishing sync.Mutex
+
+	mu         sync.RWMutex
+	namespaces map[string]*namespace
+	deadlines  deadlines
+	// agreed are the servers whose counts have agreed for the first time, and that are not triggered
+	// yet.
+	agreed      []types.NamespacedName
 	servers     map[types.UID]*server
 	proxies     map[types.UID]*proxy
 	directories map[types.NamespacedName]*directory
@@ -99,6 +111,7 @@ func New(cfg Config) *Store {
 		version:           cfg.Version,
 		clock:             cfg.Clock,
 		triggers:          triggerQueue{signal: make(chan struct{}, 1), pending: map[Trigger]struct{}{}},
+		namespaces:        map[string]*namespace{},
 		servers:           map[types.UID]*server{},
 		proxies:           map[types.UID]*proxy{},
 		directories:       map[types.NamespacedName]*directory{},
@@ -118,16 +131,25 @@ func (s *Store) Forget(uid types.UID) {
 }
 
 func (s *Store) forget(uid types.UID) {
+	now := s.clock.Now()
 	if srv, ok := s.servers[uid]; ok {
-		srv.terminate()
+		srv.forget()
 		delete(s.servers, uid)
+		s.deadlines.cancel(&srv.check)
+		s.removeServer(srv, now)
 	}
-	if p, ok := s.proxies[uid]; ok {
-		p.terminate()
-		delete(s.proxies, uid)
-		s.dropEvictions(p, s.clock.Now())
-		s.triggerForRoster(p, p.index, reportIndex{})
-		s.triggerForProxy(p.pod)
+	p, ok := s.proxies[uid]
+	if !ok {
+		return
+	}
+	p.forget()
+	delete(s.proxies, uid)
+	if ns := p.namespace; ns != nil {
+		s.dropEvictions(p, now)
+		s.clearReport(p, now)
+		s.triggerForFreshness(p)
+		ns.proxies = slices.DeleteFunc(ns.proxies, func(other *proxy) bool { return other == p })
+		s.dropIfEmpty(ns)
 	}
 }
 
@@ -137,7 +159,7 @@ func (s *Store) welcome() *agentv1alpha1.Welcome {
 		Capabilities: []string{
 			agentv1alpha1.CapabilityNetwork, agentv1alpha1.CapabilityBoosts, agentv1alpha1.CapabilityRetire,
 			agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityNewcomers, agentv1alpha1.CapabilityErrands,
-			agentv1alpha1.CapabilityCloud, agentv1alpha1.CapabilityTickets,
+			agentv1alpha1.CapabilityCloud, agentv1alpha1.CapabilityTickets, agentv1alpha1.CapabilityRosterDeltas,
 		},
 		ReportIntervalSeconds: int32(ReportInterval / time.Second),
 	}

@@ -74,7 +74,7 @@ func (s *Store) handleTicketUse(from *proxy, request *agentv1alpha1.TicketUse, n
 	if id == "" || ticket == "" || len(id) > maxTicketIDLength || len(ticket) > maxTicketIDLength {
 		return fmt.Errorf("invalid ticket use: the ticket has %d bytes and the ID has %d, but both must have 1 to %d", len(ticket), len(id), maxTicketIDLength)
 	}
-	network := types.NamespacedName{Namespace: from.pod.Pod.Namespace, Name: from.pod.Network}
+	network := from.network()
 	used := s.tickets[network]
 	if used == nil {
 		used = &usedTickets{uses: map[string]ticketUse{}}

@@ -16,13 +16,13 @@ const transferTimeout = 15 * time.Second
 // their cordoned proxy was transferring them to other proxies. No proxy reports a player during a
 // transfer, so a retiring server would otherwise look empty and be deleted. The deadline is kept in
 // the Store and not with the proxy, because the proxy is deleted as soon as it is empty.
-func (s *Store) recordTransfers(from *proxy, before reportIndex, now time.Time) {
+func (s *Store) recordTransfers(from *proxy, update rosterUpdate, now time.Time) {
 	if !from.report.GetWithdrawn() || from.settings.GetTransfer().GetTakers() == 0 {
 		return
 	}
-	for name, previous := range before.presence {
-		if from.index.presence[name].Online < previous.Online {
-			s.transferDeadlines[types.NamespacedName{Namespace: from.pod.Pod.Namespace, Name: name}] = now.Add(transferTimeout)
+	for at, change := range update.touched {
+		if at.presence().Online < change.before.Online {
+			s.transferDeadlines[types.NamespacedName{Namespace: from.pod.Pod.Namespace, Name: at.name}] = now.Add(transferTimeout)
 		}
 	}
 }
