@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // A user can give an existing PersistentVolumeClaim to the operator by adding only the managed-by
@@ -55,5 +56,40 @@ func TestTrimNodeKeepsOutage(t *testing.T) {
 	}
 	if diff := cmp.Diff(&corev1.Node{Status: status}, cached); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+// The specs in test/integration/reconcilers check that the fields that are kept are enough.
+func TestTrimPodDropsWhatNoControllerReads(t *testing.T) {
+	secret := corev1.Volume{Name: "forwarding", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: "production"}}}
+	want := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Name: "lobby-a", Annotations: map[string]string{"example.test/note": "kept"}},
+		Spec: corev1.PodSpec{
+			Containers: []corev1.Container{{Name: "server", Ports: []corev1.ContainerPort{{ContainerPort: 25565}}}},
+			Volumes:    []corev1.Volume{secret},
+		},
+		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "server", Ready: true}}},
+	}
+	full := want.DeepCopy()
+	full.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "kubelet"}}
+	full.Spec.InitContainers = []corev1.Container{{Name: "agent"}}
+	full.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "EULA"}}
+	full.Spec.Volumes = append(full.Spec.Volumes, corev1.Volume{Name: "data", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
+	full.Status.ContainerStatuses[0].VolumeMounts = []corev1.VolumeMountStatus{{Name: "data"}}
+
+	// An informer may pass a trimmed pod again.
+	for _, pod := range []*corev1.Pod{full, want.DeepCopy()} {
+		cached, err := trimPod(pod)
+		if diff := cmp.Diff(want, cached); diff != "" || err != nil {
+			t.Errorf("error %v, (-want +got):\n%s", err, diff)
+		}
+	}
+}
+
+func TestCacheDropsManagedFields(t *testing.T) {
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "kubectl"}}}}
+	cached, err := CacheOptions().DefaultTransform(claim)
+	if diff := cmp.Diff(&corev1.PersistentVolumeClaim{}, cached); diff != "" || err != nil {
+		t.Errorf("error %v, (-want +got):\n%s", err, diff)
 	}
 }

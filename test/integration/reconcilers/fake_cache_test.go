@@ -20,12 +20,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/controllers"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 // fakeCache imitates the manager's cache on top of a live client. It supports the manager's indexes
-// and its filter on the managed-by label. It is stale only if a spec calls freeze or sets
-// hideServers or hidePods.
+// and its filter on the managed-by label, and it trims objects in the same way. It is stale only if
+// a spec calls freeze or sets hideServers or hidePods.
 type fakeCache struct {
 	client.Client
 	indexes map[reflect.Type]map[string]client.IndexerFunc
@@ -68,12 +69,33 @@ func (c *fakeCache) Get(ctx context.Context, key client.ObjectKey, object client
 			return apierrors.NewNotFound(schema.GroupResource{Resource: "frozen"}, key.Name)
 		}
 		reflect.ValueOf(object).Elem().Set(reflect.ValueOf(snapshot[key].DeepCopyObject()).Elem())
-		return nil
+		return trim(object)
 	}
-	if err := c.Client.Get(ctx, key, object, options...); err != nil || !isFilteredOut(object) {
+	if err := c.Client.Get(ctx, key, object, options...); err != nil {
 		return err
 	}
-	return apierrors.NewNotFound(schema.GroupResource{Resource: "hidden"}, key.Name)
+	if isFilteredOut(object) {
+		return apierrors.NewNotFound(schema.GroupResource{Resource: "hidden"}, key.Name)
+	}
+	return trim(object)
+}
+
+var cacheOptions = controllers.CacheOptions()
+
+// trim removes the fields that the manager's cache does not keep, so that a spec fails if a
+// reconciler depends on one of them.
+func trim(object runtime.Object) error {
+	transform := cacheOptions.DefaultTransform
+	for kind, options := range cacheOptions.ByObject {
+		if reflect.TypeOf(kind) == reflect.TypeOf(object) && options.Transform != nil {
+			transform = options.Transform
+		}
+	}
+	trimmed, err := transform(object)
+	if err == nil {
+		reflect.ValueOf(object).Elem().Set(reflect.ValueOf(trimmed).Elem())
+	}
+	return err
 }
 
 // isFilteredOut reports whether the label selector of the manager's cache excludes an object.
@@ -113,7 +135,10 @@ func (c *fakeCache) List(ctx context.Context, list client.ObjectList, options ..
 	})
 	// A real cache returns objects in no fixed order.
 	rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-	return apimeta.SetList(list, all)
+	if err := apimeta.SetList(list, all); err != nil {
+		return err
+	}
+	return apimeta.EachListItem(list, trim)
 }
 
 // restoreFrozen overwrites an object with its state in the snapshot, if freeze was called for its
