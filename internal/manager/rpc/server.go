@@ -39,6 +39,19 @@ const (
 	maxStreamsPerConn = 4
 )
 
+// These sizes keep a session small (google.golang.org/grpc v1.85.0, internal/transport).
+const (
+	// readBufferSize is 0 because TLS already buffers a record. gRPC pools its read buffers only for
+	// connections without TLS, and otherwise keeps 32 KiB for each.
+	readBufferSize = 0
+	// writeBufferSize is the size of the pooled buffers. An order to all agents may take one for each.
+	writeBufferSize = 8 << 10
+	// With static windows, gRPC does not answer each report with a ping that estimates the bandwidth.
+	// It still widens a stream's window for a message that is larger.
+	streamWindowSize     = 64 << 10
+	connectionWindowSize = 1 << 20
+)
+
 // Endpoint returns the address that agents dial, given the manager's namespace.
 func Endpoint(namespace string) string {
 	return net.JoinHostPort(ServiceName+"."+namespace+".svc", strconv.Itoa(Port))
@@ -124,6 +137,10 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 		grpc.MaxConcurrentStreams(maxStreamsPerConn),
 		grpc.MaxRecvMsgSize(maxMessageSize),
 		grpc.MaxHeaderListSize(maxHeaderSize),
+		grpc.ReadBufferSize(readBufferSize),
+		grpc.WriteBufferSize(writeBufferSize),
+		grpc.StaticStreamWindowSize(streamWindowSize),
+		grpc.StaticConnWindowSize(connectionWindowSize),
 		grpc.KeepaliveParams(keepalive.ServerParameters{
 			MaxConnectionIdle: time.Minute,
 			Time:              20 * time.Second,

@@ -111,22 +111,30 @@ type session[In, Out any] interface {
 }
 
 // serve passes messages in both directions until the peer disconnects or the store terminates the
-// session. A peer that stops reading blocks only the sending goroutine.
+// session.
 func serve[In, Out any](ctx context.Context, stream grpc.BidiStreamingServer[In, Out], sess session[In, Out]) error {
 	log := logr.FromContextOrDiscard(ctx)
 	log.V(1).Info("Session started")
-	ended := make(chan error, 2)
-	go func() { ended <- receive(stream, sess) }()
-	go func() { ended <- send(ctx, stream, sess) }()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	received := make(chan error, 1)
+	go func() {
+		received <- receive(stream, sess)
+		cancel()
+	}()
+	err := send(ctx, stream, sess)
 	select {
-	case err := <-ended:
-		log.V(1).Info("Session ended", "cause", err)
-		return err
 	case <-sess.Done():
-		_, err := sess.Next(ctx)
+		_, err = sess.Next(ctx)
 		log.Info("Session terminated by the manager", "cause", err)
 		return status.Error(codes.Unavailable, err.Error())
+	default:
 	}
+	if len(received) > 0 {
+		err = <-received
+	}
+	log.V(1).Info("Session ended", "cause", err)
+	return err
 }
 
 func receive[In, Out any](stream grpc.BidiStreamingServer[In, Out], sess session[In, Out]) error {
@@ -144,14 +152,26 @@ func receive[In, Out any](stream grpc.BidiStreamingServer[In, Out], sess session
 	}
 }
 
+// send sends orders until ctx is done or the session is terminated. Each order is sent by a goroutine
+// of its own, because Send blocks while the peer does not read, and only the handler's return ends it.
+// An idle session therefore needs no goroutine for sending.
 func send[In, Out any](ctx context.Context, stream grpc.BidiStreamingServer[In, Out], sess session[In, Out]) error {
+	sent := make(chan error, 1)
 	for {
 		order, err := sess.Next(ctx)
 		if err != nil {
 			return status.Error(codes.Unavailable, err.Error())
 		}
-		if err := stream.Send(order); err != nil {
-			return err
+		go func() { sent <- stream.Send(order) }()
+		select {
+		case err := <-sent:
+			if err != nil {
+				return err
+			}
+		case <-ctx.Done():
+			return status.FromContextError(ctx.Err()).Err()
+		case <-sess.Done():
+			return nil
 		}
 	}
 }
