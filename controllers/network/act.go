@@ -64,12 +64,13 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 	if !decided.accepted {
 		return actResult{}
 	}
-	acted := actResult{
-		prepareErr: errors.Join(r.ensureServiceAccounts(ctx, network.Namespace), r.ensureChannel(ctx, network.Namespace)),
-		secretErr:  r.ensureSecret(ctx, network, observed),
-	}
+	// The directory comes first, so that a slow API server does not delay it.
+	r.Sessions.SetDirectory(types.NamespacedName{Namespace: network.Namespace, Name: network.Name}, buildDirectory(observed))
+	var acted actResult
+	acted.recheck, acted.prepareErr = r.prepareNamespace(ctx, network, observed.now)
+	acted.secretErr = r.ensureSecret(ctx, network, observed)
 	if observed.volumesOverdue || kube.RejectionReason(acted.secretErr) != "" {
-		acted.recheck = secretRetryInterval
+		acted.recheck = result.Soonest(acted.recheck, secretRetryInterval)
 	}
 	switch {
 	case acted.prepareErr == nil:
@@ -78,7 +79,6 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 	case errors.Is(acted.prepareErr, errUnmanaged), kube.RejectionReason(acted.prepareErr) != "":
 		acted.recheck = result.Soonest(acted.recheck, rejectedRetryDelay)
 	}
-	r.Sessions.SetDirectory(types.NamespacedName{Namespace: network.Namespace, Name: network.Name}, buildDirectory(observed))
 	return acted
 }
 
@@ -101,8 +101,7 @@ func (r *Reconciler) ensureServiceAccounts(ctx context.Context, namespace string
 
 // ensureChannel writes the manager's endpoint and CA bundle to the namespace's ConfigMap. Agents
 // and proxies read it each time they connect.
-func (r *Reconciler) ensureChannel(ctx context.Context, namespace string) error {
-	channel := r.Channel()
+func (r *Reconciler) ensureChannel(ctx context.Context, namespace string, channel podspec.Channel) error {
 	if len(channel.CA) == 0 {
 		return errNoCertificate
 	}

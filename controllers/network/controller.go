@@ -20,6 +20,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/spacing"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
@@ -59,8 +60,11 @@ type Reconciler struct {
 	// Random generates forwarding secrets. It must be cryptographically secure.
 	Random func([]byte) (int, error)
 
-	secrets secretAttempts
-	pacer   status.Pacer
+	secrets  secretAttempts
+	prepared preparations
+	pacer    status.Pacer
+	// spacer is set by SetupWithManager.
+	spacer *spacing.Spacer
 }
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=networks,verbs=get;list;watch
@@ -85,6 +89,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, network *v1alpha1.Network) (
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	r.spacer.SetInterval(client.ObjectKeyFromObject(network), reconcileInterval(len(observed.servers)))
 	decided := decide(network, observed)
 	acted := r.act(ctx, network, observed, decided)
 	due, err := r.report(ctx, network, observed, decided, acted)
@@ -102,6 +107,7 @@ func (r *Reconciler) ByName(reader client.Client) reconcile.Reconciler {
 		var network v1alpha1.Network
 		if err := reader.Get(ctx, request.NamespacedName, &network); apierrors.IsNotFound(err) {
 			r.Sessions.DropDirectory(request.NamespacedName)
+			r.prepared.forget(request.Namespace)
 			return reconcile.Result{}, nil
 		}
 		return reconciler.Reconcile(ctx, request)

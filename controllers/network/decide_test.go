@@ -130,7 +130,7 @@ func TestDirectoryContainsOnlyRegisteredServers(t *testing.T) {
 	group.Spec.MaxPlayers, group.Spec.PlayableSlots, group.Spec.DisplayName = 50, 12, "The Lobby"
 	server := func(name string, registered *bool, freshness sessions.Freshness) observedServer {
 		entry := observedServer{
-			Server: v1alpha1.Server{
+			Server: &v1alpha1.Server{
 				ObjectMeta: metav1.ObjectMeta{Name: name},
 				Status:     v1alpha1.ServerStatus{Address: "10.0.0.7:25565", WasRegistered: registered},
 			},

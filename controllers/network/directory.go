@@ -21,8 +21,7 @@ import (
 )
 
 // buildDirectory builds the list of groups and servers that is sent to the proxies. It is derived
-// from each Server's status, so a restarted manager sends the same servers. It leaves out Servers
-// without status.wasRegistered or status.address.
+// from each Server's status, so a restarted manager sends the same servers.
 func buildDirectory(observed observation) sessions.Directory {
 	groups := map[string]*v1alpha1.ServerGroup{}
 	var directory sessions.Directory
@@ -32,12 +31,17 @@ func buildDirectory(observed observation) sessions.Directory {
 		directory.Groups = append(directory.Groups, buildGroupEntry(group))
 	}
 	for _, server := range observed.servers {
-		if ptr.Deref(server.Status.WasRegistered, false) && server.Status.Address != "" {
+		if inDirectory(server.Server) {
 			directory.Servers = append(directory.Servers, buildServerEntry(server, groups[server.Spec.GroupRef.Name]))
 		}
 	}
 	directory.Players = observed.players
 	return directory
+}
+
+// inDirectory reports whether a Server has been registered and has an address.
+func inDirectory(server *v1alpha1.Server) bool {
+	return ptr.Deref(server.Status.WasRegistered, false) && server.Status.Address != ""
 }
 
 // buildGroupEntry builds the directory entry of a group.

@@ -47,6 +47,36 @@ func TestOnlyDirectoryChangesTriggerReconcile(t *testing.T) {
 	}
 }
 
+func TestServerEntryChangesArePrompt(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change func(*v1alpha1.ServerStatus)
+		want   bool
+	}{
+		"a closed door":         {func(s *v1alpha1.ServerStatus) { s.JoinsOpen = new(false) }, true},
+		"a deregistration":      {func(s *v1alpha1.ServerStatus) { s.Registered = new(false) }, true},
+		"a registration":        {func(s *v1alpha1.ServerStatus) { s.WasRegistered = nil }, true},
+		"a new address":         {func(s *v1alpha1.ServerStatus) { s.Address = "10.0.0.8:25565" }, true},
+		"a new phase":           {func(s *v1alpha1.ServerStatus) { s.Phase = v1alpha1.ServerDraining }, true},
+		"a new number of slots": {func(s *v1alpha1.ServerStatus) { s.Slots = new(int32(20)) }, true},
+		"a player count":        {func(s *v1alpha1.ServerStatus) { s.Players = new(int32(3)) }, false},
+		"a condition":           {func(s *v1alpha1.ServerStatus) { s.Conditions = []metav1.Condition{{Type: "Ready"}} }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			open := &v1alpha1.Server{Status: v1alpha1.ServerStatus{Address: "10.0.0.7:25565", Registered: new(true), WasRegistered: new(true)}}
+			other := open.DeepCopy()
+			tt.change(&other.Status)
+			for _, update := range []event.UpdateEvent{{ObjectOld: open, ObjectNew: other}, {ObjectOld: other, ObjectNew: open}} {
+				if got := serverEntryChanged().Update(update); got != tt.want {
+					t.Errorf("Update() = %t, want %t", got, tt.want)
+				}
+			}
+			if !serverEntryChanged().Delete(event.DeleteEvent{Object: open}) {
+				t.Error("Delete() = false for a registered server, want true")
+			}
+		})
+	}
+}
+
 func TestGroupProblemIsTruncated(t *testing.T) {
 	var group v1alpha1.ServerGroup
 	withCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, strings.Repeat("ä", 2*maxProblemLength))(&group)

@@ -23,7 +23,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
-// observation is the state that one reconcile of a Network reads.
+// observation is the state that one reconcile of a Network reads. Its groups and Servers share
+// their maps, slices and pointers with the cache, and must not be modified.
 type observation struct {
 	now time.Time
 	// networks lists all Networks in the namespace, including the reconciled Network.
@@ -47,7 +48,7 @@ type observation struct {
 // observedServer is a Server with its agent's latest report and the players that the proxies report on
 // it.
 type observedServer struct {
-	v1alpha1.Server
+	*v1alpha1.Server
 	agent    sessions.ServerState
 	presence sessions.Presence
 }
@@ -77,9 +78,11 @@ func (r *Reconciler) observeMembers(ctx context.Context, network *v1alpha1.Netwo
 	if err != nil {
 		return err
 	}
-	for _, server := range servers {
+	observed.servers = make([]observedServer, 0, len(servers))
+	for i := range servers {
+		server := &servers[i]
 		observed.servers = append(observed.servers, observedServer{
-			Server: server, agent: r.Sessions.Server(types.UID(server.Status.PodUID)), presence: r.Sessions.Presence(client.ObjectKeyFromObject(&server)),
+			Server: server, agent: r.Sessions.Server(types.UID(server.Status.PodUID)), presence: r.Sessions.Presence(client.ObjectKeyFromObject(server)),
 		})
 	}
 	observed.players = int32(r.Sessions.NetworkPlayers(client.ObjectKeyFromObject(network)))
@@ -90,7 +93,7 @@ func (r *Reconciler) observePods(ctx context.Context, network *v1alpha1.Network,
 	// A server mounts any claim that has the right name and LabelManagedBy. LabelNetwork may be
 	// missing, or may name an earlier Network of this namespace.
 	var claims corev1.PersistentVolumeClaimList
-	if err := r.Client.List(ctx, &claims, client.InNamespace(network.Namespace), client.MatchingLabels(podspec.ManagedLabels())); err != nil {
+	if err := r.Client.List(ctx, &claims, client.InNamespace(network.Namespace), client.MatchingLabels(podspec.ManagedLabels()), client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("list claims: %w", err)
 	}
 	for i := range claims.Items {
@@ -98,10 +101,10 @@ func (r *Reconciler) observePods(ctx context.Context, network *v1alpha1.Network,
 	}
 	ofNetwork := client.MatchingLabels{podspec.LabelNetwork: network.Name}
 	var pods corev1.PodList
-	if err := r.Client.List(ctx, &pods, client.InNamespace(network.Namespace), ofNetwork); err != nil {
+	if err := r.Client.List(ctx, &pods, client.InNamespace(network.Namespace), ofNetwork, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("list pods: %w", err)
 	}
-	ready := map[types.UID]bool{}
+	ready := make(map[types.UID]bool, len(pods.Items))
 	for i := range pods.Items {
 		pod := &pods.Items[i]
 		ready[pod.UID] = podstatus.Available(pod)

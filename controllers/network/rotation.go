@@ -4,7 +4,6 @@ package network
 
 import (
 	"fmt"
-	"slices"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
@@ -46,6 +45,7 @@ func (a affectedServers) String() string { return summarizeNames(a.names) + ": "
 // which are only kept for inspection.
 func serversWith(observed observation, conditionType, reason string) affectedServers {
 	var affected affectedServers
+	var first string
 	for i := range observed.servers {
 		server := &observed.servers[i]
 		found := apimeta.FindStatusCondition(server.Status.Conditions, conditionType)
@@ -53,8 +53,8 @@ func serversWith(observed observation, conditionType, reason string) affectedSer
 			continue
 		}
 		affected.names = append(affected.names, server.Name)
-		if slices.Min(affected.names) == server.Name {
-			affected.message = found.Message
+		if first == "" || server.Name < first {
+			first, affected.message = server.Name, found.Message
 		}
 	}
 	return affected

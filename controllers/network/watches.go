@@ -20,8 +20,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/spacing"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
@@ -29,24 +31,35 @@ import (
 // reconcileTimeout limits the duration of one reconcile.
 const reconcileTimeout = 60 * time.Second
 
+// reconcileInterval returns the time between two reconciles for routine triggers, such as player counts.
+// A reconcile reads every Server, so an interval that grows with their number keeps the cost constant.
+func reconcileInterval(servers int) time.Duration {
+	return min(time.Duration(servers)*time.Millisecond, 2*time.Second)
+}
+
 // SetupWithManager registers the controller. The wakes source enqueues the Networks that are
 // affected by reports from agents and proxies.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
+	r.spacer = spacing.New(r.Clock)
+	enqueue := func(networks handler.MapFunc, urgency spacing.Urgency) handler.EventHandler {
+		return r.spacer.Handler(handler.EnqueueRequestsFromMapFunc(networks), urgency)
+	}
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Network{}, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.networksInNamespace), builder.WithPredicates(kube.SpecChanged())).
-		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(networkOf), builder.WithPredicates(predicate.Or(kube.SpecChanged(), directoryEntryChanged()))).
-		Watches(&v1alpha1.ProxyGroup{}, handler.EnqueueRequestsFromMapFunc(networkOf), builder.WithPredicates(kube.SpecChanged())).
-		Watches(&v1alpha1.Server{}, handler.EnqueueRequestsFromMapFunc(networkOf)).
-		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(r.networksInNamespace)).
-		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(networkOfLabel), builder.WithPredicates(kube.PodProgressed())).
-		WatchesRawSource(wakes).
+		Watches(&v1alpha1.ServerGroup{}, enqueue(networkOf, spacing.Prompt), builder.WithPredicates(predicate.Or(kube.SpecChanged(), directoryEntryChanged()))).
+		Watches(&v1alpha1.ProxyGroup{}, enqueue(networkOf, spacing.Prompt), builder.WithPredicates(kube.SpecChanged())).
+		Watches(&v1alpha1.Server{}, enqueue(networkOf, spacing.Prompt), builder.WithPredicates(serverEntryChanged())).
+		Watches(&v1alpha1.Server{}, enqueue(networkOf, spacing.Routine)).
+		Watches(&corev1.PersistentVolumeClaim{}, enqueue(r.networksInNamespace, spacing.Routine)).
+		Watches(&corev1.Pod{}, enqueue(networkOfLabel, spacing.Routine), builder.WithPredicates(kube.PodProgressed())).
+		WatchesRawSource(r.spacer.Source(wakes, spacing.Routine)).
 		WatchesRawSource(r.channelSource()).
 		WithOptions(controller.Options{
 			ReconciliationTimeout: reconcileTimeout, EnableWarmup: new(true), RateLimiter: status.RetryLimiter(),
 		}).
 		Named("network").
-		Complete(r.ByName(mgr.GetClient()))
+		Complete(r.spacer.Reconciler(r.ByName(mgr.GetClient())))
 	if err != nil {
 		return fmt.Errorf("set up the network controller: %w", err)
 	}
@@ -61,6 +74,20 @@ func directoryEntryChanged() predicate.Predicate {
 		after, okAfter := e.ObjectNew.(*v1alpha1.ServerGroup)
 		return !okBefore || !okAfter || !proto.Equal(buildGroupEntry(before), buildGroupEntry(after))
 	}}
+}
+
+// serverEntryChanged accepts the Server events that add, change or remove a directory entry, such as a
+// registration or a closed door. Player counts are not among them.
+func serverEntryChanged() predicate.Predicate {
+	entryOf := func(object client.Object) *agentv1alpha1.DirectoryServer {
+		if server, ok := object.(*v1alpha1.Server); ok && inDirectory(server) {
+			return buildServerEntry(observedServer{Server: server}, nil)
+		}
+		return nil
+	}
+	changed := predicate.NewPredicateFuncs(func(object client.Object) bool { return entryOf(object) != nil })
+	changed.UpdateFunc = func(e event.UpdateEvent) bool { return !proto.Equal(entryOf(e.ObjectOld), entryOf(e.ObjectNew)) }
+	return changed
 }
 
 // networksInNamespace enqueues all Networks of a namespace, so that a second Network is accepted as

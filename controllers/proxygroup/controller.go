@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/spacing"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -63,6 +64,8 @@ type Reconciler struct {
 	lock      rolloutLock
 	// budgets maintains the PodDisruptionBudget of each group.
 	budgets pdb.Reconciler
+	// spacer is set by SetupWithManager.
+	spacer *spacing.Spacer
 }
 
 // podTracker remembers the pods of each group, so that the reports of a deleted pod can be removed from
@@ -113,6 +116,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	r.spacer.SetInterval(client.ObjectKeyFromObject(group), reconcileInterval(len(observed.pods)))
 	var decided plan
 	if observed.network != nil {
 		decided = decide(observed.groupState(group))

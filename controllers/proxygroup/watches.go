@@ -20,15 +20,23 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/spacing"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
 // reconcileTimeout limits the duration of one reconcile.
 const reconcileTimeout = 60 * time.Second
 
+// reconcileInterval returns the time between two reconciles that the proxies' reports trigger. Each
+// proxy reports whenever a player joins or leaves.
+func reconcileInterval(proxies int) time.Duration {
+	return min(time.Duration(proxies)*25*time.Millisecond, time.Second)
+}
+
 // SetupWithManager registers the controller. The wakes source enqueues the groups that are affected
 // by reports from proxies.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
+	r.spacer = spacing.New(r.Clock)
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ProxyGroup{}, builder.WithPredicates(kube.SpecChanged())).
 		Owns(&corev1.Pod{}).
@@ -40,12 +48,12 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.groupsForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(r.groupsForServerGroup), builder.WithPredicates(kube.CreatedOrDeleted())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.allGroups), builder.WithPredicates(kube.NodeChanged())).
-		WatchesRawSource(wakes).
+		WatchesRawSource(r.spacer.Source(wakes, spacing.Routine)).
 		WithOptions(controller.Options{
 			ReconciliationTimeout: reconcileTimeout, EnableWarmup: new(true), RateLimiter: status.RetryLimiter(),
 		}).
 		Named("proxygroup").
-		Complete(reconcile.AsReconciler(mgr.GetClient(), r))
+		Complete(r.spacer.Reconciler(reconcile.AsReconciler(mgr.GetClient(), r)))
 	if err != nil {
 		return fmt.Errorf("set up the proxygroup controller: %w", err)
 	}

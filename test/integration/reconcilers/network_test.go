@@ -14,6 +14,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
+// namespaceCheckInterval is how long a Network trusts that its ServiceAccounts and ConfigMap exist.
+const namespaceCheckInterval = 5 * time.Second
+
 var _ = Describe("A Network", Label("network"), func() {
 	It("is accepted in the next reconcile after the accepted Network is deleted", func() {
 		f.createNetwork()
@@ -47,8 +50,11 @@ var _ = Describe("A Network", Label("network"), func() {
 		f.createPersistentGroup()
 		f.reconcileUntilStable(serverKind, "survival-0")
 		f.delete(get[corev1.Secret]("production-forwarding"))
+		f.reconcileUntilStable(networkKind, "production")
+		f.clock.Step(namespaceCheckInterval)
 		Expect(f.reconcileUntilStable(networkKind, "production").RequeueAfter).To(BeZero(), "an unscheduled pod does not wait for a volume")
 		f.schedule(get[corev1.Pod]("survival-0"))
+		f.clock.Step(namespaceCheckInterval)
 		result := f.reconcileUntilStable(networkKind, "production")
 		Expect(result.RequeueAfter).To(BeNumerically("~", 40*time.Second, 30*time.Second), "no watch event would trigger the reconcile")
 		f.clock.Step(2 * time.Minute)
@@ -83,6 +89,7 @@ var _ = Describe("A Network", Label("network"), func() {
 	It("repairs the channel's ConfigMap", func() {
 		f.createNetwork()
 		edit(podspec.ChannelConfigMap, func(c *corev1.ConfigMap) { c.Data = map[string]string{"endpoint": "elsewhere"} })
+		f.clock.Step(f.reconcileUntilStable(networkKind, "production").RequeueAfter)
 		f.reconcileUntilStable(networkKind, "production")
 		config := get[corev1.ConfigMap](podspec.ChannelConfigMap)
 		Expect(config.Data).To(HaveKeyWithValue(podspec.ChannelEndpointKey, f.channel.Endpoint))

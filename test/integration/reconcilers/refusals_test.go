@@ -66,6 +66,7 @@ var _ = Describe("The Accepted condition", Label("server", "servergroup", "proxy
 		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("False NamespaceNotPrepared"))
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("False NamespaceNotPrepared"))
+		f.clock.Step(namespaceCheckInterval)
 		f.reconcileUntilStable(networkKind, "production")
 		f.reconcileUntilStable(serverKind, "survival-0")
 		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("True"))
