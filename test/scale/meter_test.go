@@ -99,12 +99,12 @@ type sampler struct {
 func startSampler(ctx context.Context, m *manager) *sampler {
 	ctx, cancel := context.WithCancel(ctx)
 	s := &sampler{manager: m, cancel: cancel, began: time.Now(), samples: map[int64][]procstat.Usage{}}
-	s.sample(ctx)
-	s.running.Go(func() { wait.UntilWithContext(ctx, s.sample, sampleInterval) })
+	s.sample()
+	s.running.Go(func() { wait.Until(s.sample, sampleInterval, ctx.Done()) })
 	return s
 }
 
-func (s *sampler) sample(context.Context) {
+func (s *sampler) sample() {
 	pid := s.manager.pid.Load()
 	// There is nothing to read during an outage, and an exiting process has no memory.
 	if usage, err := procstat.Read(int(pid)); err == nil && usage.Resident > 0 {
@@ -115,7 +115,7 @@ func (s *sampler) sample(context.Context) {
 func (s *sampler) stop(into *results.Phase) {
 	s.cancel()
 	s.running.Wait()
-	s.sample(context.Background())
+	s.sample()
 	elapsed, count := time.Since(s.began), 0
 	for _, samples := range s.samples {
 		count += len(samples)

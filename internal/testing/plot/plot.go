@@ -77,7 +77,7 @@ func (f Figure) SVG() []byte {
 // canvas collects SVG elements.
 type canvas struct{ bytes.Buffer }
 
-func (c *canvas) printf(format string, args ...any) { fmt.Fprintf(c, format+"\n", args...) }
+func (c *canvas) printf(format string, args ...any) { fmt.Fprintf(&c.Buffer, format+"\n", args...) }
 
 func (c *canvas) text(at Point, attributes, color, text string) {
 	c.printf(`<text x="%.1f" y="%.1f" fill="%s" %s>%s</text>`, at.X, at.Y, color, attributes, html.EscapeString(text))
