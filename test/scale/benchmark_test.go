@@ -82,7 +82,11 @@ func (b *benchmark) runPhases(ctx context.Context) error {
 	if err := b.record(ctx, results.Ramp, b.ramp); err != nil || slices.Equal(b.phases, []string{results.Ramp}) {
 		return err
 	}
-	if err := b.record(ctx, results.Connect, b.connect); err != nil {
+	connect := b.connect
+	if slices.Contains(b.phases, results.Constant) {
+		connect = b.connectAndRest
+	}
+	if err := b.record(ctx, results.Connect, connect); err != nil {
 		return err
 	}
 	if err := b.recordIfSelected(ctx, results.Constant, hold(*windowFlag)); err != nil {

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/test/scale/fleet"
 	"github.com/spawnery/spawnery-operator/test/scale/results"
 )
@@ -72,13 +73,23 @@ func serverGroup(name string) *v1alpha1.ServerGroup {
 	}
 }
 
-// connect starts the proxies, and waits until the manager has settled.
+// connect starts the proxies, and waits until the manager has stopped writing.
 func (b *testbed) connect(ctx context.Context, phase *results.Phase) error {
-	began := time.Now()
 	if err := b.startProxies(ctx); err != nil {
 		return err
 	}
-	phase.CompleteSeconds = time.Since(began).Seconds()
+	return settle(ctx, phase, func() bool { return b.calls.quietFor(quietTime) })
+}
+
+// connectAndRest is like connect, but also waits for the writes that come later: postponed player
+// counts, and the first CountsAgree condition of the Servers.
+func (b *testbed) connectAndRest(ctx context.Context, phase *results.Phase) error {
+	if err := b.startProxies(ctx); err != nil {
+		return err
+	}
+	if err := sleep(ctx, sessions.ComparisonPeriod+sessions.ReportInterval); err != nil {
+		return err
+	}
 	return settle(ctx, phase, func() bool { return b.calls.quietFor(quietTime) && b.statusShowsAllPlayers(ctx) })
 }
 

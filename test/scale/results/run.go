@@ -62,7 +62,7 @@ type Phase struct {
 	Moves, BytesFromProxies, BytesToProxies int
 
 	// CompleteSeconds is the time until all servers were Ready (Ramp), or until all agents and
-	// proxies had a session (Connect and Outage). It is 0 if that did not happen.
+	// proxies had a session (Outage). It is 0 if that did not happen.
 	CompleteSeconds float64 `json:",omitzero"`
 	// ToServer is the time from the loss of free seats to a new Server. ToPod is the time from
 	// there to its pod.
