@@ -51,15 +51,16 @@ type Sweeper struct {
 func (s *Sweeper) Sweep(ctx context.Context) error {
 	s.unwantedBefore, s.unwantedSince = s.unwantedSince, map[types.UID]time.Time{}
 	var errs []error
+	// The sweep modifies no object, so the cache does not need to copy them.
 	var servers v1alpha1.ServerList
-	if err := s.Client.List(ctx, &servers); err != nil {
+	if err := s.Client.List(ctx, &servers, client.UnsafeDisableDeepCopy); err != nil {
 		errs = append(errs, fmt.Errorf("list the servers: %w", err))
 	}
 	for i := range servers.Items {
 		errs = append(errs, s.sweepServer(ctx, &servers.Items[i]))
 	}
 	var pods corev1.PodList
-	if err := s.Client.List(ctx, &pods, client.MatchingLabels(podspec.ManagedLabels())); err != nil {
+	if err := s.Client.List(ctx, &pods, client.MatchingLabels(podspec.ManagedLabels()), client.UnsafeDisableDeepCopy); err != nil {
 		errs = append(errs, fmt.Errorf("list the pods: %w", err))
 	}
 	for i := range pods.Items {
@@ -130,7 +131,7 @@ func ownerGone(ctx context.Context, reader client.Reader, namespace string, owne
 	if object == nil {
 		return false, nil
 	}
-	err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: owner.Name}, object)
+	err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: owner.Name}, object, client.UnsafeDisableDeepCopy)
 	switch {
 	case apierrors.IsNotFound(err):
 		return true, nil

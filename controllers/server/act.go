@@ -182,12 +182,13 @@ func (r *Reconciler) buildAndCreatePod(ctx context.Context, rs *reconcileState) 
 	if err := r.syncPodHash(ctx, rs); err != nil {
 		return result.Retry(err)
 	}
-	pod, err := podspec.BuildServerPod(rs.observed.inputs, r.runtime(rs))
+	inputs := podspec.ResolveServer(rs.observed.network.DeepCopy(), rs.observed.group.DeepCopy())
+	pod, err := podspec.BuildServerPod(inputs, r.runtime(rs))
 	if err != nil {
 		return result.Block(v1alpha1.ReasonPodRefused, err.Error())
 	}
 	pod.Annotations[podspec.AnnotationPodHash] = rs.observed.podHash
-	outcome, err := r.createWithAllowedUser(ctx, rs.observed.inputs, pod)
+	outcome, err := r.createWithAllowedUser(ctx, inputs, pod)
 	if err != nil {
 		return outcomeOfWrite(err)
 	}

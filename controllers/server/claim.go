@@ -105,7 +105,7 @@ func (r *Reconciler) reconcileClaim(ctx context.Context, rs *reconcileState) res
 // and LabelManagedBy. It has no owner reference, so deleting a group by mistake does not delete a
 // world.
 func (r *Reconciler) ensureClaim(ctx context.Context, rs *reconcileState) (*corev1.PersistentVolumeClaim, result.Outcome) {
-	desired := podspec.BuildDataClaim(rs.observed.group, *rs.server.Spec.Ordinal)
+	desired := podspec.BuildDataClaim(rs.observed.group.DeepCopy(), *rs.server.Spec.Ordinal)
 	existing, err := readClaim(ctx, r.Client, desired.Namespace, desired.Name)
 	if err != nil {
 		return nil, result.Retry(err)

@@ -76,7 +76,8 @@ type Reconciler struct {
 	// NewStopToken generates the token with which a pod's preStop hook calls the agent.
 	NewStopToken func() string
 
-	pacer status.Pacer
+	digests observe.Digests
+	pacer   status.Pacer
 	// pluginWrites limits the status writes that plugins cause.
 	pluginWrites status.WriteBudget
 	// resizeRetries limits how often a rejected claim resize is retried.

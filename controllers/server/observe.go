@@ -23,7 +23,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
-// observation is the state that one reconcile of a Server reads.
+// observation is the state that one reconcile of a Server reads. Its objects share memory with the
+// cache and must not be modified.
 type observation struct {
 	now time.Time
 	// group is nil if the ServerGroup does not exist. network is nil if the Network does not exist
@@ -47,9 +48,7 @@ type observation struct {
 	counts   sessions.CountComparison
 	// proxySecrets is sorted by name. It is empty if the agent reports no digest of its secret.
 	proxySecrets []proxySecrets
-	// inputs are the settings from the group and the Network that the pod is built from, and
-	// podHash is their digest. Both are empty if group or network is nil.
-	inputs  podspec.Inputs
+	// podHash is the digest of a new pod. It is empty if group or network is nil.
 	podHash string
 	// duplicate names another Server that has the same ordinal and takes precedence.
 	duplicate string
@@ -85,20 +84,21 @@ func (r *Reconciler) observe(ctx context.Context, server *v1alpha1.Server) (obse
 	if err := r.observeOutage(ctx, server, &observed); err != nil {
 		return observed, err
 	}
-	proxies, err := observe.ProxyPods(ctx, r.Client, server.Namespace, server.Spec.NetworkRef.Name)
+	proxyPods, err := kube.ListProxyPods(ctx, r.Client, server.Namespace, server.Spec.NetworkRef.Name)
 	if err != nil {
 		return observed, err
 	}
+	proxies := observe.UIDsOf(proxyPods)
 	observed.counts = r.Sessions.CompareCounts(types.UID(server.Status.PodUID), proxies)
 	observed.presence = observe.PresenceOf(server, r.Sessions, proxies)
 	assumeRegistered(server, &observed)
-	err = r.observeProxySecrets(ctx, server, &observed)
-	return observed, err
+	r.observeProxySecrets(proxyPods, &observed)
+	return observed, nil
 }
 
 func (r *Reconciler) observeParents(ctx context.Context, server *v1alpha1.Server, observed *observation) error {
 	var group v1alpha1.ServerGroup
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: server.Namespace, Name: server.Spec.GroupRef.Name}, &group)
+	err := r.Client.Get(ctx, client.ObjectKey{Namespace: server.Namespace, Name: server.Spec.GroupRef.Name}, &group, client.UnsafeDisableDeepCopy)
 	switch {
 	case err == nil && kube.OwnedBy(server, group.UID):
 		observed.group = &group
@@ -106,7 +106,7 @@ func (r *Reconciler) observeParents(ctx context.Context, server *v1alpha1.Server
 		return fmt.Errorf("read group %s: %w", server.Spec.GroupRef.Name, err)
 	}
 	var network v1alpha1.Network
-	err = r.Client.Get(ctx, client.ObjectKey{Namespace: server.Namespace, Name: server.Spec.NetworkRef.Name}, &network)
+	err = r.Client.Get(ctx, client.ObjectKey{Namespace: server.Namespace, Name: server.Spec.NetworkRef.Name}, &network, client.UnsafeDisableDeepCopy)
 	switch {
 	case err == nil && apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionAccepted):
 		observed.network = &network
@@ -114,8 +114,7 @@ func (r *Reconciler) observeParents(ctx context.Context, server *v1alpha1.Server
 		return fmt.Errorf("read network %s: %w", server.Spec.NetworkRef.Name, err)
 	}
 	if observed.accepted() {
-		observed.inputs = podspec.ResolveServer(observed.network, observed.group)
-		observed.podHash = podspec.Digest(observed.inputs)
+		observed.podHash = r.digests.Of(observed.network, observed.group)
 	}
 	return nil
 }
@@ -206,7 +205,7 @@ func nameConflictState(holder *corev1.Pod) phase.Pod {
 // readPod returns the pod with the Server's name, or nil if there is none.
 func (r *Reconciler) readPod(ctx context.Context, reader client.Reader, server *v1alpha1.Server) (*corev1.Pod, error) {
 	var pod corev1.Pod
-	err := reader.Get(ctx, client.ObjectKeyFromObject(server), &pod)
+	err := reader.Get(ctx, client.ObjectKeyFromObject(server), &pod, client.UnsafeDisableDeepCopy)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/nodes"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
@@ -29,7 +30,7 @@ func (r *Reconciler) observeOutage(ctx context.Context, server *v1alpha1.Server,
 	}
 	var node corev1.Node
 	if name := pod.Spec.NodeName; name != "" {
-		if err := r.Client.Get(ctx, client.ObjectKey{Name: name}, &node); client.IgnoreNotFound(err) != nil {
+		if err := r.Client.Get(ctx, client.ObjectKey{Name: name}, &node, client.UnsafeDisableDeepCopy); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("read node %s: %w", name, err)
 		}
 	}
@@ -85,14 +86,5 @@ func outageChanged() predicate.Predicate {
 // startingWorlds enqueues all persistent Servers that are Pending or Starting, because any of them
 // may wait for the changed node. A Ready server is enqueued when its pod is marked as not ready.
 func (r *Reconciler) startingWorlds(ctx context.Context, _ client.Object) []reconcile.Request {
-	return listRequests(ctx, func() ([]v1alpha1.Server, error) {
-		var list v1alpha1.ServerList
-		// The Servers are only read, so the cache does not need to copy them.
-		if err := r.Client.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
-			return nil, fmt.Errorf("list servers: %w", err)
-		}
-		return slices.DeleteFunc(list.Items, func(s v1alpha1.Server) bool {
-			return s.Spec.Ordinal == nil || (s.Status.Phase != v1alpha1.ServerPending && s.Status.Phase != v1alpha1.ServerStarting)
-		}), nil
-	})
+	return listRequests(ctx, func() ([]v1alpha1.Server, error) { return kube.ListStartingWorlds(ctx, r.Client) })
 }

@@ -36,7 +36,8 @@ const (
 func (r *Reconciler) growClaim(ctx context.Context, rs *reconcileState, claim *corev1.PersistentVolumeClaim) result.Outcome {
 	rs.resizeError = storageResizeError(claim)
 	rs.checkFileSystemResize(claim)
-	desired := rs.observed.group.Spec.Storage.Size
+	// Comparing or printing a quantity can modify it, and the group shares memory with the cache.
+	desired := rs.observed.group.Spec.Storage.DeepCopy().Size
 	requested := claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	capacity := claim.Status.Capacity[corev1.ResourceStorage]
 	if desired == nil || desired.Cmp(requested) <= 0 || desired.Cmp(capacity) <= 0 {

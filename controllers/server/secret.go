@@ -3,14 +3,12 @@
 package server
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
@@ -34,18 +32,13 @@ type proxySecrets struct {
 
 // observeProxySecrets lists the Network's proxies that may serve players. It leaves out pods that
 // are being deleted, and pods that are neither ready nor connected.
-func (r *Reconciler) observeProxySecrets(ctx context.Context, server *v1alpha1.Server, observed *observation) error {
+func (r *Reconciler) observeProxySecrets(pods []corev1.Pod, observed *observation) {
 	if observed.agent.Report.GetSecretDigest() == "" {
-		return nil
+		return
 	}
-	var pods corev1.PodList
-	if err := r.Client.List(ctx, &pods, client.InNamespace(server.Namespace), client.MatchingLabels{
-		podspec.LabelNetwork: server.Spec.NetworkRef.Name, podspec.LabelRole: string(podspec.RoleProxy),
-	}); err != nil {
-		return fmt.Errorf("list proxy pods: %w", err)
-	}
-	for i := range pods.Items {
-		pod := &pods.Items[i]
+	observed.proxySecrets = make([]proxySecrets, 0, len(pods))
+	for i := range pods {
+		pod := &pods[i]
 		state := r.Sessions.Proxy(pod.UID)
 		if pod.DeletionTimestamp == nil && (podstatus.IsTrue(pod, corev1.PodReady) || state.Connected) {
 			observed.proxySecrets = append(observed.proxySecrets, proxySecrets{
@@ -55,7 +48,6 @@ func (r *Reconciler) observeProxySecrets(ctx context.Context, server *v1alpha1.S
 	}
 	// The cache returns pods in random order. Sort them so that messages are stable.
 	slices.SortFunc(observed.proxySecrets, func(a, b proxySecrets) int { return strings.Compare(a.name, b.name) })
-	return nil
 }
 
 // reportSecret sets the condition ForwardingSecretCurrent. Its reason SecretOutdated makes the group

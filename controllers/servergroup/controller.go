@@ -66,6 +66,7 @@ type Reconciler struct {
 
 	writes        expectations.Tracker
 	budgets       pdb.Reconciler
+	digests       observe.Digests
 	pacer         status.Pacer
 	resyncs       resyncTracker
 	consolidation consolidationTimers

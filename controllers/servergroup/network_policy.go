@@ -54,7 +54,7 @@ func (r *Reconciler) syncPolicy(ctx context.Context, group *v1alpha1.ServerGroup
 func (r *Reconciler) readPolicy(ctx context.Context, group *v1alpha1.ServerGroup) (*networkingv1.NetworkPolicy, error) {
 	var policy networkingv1.NetworkPolicy
 	name := podspec.PolicyName(group.Name)
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: name}, &policy)
+	err := r.Client.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: name}, &policy, client.UnsafeDisableDeepCopy)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}

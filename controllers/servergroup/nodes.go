@@ -34,8 +34,8 @@ type leavingServer struct {
 
 // observeNodes finds the servers whose nodes are leaving.
 func (r *Reconciler) observeNodes(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation) error {
-	if len(observed.pods) == 0 {
-		return nil
+	if leaving, err := r.anyNodeLeaving(ctx, observed.pods); !leaving {
+		return err
 	}
 	view, err := observe.Nodes(ctx, r.Client, r.DrainTaints)
 	if err != nil {
@@ -57,6 +57,17 @@ func (r *Reconciler) observeNodes(ctx context.Context, group *v1alpha1.ServerGro
 		}
 	}
 	return nil
+}
+
+// anyNodeLeaving reports whether one of the pods is on a leaving node. Only then does the group need
+// a view of all nodes.
+func (r *Reconciler) anyNodeLeaving(ctx context.Context, pods map[types.UID]*corev1.Pod) (bool, error) {
+	for _, pod := range pods {
+		if leaving, err := observe.NodeLeaving(ctx, r.Client, pod.Spec.NodeName, r.DrainTaints); leaving || err != nil {
+			return leaving, err
+		}
+	}
+	return false, nil
 }
 
 // standbyServers returns the names of the servers that have AnnotationStandby and have not been

@@ -25,7 +25,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// observation is the state that one reconcile of a ServerGroup reads.
+// observation is the state that one reconcile of a ServerGroup reads. Its objects share memory with
+// the cache and must not be modified.
 type observation struct {
 	now time.Time
 	// network is nil unless it exists and is accepted.
@@ -104,7 +105,7 @@ func (r *Reconciler) validateSpec(ctx context.Context, group *v1alpha1.ServerGro
 
 func (r *Reconciler) observeNetwork(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation) error {
 	var network v1alpha1.Network
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: group.Spec.NetworkRef.Name}, &network)
+	err := r.Client.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: group.Spec.NetworkRef.Name}, &network, client.UnsafeDisableDeepCopy)
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read network %s: %w", group.Spec.NetworkRef.Name, err)
 	}
@@ -114,7 +115,7 @@ func (r *Reconciler) observeNetwork(ctx context.Context, group *v1alpha1.ServerG
 		if apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionChannelDegraded) {
 			observed.channel = model.ChannelDegraded
 		}
-		observed.podHash = podspec.Digest(podspec.ResolveServer(&network, group))
+		observed.podHash = r.digests.Of(&network, group)
 	}
 	return nil
 }
@@ -126,7 +127,8 @@ func (r *Reconciler) observeServers(ctx context.Context, group *v1alpha1.ServerG
 	}
 	// The cache returns Servers in random order. Sort them so that messages are stable.
 	slices.SortFunc(servers, func(a, b v1alpha1.Server) int { return strings.Compare(a.Name, b.Name) })
-	var cached []expectations.CachedObject
+	cached := make([]expectations.CachedObject, 0, len(servers))
+	observed.objects, observed.servers = make([]v1alpha1.Server, 0, len(servers)), make([]model.Server, 0, len(servers))
 	for i := range servers {
 		if !kube.OwnedBy(&servers[i], group.UID) {
 			continue
@@ -141,10 +143,11 @@ func (r *Reconciler) observeServers(ctx context.Context, group *v1alpha1.ServerG
 	if err := r.observePods(ctx, group, observed); err != nil {
 		return err
 	}
-	proxies, err := observe.ProxyPods(ctx, r.Client, group.Namespace, group.Spec.NetworkRef.Name)
+	proxyPods, err := kube.ListProxyPods(ctx, r.Client, group.Namespace, group.Spec.NetworkRef.Name)
 	if err != nil {
 		return err
 	}
+	proxies := observe.UIDsOf(proxyPods)
 	groupInfo := observe.Group{
 		PodHash: observed.podHash, PlayableSlots: group.Spec.PlayableSlots, MaxPlayers: group.Spec.MaxPlayers,
 	}

@@ -4,13 +4,12 @@ package servergroup
 
 import (
 	"context"
-	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -18,15 +17,13 @@ import (
 
 // observePods lists the group's pods from the cache.
 func (r *Reconciler) observePods(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation) error {
-	var servers corev1.PodList
-	err := r.Client.List(ctx, &servers, client.InNamespace(group.Namespace),
-		client.MatchingLabels(podspec.GroupPods(podspec.RoleServer, group.Name)))
+	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, podspec.RoleServer, group.Name)
 	if err != nil {
-		return fmt.Errorf("list the servers' pods: %w", err)
+		return err
 	}
-	observed.pods = make(map[types.UID]*corev1.Pod, len(servers.Items))
-	for i := range servers.Items {
-		observed.pods[servers.Items[i].UID] = &servers.Items[i]
+	observed.pods = make(map[types.UID]*corev1.Pod, len(pods))
+	for i := range pods {
+		observed.pods[pods[i].UID] = &pods[i]
 	}
 	return nil
 }

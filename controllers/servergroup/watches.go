@@ -74,7 +74,7 @@ func groupForBoost(_ context.Context, object client.Object) []reconcile.Request 
 // changed node.
 func (r *Reconciler) allGroups(ctx context.Context, _ client.Object) []reconcile.Request {
 	var groups v1alpha1.ServerGroupList
-	if err := r.Client.List(ctx, &groups); err != nil {
+	if err := r.Client.List(ctx, &groups, client.UnsafeDisableDeepCopy); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Could not list the ServerGroups to enqueue")
 		return nil
 	}

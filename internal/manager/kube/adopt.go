@@ -31,11 +31,11 @@ type Adopter struct {
 }
 
 // FindFormerChildren reads the objects with the names of children from the cache. It returns those
-// that have the labels of the group Owner and no controller.
+// that have the labels of the group Owner and no controller. They must not be modified.
 func (a Adopter) FindFormerChildren(ctx context.Context, children map[client.Object]string) ([]client.Object, error) {
 	var found []client.Object
 	for child, name := range children {
-		err := a.Client.Get(ctx, client.ObjectKey{Namespace: a.Owner.GetNamespace(), Name: name}, child)
+		err := a.Client.Get(ctx, client.ObjectKey{Namespace: a.Owner.GetNamespace(), Name: name}, child, client.UnsafeDisableDeepCopy)
 		if client.IgnoreNotFound(err) != nil {
 			return nil, fmt.Errorf("read %T %s: %w", child, name, err)
 		}

@@ -6,16 +6,25 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 const (
 	byNetwork = "spec.networkRef.name"
 	byGroup   = "spec.groupRef.name"
 	byPodUID  = "status.podUID"
+	// byRoleAndGroup and byRoleAndNetwork index pods by their labels. A label selector alone makes
+	// the cache visit every pod of the namespace.
+	byRoleAndGroup   = "roleAndGroup"
+	byRoleAndNetwork = "roleAndNetwork"
+	// byStartingWorld is "true" for a persistent Server that is Pending or Starting.
+	byStartingWorld = "startingWorld"
 )
 
 // RegisterIndexes adds all indexes to the cache. It fails if an index already exists.
@@ -27,7 +36,20 @@ func RegisterIndexes(ctx context.Context, indexer client.FieldIndexer) error {
 		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.Server) string { return o.Spec.GroupRef.Name }),
 		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.ScaleBoost) string { return o.Spec.GroupRef.Name }),
 		addIndex(ctx, indexer, byPodUID, func(o *v1alpha1.Server) string { return o.Status.PodUID }),
+		addIndex(ctx, indexer, byStartingWorld, func(o *v1alpha1.Server) string { return strconv.FormatBool(isStartingWorld(o)) }),
+		addIndex(ctx, indexer, byRoleAndGroup, func(o *corev1.Pod) string {
+			return podKey(podspec.Role(o.Labels[podspec.LabelRole]), o.Labels[podspec.LabelGroup])
+		}),
+		addIndex(ctx, indexer, byRoleAndNetwork, func(o *corev1.Pod) string {
+			return podKey(podspec.Role(o.Labels[podspec.LabelRole]), o.Labels[podspec.LabelNetwork])
+		}),
 	)
+}
+
+func podKey(role podspec.Role, owner string) string { return string(role) + "/" + owner }
+
+func isStartingWorld(server *v1alpha1.Server) bool {
+	return server.Spec.Ordinal != nil && (server.Status.Phase == v1alpha1.ServerPending || server.Status.Phase == v1alpha1.ServerStarting)
 }
 
 // object is a pointer to T that implements client.Object.
@@ -50,19 +72,54 @@ func addIndex[T any, P object[T]](ctx context.Context, indexer client.FieldIndex
 	return nil
 }
 
-// ListGroupServers returns the Servers of one group.
+// ListGroupPods returns the pods with the labels of one group. They share memory with the cache and
+// must not be modified.
+func ListGroupPods(ctx context.Context, reader client.Reader, namespace string, role podspec.Role, group string) ([]corev1.Pod, error) {
+	var list corev1.PodList
+	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byRoleAndGroup: podKey(role, group)}, client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return nil, fmt.Errorf("list %s pods of group %s: %w", role, group, err)
+	}
+	return list.Items, nil
+}
+
+// ListProxyPods returns the proxy pods of one Network. They share memory with the cache and must not
+// be modified.
+func ListProxyPods(ctx context.Context, reader client.Reader, namespace, network string) ([]corev1.Pod, error) {
+	var list corev1.PodList
+	err := reader.List(ctx, &list, client.InNamespace(namespace),
+		client.MatchingFields{byRoleAndNetwork: podKey(podspec.RoleProxy, network)}, client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return nil, fmt.Errorf("list proxy pods of network %s: %w", network, err)
+	}
+	return list.Items, nil
+}
+
+// ListStartingWorlds returns the persistent Servers of all namespaces that are Pending or Starting.
+// They share memory with the cache and must not be modified.
+func ListStartingWorlds(ctx context.Context, reader client.Reader) ([]v1alpha1.Server, error) {
+	var list v1alpha1.ServerList
+	if err := reader.List(ctx, &list, client.MatchingFields{byStartingWorld: "true"}, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list starting persistent servers: %w", err)
+	}
+	return list.Items, nil
+}
+
+// ListGroupServers returns the Servers of one group. They share memory with the cache and must not be
+// modified.
 func ListGroupServers(ctx context.Context, reader client.Reader, namespace, group string) ([]v1alpha1.Server, error) {
 	var list v1alpha1.ServerList
-	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}); err != nil {
+	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list servers of group %s: %w", group, err)
 	}
 	return list.Items, nil
 }
 
-// ListNetworkServers returns the Servers of one Network.
+// ListNetworkServers returns the Servers of one Network. They share memory with the cache and must
+// not be modified.
 func ListNetworkServers(ctx context.Context, reader client.Reader, namespace, network string) ([]v1alpha1.Server, error) {
 	var list v1alpha1.ServerList
-	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}); err != nil {
+	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list servers of network %s: %w", network, err)
 	}
 	return list.Items, nil

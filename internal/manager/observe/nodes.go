@@ -22,3 +22,16 @@ func Nodes(ctx context.Context, reader client.Reader, drainTaints []string) (nod
 	}
 	return nodes.NewView(list.Items, drainTaints), nil
 }
+
+// NodeLeaving reports whether one node is leaving. It is false for a node that does not exist. Unlike
+// Nodes, its cost does not depend on the size of the cluster. The reader must be a cache.
+func NodeLeaving(ctx context.Context, reader client.Reader, name string, drainTaints []string) (bool, error) {
+	if name == "" {
+		return false, nil
+	}
+	var node corev1.Node
+	if err := reader.Get(ctx, client.ObjectKey{Name: name}, &node, client.UnsafeDisableDeepCopy); client.IgnoreNotFound(err) != nil {
+		return false, fmt.Errorf("read node %s: %w", name, err)
+	}
+	return nodes.Leaving(&node, drainTaints), nil
+}

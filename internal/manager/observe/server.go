@@ -3,8 +3,6 @@
 package observe
 
 import (
-	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -19,7 +17,6 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
@@ -34,21 +31,13 @@ type Reports interface {
 	EmptySince(server types.NamespacedName, proxies []types.UID) (time.Time, bool)
 }
 
-// ProxyPods returns the UIDs of all proxy pods of a Network.
-func ProxyPods(ctx context.Context, reader client.Reader, namespace, network string) ([]types.UID, error) {
-	var pods corev1.PodList
-	err := reader.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{
-		podspec.LabelNetwork: network,
-		podspec.LabelRole:    string(podspec.RoleProxy),
-	})
-	if err != nil {
-		return nil, fmt.Errorf("list proxy pods: %w", err)
+// UIDsOf returns the UIDs of pods.
+func UIDsOf(pods []corev1.Pod) []types.UID {
+	uids := make([]types.UID, 0, len(pods))
+	for i := range pods {
+		uids = append(uids, pods[i].UID)
 	}
-	uids := make([]types.UID, 0, len(pods.Items))
-	for i := range pods.Items {
-		uids = append(uids, pods.Items[i].UID)
-	}
-	return uids, nil
+	return uids
 }
 
 // PresenceOf combines the agent's and the proxies' reports about a server's players. The caller

@@ -118,6 +118,24 @@ func OccupancyOf(pod *corev1.Pod) Occupancy {
 	return Vacant
 }
 
+// HasOccupancy reports whether SetOccupancy would leave the pod unchanged.
+func HasOccupancy(pod *corev1.Pod, occupancy Occupancy) bool {
+	return sameEntries(pod.Labels, OccupancyLabels(occupancy), LabelOccupied) &&
+		sameEntries(pod.Annotations, OccupancyAnnotations(occupancy), annotationSafeToEvict, annotationDoNotDisrupt)
+}
+
+// sameEntries reports whether each key has the same value in both maps, or is in neither.
+func sameEntries(a, b map[string]string, keys ...string) bool {
+	for _, key := range keys {
+		valueA, inA := a[key]
+		valueB, inB := b[key]
+		if inA != inB || valueA != valueB {
+			return false
+		}
+	}
+	return true
+}
+
 // SetOccupancy updates a pod's occupancy label and annotations, and reports whether they changed.
 func SetOccupancy(pod *corev1.Pod, occupancy Occupancy) bool {
 	labels := replaceKeys(pod.Labels, OccupancyLabels(occupancy), LabelOccupied)

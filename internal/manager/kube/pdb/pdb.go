@@ -135,7 +135,7 @@ func countProtected(pods []Pod) int32 {
 func (p *groupSync) read(ctx context.Context) error {
 	var found policyv1.PodDisruptionBudget
 	key := client.ObjectKeyFromObject(p.Budget(0))
-	err := p.Client.Get(ctx, key, &found)
+	err := p.Client.Get(ctx, key, &found, client.UnsafeDisableDeepCopy)
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read budget %s: %w", key.Name, err)
 	}
@@ -214,10 +214,11 @@ func minAvailable(budget *policyv1.PodDisruptionBudget) int32 {
 func (p *groupSync) markPods(ctx context.Context) error {
 	var errs []error
 	for _, pod := range p.Pods {
-		marked := pod.DeepCopy()
-		if pod.DeletionTimestamp != nil || !podspec.SetOccupancy(marked, pod.Occupancy) {
+		if pod.DeletionTimestamp != nil || podspec.HasOccupancy(pod.Pod, pod.Occupancy) {
 			continue
 		}
+		marked := pod.DeepCopy()
+		podspec.SetOccupancy(marked, pod.Occupancy)
 		p.changed = p.now
 		// Clear the UID in the base, so that the patch contains the UID. The patch then cannot
 		// change a newer pod with the same name.

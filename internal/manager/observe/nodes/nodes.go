@@ -28,20 +28,21 @@ type View struct {
 	leaving map[string]bool
 }
 
-// NewView builds a View. A node is leaving if it is cordoned, has an autoscaler's taint, or has a
-// taint with one of the given keys.
+// NewView builds a View. drainTaints has the same meaning as for Leaving.
 func NewView(all []corev1.Node, drainTaints []string) View {
 	v := View{byName: make(map[string]*corev1.Node, len(all)), leaving: map[string]bool{}}
 	for i := range all {
 		v.byName[all[i].Name] = &all[i]
-		if isLeaving(&all[i], drainTaints) {
+		if Leaving(&all[i], drainTaints) {
 			v.leaving[all[i].Name] = true
 		}
 	}
 	return v
 }
 
-func isLeaving(node *corev1.Node, drainTaints []string) bool {
+// Leaving reports whether a node is cordoned, has an autoscaler's taint, or has a taint with one of
+// the given keys.
+func Leaving(node *corev1.Node, drainTaints []string) bool {
 	return node.Spec.Unschedulable || slices.ContainsFunc(node.Spec.Taints, func(taint corev1.Taint) bool {
 		switch taint.Key {
 		case taintCandidate:
