@@ -72,7 +72,7 @@ func (s *setup) addServerGroup() error {
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.ServerGroup))
 }
 
-func (s *setup) addServer() error {
+func (s *setup) addServer(ctx context.Context) error {
 	return (&server.Reconciler{
 		Client:          s.mgr.GetClient(),
 		Live:            s.mgr.GetAPIReader(),
@@ -84,7 +84,7 @@ func (s *setup) addServer() error {
 		LeaderSince:     s.leadership.since,
 		DrainTaints:     s.DrainTaints,
 		NewStopToken:    uuid.NewString,
-	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.Server))
+	}).SetupWithManager(ctx, s.mgr, s.wakeups.sourceFor(sessions.Server))
 }
 
 func (s *setup) addProxyGroup() error {

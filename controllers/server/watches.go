@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -33,7 +34,7 @@ const (
 
 // SetupWithManager registers the controller. The wakes source enqueues the Servers that are
 // affected by reports from agents and proxies.
-func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
+func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wakes source.Source) error {
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Server{}).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(serverForPod)).
@@ -44,6 +45,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		WatchesRawSource(wakes).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: workers, ReconciliationTimeout: reconcileTimeout, EnableWarmup: new(true), RateLimiter: status.RetryLimiter(),
+			NewQueue: func(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
+				return r.newQueue(ctx, name, limiter)
+			},
 		}).
 		Named("server").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))

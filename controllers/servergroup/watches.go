@@ -51,6 +51,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		WatchesRawSource(wakes).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: workers, ReconciliationTimeout: reconcileTimeout, EnableWarmup: new(true), RateLimiter: status.RetryLimiter(),
+			// After a restart, the priority queue would keep a group without servers behind all others
+			// for as long as their agents report changes.
+			UsePriorityQueue: new(false),
 		}).
 		Named("servergroup").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))

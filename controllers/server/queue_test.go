@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/types/known/timestamppb"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+)
+
+type requestQueue = workqueue.TypedRateLimitingInterface[reconcile.Request]
+
+func newServer(name string) *v1alpha1.Server {
+	return &v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Namespace: "minecraft", Name: name, Finalizers: []string{v1alpha1.FinalizerDrain}}}
+}
+
+func readyServer(name string) (*v1alpha1.Server, *corev1.Pod) {
+	server := newServer(name)
+	server.Status = v1alpha1.ServerStatus{Phase: v1alpha1.ServerReady, PodUID: name}
+	return server, &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "minecraft", Name: name, UID: types.UID(name)},
+		Status:     corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}},
+	}
+}
+
+func reconcilerWith(t *testing.T, objects ...client.Object) (*Reconciler, *sessions.Store) {
+	t.Helper()
+	scheme := runtime.NewScheme()
+	for _, add := range []func(*runtime.Scheme) error{corev1.AddToScheme, v1alpha1.AddToScheme} {
+		if err := add(scheme); err != nil {
+			t.Fatal(err)
+		}
+	}
+	store := sessions.New(sessions.Config{Clock: clock.RealClock{}})
+	return &Reconciler{Client: fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).Build(), Sessions: store}, store
+}
+
+// The counts of all Ready servers change as fast as they are reconciled. The rows for the default
+// queue show why the controller does not use it.
+func TestServerWithoutPodOvertakesCountUpdates(t *testing.T) {
+	const busy, never = 50, 10 * 50
+	created := newServer("new")
+	objects := []client.Object{created}
+	for i := range busy {
+		server, pod := readyServer(fmt.Sprint("hub-", i))
+		objects = append(objects, server, pod)
+	}
+	r, _ := reconcilerWith(t, objects...)
+	ours := func() requestQueue { return r.newQueue(t.Context(), "", status.RetryLimiter()) }
+	theirs := func() requestQueue { return priorityqueue.New[reconcile.Request]("") }
+	tests := map[string]struct {
+		queue         func() requestQueue
+		beforeRestart bool
+		wantAhead     int
+	}{
+		"created while the manager runs":                {ours, false, 0},
+		"created before a restart":                      {ours, true, 0},
+		"default queue, created while the manager runs": {theirs, false, busy},
+		"default queue, created before a restart":       {theirs, true, never},
+	}
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
+			queue := tt.queue()
+			defer queue.ShutDown()
+			for i := range busy {
+				queue.Add(requestFor(fmt.Sprint("hub-", i))[0])
+			}
+			(&handler.EnqueueRequestForObject{}).Create(t.Context(), event.CreateEvent{Object: created, IsInInitialList: tt.beforeRestart}, queue)
+			ahead := 0
+			for ; ahead < never; ahead++ {
+				request, _ := queue.Get()
+				if request.Name == created.Name {
+					break
+				}
+				queue.Add(request)
+				queue.Done(request)
+			}
+			if ahead != tt.wantAhead {
+				t.Errorf("reconciles before the new Server = %d, want %d", ahead, tt.wantAhead)
+			}
+		})
+	}
+}
+
+func TestUrgencyFollowsServerPodAndAgent(t *testing.T) {
+	const gameReady, gameStopping = agentv1alpha1.GameState_GAME_STATE_READY, agentv1alpha1.GameState_GAME_STATE_STOPPING
+	tests := map[string]struct {
+		change func(*v1alpha1.Server, *corev1.Pod)
+		game   agentv1alpha1.GameState
+		want   urgency
+	}{
+		"ready":         {func(*v1alpha1.Server, *corev1.Pod) {}, gameReady, serving},
+		"game stopping": {func(*v1alpha1.Server, *corev1.Pod) {}, gameStopping, changing},
+		"no pod yet":    {func(s *v1alpha1.Server, _ *corev1.Pod) { s.Status = v1alpha1.ServerStatus{} }, gameReady, needsPod},
+		"starting":      {func(s *v1alpha1.Server, _ *corev1.Pod) { s.Status.Phase = v1alpha1.ServerStarting }, gameReady, changing},
+		"deleted":       {func(s *v1alpha1.Server, _ *corev1.Pod) { s.DeletionTimestamp = new(metav1.Now()) }, gameReady, changing},
+		"retired":       {func(s *v1alpha1.Server, _ *corev1.Pod) { s.Spec.RetireReason = v1alpha1.RetirePin }, gameReady, changing},
+		"pod not ready": {func(_ *v1alpha1.Server, p *corev1.Pod) { p.Status.Conditions = nil }, gameReady, changing},
+		"pod gone":      {func(_ *v1alpha1.Server, p *corev1.Pod) { p.Name = "other" }, gameReady, changing},
+	}
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
+			server, pod := readyServer("hub")
+			tt.change(server, pod)
+			r, store := reconcilerWith(t, server, pod)
+			session := store.OpenServer(sessions.ServerPod{UID: pod.UID, Server: client.ObjectKeyFromObject(server)}, &agentv1alpha1.Hello{})
+			defer session.Close()
+			report := &agentv1alpha1.ServerReport{GameState: tt.game, SampledAt: timestamppb.Now()}
+			if err := session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Report{Report: report}}); err != nil {
+				t.Fatal(err)
+			}
+			if got := r.urgencyOf(t.Context(), client.ObjectKeyFromObject(server)); got != tt.want {
+				t.Errorf("urgency = %d, want %d", got, tt.want)
+			}
+		})
+	}
+}
+
+func queueOf(urgencies map[string]urgency, names ...string) *urgencyQueue {
+	queue := &urgencyQueue{
+		urgencyOf: func(request reconcile.Request) urgency { return urgencies[request.Name] },
+		positions: map[reconcile.Request]position{},
+	}
+	for _, name := range names {
+		queue.Push(requestFor(name)[0])
+	}
+	return queue
+}
+
+func TestWaitingServerMovesForwardButNeverBack(t *testing.T) {
+	urgencies := map[string]urgency{"a": serving, "b": serving, "c": serving, "d": needsPod}
+	queue := queueOf(urgencies, "a", "b", "c", "d")
+	urgencies["c"], urgencies["d"] = changing, serving
+	for _, name := range []string{"a", "c", "d"} {
+		queue.Touch(requestFor(name)[0])
+	}
+	var order []string
+	for queue.Len() > 0 {
+		order = append(order, queue.Pop().Name)
+	}
+	if diff := cmp.Diff([]string{"d", "c", "a", "b"}, order); diff != "" {
+		t.Errorf("order (-want +got):\n%s", diff)
+	}
+}
+
+func TestNoUrgencyStarves(t *testing.T) {
+	queue := queueOf(map[string]urgency{"p": needsPod, "c": changing, "s": serving}, "p", "c", "s")
+	var order []string
+	for range 100 {
+		request := queue.Pop()
+		order = append(order, request.Name)
+		queue.Push(request)
+	}
+	for window := range slices.Chunk(order, maxOvertakes+2) {
+		if !slices.Contains(window, "p") || !slices.Contains(window, "c") || !slices.Contains(window, "s") {
+			t.Fatalf("an urgency is missing from %s in the order %s", strings.Join(window, ""), strings.Join(order, ""))
+		}
+	}
+}
