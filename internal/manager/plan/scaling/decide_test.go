@@ -226,3 +226,19 @@ func TestPlanReportsFloorCeilingAndAlive(t *testing.T) {
 		t.Errorf("plan = %+v, want floor 22, ceiling 8, 5 alive", plan)
 	}
 }
+
+// The group's status shows the first registration only after the reconcile that sees it, or later if
+// the cache lags.
+func TestNoExtraServerOnceAnyServerWasRegistered(t *testing.T) {
+	spare := withSizes(func(s *scaling.Sizes) { s.MinReplicas, s.SpareSlots = 2, 90 })
+	tests := map[string][]model.Server{
+		"a younger server is Ready": {pendingServer("a", aged(time.Hour)), serving("b", 0)},
+		"an older server is Ready":  {serving("a", 0), pendingServer("b")},
+		"the registered server is leaving": {
+			serving("a", 5, retired(v1alpha1.RetireRequested)), pendingServer("b"), pendingServer("c"),
+		},
+	}
+	for name, servers := range tests {
+		t.Run(name, func(t *testing.T) { checkActions(t, group(servers, brandNew, spare), actionNames{}) })
+	}
+}

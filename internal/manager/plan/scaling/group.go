@@ -110,7 +110,7 @@ func availableSeats(s *model.Server) int {
 // more server. This is intended, because the group's startup time is still unknown, and a surplus
 // server costs less than refusing players.
 func (g *group) uncountedServer() *model.Server {
-	if !g.FirstRegisteredAt.IsZero() || g.count >= g.ceiling || g.Boosts.Pin.Active() {
+	if g.everRegistered() || g.count >= g.ceiling || g.Boosts.Pin.Active() {
 		return nil
 	}
 	starting := slices.DeleteFunc(slices.Clone(g.alive), func(s *model.Server) bool { return !s.FirstStart() })
@@ -120,6 +120,12 @@ func (g *group) uncountedServer() *model.Server {
 	return slices.MinFunc(starting, func(a, b *model.Server) int {
 		return cmp.Or(a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Name, b.Name))
 	})
+}
+
+// everRegistered reports whether the group has ever registered a server. FirstRegisteredAt alone is
+// not enough, because it is written after the decision that first sees a registered server.
+func (g *group) everRegistered() bool {
+	return !g.FirstRegisteredAt.IsZero() || slices.ContainsFunc(g.Servers, func(s model.Server) bool { return s.Registration.Ever() })
 }
 
 // wanted returns the number of additional servers needed to have minFree free seats.
