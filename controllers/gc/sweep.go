@@ -107,7 +107,7 @@ func (s *Sweeper) deleteIfOwnerless(ctx context.Context, object client.Object, o
 // deleteIfAbandoned deletes a pod that has lost the owner reference to its Server (see
 // podspec.IsDetached). It does so if neither the cache nor the API server shows a Server with the
 // pod's UID in status.podUID. This happens when a user removes the Server's finalizer. minAge does
-// not apply, because a pod can become detached only after status.podUID was written.
+// not apply, because a pod becomes detached only when its Server is deleted.
 func (s *Sweeper) deleteIfAbandoned(ctx context.Context, pod *corev1.Pod) error {
 	if pod.DeletionTimestamp != nil {
 		return nil

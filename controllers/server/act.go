@@ -188,6 +188,7 @@ func (r *Reconciler) buildAndCreatePod(ctx context.Context, rs *reconcileState) 
 		return result.Block(v1alpha1.ReasonPodRefused, err.Error())
 	}
 	pod.Annotations[podspec.AnnotationPodHash] = rs.observed.podHash
+	r.anchorNewPod(ctx, pod)
 	outcome, err := r.createWithAllowedUser(ctx, inputs, pod)
 	if err != nil {
 		return outcomeOfWrite(err)

@@ -16,6 +16,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
@@ -76,10 +77,9 @@ type Reconciler struct {
 	// NewStopToken generates the token with which a pod's preStop hook calls the agent.
 	NewStopToken func() string
 
-	digests observe.Digests
-	pacer   status.Pacer
-	// pluginWrites limits the status writes that plugins cause.
-	pluginWrites status.WriteBudget
+	digests  observe.Digests
+	versions expectations.Versions
+	writes   writeLimits
 	// resizeRetries limits how often a rejected claim resize is retried.
 	resizeRetries status.Pacer
 }
@@ -94,6 +94,9 @@ type Reconciler struct {
 // Reconcile reads the state of one Server, computes and applies the changes, and writes the status.
 // The status is written even if an action fails.
 func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ctrl.Result, error) {
+	if r.versions.Outdated(server) {
+		return ctrl.Result{RequeueAfter: result.StaleCacheDelay}, nil
+	}
 	observed, err := r.observe(ctx, server)
 	if err != nil {
 		return ctrl.Result{}, err
@@ -106,8 +109,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ct
 	rs := &reconcileState{server: server, observed: observed, lifecycle: lifecycle, decision: decision}
 	outcome := result.Run(ctx, rs, r.steps())
 	if rs.released {
-		r.pacer.Forget(server.UID)
-		r.pluginWrites.Forget(server.UID)
+		r.writes.forget(server.UID)
 		return outcome.Result(0), outcome.Err
 	}
 	due, err := r.report(ctx, rs, outcome)

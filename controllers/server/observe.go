@@ -217,10 +217,10 @@ func (r *Reconciler) readPod(ctx context.Context, reader client.Reader, server *
 
 // ownsPod reports whether the pod belongs to the Server. The Server must own it, and status.podUID
 // must be empty or match it. If the pod has no controller, for example after a foreground deletion
-// (see podspec.IsDetached), only status.podUID is compared.
+// (see podspec.IsDetached), status.podUID must match it.
 func (r *Reconciler) ownsPod(server *v1alpha1.Server, pod *corev1.Pod) bool {
 	if pod != nil && metav1.GetControllerOfNoCopy(pod) == nil {
-		return server.Status.PodUID == string(pod.UID)
+		return server.Status.PodUID == string(pod.UID) || detachedBeforeRecorded(server, pod)
 	}
 	if pod == nil || !kube.OwnedBy(pod, server.UID) {
 		return false

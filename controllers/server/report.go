@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -16,7 +15,6 @@ import (
 	"github.com/dustin/go-humanize/english"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -24,7 +22,6 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -46,10 +43,13 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	r.reportDrain(conditions, rs)
 	status := buildStatus(rs)
 	status.Conditions = conditions.List()
-	changed := !equality.Semantic.DeepEqual(previous, status)
-	if wait := r.writeDelay(rs, previous, status); wait > 0 && changed {
+	if equality.Semantic.DeepEqual(previous, status) {
+		return 0, outcome.Err
+	}
+	if wait, postponed := r.writes.postpone(rs.server.UID, previous, status, rs.observed.now); postponed {
 		return wait, outcome.Err
 	}
+	version := rs.server.ResourceVersion
 	err := kube.ApplyStatus(ctx, r.Client, fieldOwner, rs.server, &previous, &status)
 	switch {
 	case apierrors.IsConflict(err):
@@ -57,37 +57,10 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	case err != nil:
 		return 0, errors.Join(outcome.Err, err)
 	}
-	if changed {
-		r.pacer.RecordWrite(rs.server.UID, rs.observed.now)
-	}
-	if pluginChanged(previous, status) {
-		r.pluginWrites.Spend(rs.server.UID, rs.observed.now)
-	}
-	conditions.RecordEvents(r.Events, rs.server)
+	r.versions.RecordWrite(rs.server, version)
+	r.writes.record(rs.server.UID, previous, status, rs.observed.now)
+	conditions.RecordEvents(r.Events, rs.server, r.writes.omittedEvents(previous, status, rs.observed.now)...)
 	return 0, outcome.Err
-}
-
-// writeDelay returns how long to postpone a status write. A write is rate-limited if only player
-// counts changed. It is also rate-limited if the only other changes are to fields that plugins
-// control, because a plugin may change them ten times a second.
-func (r *Reconciler) writeDelay(rs *reconcileState, previous, current v1alpha1.ServerStatus) time.Duration {
-	if onlyCountsChanged(previous, current) {
-		return r.pacer.Wait(rs.server.UID, rs.observed.now)
-	}
-	if !pluginChanged(previous, current) {
-		return 0
-	}
-	previous.JoinsOpen, previous.PlayableSlots, previous.RoundEndedAt = current.JoinsOpen, current.PlayableSlots, current.RoundEndedAt
-	if onlyCountsChanged(previous, current) {
-		return r.pluginWrites.Wait(rs.server.UID, rs.observed.now)
-	}
-	return 0
-}
-
-// pluginChanged reports whether a field that plugins control has changed.
-func pluginChanged(previous, current v1alpha1.ServerStatus) bool {
-	return !ptr.Equal(previous.JoinsOpen, current.JoinsOpen) || !ptr.Equal(previous.PlayableSlots, current.PlayableSlots) ||
-		(previous.RoundEndedAt == nil) != (current.RoundEndedAt == nil)
 }
 
 // buildStatus builds the status from the observation, the decision and the results of the steps.
@@ -100,49 +73,6 @@ func buildStatus(rs *reconcileState) v1alpha1.ServerStatus {
 		status.StorageResizePending = new(true)
 	}
 	return status
-}
-
-// onlyCountsChanged reports whether only player counts changed, and the server is still empty,
-// partly filled or full as before. No decision depends on such a change, so the write can wait.
-func onlyCountsChanged(previous, current v1alpha1.ServerStatus) bool {
-	if occupancyOf(previous) != occupancyOf(current) {
-		return false
-	}
-	previous.Players = current.Players
-	// The message of CountsAgree also contains player counts.
-	after := apimeta.FindStatusCondition(current.Conditions, v1alpha1.ConditionCountsAgree)
-	if before := apimeta.FindStatusCondition(previous.Conditions, v1alpha1.ConditionCountsAgree); before != nil && after != nil && before.Reason == after.Reason {
-		previous.Conditions = slices.Clone(previous.Conditions)
-		apimeta.FindStatusCondition(previous.Conditions, v1alpha1.ConditionCountsAgree).Message = after.Message
-	}
-	return equality.Semantic.DeepEqual(previous, current)
-}
-
-// occupancy indicates whether a server is empty, partly filled or full. Decisions depend on the
-// occupancy, not on the exact player count.
-type occupancy int
-
-const (
-	unknown occupancy = iota
-	empty
-	partial
-	full
-)
-
-func occupancyOf(status v1alpha1.ServerStatus) occupancy {
-	if status.Players == nil {
-		return unknown
-	}
-	seats := model.NewSeats(model.SeatLimits{
-		Plugin: int(ptr.Deref(status.PlayableSlots, 0)), Slots: int(ptr.Deref(status.Slots, 0)),
-	})
-	switch players := int(*status.Players); {
-	case players == 0:
-		return empty
-	case seats.Free(players) == 0:
-		return full
-	}
-	return partial
 }
 
 func addressOf(rs *reconcileState) string {

@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
 const (
@@ -70,21 +71,26 @@ func rejectionReason(err error) string {
 // because that conflict affects only one ordinal.
 func (r *Reconciler) createAll(ctx context.Context, group *v1alpha1.ServerGroup, observed observation, decided plan.Plan) error {
 	var errs []error
+	var created []status.Member
 	for _, creation := range decided.Create {
-		err := r.create(ctx, group, observed, creation, decided.Note)
+		server, err := r.create(ctx, group, observed, creation)
+		if server != nil {
+			created = append(created, server)
+		}
 		errs = append(errs, err)
 		if err != nil && !errors.Is(err, kube.ErrNameTaken) {
 			break
 		}
 	}
+	createdEvent.RecordAll(ctx, r.Events, group, created, decided.Note)
 	return errors.Join(errs...)
 }
 
-// create creates one Server. An ephemeral Server gets a random name, and a persistent Server is
-// named after its ordinal.
+// create creates one Server and returns it, or nil if it already exists. An ephemeral Server gets a
+// random name, and a persistent Server is named after its ordinal.
 func (r *Reconciler) create(
-	ctx context.Context, group *v1alpha1.ServerGroup, observed observation, creation plan.Creation, note string,
-) error {
+	ctx context.Context, group *v1alpha1.ServerGroup, observed observation, creation plan.Creation,
+) (*v1alpha1.Server, error) {
 	for range nameAttempts {
 		server := buildServer(group, observed, creation, r.Random)
 		name := server.Name
@@ -96,22 +102,21 @@ func (r *Reconciler) create(
 			if creation.Ordinal == nil {
 				err = kube.WithNamePattern(err, name, podspec.EphemeralServerPattern(group.Name))
 			}
-			return err
+			return nil, err
 		case err != nil:
-			return err
+			return nil, err
 		case createResult == kube.Created:
-			createdEvent.Record(ctx, r.Events, group, server, note)
-			return nil
+			return server, nil
 		case createResult == kube.AlreadyOwned && creation.Ordinal != nil:
 			// The Server already exists, and the cache will show it soon.
-			return nil
+			return nil, nil
 		}
 		r.writes.CancelCreate(group.UID, name)
 		if creation.Ordinal != nil {
-			return fmt.Errorf("server %s exists and does not belong to this group; delete it: %w", name, kube.ErrNameTaken)
+			return nil, fmt.Errorf("server %s exists and does not belong to this group; delete it: %w", name, kube.ErrNameTaken)
 		}
 	}
-	return fmt.Errorf("no unused name for a Server after %d attempts", nameAttempts)
+	return nil, fmt.Errorf("no unused name for a Server after %d attempts", nameAttempts)
 }
 
 func buildServer(group *v1alpha1.ServerGroup, observed observation, creation plan.Creation, random podspec.IntN) *v1alpha1.Server {

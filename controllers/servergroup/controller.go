@@ -24,7 +24,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
 const (
@@ -67,7 +66,8 @@ type Reconciler struct {
 	writes        expectations.Tracker
 	budgets       pdb.Reconciler
 	digests       observe.Digests
-	pacer         status.Pacer
+	versions      expectations.Versions
+	limits        writeLimits
 	resyncs       resyncTracker
 	consolidation consolidationTimers
 }
@@ -89,6 +89,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 	if group.DeletionTimestamp != nil {
 		r.writes.Forget(group.UID)
 		r.budgets.Forget(group.UID)
+		r.limits.forget(group.UID)
 		r.resyncs.forget(key)
 		r.consolidation.store(group.UID, nil)
 		return ctrl.Result{}, nil

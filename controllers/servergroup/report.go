@@ -27,12 +27,14 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
-// report writes the group's status and records events for changed conditions. It may postpone a
-// write for which onlyCountsChanged is true. It returns the delay until the write should be tried
-// again.
+// report writes the group's status and records events for changed conditions. If it postpones the
+// write, it returns the delay until the write should be tried again.
 func (r *Reconciler) report(
 	ctx context.Context, group *v1alpha1.ServerGroup, observed observation, decided plan.Plan, outcome result.Outcome,
 ) (time.Duration, error) {
+	if r.versions.Outdated(group) {
+		return result.StaleCacheDelay, outcome.Err
+	}
 	previous := group.Status
 	conditions := status.NewConditions(previous.Conditions, group.Generation, observed.now)
 	reportAccepted(conditions, group, observed, outcome)
@@ -48,10 +50,13 @@ func (r *Reconciler) report(
 	reportHealth(conditions, group, observed, decided)
 	status := buildStatus(group, observed, decided)
 	status.Conditions = conditions.List()
-	changed := !equality.Semantic.DeepEqual(previous, status)
-	if wait := r.pacer.Wait(group.UID, observed.now); wait > 0 && changed && onlyCountsChanged(previous, status) {
+	if equality.Semantic.DeepEqual(previous, status) {
+		return 0, outcome.Err
+	}
+	if wait := r.limits.delay(group.UID, previous, status, observed.now); wait > 0 {
 		return wait, outcome.Err
 	}
+	version := group.ResourceVersion
 	err := kube.ApplyStatus(ctx, r.Client, fieldOwner, group, &previous, &status)
 	switch {
 	case apierrors.IsConflict(err):
@@ -59,9 +64,8 @@ func (r *Reconciler) report(
 	case err != nil:
 		return 0, errors.Join(outcome.Err, err)
 	}
-	if changed {
-		r.pacer.RecordWrite(group.UID, observed.now)
-	}
+	r.versions.RecordWrite(group, version)
+	r.limits.record(group.UID, observed.now)
 	conditions.RecordEvents(r.Events, group)
 	return 0, outcome.Err
 }
@@ -136,18 +140,6 @@ func phaseOf(ready int, decided plan.Plan) v1alpha1.GroupPhase {
 	}
 	return v1alpha1.GroupPending
 }
-
-// onlyCountsChanged reports whether the changes are limited to the player count, the free seats and
-// the last decision. It returns false if either count changed to or from zero.
-func onlyCountsChanged(previous, current v1alpha1.ServerGroupStatus) bool {
-	if isZero(previous.FreeSlots) != isZero(current.FreeSlots) || isZero(previous.OnlinePlayers) != isZero(current.OnlinePlayers) {
-		return false
-	}
-	previous.OnlinePlayers, previous.FreeSlots, previous.LastDecision = current.OnlinePlayers, current.FreeSlots, current.LastDecision
-	return equality.Semantic.DeepEqual(previous, current)
-}
-
-func isZero(n *int32) bool { return ptr.Deref(n, 0) == 0 }
 
 func reportAccepted(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation, outcome result.Outcome) {
 	name := group.Spec.NetworkRef.Name

@@ -15,7 +15,8 @@ import (
 
 // ApplyStatus applies the complete status of object, so unset fields are removed. It does nothing
 // if status equals previous or the object no longer exists. It returns a Conflict if the object has
-// changed since it was read, so that an outdated status cannot overwrite a newer status.
+// changed since it was read, so that an outdated status cannot overwrite a newer status. After
+// a write, object has the new resource version.
 func ApplyStatus[S any](ctx context.Context, c client.Client, owner client.FieldOwner, object client.Object, previous, status *S) error {
 	if equality.Semantic.DeepEqual(previous, status) {
 		return nil
@@ -34,6 +35,7 @@ func ApplyStatus[S any](ctx context.Context, c client.Client, owner client.Field
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("apply the status of %s: %w", client.ObjectKeyFromObject(object), err)
 	}
+	object.SetResourceVersion(applied.GetResourceVersion())
 	return nil
 }
 

@@ -128,7 +128,10 @@ func updateClocks(f *facts, rule *Rule) model.Clocks {
 		c.StartedAt = startupStart(f, rule)
 	case ready:
 		c.RetiringSince, c.FailedAt, c.DrainStartedAt = time.Time{}, time.Time{}, time.Time{}
-		if f.Phase == starting || f.Phase == failed {
+		if f.Phase == pending {
+			c.StartedAt = startupStart(f, rule)
+		}
+		if f.Phase != ready && f.Phase != retiring {
 			c.ReadySince = f.Now
 		}
 	case retiring:

@@ -97,6 +97,7 @@ func TestStartupTransitions(t *testing.T) {
 	check(t, map[string]testCase{
 		"no pod yet":                        {server(neverReady(pending, phase.PodNotCreated)), outcome{pending, 0, "GameNotReady", now.Add(3 * time.Minute)}},
 		"pod running":                       {server(neverReady(pending, phase.PodRunning)), outcome{starting, 0, "GameNotReady", now}},
+		"ready before Starting was written": {server(neverReady(pending, phase.PodReady), agent(phase.AgentReady)), outcome{ready, phase.Register, "GameReady", now}},
 		"pod not in the cache yet":          {server(neverReady(pending, phase.PodNotObserved)), outcome{pending, 0, "GameNotReady", now.Add(3 * time.Minute)}},
 		"pod name in use":                   {server(neverReady(pending, phase.PodNameTaken), started(time.Hour)), outcome{pending, 0, "GameNotReady", now.Add(5 * time.Second)}},
 		"claim unavailable":                 {server(neverReady(pending, phase.PodClaimUnavailable), started(time.Hour)), outcome{pending, 0, "GameNotReady", time.Time{}}},

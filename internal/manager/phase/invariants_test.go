@@ -24,7 +24,7 @@ const (
 
 // transitions lists the allowed transitions from each phase.
 var transitions = map[v1alpha1.ServerPhase][]v1alpha1.ServerPhase{
-	pending:     {pending, starting, draining, terminating, failed},
+	pending:     {pending, starting, ready, draining, terminating, failed},
 	starting:    {starting, ready, draining, terminating, failed},
 	ready:       {ready, starting, retiring, draining, terminating, failed},
 	retiring:    {retiring, ready, draining, terminating},

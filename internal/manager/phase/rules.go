@@ -98,6 +98,10 @@ var rules = []Rule{
 		inOutage, outageNote,
 	},
 	{
+		"its pod and its agent are already ready", from(pending), ready, 0, v1alpha1.ReasonGameReady,
+		podAndAgentReady, staticNote("The game accepts players."),
+	},
+	{
 		"its pod is running", from(pending), starting, 0, v1alpha1.ReasonGameNotReady,
 		podStarted, staticNote("The pod is running, and the game is starting."),
 	},

@@ -4,6 +4,7 @@ package status
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/go-logr/logr"
@@ -25,8 +26,23 @@ type Member interface {
 
 // Record logs a completed action and records it as an event on the group.
 func (d Event) Record(ctx context.Context, recorder events.EventRecorder, group runtime.Object, member Member, message string) {
-	logr.FromContextOrDiscard(ctx).Info(d.Reason, "member", member.GetName(), "why", message)
-	recorder.Eventf(group, member, corev1.EventTypeNormal, d.Reason, d.Action, "%s", memberNote(member.GetName(), message))
+	d.RecordAll(ctx, recorder, group, []Member{member}, message)
+}
+
+// maxNamesPerEvent leaves room for the message in the note of an event that names several members.
+const maxNamesPerEvent = 10
+
+// RecordAll is like Record for members that share one message. It logs each of them, and records one
+// event for up to ten. The event's related object is the first member that it names.
+func (d Event) RecordAll(ctx context.Context, recorder events.EventRecorder, group runtime.Object, members []Member, message string) {
+	for batch := range slices.Chunk(members, maxNamesPerEvent) {
+		names := make([]string, 0, len(batch))
+		for _, member := range batch {
+			logr.FromContextOrDiscard(ctx).Info(d.Reason, "member", member.GetName(), "why", message)
+			names = append(names, member.GetName())
+		}
+		recorder.Eventf(group, batch[0], corev1.EventTypeNormal, d.Reason, d.Action, "%s", memberNote(strings.Join(names, ", "), message))
+	}
 }
 
 // RecordForPart is like Record, but the event's related object is a reference with a FieldPath.

@@ -3,6 +3,7 @@
 package status
 
 import (
+	"slices"
 	"unicode/utf8"
 
 	corev1 "k8s.io/api/core/v1"
@@ -17,11 +18,11 @@ import (
 const maxNote = 1024
 
 // RecordEvents records an event for each condition transition. The event is a warning if the new
-// state is a problem. No event is recorded for Reconciling and Stalled, or for a condition that is
-// healthy when it first appears.
-func (s *Conditions) RecordEvents(recorder events.EventRecorder, object runtime.Object) {
+// state is a problem. No event is recorded for Reconciling and Stalled, for a condition that is
+// healthy when it first appears, or for the condition types in except.
+func (s *Conditions) RecordEvents(recorder events.EventRecorder, object runtime.Object, except ...string) {
 	for _, transition := range s.Transitions() {
-		if isSummary(transition.New) {
+		if isSummary(transition.New) || slices.Contains(except, transition.New.Type) {
 			continue
 		}
 		eventType := corev1.EventTypeNormal

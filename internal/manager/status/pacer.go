@@ -36,13 +36,18 @@ type Pacer struct {
 // Wait returns how long a status write must wait if it changes only counts. It returns 0 if the
 // write is allowed now.
 func (p *Pacer) Wait(object types.UID, now time.Time) time.Duration {
+	return p.WaitFor(object, CountInterval, now)
+}
+
+// WaitFor returns the time until the given interval has passed since the object's last write.
+func (p *Pacer) WaitFor(object types.UID, interval time.Duration, now time.Time) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	last, ok := p.written[object]
 	if !ok {
 		return 0
 	}
-	return max(0, CountInterval-now.Sub(last))
+	return max(0, interval-now.Sub(last))
 }
 
 // RecordWrite records that the object's status was written.

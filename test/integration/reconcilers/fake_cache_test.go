@@ -35,6 +35,13 @@ type fakeCache struct {
 	frozen                map[reflect.Type]map[client.ObjectKey]client.Object
 	// afterWrite is called after every Patch and Apply.
 	afterWrite func()
+	// statusWrites counts the attempts to write a status, including those that fail.
+	statusWrites int
+}
+
+func (c *fakeCache) Status() client.SubResourceWriter {
+	c.statusWrites++
+	return c.Client.Status()
 }
 
 func (c *fakeCache) Patch(ctx context.Context, object client.Object, patch client.Patch, options ...client.PatchOption) error {

@@ -9,6 +9,8 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -35,6 +37,17 @@ var _ = Describe("The second owner of a server pod", Label("server", "cleanup"),
 			podspec.ControlledBy(podspec.KindServer, get[v1alpha1.Server](name)),
 			podspec.Anchor(get[corev1.ConfigMap](podspec.ChannelConfigMap).UID),
 		))
+	})
+
+	It("does not keep a pod whose Server is deleted before its status names the pod", func() {
+		name := f.createHub(1, 1)[0]
+		f.reconcile(serverKind, name)
+		server := get[v1alpha1.Server](name)
+		Expect(f.Client.Status().Patch(f.ctx, server, client.RawPatch(types.MergePatchType, []byte(`{"status":null}`)))).To(Succeed())
+		f.delete(server)
+		removeOwner(name, "Server")
+		f.reconcileUntilStable(serverKind, name)
+		Expect(f.isDeleted(&corev1.Pod{}, name)).To(BeTrue())
 	})
 
 	It("keeps the pod only while its Server exists", func() {

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+)
+
+// writeLimits limits the writes that can wait, so that they occupy neither the API server nor the
+// controller's workers. Decisions use the agents' reports, not the counts in the status.
+type writeLimits struct {
+	// pacer limits the count writes of each Server, and counts those of all Servers together.
+	pacer  status.Pacer
+	counts status.SharedBudget
+	// plugins limits the writes that plugins cause. A plugin may change a field ten times a second.
+	plugins status.WriteBudget
+	// agreements limits the writes that only add CountsAgree=True. All Servers have one when the first
+	// proxies connect.
+	agreements status.Allowance
+	// readyEvents limits the events for Servers that become Ready for the first time.
+	readyEvents status.Allowance
+}
+
+// postpone reports whether the write of a changed status must wait, and for how long. A wait of 0
+// means that the change is written together with the next one.
+func (l *writeLimits) postpone(server types.UID, previous, current v1alpha1.ServerStatus, now time.Time) (time.Duration, bool) {
+	withoutPlugins := previous
+	withoutPlugins.JoinsOpen, withoutPlugins.PlayableSlots = current.JoinsOpen, current.PlayableSlots
+	withoutPlugins.RoundEndedAt = current.RoundEndedAt
+	sameOccupancy := occupancyOf(withoutPlugins) == occupancyOf(current)
+	var wait time.Duration
+	switch {
+	case !onlyCountsChanged(withoutPlugins, current):
+	case pluginChanged(previous, current):
+		if sameOccupancy {
+			wait = l.plugins.Wait(server, now)
+		}
+	case ptr.Equal(previous.Players, current.Players) && len(previous.Conditions) < len(current.Conditions):
+		return 0, !l.agreements.Take(now)
+	case sameOccupancy && l.pacer.Wait(server, now) > 0:
+		wait = l.pacer.Wait(server, now)
+	default:
+		wait = l.counts.Reserve(server, now)
+	}
+	return wait, wait > 0
+}
+
+// record records a status write.
+func (l *writeLimits) record(server types.UID, previous, current v1alpha1.ServerStatus, now time.Time) {
+	l.pacer.RecordWrite(server, now)
+	l.counts.RecordWrite(server, now)
+	if pluginChanged(previous, current) {
+		l.plugins.Spend(server, now)
+	}
+}
+
+func (l *writeLimits) forget(server types.UID) {
+	l.pacer.Forget(server)
+	l.counts.Forget(server)
+	l.plugins.Forget(server)
+}
+
+// omittedEvents returns the conditions whose change gets no event. When many servers start together,
+// not all of them get an event for becoming Ready. Their status.readySince shows the same.
+func (l *writeLimits) omittedEvents(previous, current v1alpha1.ServerStatus, now time.Time) []string {
+	firstStart := previous.ReadySince == nil && previous.Phase != v1alpha1.ServerFailed
+	if firstStart && current.Phase == v1alpha1.ServerReady && !l.readyEvents.Take(now) {
+		return []string{v1alpha1.ConditionReady}
+	}
+	return nil
+}
+
+// pluginChanged reports whether a field that plugins control has changed.
+func pluginChanged(previous, current v1alpha1.ServerStatus) bool {
+	return !ptr.Equal(previous.JoinsOpen, current.JoinsOpen) || !ptr.Equal(previous.PlayableSlots, current.PlayableSlots) ||
+		(previous.RoundEndedAt == nil) != (current.RoundEndedAt == nil)
+}
+
+// onlyCountsChanged reports whether the changes are limited to the player count, the counts in the
+// message of CountsAgree, and the first appearance of CountsAgree=True. The first player and the last
+// are not among them, because they change emptySince.
+func onlyCountsChanged(previous, current v1alpha1.ServerStatus) bool {
+	previous.Players = current.Players
+	before := apimeta.FindStatusCondition(previous.Conditions, v1alpha1.ConditionCountsAgree)
+	after := apimeta.FindStatusCondition(current.Conditions, v1alpha1.ConditionCountsAgree)
+	switch {
+	case after == nil:
+	case before == nil && after.Status == metav1.ConditionTrue:
+		current.Conditions = slices.Clone(current.Conditions)
+		apimeta.RemoveStatusCondition(&current.Conditions, v1alpha1.ConditionCountsAgree)
+	case before != nil && before.Reason == after.Reason:
+		previous.Conditions = slices.Clone(previous.Conditions)
+		apimeta.FindStatusCondition(previous.Conditions, v1alpha1.ConditionCountsAgree).Message = after.Message
+	}
+	return equality.Semantic.DeepEqual(previous, current)
+}
+
+// occupancy indicates whether a server is empty, partly filled or full. A change of occupancy does
+// not wait for status.CountInterval.
+type occupancy int
+
+const (
+	unknown occupancy = iota
+	empty
+	partial
+	full
+)
+
+func occupancyOf(status v1alpha1.ServerStatus) occupancy {
+	if status.Players == nil {
+		return unknown
+	}
+	seats := model.NewSeats(model.SeatLimits{
+		Plugin: int(ptr.Deref(status.PlayableSlots, 0)), Slots: int(ptr.Deref(status.Slots, 0)),
+	})
+	switch players := int(*status.Players); {
+	case players == 0:
+		return empty
+	case seats.Free(players) == 0:
+		return full
+	}
+	return partial
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servergroup
+
+import (
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+)
+
+// progressInterval is the time between two writes that only show a group's progress, while many
+// servers start or stop.
+const progressInterval = 5 * time.Second
+
+// writeLimits limits the status writes that no decision depends on.
+type writeLimits struct {
+	// pacer limits the writes of each group, and counts the count writes of all groups together.
+	pacer  status.Pacer
+	counts status.SharedBudget
+	// progress permits writes before progressInterval has passed.
+	progress status.Allowance
+}
+
+// delay returns how long the write of a changed status must wait.
+func (l *writeLimits) delay(group types.UID, previous, current v1alpha1.ServerGroupStatus, now time.Time) time.Duration {
+	switch {
+	case onlyCountsChanged(previous, current):
+		if wait := l.pacer.Wait(group, now); wait > 0 && !crossesZero(previous, current) {
+			return wait
+		}
+		return l.counts.Reserve(group, now)
+	case onlyProgressChanged(previous, current):
+		if wait := l.pacer.WaitFor(group, progressInterval, now); wait > 0 && !l.progress.Take(now) {
+			return wait
+		}
+	}
+	return 0
+}
+
+// record records a status write.
+func (l *writeLimits) record(group types.UID, now time.Time) {
+	l.pacer.RecordWrite(group, now)
+	l.counts.RecordWrite(group, now)
+}
+
+func (l *writeLimits) forget(group types.UID) {
+	l.pacer.Forget(group)
+	l.counts.Forget(group)
+}
+
+// onlyCountsChanged reports whether the changes are limited to the player count, the free seats and
+// the last decision.
+func onlyCountsChanged(previous, current v1alpha1.ServerGroupStatus) bool {
+	previous.OnlinePlayers, previous.FreeSlots, previous.LastDecision = current.OnlinePlayers, current.FreeSlots, current.LastDecision
+	return equality.Semantic.DeepEqual(previous, current)
+}
+
+// crossesZero reports whether the player count or the free seats changed to or from zero.
+func crossesZero(previous, current v1alpha1.ServerGroupStatus) bool {
+	return isZero(previous.FreeSlots) != isZero(current.FreeSlots) || isZero(previous.OnlinePlayers) != isZero(current.OnlinePlayers)
+}
+
+func isZero(n *int32) bool { return ptr.Deref(n, 0) == 0 }
+
+// onlyProgressChanged is like onlyCountsChanged, but also permits changes in the numbers of servers
+// and in the messages of conditions, which repeat those numbers.
+func onlyProgressChanged(previous, current v1alpha1.ServerGroupStatus) bool {
+	sameConditions := slices.EqualFunc(previous.Conditions, current.Conditions, func(a, b metav1.Condition) bool {
+		return a.Type == b.Type && a.Status == b.Status && a.Reason == b.Reason
+	})
+	previous.Replicas, previous.ReadyReplicas, previous.UpdatedReplicas = current.Replicas, current.ReadyReplicas, current.UpdatedReplicas
+	previous.Conditions = current.Conditions
+	return sameConditions && onlyCountsChanged(previous, current)
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servergroup
+
+import (
+	"strconv"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+)
+
+func TestStatusWritesWaitByKindOfChange(t *testing.T) {
+	previous := v1alpha1.ServerGroupStatus{
+		ReadyReplicas: new(int32(1)), OnlinePlayers: new(int32(5)), FreeSlots: new(int32(45)),
+		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Message: "ready servers: 1"}},
+	}
+	tests := map[string]struct {
+		change func(*v1alpha1.ServerGroupStatus)
+		// wantAlone is the delay after a write, and wantBusy the same after many groups had this change.
+		wantAlone, wantBusy time.Duration
+	}{
+		"players":       {func(s *v1alpha1.ServerGroupStatus) { s.OnlinePlayers = new(int32(6)) }, status.CountInterval, status.CountInterval},
+		"no free seats": {func(s *v1alpha1.ServerGroupStatus) { s.FreeSlots = new(int32(0)) }, 0, status.SharedSpacing},
+		"one more ready server": {func(s *v1alpha1.ServerGroupStatus) {
+			s.ReadyReplicas, s.Conditions[0].Message = new(int32(2)), "ready servers: 2"
+		}, 0, progressInterval},
+		"a condition":            {func(s *v1alpha1.ServerGroupStatus) { s.Conditions[0].Status = metav1.ConditionTrue }, 0, 0},
+		"a failure":              {func(s *v1alpha1.ServerGroupStatus) { s.ConsecutiveFailures = new(int32(1)) }, 0, 0},
+		"a new generation":       {func(s *v1alpha1.ServerGroupStatus) { s.ObservedGeneration = new(int64(2)) }, 0, 0},
+		"the first registration": {func(s *v1alpha1.ServerGroupStatus) { s.FirstRegisteredAt = &metav1.Time{Time: now} }, 0, 0},
+	}
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
+			var limits writeLimits
+			current := *previous.DeepCopy()
+			tt.change(&current)
+			var delays []time.Duration
+			for i := range status.SharedBurst + 1 {
+				group := types.UID(strconv.Itoa(i))
+				limits.record(group, now)
+				delays = append(delays, limits.delay(group, previous, current, now))
+			}
+			if delays[0] != tt.wantAlone || delays[status.SharedBurst] != tt.wantBusy {
+				t.Errorf("delays = %v, want %s first and %s last", delays, tt.wantAlone, tt.wantBusy)
+			}
+		})
+	}
+}
