@@ -54,8 +54,8 @@ type ServerSpec struct {
 	RetireReason RetireReason `json:"retireReason,omitempty"`
 }
 
-// ServerStatus is the observed state of a Server. Player counts can lag by up to 15 seconds.
-// Important changes are written immediately.
+// ServerStatus is the observed state of a Server. Player counts can lag by 15 seconds, and
+// longer in a large network. Important changes are written immediately.
 //
 // +kubebuilder:validation:MinProperties=1
 type ServerStatus struct {

@@ -88,6 +88,7 @@ The event names the server, proxy or boost and gives the reason. Use
 An object also records an event when the status or reason of one of its [conditions](conditions.md)
 changes. The event's reason is the condition's reason, and its action is the condition's type. It
 is a warning if the condition needs your attention. An unchanged condition is not recorded again.
+When more than 20 Servers start together, about one a second gets the event for first becoming Ready.
 
 | object | reason | action | meaning |
 |---|---|---|---|

@@ -20,7 +20,7 @@ type Event struct {
 func Events() []Event {
 	const servers, proxies = "ServerGroup", "ProxyGroup"
 	return []Event{
-		{servers, v1alpha1.EventServerCreated, v1alpha1.EventActionCreate, "A Server was created. The note gives the reason."},
+		{servers, v1alpha1.EventServerCreated, v1alpha1.EventActionCreate, "Servers were created. The note names up to ten of them and gives the reason."},
 		{servers, v1alpha1.EventServerRetired, v1alpha1.EventActionRetire, "A Server was retired. It accepts no new players, and its current players stay."},
 		{servers, v1alpha1.EventServerTakenBack, v1alpha1.EventActionTakeBack, "A Server was unretired and may accept players again, because the reason to retire it no longer applies."},
 		{servers, v1alpha1.EventServerDeleted, v1alpha1.EventActionDelete, "A Server was deleted. Its players are moved before its pod stops."},

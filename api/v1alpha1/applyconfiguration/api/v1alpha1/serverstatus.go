@@ -13,8 +13,8 @@ import (
 // ServerStatusApplyConfiguration represents a declarative configuration of the ServerStatus type for use
 // with apply.
 //
-// ServerStatus is the observed state of a Server. Player counts can lag by up to 15 seconds.
-// Important changes are written immediately.
+// ServerStatus is the observed state of a Server. Player counts can lag by 15 seconds, and
+// longer in a large network. Important changes are written immediately.
 type ServerStatusApplyConfiguration struct {
 	// conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
 	// ForwardingSecretCurrent, CountsAgree and DrainProgressing.
