@@ -37,6 +37,8 @@ type fakeCache struct {
 	afterWrite func()
 	// statusWrites counts the attempts to write a status, including those that fail.
 	statusWrites int
+	// scans names the kinds that were listed without an index.
+	scans []string
 }
 
 func (c *fakeCache) Status() client.SubResourceWriter {
@@ -117,6 +119,9 @@ func isFilteredOut(object client.Object) bool {
 func (c *fakeCache) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
 	listOptions := (&client.ListOptions{}).ApplyOptions(options)
 	fields := listOptions.FieldSelector
+	if fields == nil {
+		c.scans = append(c.scans, fmt.Sprintf("%T", list))
+	}
 	listOptions.FieldSelector = nil
 	if err := c.Client.List(ctx, list, listOptions); err != nil {
 		return err

@@ -51,3 +51,15 @@ var _ = Describe("The writes for a new server", Label("server"), func() {
 		}
 	})
 })
+
+var _ = Describe("A reconcile without a change", Label("server", "servergroup"), func() {
+	It("writes nothing and lists only through indexes", func() {
+		name := f.startHub(newEphemeralGroup(), 5)[0]
+		patches := 0
+		f.cache.statusWrites, f.cache.scans, f.cache.afterWrite = 0, nil, func() { patches++ }
+		f.reconcile(serverKind, name)
+		f.reconcile(serverGroupKind, "hub")
+		Expect(f.cache.scans).To(BeEmpty())
+		Expect(f.cache.statusWrites + patches).To(BeZero())
+	})
+})
