@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -23,7 +24,7 @@ type urgency int
 const (
 	// needsPod is a Server whose pod has not been created. Players may be waiting for it.
 	needsPod urgency = iota
-	// changing is a Server that starts, fails or leaves.
+	// changing is a Server that starts, fails, leaves, or opens or closes its door.
 	changing
 	// serving is a Ready server that stays Ready. Usually only its player count has changed.
 	serving
@@ -65,20 +66,22 @@ func (r *Reconciler) urgencyOf(ctx context.Context, key types.NamespacedName) ur
 		return changing
 	case server.Status.PodUID == "":
 		return needsPod
-	case server.Status.Phase == v1alpha1.ServerReady && r.staysReady(ctx, &server):
+	case server.Status.Phase == v1alpha1.ServerReady && r.keepsServing(ctx, &server):
 		return serving
 	}
 	return changing
 }
 
-// staysReady reports whether neither the pod nor the agent shows that the game has stopped serving.
-func (r *Reconciler) staysReady(ctx context.Context, server *v1alpha1.Server) bool {
+// keepsServing reports whether neither the pod nor the agent shows that the game has stopped serving,
+// or that its door has moved.
+func (r *Reconciler) keepsServing(ctx context.Context, server *v1alpha1.Server) bool {
 	var pod corev1.Pod
 	if err := r.Client.Get(ctx, client.ObjectKeyFromObject(server), &pod, client.UnsafeDisableDeepCopy); err != nil || !podstatus.Available(&pod) {
 		return false
 	}
 	report := r.Sessions.Server(pod.UID).Report
-	return report == nil || report.GetGameState() == agentv1alpha1.GameState_GAME_STATE_READY
+	return report == nil ||
+		(report.GetGameState() == agentv1alpha1.GameState_GAME_STATE_READY && report.GetJoinsOpen() == ptr.Deref(server.Status.JoinsOpen, true))
 }
 
 // urgencyQueue implements workqueue.Queue. It keeps the requests of each urgency in arrival order.

@@ -116,6 +116,7 @@ func TestUrgencyFollowsServerPodAndAgent(t *testing.T) {
 		"starting":      {func(s *v1alpha1.Server, _ *corev1.Pod) { s.Status.Phase = v1alpha1.ServerStarting }, gameReady, changing},
 		"deleted":       {func(s *v1alpha1.Server, _ *corev1.Pod) { s.DeletionTimestamp = new(metav1.Now()) }, gameReady, changing},
 		"retired":       {func(s *v1alpha1.Server, _ *corev1.Pod) { s.Spec.RetireReason = v1alpha1.RetirePin }, gameReady, changing},
+		"door opened":   {func(s *v1alpha1.Server, _ *corev1.Pod) { s.Status.JoinsOpen = new(false) }, gameReady, changing},
 		"pod not ready": {func(_ *v1alpha1.Server, p *corev1.Pod) { p.Status.Conditions = nil }, gameReady, changing},
 		"pod gone":      {func(_ *v1alpha1.Server, p *corev1.Pod) { p.Name = "other" }, gameReady, changing},
 	}
@@ -126,7 +127,7 @@ func TestUrgencyFollowsServerPodAndAgent(t *testing.T) {
 			r, store := reconcilerWith(t, server, pod)
 			session := store.OpenServer(sessions.ServerPod{UID: pod.UID, Server: client.ObjectKeyFromObject(server)}, &agentv1alpha1.Hello{})
 			defer session.Close()
-			report := &agentv1alpha1.ServerReport{GameState: tt.game, SampledAt: timestamppb.Now()}
+			report := &agentv1alpha1.ServerReport{GameState: tt.game, JoinsOpen: true, SampledAt: timestamppb.Now()}
 			if err := session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Report{Report: report}}); err != nil {
 				t.Fatal(err)
 			}

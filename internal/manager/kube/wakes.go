@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kube
+
+import (
+	"context"
+	"time"
+
+	"golang.org/x/time/rate"
+	"k8s.io/client-go/util/workqueue"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+)
+
+const (
+	// promptWakeRate and promptWakeBurst limit the wakes per second that are enqueued at once.
+	promptWakeRate  = 20
+	promptWakeBurst = 200
+	// wakeDelay is long enough to merge most of the reports that one player's move causes.
+	wakeDelay = 400 * time.Millisecond
+)
+
+type requestQueue = workqueue.TypedRateLimitingInterface[reconcile.Request]
+
+// MergeWakes returns a source that merges the wakes of a busy network. While wakes are few, it
+// passes them on at once. Otherwise it delays those for which canWait is true, and the queue merges
+// the wakes of one object. It drops none.
+func MergeWakes(wakes source.Source, clk clock.PassiveClock, canWait func(reconcile.Request) bool) source.Source {
+	return source.Func(func(ctx context.Context, queue requestQueue) error {
+		return wakes.Start(ctx, mergingQueue{queue, clk, rate.NewLimiter(promptWakeRate, promptWakeBurst), canWait})
+	})
+}
+
+type mergingQueue struct {
+	requestQueue
+	clock   clock.PassiveClock
+	prompt  *rate.Limiter
+	canWait func(reconcile.Request) bool
+}
+
+// Add enqueues the request now, or after wakeDelay. The queue keeps the earliest time of a request.
+func (q mergingQueue) Add(request reconcile.Request) {
+	if q.prompt.AllowN(q.clock.Now(), 1) || !q.canWait(request) {
+		q.requestQueue.Add(request)
+		return
+	}
+	q.AddAfter(request, wakeDelay)
+}
