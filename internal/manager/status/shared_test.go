@@ -60,10 +60,11 @@ func TestMergedEventsNameEveryMemberAndKeepTheMessage(t *testing.T) {
 	recorder := events.NewFakeRecorder(len(members))
 	Event{Reason: "Created"}.RecordAll(t.Context(), recorder, &corev1.Pod{}, members, "create 25")
 	close(recorder.Events)
-	var all string
+	var recorded []string
 	for event := range recorder.Events {
-		all += event + "\n"
+		recorded = append(recorded, event)
 	}
+	all := strings.Join(recorded, "\n") + "\n"
 	if got := strings.Count(all, ": create 25\n"); got != 3 {
 		t.Errorf("events with the message = %d, want 3:\n%s", got, all)
 	}
