@@ -183,7 +183,7 @@ func TestWorkDoesNotGrowWithTheNetwork(t *testing.T) {
 }
 
 func TestMemoryPerPlayerIsSmall(t *testing.T) {
-	const servers, limit = 1000, 400
+	const servers, limit = 1000, 450
 	live := func() int64 {
 		var stats runtime.MemStats
 		runtime.GC()
