@@ -4,7 +4,6 @@ package proxygroup
 
 import (
 	"context"
-	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -31,14 +30,13 @@ func (r *Reconciler) adopt(ctx context.Context, group *v1alpha1.ProxyGroup) resu
 	if err != nil {
 		return result.Retry(err)
 	}
-	var pods corev1.PodList
-	err = r.Client.List(ctx, &pods, client.InNamespace(group.Namespace), client.MatchingLabels(podspec.GroupPods(podspec.RoleProxy, group.Name)))
+	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, podspec.RoleProxy, group.Name)
 	if err != nil {
-		return result.Retry(fmt.Errorf("list the proxies: %w", err))
+		return result.Retry(err)
 	}
-	for i := range pods.Items {
-		if podspec.IsFormerProxyPod(&pods.Items[i], group.Name) {
-			children = append(children, &pods.Items[i])
+	for i := range pods {
+		if podspec.IsFormerProxyPod(&pods[i], group.Name) {
+			children = append(children, &pods[i])
 		}
 	}
 	return adopter.Adopt(ctx, children...)

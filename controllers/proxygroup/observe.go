@@ -56,7 +56,7 @@ type observation struct {
 	lockHolder string
 }
 
-// observedPod is a proxy pod with its latest report.
+// observedPod is a proxy pod with its latest report. The pod shares memory with the cache.
 type observedPod struct {
 	*corev1.Pod
 	state  sessions.ProxyState
@@ -88,18 +88,17 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ProxyGroup) (o
 	if observed.networkExists && apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionAccepted) {
 		observed.network = &network
 	}
-	var pods corev1.PodList
-	if err := r.Client.List(ctx, &pods, client.InNamespace(group.Namespace),
-		client.MatchingLabels(podspec.GroupPods(podspec.RoleProxy, group.Name))); err != nil {
-		return observed, fmt.Errorf("list the proxies: %w", err)
+	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, podspec.RoleProxy, group.Name)
+	if err != nil {
+		return observed, err
 	}
 	// The cache returns pods in random order. Sort them so that status.address is stable.
-	slices.SortFunc(pods.Items, func(a, b corev1.Pod) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(pods, func(a, b corev1.Pod) int { return strings.Compare(a.Name, b.Name) })
 	var cached []expectations.CachedObject
 	var peers []observe.Peer
 	present := map[types.UID]bool{}
-	for i := range pods.Items {
-		pod := &pods.Items[i]
+	for i := range pods {
+		pod := &pods[i]
 		// A pod that has lost its owner reference keeps its session until it is adopted again.
 		present[pod.UID] = true
 		if !kube.OwnedBy(pod, group.UID) {

@@ -8,9 +8,7 @@ import (
 	"sync"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
@@ -87,14 +85,13 @@ func (r *Reconciler) findLockHolder(ctx context.Context, group *v1alpha1.ProxyGr
 // proxy that is still not ready after startupTimeout is ignored. This is safe because its group
 // keeps the old proxy.
 func (r *Reconciler) isRollingOut(ctx context.Context, group *v1alpha1.ProxyGroup, now time.Time) (bool, error) {
-	var pods corev1.PodList
-	if err := r.Client.List(ctx, &pods, client.InNamespace(group.Namespace),
-		client.MatchingLabels(podspec.GroupPods(podspec.RoleProxy, group.Name))); err != nil {
-		return false, fmt.Errorf("list the proxies of %s: %w", group.Name, err)
+	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, podspec.RoleProxy, group.Name)
+	if err != nil {
+		return false, err
 	}
 	count := int32(0)
-	for i := range pods.Items {
-		pod := &pods.Items[i]
+	for i := range pods {
+		pod := &pods[i]
 		switch {
 		case pod.DeletionTimestamp != nil || !kube.OwnedBy(pod, group.UID):
 		case pod.Annotations[podspec.AnnotationWithdrawnAt] != "":

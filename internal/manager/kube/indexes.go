@@ -137,10 +137,11 @@ func FindServerByPod(ctx context.Context, reader client.Reader, namespace, podUI
 	return &list.Items[0], nil
 }
 
-// ListServerGroups returns the ServerGroups of one Network.
+// ListServerGroups returns the ServerGroups of one Network. They share memory with the cache and must
+// not be modified.
 func ListServerGroups(ctx context.Context, reader client.Reader, namespace, network string) ([]v1alpha1.ServerGroup, error) {
 	var list v1alpha1.ServerGroupList
-	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}); err != nil {
+	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list server groups of network %s: %w", network, err)
 	}
 	return list.Items, nil
