@@ -13,7 +13,7 @@ SCALE_FLAGS = -out $(SCALE_OUT) $(if $(PHASES),-phases '$(PHASES)') $(if $(WINDO
 .PHONY: bench-scale
 bench-scale: kube-api-binaries ## Measure the manager with N servers (N='100 300 1000', PHASES=…, WINDOW=20s, MEMORY=256Mi, PROFILE=1, MANAGER=…).
 	@go test -c -vet=off -o $(BIN)/scale.test ./test/scale
-	@status=0; \
+	@trap 'exit 130' INT; status=0; \
 	for servers in $(or $(N),100); do \
 		GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(BIN)) $(BIN)/scale.test -test.run '^$$' -test.bench Scale -test.benchtime 1x \
 			-servers "$$servers" $(SCALE_FLAGS) || status=$$?; \
