@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package scale
+
+import (
+	"context"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/test/scale/fleet"
+	"github.com/spawnery/spawnery-operator/test/scale/results"
+)
+
+const (
+	shortSize fleet.Size = 20
+
+	// maxWritesPerServer limits the successful writes of the ramp. Seven or eight are usual. The rest is
+	// for a busy machine, on which a Server's status shows more steps of its start. The status of
+	// groups and of the Network is not counted, because the number of its writes depends on timing.
+	maxWritesPerServer = 9
+	// maxBytesPerMove is far below one whole roster, which has more than 20,000 bytes here.
+	maxBytesPerMove = 1000
+	// minRosterEntryBytes is the size of a player's UUID and name.
+	minRosterEntryBytes = 29
+	// constantWindow includes a report of every agent and proxy, and a resync of every group.
+	constantWindow = 6 * time.Second
+)
+
+// TestCounts is the short form of the benchmark. Its subtests share one network and run in order.
+func TestCounts(t *testing.T) {
+	options := managerOptions{folder: t.TempDir(), memoryLimit: defaultMemoryLimit(t)}
+	options.binary = buildManager(t.Context(), t, options.folder)
+	t.Cleanup(func() {
+		if log, err := os.ReadFile(options.logFile()); err == nil && t.Failed() {
+			t.Logf("the manager's log:\n%s", log)
+		}
+	})
+	ctx, bed := startTestbed(t.Context(), t, shortSize, options)
+	ramp, err := bed.measure(ctx, bed.ramp)
+	must(t, err)
+	must(t, bed.startProxies(ctx))
+
+	t.Run("the ramp creates no surplus Server", func(t *testing.T) {
+		if ramp.ServersCreated != int(shortSize) {
+			t.Errorf("%d Servers were created, want %d", ramp.ServersCreated, shortSize)
+		}
+	})
+	t.Run("a new server costs few writes", func(t *testing.T) { checkWritesPerServer(t, ramp) })
+	t.Run("a proxy sends few bytes for a move", func(t *testing.T) { checkBytesPerMove(ctx, t, bed) })
+	t.Run("only the Lease is written while counts are constant", func(t *testing.T) { checkNoWrites(ctx, t, bed) })
+}
+
+func checkWritesPerServer(t *testing.T, ramp results.Phase) {
+	if got := ramp.Writes["create pods"]; got != ramp.ServersCreated {
+		t.Fatalf("the audit log has %d new pods for %d Servers: %v", got, ramp.ServersCreated, ramp.Writes)
+	}
+	writes := 0
+	for call, count := range ramp.Writes {
+		failed := strings.HasSuffix(call, ")")
+		if !failed && call != "patch servergroups/status" && call != "patch networks/status" {
+			writes += count
+		}
+	}
+	t.Logf("%d writes for %d servers: %v", writes, ramp.ServersCreated, ramp.Writes)
+	if writes > maxWritesPerServer*ramp.ServersCreated {
+		t.Errorf("want at most %d writes per server", maxWritesPerServer)
+	}
+}
+
+func checkBytesPerMove(ctx context.Context, t *testing.T, bed *testbed) {
+	must(t, waitUntil(ctx, stepTimeout, "the proxies have sent their first rosters", func() bool {
+		return bed.fleet.Counts().BytesFromProxies >= shortSize.Players()*minRosterEntryBytes
+	}))
+	moving, err := bed.measure(ctx, func(ctx context.Context, _ *results.Phase) error {
+		stopMoves := bed.startMoves(ctx, 3000)
+		defer stopMoves()
+		return waitUntil(ctx, stepTimeout, "100 players have moved", func() bool { return bed.fleet.Counts().Moves >= 100 })
+	})
+	must(t, err)
+	got := moving.BytesFromProxies / moving.Moves
+	t.Logf("%d bytes per move", got)
+	if got == 0 || got > maxBytesPerMove {
+		t.Errorf("want 1 to %d bytes per move", maxBytesPerMove)
+	}
+}
+
+// checkNoWrites waits for one window without a write. A window with a write is no failure, because
+// the manager postpones some writes, and counts can become stale on a busy machine.
+func checkNoWrites(ctx context.Context, t *testing.T, bed *testbed) {
+	began := time.Now()
+	constant, err := bed.measure(ctx, func(ctx context.Context, _ *results.Phase) error {
+		return waitUntil(ctx, stepTimeout, "the manager writes only its Lease", func() bool {
+			return time.Since(began) >= constantWindow && bed.calls.quietFor(constantWindow)
+		})
+	})
+	if err != nil {
+		t.Fatalf("%v; it wrote %v", err, constant.Writes)
+	}
+}
