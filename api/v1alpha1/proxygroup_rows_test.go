@@ -154,7 +154,7 @@ func proxyGroupRows() map[string]admissionRow {
 			base:   "proxygroup",
 			accept: `spec: {routing: {strategy: Fill}}`,
 			reject: `spec: {routing: {strategy: Random}}`,
-			want:   `spec.routing.strategy: Unsupported value: "Random": supported values: "Spread", "Fill"`,
+			want:   `spec.routing.strategy: Unsupported value: "Random": supported values: "Spread", "Fill", "Adaptive"`,
 		},
 		"holdSeconds is not negative": {
 			base:   "proxygroup",

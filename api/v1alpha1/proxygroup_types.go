@@ -23,7 +23,7 @@ const DefaultWithdrawSeconds int32 = 15
 
 // RoutingStrategy selects how a proxy picks a server within a group.
 //
-// +kubebuilder:validation:Enum=Spread;Fill
+// +kubebuilder:validation:Enum=Spread;Fill;Adaptive
 type RoutingStrategy string
 
 const (
@@ -32,6 +32,9 @@ const (
 	// RoutingFill picks the fullest server that still has a free playable seat. Players are counted
 	// across all proxies.
 	RoutingFill RoutingStrategy = "Fill"
+	// RoutingAdaptive spreads players over the servers that are expected to stay. It fills the other
+	// servers only when those are full, so that surplus servers become empty.
+	RoutingAdaptive RoutingStrategy = "Adaptive"
 )
 
 // ForcedHost routes players who connect to a host name to specific groups.
@@ -86,8 +89,9 @@ type Routing struct {
 
 	// strategy selects how a proxy picks a server within a group. Spread picks the server with the
 	// fewest players, counted across all proxies. Fill picks the fullest server that has a free
-	// playable seat, so that an Ephemeral group needs fewer servers. A change applies from the next
-	// join. Defaults to Spread.
+	// playable seat, so that an Ephemeral group needs fewer servers. Adaptive spreads players over
+	// the servers that are expected to stay, and lets the others become empty. A change applies from
+	// the next join. Defaults to Spread.
 	//
 	// +optional
 	// +default="Spread"

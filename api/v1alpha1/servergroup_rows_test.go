@@ -190,7 +190,7 @@ func groupNumberRows() map[string]admissionRow {
 			base:   "ephemeral",
 			accept: `spec: {scaling: {consolidation: Enabled}}`,
 			reject: `spec: {scaling: {consolidation: Always}}`,
-			want:   `spec.scaling.consolidation: Unsupported value: "Always": supported values: "Disabled", "Enabled"`,
+			want:   `spec.scaling.consolidation: Unsupported value: "Always": supported values: "Disabled", "Enabled", "Reversible"`,
 		},
 		"persistent replicas is not negative": {
 			base:   "persistent",

@@ -43,7 +43,8 @@ type Scaling struct {
 	// consolidation lets the group shrink even when every server has players. With Enabled, the
 	// group retires the emptiest server if its players would fit on the other servers with
 	// spareSlots still free. This must be true for scaleDownStabilizationSeconds before each
-	// retirement. The players stay until they leave. Defaults to Disabled.
+	// retirement. The players stay until they leave. Reversible also unretires such a server when
+	// the group needs seats again. Defaults to Disabled.
 	//
 	// +optional
 	// +default="Disabled"
@@ -52,7 +53,7 @@ type Scaling struct {
 
 // Consolidation selects whether a group retires servers that have few players.
 //
-// +kubebuilder:validation:Enum=Disabled;Enabled
+// +kubebuilder:validation:Enum=Disabled;Enabled;Reversible
 type Consolidation string
 
 const (
@@ -60,4 +61,7 @@ const (
 	ConsolidationDisabled Consolidation = "Disabled"
 	// ConsolidationEnabled retires a server when the other servers have room for its players.
 	ConsolidationEnabled Consolidation = "Enabled"
+	// ConsolidationReversible retires servers like Enabled. When the group needs seats again, it
+	// unretires those servers before it creates new ones.
+	ConsolidationReversible Consolidation = "Reversible"
 )

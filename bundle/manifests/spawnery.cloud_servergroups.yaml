@@ -615,10 +615,12 @@ spec:
                       consolidation lets the group shrink even when every server has players. With Enabled, the
                       group retires the emptiest server if its players would fit on the other servers with
                       spareSlots still free. This must be true for scaleDownStabilizationSeconds before each
-                      retirement. The players stay until they leave. Defaults to Disabled.
+                      retirement. The players stay until they leave. Reversible also unretires such a server when
+                      the group needs seats again. Defaults to Disabled.
                     enum:
                     - Disabled
                     - Enabled
+                    - Reversible
                     type: string
                   maxReplicas:
                     description: |-

@@ -65,7 +65,9 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 		return actResult{}
 	}
 	// The directory comes first, so that a slow API server does not delay it.
-	r.Sessions.SetDirectory(types.NamespacedName{Namespace: network.Namespace, Name: network.Name}, buildDirectory(observed))
+	key, directory := types.NamespacedName{Namespace: network.Namespace, Name: network.Name}, buildDirectory(observed)
+	r.forecasts.addTo(directory, key, observed)
+	r.Sessions.SetDirectory(key, directory)
 	var acted actResult
 	acted.recheck, acted.prepareErr = r.prepareNamespace(ctx, network, observed.now)
 	acted.secretErr = r.ensureSecret(ctx, network, observed)

@@ -60,9 +60,10 @@ type Reconciler struct {
 	// Random generates forwarding secrets. It must be cryptographically secure.
 	Random func([]byte) (int, error)
 
-	secrets  secretAttempts
-	prepared preparations
-	pacer    status.Pacer
+	secrets   secretAttempts
+	prepared  preparations
+	pacer     status.Pacer
+	forecasts forecasts
 	// spacer is set by SetupWithManager.
 	spacer *spacing.Spacer
 }
@@ -107,6 +108,7 @@ func (r *Reconciler) ByName(reader client.Client) reconcile.Reconciler {
 		var network v1alpha1.Network
 		if err := reader.Get(ctx, request.NamespacedName, &network); apierrors.IsNotFound(err) {
 			r.Sessions.DropDirectory(request.NamespacedName)
+			r.forecasts.forget(request.NamespacedName)
 			r.prepared.forget(request.Namespace)
 			return reconcile.Result{}, nil
 		}

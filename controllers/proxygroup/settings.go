@@ -87,6 +87,8 @@ func strategyOf(strategy v1alpha1.RoutingStrategy) agentv1alpha1.RoutingStrategy
 	switch strategy {
 	case v1alpha1.RoutingFill:
 		return agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_FILL
+	case v1alpha1.RoutingAdaptive:
+		return agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_ADAPTIVE
 	case v1alpha1.RoutingSpread:
 	}
 	return agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_SPREAD

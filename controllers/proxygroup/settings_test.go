@@ -138,3 +138,9 @@ func TestTransferTargetsAreAvailableAndNotCordoned(t *testing.T) {
 		}
 	}
 }
+
+func TestAdaptiveStrategyIsSentToProxies(t *testing.T) {
+	if got, want := strategyOf(v1alpha1.RoutingAdaptive), agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_ADAPTIVE; got != want {
+		t.Errorf("strategy = %s, want %s", got, want)
+	}
+}

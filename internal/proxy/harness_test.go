@@ -42,6 +42,7 @@ type network struct {
 	paused          bool // if set, publish does nothing
 	quiet           bool // if set, the proxies do not log
 	pins            map[string]*int32
+	staying         int32 // the number of staying servers in every group
 	joinPermissions map[string]*agentv1alpha1.JoinPermission
 	// sizes holds the type and the maximum size of groups. They exist even without a server.
 	sizes map[string]groupSize
@@ -202,7 +203,7 @@ func (n *network) publish() {
 	for group := range groups {
 		d.Groups = append(d.Groups, &agentv1alpha1.DirectoryGroup{
 			Name: group, JoinPermission: n.joinPermissions[group], Pinned: n.pins[group],
-			Type: string(n.sizes[group].kind), MaxServers: n.sizes[group].maxServers,
+			Type: string(n.sizes[group].kind), MaxServers: n.sizes[group].maxServers, StayingServers: n.staying,
 		})
 	}
 	for _, p := range n.proxies {

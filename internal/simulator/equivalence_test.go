@@ -95,6 +95,9 @@ func TestSkipSteadyDoesNotChangeResults(t *testing.T) {
 			compareSkipping(t, *s)
 			s.Groups[0].Spec = ephemeralSpec(12, 1, 30, 6)
 			scaling.Consolidation, s.Strategy = v1alpha1.ConsolidationEnabled, routing.Spread
+			if seed%2 == 0 {
+				scaling.Consolidation, s.Strategy = v1alpha1.ConsolidationReversible, routing.Adaptive
+			}
 			compareSkipping(t, *s)
 		})
 	}

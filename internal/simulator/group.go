@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/forecast"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
 	"github.com/spawnery/spawnery-operator/internal/proxy/routing"
 )
@@ -49,6 +50,10 @@ type group struct {
 	// consolidatable holds the consolidation timers of the last plan, which the manager keeps in
 	// memory.
 	consolidatable scaling.ConsolidationTimers
+	// history holds the past player counts, which the manager keeps in memory. staying is the
+	// number of staying servers in the directory.
+	history forecast.History
+	staying int
 	// cachedObjects, views and listed are buffers that reconciles and placements reuse.
 	cachedObjects []expectations.CachedObject
 	views         []model.Server
@@ -137,6 +142,24 @@ func (g *group) invalidateViews() {
 	for _, s := range g.servers {
 		s.viewValid = false
 	}
+}
+
+// updateForecast computes the number of staying servers from the directory's player counts.
+func (g *group) updateForecast() {
+	players := 0
+	for _, s := range g.servers {
+		if s.entry.counts == model.CountsFresh {
+			players += s.listedPlayers
+		}
+	}
+	g.history.Record(g.w.now, players)
+	// The real manager reads the effect of boosts from the status, which is not simulated.
+	object, effect := *g.cached, boosts.EffectAt(g.w.now, g.cached.Spec.Type, g.cachedBoosts)
+	object.Status.BoostedReplicas = new(int32(effect.Added))
+	if effect.Pin.Active() {
+		object.Status.PinnedReplicas = new(int32(effect.Pin.Replicas))
+	}
+	g.staying = g.history.StayingServers(&object)
 }
 
 // createServer creates a Server in the API server.

@@ -156,6 +156,7 @@ func checkBackoff(c *groupChecker, e *event) string {
 	}
 	switch waited := c.w.now.Sub(c.failedAt); {
 	case waited < propagationDelay: // the failure may not be known yet
+	case c.failedServer.stale() && c.failedServer.cached != nil && c.failedServer.cached.Status.FailedAt == nil: // the cache is slow
 	case c.failed >= maxAttempts:
 		return fmt.Sprintf("%s was created after %d failed attempts", e.server.name, c.failed)
 	case waited < c.backoffDelay()-time.Second:

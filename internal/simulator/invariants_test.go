@@ -102,6 +102,7 @@ type groupChecker struct {
 	// the first failure in the last attempt.
 	failed                     int
 	failedAt                   time.Time
+	failedServer               *server
 	failedGeneration           int64
 	lastScaleUp, lastScaleDown scaleAction
 	// disruptions counts events that justify a scale-up or a scale-down at any load.
@@ -204,7 +205,7 @@ func (c *groupChecker) recordPhase(s *server) {
 	switch s.stored.Status.Phase {
 	case v1alpha1.ServerFailed:
 		c.disruptions++
-		c.recordFailure()
+		c.recordFailure(s)
 	case v1alpha1.ServerReady:
 		if !s.outdated() {
 			c.failed = 0
@@ -223,13 +224,13 @@ func (c *groupChecker) recordPhase(s *server) {
 
 // recordFailure counts a failed attempt. A failure during the backoff belongs to the previous
 // attempt.
-func (c *groupChecker) recordFailure() {
+func (c *groupChecker) recordFailure(s *server) {
 	if c.failedGeneration != c.g.stored.Generation {
 		c.failed, c.failedGeneration = 0, c.g.stored.Generation
 	}
 	if c.failed == 0 || !c.w.now.Before(c.failedAt.Add(c.backoffDelay())) {
 		c.failed++
-		c.failedAt = c.w.now
+		c.failedAt, c.failedServer = c.w.now, s
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/forecast"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
@@ -52,7 +53,7 @@ func (m *manager) becomeLeader() {
 	for _, g := range m.w.groups {
 		g.cached, g.cachedBoosts, g.podHash = g.stored, g.boosts, podDigest(g.stored)
 		g.invalidateViews()
-		g.waitingKnown, g.consolidatable = 0, nil
+		g.waitingKnown, g.consolidatable, g.history = 0, nil, forecast.History{}
 		for _, s := range append([]*server(nil), g.servers...) {
 			m.syncServer(s)
 		}

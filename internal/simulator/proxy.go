@@ -101,6 +101,9 @@ func (p *proxy) receiveDirectoryUpdate(s *server) {
 	s.entryPending = false
 	if m := &p.w.manager; m.leading && !m.proxiesConnectedAt.IsZero() {
 		p.updateEntry(s)
+		if p.w.scenario.Strategy == routing.Adaptive {
+			s.group.updateForecast()
+		}
 	} else if s.stored == nil {
 		s.entry = directoryEntry{}
 	}
@@ -113,6 +116,7 @@ func (p *proxy) updateEntry(s *server) {
 	}
 	view := s.currentView(&p.w.manager)
 	previous := s.entry
+	s.listedPlayers = view.Counts.Players()
 	s.entry = directoryEntry{
 		listed: true, door: observe.DoorOf(&s.cached.Status), seats: view.Seats, counts: view.Counts.State(),
 	}
@@ -139,7 +143,7 @@ func (p *proxy) findSeat(pl *player, claim routing.JoinKind, groups ...*group) *
 				g.listed = append(g.listed, server)
 			}
 		}
-		lists = append(lists, routing.Group{Name: g.config.Name, Servers: g.listed})
+		lists = append(lists, routing.Group{Name: g.config.Name, Servers: g.listed, Staying: g.staying})
 	}
 	p.lists = lists
 	request := routing.Request{Kind: claim, Strategy: p.w.scenario.Strategy, Groups: lists, Exclude: pl.excluded}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/proxy/routing"
 )
 
 // monday is the start time of the scenarios that randomWeek generates.
@@ -103,6 +104,9 @@ func randomWeek(seed uint64) *Scenario {
 	s.Groups = []Group{randomLobby(rng)}
 	if rng.IntN(2) == 0 {
 		s.Groups = append(s.Groups, randomRoundGroup(rng))
+	}
+	if scaling := &s.Groups[0].Spec.Scaling; seed%2 == 0 && scaling.Consolidation == v1alpha1.ConsolidationEnabled {
+		s.Strategy, scaling.Consolidation = routing.Adaptive, v1alpha1.ConsolidationReversible
 	}
 	stops := itinerary(rng, len(s.Groups))
 	v := dailyLoad{peak: 20 + rng.Float64()*200, stay: time.Duration(20+rng.IntN(60)) * time.Minute}

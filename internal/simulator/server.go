@@ -46,6 +46,9 @@ type server struct {
 
 	entry        directoryEntry
 	entryPending bool
+	// listedPlayers is the player count in the directory. It is not part of entry, because a new
+	// count alone does not make held players try again.
+	listedPlayers int
 }
 
 func newServer(g *group, name string) *server {

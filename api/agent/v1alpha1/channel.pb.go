@@ -455,6 +455,9 @@ const (
 	// Pick the fullest server that has a free playable seat. An older proxy that does not know this
 	// value uses SPREAD.
 	RoutingStrategy_ROUTING_STRATEGY_FILL RoutingStrategy = 2
+	// Pick the emptiest of a group's staying_servers fullest servers. If those are full, pick like
+	// FILL. An older proxy that does not know this value uses SPREAD.
+	RoutingStrategy_ROUTING_STRATEGY_ADAPTIVE RoutingStrategy = 3
 )
 
 // Enum value maps for RoutingStrategy.
@@ -463,11 +466,13 @@ var (
 		0: "ROUTING_STRATEGY_UNSPECIFIED",
 		1: "ROUTING_STRATEGY_SPREAD",
 		2: "ROUTING_STRATEGY_FILL",
+		3: "ROUTING_STRATEGY_ADAPTIVE",
 	}
 	RoutingStrategy_value = map[string]int32{
 		"ROUTING_STRATEGY_UNSPECIFIED": 0,
 		"ROUTING_STRATEGY_SPREAD":      1,
 		"ROUTING_STRATEGY_FILL":        2,
+		"ROUTING_STRATEGY_ADAPTIVE":    3,
 	}
 )
 
@@ -5658,9 +5663,12 @@ type DirectoryGroup struct {
 	PinnedUntil *timestamppb.Timestamp `protobuf:"bytes,45,opt,name=pinned_until,json=pinnedUntil,proto3" json:"pinned_until,omitempty"`
 	// The reason why the group does not have its desired number of servers. It is empty if there is
 	// no problem. For display only.
-	Trouble       string `protobuf:"bytes,46,opt,name=trouble,proto3" json:"trouble,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Trouble string `protobuf:"bytes,46,opt,name=trouble,proto3" json:"trouble,omitempty"`
+	// The number of servers that the group is expected to keep for some hours. It is 0 unless a
+	// ProxyGroup of the network uses ROUTING_STRATEGY_ADAPTIVE.
+	StayingServers int32 `protobuf:"varint,47,opt,name=staying_servers,json=stayingServers,proto3" json:"staying_servers,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *DirectoryGroup) Reset() {
@@ -5761,6 +5769,13 @@ func (x *DirectoryGroup) GetTrouble() string {
 		return x.Trouble
 	}
 	return ""
+}
+
+func (x *DirectoryGroup) GetStayingServers() int32 {
+	if x != nil {
+		return x.StayingServers
+	}
+	return 0
 }
 
 // JoinPermission is the permission that a player needs to join a group, whether the player or the
@@ -6297,7 +6312,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x10DirectoryProxies\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x18\n" +
 	"\aproxies\x18\x02 \x01(\x05R\aproxies\x12\x18\n" +
-	"\aplayers\x18\x03 \x01(\x05R\aplayers\"\x8a\x03\n" +
+	"\aplayers\x18\x03 \x01(\x05R\aplayers\"\xb3\x03\n" +
 	"\x0eDirectoryGroup\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12!\n" +
 	"\fdisplay_name\x18\x02 \x01(\tR\vdisplayName\x12P\n" +
@@ -6310,7 +6325,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\aboosted\x18+ \x01(\x05R\aboosted\x12\x1b\n" +
 	"\x06pinned\x18, \x01(\x05H\x00R\x06pinned\x88\x01\x01\x12=\n" +
 	"\fpinned_until\x18- \x01(\v2\x1a.google.protobuf.TimestampR\vpinnedUntil\x12\x18\n" +
-	"\atrouble\x18. \x01(\tR\atroubleB\t\n" +
+	"\atrouble\x18. \x01(\tR\atrouble\x12'\n" +
+	"\x0fstaying_servers\x18/ \x01(\x05R\x0estayingServersB\t\n" +
 	"\a_pinned\"[\n" +
 	"\x0eJoinPermission\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x125\n" +
@@ -6373,11 +6389,12 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x17CONFIG_PART_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13CONFIG_PART_FAVICON\x10\x01\x12\x19\n" +
 	"\x15CONFIG_PART_PROTOCOLS\x10\x02\x12\x18\n" +
-	"\x14CONFIG_PART_MESSAGES\x10\x03*k\n" +
+	"\x14CONFIG_PART_MESSAGES\x10\x03*\x8a\x01\n" +
 	"\x0fRoutingStrategy\x12 \n" +
 	"\x1cROUTING_STRATEGY_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17ROUTING_STRATEGY_SPREAD\x10\x01\x12\x19\n" +
-	"\x15ROUTING_STRATEGY_FILL\x10\x02*V\n" +
+	"\x15ROUTING_STRATEGY_FILL\x10\x02\x12\x1d\n" +
+	"\x19ROUTING_STRATEGY_ADAPTIVE\x10\x03*V\n" +
 	"\bJoinMode\x12\x19\n" +
 	"\x15JOIN_MODE_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12JOIN_MODE_REQUIRED\x10\x01\x12\x17\n" +

@@ -610,11 +610,13 @@ spec:
                     description: |-
                       strategy selects how a proxy picks a server within a group. Spread picks the server with the
                       fewest players, counted across all proxies. Fill picks the fullest server that has a free
-                      playable seat, so that an Ephemeral group needs fewer servers. A change applies from the next
-                      join. Defaults to Spread.
+                      playable seat, so that an Ephemeral group needs fewer servers. Adaptive spreads players over
+                      the servers that are expected to stay, and lets the others become empty. A change applies from
+                      the next join. Defaults to Spread.
                     enum:
                     - Spread
                     - Fill
+                    - Adaptive
                     type: string
                 required:
                 - fallbackGroups

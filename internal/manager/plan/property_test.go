@@ -75,7 +75,8 @@ func anyInput(t *rapid.T) Input {
 	spec.Update.MaxUnavailable = rapid.Int32Range(1, 3).Draw(t, "maxUnavailable")
 	spec.Update.MinAvailable = rapid.Int32Range(0, 2).Draw(t, "minAvailable")
 	if rapid.Bool().Draw(t, "consolidates") {
-		spec.Scaling.Consolidation, in.ConsolidationTimers = v1alpha1.ConsolidationEnabled, scaling.ConsolidationTimers{}
+		spec.Scaling.Consolidation = rapid.SampledFrom([]v1alpha1.Consolidation{v1alpha1.ConsolidationEnabled, v1alpha1.ConsolidationReversible}).Draw(t, "mode")
+		in.ConsolidationTimers = scaling.ConsolidationTimers{}
 		for i := range in.Servers {
 			if rapid.Bool().Draw(t, "hasTimer") {
 				in.ConsolidationTimers[in.Servers[i].Name] = earlier(t, "timerAge", 600)

@@ -250,7 +250,9 @@ func proxyFieldChanges() map[string]struct {
 		"replicas":   {false, func(s *v1alpha1.ProxyGroupSpec) { s.Replicas += 3 }},
 		"image":      {true, func(s *v1alpha1.ProxyGroupSpec) { s.Image += "changed" }},
 		"expose":     {false, func(s *v1alpha1.ProxyGroupSpec) { s.Expose.NodePort.Port = 31234 }},
-		"routing":    {false, func(s *v1alpha1.ProxyGroupSpec) { s.Routing.FallbackGroups = []string{"changed"} }},
+		"routing": {false, func(s *v1alpha1.ProxyGroupSpec) {
+			s.Routing.FallbackGroups, s.Routing.Strategy = []string{"changed"}, v1alpha1.RoutingAdaptive
+		}},
 		"config": {false, func(s *v1alpha1.ProxyGroupSpec) {
 			s.Config.MOTD, s.Config.Favicon.Key = "changed", "changed.png"
 			s.Config.Messages.FallbackLocale = "de_de"

@@ -250,3 +250,17 @@ func (f *fixture) serveWith(manager grpc.ServerOption) string {
 	f.Cleanup(server.Stop)
 	return listener.Addr().String()
 }
+
+// A released proxy reads the strategy Adaptive as an unknown number, for which it uses Spread.
+func TestProxiesOfReleasedVersionsAcceptAdaptive(t *testing.T) {
+	eachRelease(t, func(t *testing.T, release *channeltest.Schema) {
+		f := newFixture(t, Limits{}, clock.RealClock{})
+		f.store.SetProxySettings("p", &agentv1alpha1.ProxySettings{Network: "production", Strategy: agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_ADAPTIVE})
+		f.store.SetDirectory(types.NamespacedName{Namespace: "minecraft", Name: "production"},
+			sessions.Directory{Groups: []*agentv1alpha1.DirectoryGroup{{Name: "lobby", StayingServers: 2}}})
+		proxy := f.dialAsRelease(release, channeltest.ProxySession, "spawnery-proxy/p")
+		proxy.send(`{"hello":{"version":"0.1.0"}}`)
+		proxy.expect("settings", `"network":"production"`, `"strategy":3`)
+		proxy.expect("directory", `"name":"lobby"`)
+	})
+}

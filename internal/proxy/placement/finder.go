@@ -50,7 +50,7 @@ func (f *Finder) Find(ctx context.Context, r Request) (*Place, error) {
 	for i, candidate := range ranking.Candidates {
 		place, err := f.requestSeat(ctx, view.Server(candidate.Server), r)
 		if err == nil {
-			return f.improve(ctx, place, f.alternatives(view, ranking.Candidates[i:]), r), nil
+			return f.improve(ctx, place, r.alternatives(view, ranking.Candidates[i:]), r), nil
 		}
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
@@ -90,12 +90,19 @@ func reasonFor(shortage routing.Shortage) Reason {
 	return AgentsUnreachable
 }
 
+// alternative is a server that may be better than the server that granted a seat.
+type alternative struct {
+	server *agentv1alpha1.DirectoryServer
+	// spread is true if players are spread over this server, and false if it is filled.
+	spread bool
+}
+
 // alternatives returns the other candidates in the group of the first candidate.
-func (f *Finder) alternatives(view *directory.View, candidates []routing.Candidate) []*agentv1alpha1.DirectoryServer {
-	var list []*agentv1alpha1.DirectoryServer
+func (r Request) alternatives(view *directory.View, candidates []routing.Candidate) []alternative {
+	var list []alternative
 	for _, other := range candidates[1:] {
 		if other.Group == candidates[0].Group {
-			list = append(list, view.Server(other.Server))
+			list = append(list, alternative{server: view.Server(other.Server), spread: r.strategy == routing.Spread || other.Stays})
 		}
 	}
 	return list
@@ -104,22 +111,22 @@ func (f *Finder) alternatives(view *directory.View, candidates []routing.Candida
 // improve requests seats on the alternative servers and returns the best Place, which may be the
 // given one. It releases the other seats. This is needed because another proxy may have sent
 // players to the first server since the last directory update.
-func (f *Finder) improve(ctx context.Context, place *Place, alternatives []*agentv1alpha1.DirectoryServer, r Request) *Place {
+func (f *Finder) improve(ctx context.Context, place *Place, alternatives []alternative, r Request) *Place {
 	requests := 1
-	for _, server := range alternatives {
+	for _, a := range alternatives {
 		if requests == maxComparisons || ctx.Err() != nil {
 			break
 		}
-		players := f.estimates.players(server)
-		if players >= int(server.GetPlayableSlots()) || !r.mayBeat(place, players) {
+		players := f.estimates.players(a.server)
+		if players >= int(a.server.GetPlayableSlots()) || !a.mayBeat(place, players) {
 			continue
 		}
 		requests++
-		other, err := f.requestSeat(ctx, server, r)
+		other, err := f.requestSeat(ctx, a.server, r)
 		if err != nil {
 			continue
 		}
-		if !r.beats(place, other) {
+		if !a.beats(place, other) {
 			other.decline()
 			continue
 		}
@@ -129,11 +136,11 @@ func (f *Finder) improve(ctx context.Context, place *Place, alternatives []*agen
 	return place
 }
 
-// mayBeat reports whether a server with this many players and a free playable seat could be better
-// than place. With the Spread strategy, that server must have fewer players. With the Fill
-// strategy, it is better only if place did not get a playable seat.
-func (r Request) mayBeat(place *Place, players int) bool {
-	if r.strategy == routing.Fill {
+// mayBeat reports whether the server, with this many players and a free playable seat, could be
+// better than place. If players are spread over it, it must have fewer players. If it is filled, it
+// is better only if place did not get a playable seat.
+func (a alternative) mayBeat(place *Place, players int) bool {
+	if !a.spread {
 		return place.exceedsPlayable()
 	}
 	return players+1 < place.taken
@@ -141,8 +148,8 @@ func (r Request) mayBeat(place *Place, players int) bool {
 
 // beats reports whether other is better than place, according to the player counts in both agents'
 // responses.
-func (r Request) beats(place, other *Place) bool {
-	if r.strategy == routing.Fill {
+func (a alternative) beats(place, other *Place) bool {
+	if !a.spread {
 		return !other.exceedsPlayable()
 	}
 	return other.taken < place.taken

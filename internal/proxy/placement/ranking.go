@@ -19,7 +19,7 @@ func (f *Finder) rank(view *directory.View, r Request) routing.Ranking {
 		return routing.Rank(request)
 	}
 	for _, name := range r.Groups {
-		group := routing.Group{Name: name, Privilege: r.privilege(name)}
+		group := routing.Group{Name: name, Privilege: r.privilege(name), Staying: int(view.Group(name).GetStayingServers())}
 		for _, server := range view.Servers(name) {
 			if admitsPlayers(server) {
 				group.Servers = append(group.Servers, f.toRoutingServer(server))
@@ -32,8 +32,12 @@ func (f *Finder) rank(view *directory.View, r Request) routing.Ranking {
 
 // strategyOf returns the configured strategy. An unknown strategy means Spread.
 func strategyOf(view *directory.View) routing.Strategy {
-	if view.Settings.GetStrategy() == agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_FILL {
+	switch view.Settings.GetStrategy() {
+	case agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_FILL:
 		return routing.Fill
+	case agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_ADAPTIVE:
+		return routing.Adaptive
+	case agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_SPREAD, agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_UNSPECIFIED:
 	}
 	return routing.Spread
 }

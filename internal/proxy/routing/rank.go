@@ -46,6 +46,9 @@ const (
 	// Fill prefers the fullest server with a free playable seat, so that other servers become empty
 	// and can be deleted. Among servers without a free playable seat it behaves like Spread.
 	Fill
+	// Adaptive spreads players over the fullest servers of a group, as many as Group.Staying. Among
+	// the other servers it behaves like Fill.
+	Adaptive
 )
 
 // Server is a proxy's view of one server.
@@ -71,6 +74,8 @@ type Group struct {
 	Servers []Server
 	// Privilege is the player's privilege in this group.
 	Privilege Privilege
+	// Staying is the number of servers that the group is expected to keep. Only Adaptive uses it.
+	Staying int
 }
 
 // Request is the input of Rank for one player.
@@ -100,6 +105,8 @@ const (
 type Candidate struct {
 	Group  string
 	Server string
+	// Stays is true if the strategy Adaptive spreads players over this server.
+	Stays bool
 }
 
 // Ranking lists the candidates, best first.
@@ -120,9 +127,13 @@ func Rank(r Request) Ranking {
 			ranking.Shortage = NoSeats
 		}
 		slices.SortFunc(available, rankedServer.compare)
+		staying := 0
+		if r.Strategy == Adaptive {
+			staying = spreadOverStaying(group, available)
+		}
 		ranking.Candidates = slices.Grow(ranking.Candidates, len(available))
-		for _, s := range available {
-			ranking.Candidates = append(ranking.Candidates, Candidate{Group: group.Name, Server: s.server})
+		for at, s := range available {
+			ranking.Candidates = append(ranking.Candidates, Candidate{Group: group.Name, Server: s.server, Stays: at < staying})
 		}
 	}
 	if len(ranking.Candidates) > 0 {
@@ -135,8 +146,8 @@ func Rank(r Request) Ranking {
 type rankedServer struct {
 	server string
 	tier   tier
-	// order is the second sort key, after the tier. It is the server's load, negated if Fill
-	// prefers fuller servers. Lower values come first.
+	// order is the second sort key, after the tier. It is the server's load, negated if the
+	// strategy prefers fuller servers. Lower values come first.
 	order int
 }
 
@@ -148,6 +159,24 @@ func (s rankedServer) compare(other rankedServer) int {
 		return cmp.Compare(s.order, other.order)
 	}
 	return cmp.Compare(s.server, other.server)
+}
+
+// spreadOverStaying reorders servers that are sorted fullest first, so that the staying servers
+// start with the emptiest. It returns their number. Servers that are full or have a closed door are
+// not expected to become empty, so they count as staying before all others.
+func spreadOverStaying(group *Group, sorted []rankedServer) int {
+	staying := group.Staying
+	for i := range group.Servers {
+		if s := &group.Servers[i]; s.tier() == tierSpectator || s.Door == seating.DoorClosed {
+			staying--
+		}
+	}
+	n := 0
+	for ; n < min(staying, len(sorted)) && sorted[n].tier == tierPlayable; n++ {
+		sorted[n].order = -sorted[n].order
+	}
+	slices.SortFunc(sorted[:n], rankedServer.compare)
+	return n
 }
 
 // appendAvailable appends the group's servers that have a seat for the request. It also reports
@@ -170,7 +199,7 @@ func (r *Request) appendAvailable(group *Group, found []rankedServer) ([]rankedS
 
 func (r *Request) rank(s *Server) rankedServer {
 	found := rankedServer{server: s.Name, tier: s.tier(), order: s.load()}
-	if r.Strategy == Fill && found.tier == tierPlayable {
+	if r.Strategy != Spread && found.tier == tierPlayable {
 		found.order = -found.order
 	}
 	return found

@@ -170,7 +170,7 @@ func TestSpreadPlacesCrowdEvenly(t *testing.T) {
 func anyRequest(t *rapid.T) routing.Request {
 	r := routing.Request{
 		Kind:     rapid.SampledFrom([]routing.JoinKind{routing.ByChoice, routing.ByNeed, routing.ByName}).Draw(t, "claim"),
-		Strategy: rapid.SampledFrom([]routing.Strategy{routing.Spread, routing.Fill}).Draw(t, "strategy"),
+		Strategy: rapid.SampledFrom([]routing.Strategy{routing.Spread, routing.Fill, routing.Adaptive}).Draw(t, "strategy"),
 		Exclude:  []string{"0-1", "1-0"},
 	}
 	for g := range rapid.IntRange(0, 3).Draw(t, "groups") {
@@ -187,7 +187,7 @@ func anyRequest(t *rapid.T) routing.Request {
 			})
 		}
 		r.Groups = append(r.Groups, routing.Group{
-			Name: strconv.Itoa(g), Servers: servers,
+			Name: strconv.Itoa(g), Servers: servers, Staying: rapid.IntRange(0, 6).Draw(t, "staying"),
 			Privilege: rapid.SampledFrom([]routing.Privilege{routing.NoPrivilege, routing.MayJoinFull}).Draw(t, "privilege"),
 		})
 	}

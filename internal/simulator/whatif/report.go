@@ -119,6 +119,10 @@ func abbreviate(cell string) string {
 		return "on"
 	case string(v1alpha1.ConsolidationDisabled):
 		return "off"
+	case string(v1alpha1.ConsolidationReversible):
+		return "rev."
+	case string(v1alpha1.RoutingAdaptive):
+		return "Adapt."
 	}
 	return cell
 }

@@ -76,7 +76,9 @@ type settings struct {
 }
 
 // strategies maps the API's strategy names to routing strategies.
-var strategies = map[v1alpha1.RoutingStrategy]routing.Strategy{v1alpha1.RoutingSpread: routing.Spread, v1alpha1.RoutingFill: routing.Fill}
+var strategies = map[v1alpha1.RoutingStrategy]routing.Strategy{
+	v1alpha1.RoutingSpread: routing.Spread, v1alpha1.RoutingFill: routing.Fill, v1alpha1.RoutingAdaptive: routing.Adaptive,
+}
 
 func (req *Request) strategy() v1alpha1.RoutingStrategy {
 	return cmp.Or(req.Strategy, v1alpha1.RoutingSpread)
@@ -98,7 +100,7 @@ func (req *Request) validate() error {
 	case req.Hold < 0 || req.Hold > time.Hour:
 		return fmt.Errorf("--hold is %s; it must be from 0 to an hour", req.Hold)
 	case !knownStrategy:
-		return fmt.Errorf("--strategy is %s; it must be Spread or Fill", req.Strategy)
+		return fmt.Errorf("--strategy is %s; it must be Spread, Fill or Adaptive", req.Strategy)
 	case req.Width < MinWidth || req.Width > MaxWidth:
 		return fmt.Errorf("--width is %d; it must be from %d to %d", req.Width, MinWidth, MaxWidth)
 	case len(req.Trace.Counts)+len(req.Trace.Flows) == 0:
@@ -187,7 +189,8 @@ func (r *Report) run(s settings, visits []simulator.Visit, progress func()) *sim
 	}, r.start, r.step)
 }
 
-// variations returns base, followed by variations that each change one setting.
+// variations returns base, followed by variations that each change one setting. The last one
+// changes two, because Adaptive saves most together with Reversible.
 func variations(base settings) []settings {
 	all := []settings{base}
 	add := func(s settings) {
@@ -220,6 +223,9 @@ func variations(base settings) []settings {
 		if base.routing == s.routing {
 			s.routing = v1alpha1.RoutingSpread
 		}
+	})
+	with(func(s *settings) {
+		s.consolidation, s.routing = v1alpha1.ConsolidationReversible, v1alpha1.RoutingAdaptive
 	})
 	return all
 }

@@ -155,16 +155,29 @@ func TestFillCostsLessThanSpread(t *testing.T) {
 	if a, b := filled.result.ServerTime, spread.result.ServerTime; a >= b {
 		t.Errorf("ServerTime with Fill = %s, want less than %s with Spread", a, b)
 	}
-	// The last variant of the Spread report uses Fill, so it must match the run with Fill.
-	if got := spread.variants[len(spread.variants)-1].result.ServerTime; got != filled.result.ServerTime {
+	// The last but one variant of the Spread report uses Fill, so it must match the run with Fill.
+	if got := spread.variants[len(spread.variants)-2].result.ServerTime; got != filled.result.ServerTime {
 		t.Errorf("ServerTime of the Fill variant = %s, want %s as in a run with Fill", got, filled.result.ServerTime)
 	}
 	if text := "routing strategy: Fill"; !strings.Contains(filled.String(), text) {
 		t.Errorf("the report does not contain %q:\n%s", text, filled)
 	}
 	req.Strategy = "Random"
-	if _, err := Simulate(req); err == nil || err.Error() != "--strategy is Random; it must be Spread or Fill" {
+	if _, err := Simulate(req); err == nil || err.Error() != "--strategy is Random; it must be Spread, Fill or Adaptive" {
 		t.Error(err)
+	}
+}
+
+func TestLastVariantIsAdaptiveAndReversible(t *testing.T) {
+	req := sampleRequest(t, "friday", 200)
+	spread := mustSimulate(t, req)
+	req.Strategy, req.Group.Spec.Scaling.Consolidation, req.Width = v1alpha1.RoutingAdaptive, v1alpha1.ConsolidationReversible, MinWidth
+	adaptive := mustSimulate(t, req)
+	if got, want := spread.variants[len(spread.variants)-1].result.ServerTime, adaptive.result.ServerTime; got != want || got >= spread.result.ServerTime {
+		t.Errorf("ServerTime of the last variant = %s, want %s as in a run with Adaptive, and less than %s with Spread", got, want, spread.result.ServerTime)
+	}
+	if text := " rev. Adapt. "; !strings.Contains(adaptive.String(), text) {
+		t.Errorf("the narrow report does not contain %q:\n%s", text, adaptive)
 	}
 }
 

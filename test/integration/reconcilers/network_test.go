@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -137,6 +138,25 @@ var _ = Describe("A Network", Label("network"), func() {
 		f.runPod("survival-0")
 		f.reconcileUntilStable(networkKind, "production")
 		Expect(f.networkCondition("production", "ForwardingSecretReady")).To(HavePrefix("True"))
+	})
+
+	It("tells proxies with the strategy Adaptive how many servers stay", func() {
+		f.createProxyGroup(1, exposeClusterIP())
+		group := newEphemeralGroup()
+		group.Spec.Scaling.MinReplicas = new(int32(3))
+		f.create(group)
+		f.runProxies()
+		names := f.proxyNames()
+		f.reportProxy(names[0], 0)
+		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Routing.Strategy = v1alpha1.RoutingAdaptive })
+		f.reconcileUntilStable(proxyGroupKind, "front")
+		f.reconcileUntilStable(networkKind, "production")
+		f.clock.Step(time.Second)
+		Expect(f.takeOrders(names[0])).To(ContainElements(
+			HaveField("GetSettings().GetStrategy()", agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_ADAPTIVE),
+			HaveField("GetDirectory().GetGroups()", ConsistOf(HaveField("StayingServers", int32(3)))),
+		))
+		Expect(f.proxyNames()).To(Equal(names), "no proxy is replaced")
 	})
 
 	It("does not send an unchanged directory again", func() {

@@ -212,6 +212,24 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 		Expect(f.serverStatus(names[1]).Phase).To(Equal(v1alpha1.ServerTerminating))
 	})
 
+	It("reverses a consolidation instead of creating a server", func() {
+		group := newEphemeralGroup()
+		group.Spec.Scaling.SpareSlots, group.Spec.Scaling.Consolidation = new(int32(30)), v1alpha1.ConsolidationReversible
+		names := f.startHub(group, 6, 2)
+		players := map[string]int32{names[0]: 6, names[1]: 2}
+		edit("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Scaling.MinReplicas = new(int32(1)) })
+		for range 8 {
+			f.advanceHub(5*time.Second, players)
+		}
+		Expect(f.serverStatus(names[1]).Phase).To(Equal(v1alpha1.ServerRetiring))
+
+		players[names[0]] = group.Spec.MaxPlayers - 29
+		f.advanceHub(5*time.Second, players)
+		f.advanceHub(5*time.Second, players)
+		Expect(f.activeServers()).To(Equal(names))
+		Expect(f.serverStatus(names[1]).Phase).To(Equal(v1alpha1.ServerReady))
+	})
+
 	It("reports demand above maxReplicas", func() {
 		f.createNetwork()
 		group := newEphemeralGroup()

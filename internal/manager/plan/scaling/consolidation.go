@@ -16,7 +16,7 @@ import (
 // servers that are already retired for consolidation. All timers restart when a server starts
 // retiring for consolidation.
 func (g *group) consolidationTimers() ConsolidationTimers {
-	if g.Sizes.Consolidation != v1alpha1.ConsolidationEnabled {
+	if mode := g.Sizes.Consolidation; mode != v1alpha1.ConsolidationEnabled && mode != v1alpha1.ConsolidationReversible {
 		return nil
 	}
 	free, lastRetirement := g.uncommittedSeats(), time.Time{}

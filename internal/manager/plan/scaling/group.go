@@ -19,7 +19,7 @@ const resyncInterval = 5 * time.Second
 type group struct {
 	*Input
 	alive        []*model.Server // alive servers in the cache
-	unretired    []*model.Server // servers to unretire because a pin has ended or was raised
+	unretired    []*model.Server // servers to unretire
 	count        int             // alive servers plus pending creates
 	floor        int
 	ceiling      int
@@ -52,6 +52,7 @@ func newGroup(in *Input) *group {
 	g.waiting = g.countedWaiting()
 	g.minFree = g.Sizes.SpareSlots + g.waiting + g.Displaced
 	g.syncState, g.syncDeadline = model.LeaderSyncState(in.Servers, in.LeaderSince, in.Now)
+	g.reverseConsolidation()
 	return g
 }
 

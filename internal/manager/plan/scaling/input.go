@@ -139,7 +139,8 @@ type Plan struct {
 	Removals []model.Action
 	// Retirements are the servers to retire.
 	Retirements []model.Action
-	// Unretirements are the servers to unretire because a pin has ended or was raised.
+	// Unretirements are the servers to unretire because a pin has ended or was raised, or to
+	// reverse a consolidation.
 	Unretirements []model.Action
 	Limit         Limit
 	// ConsolidationTimers must be passed back in the Input of the next reconcile.

@@ -84,6 +84,9 @@ func (g *group) unretirements() []model.Action {
 		if pin := g.Boosts.Pin; pin.Active() {
 			note = fmt.Sprintf("%s accepts players again because boost %s pins the group to %s", s.Name, pin.Name, formatServers(g.ceiling))
 		}
+		if s.Retire == v1alpha1.RetireConsolidation {
+			note = s.Name + " accepts players again because the group would otherwise need a new server"
+		}
 		actions = append(actions, model.Action{Name: s.Name, Note: note})
 	}
 	return actions

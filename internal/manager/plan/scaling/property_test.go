@@ -69,7 +69,8 @@ func anyGroup(t *rapid.T) scaling.Input {
 		in.Boosts.Added, in.Boosts.Pin = 0, model.Pin{Name: "event", Replicas: rapid.IntRange(0, 12).Draw(t, "pin")}
 	}
 	if rapid.Bool().Draw(t, "consolidates") {
-		in.Sizes.Consolidation, in.ConsolidationTimers = v1alpha1.ConsolidationEnabled, scaling.ConsolidationTimers{}
+		in.Sizes.Consolidation = rapid.SampledFrom([]v1alpha1.Consolidation{v1alpha1.ConsolidationEnabled, v1alpha1.ConsolidationReversible}).Draw(t, "mode")
+		in.ConsolidationTimers = scaling.ConsolidationTimers{}
 		for i := range servers {
 			if rapid.Bool().Draw(t, "hasTimer") {
 				in.ConsolidationTimers[servers[i].Name] = within(t, "timerAge", 600)
@@ -141,7 +142,7 @@ func TestMoreSpareSlotsNeverMeanFewerServers(t *testing.T) {
 		in := anyGroup(t)
 		less := scaling.Decide(in)
 		in.Sizes.SpareSlots += rapid.IntRange(1, 100).Draw(t, "more")
-		if more := scaling.Decide(in); netChange(more) < netChange(less) {
+		if more := scaling.Decide(in); more.Alive+netChange(more) < less.Alive+netChange(less) {
 			t.Fatalf("more spare slots changed %q to %q", less.LastDecision, more.LastDecision)
 		}
 	})

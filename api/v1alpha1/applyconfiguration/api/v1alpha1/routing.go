@@ -24,8 +24,9 @@ type RoutingApplyConfiguration struct {
 	ForcedHosts []ForcedHostApplyConfiguration `json:"forcedHosts,omitempty"`
 	// strategy selects how a proxy picks a server within a group. Spread picks the server with the
 	// fewest players, counted across all proxies. Fill picks the fullest server that has a free
-	// playable seat, so that an Ephemeral group needs fewer servers. A change applies from the next
-	// join. Defaults to Spread.
+	// playable seat, so that an Ephemeral group needs fewer servers. Adaptive spreads players over
+	// the servers that are expected to stay, and lets the others become empty. A change applies from
+	// the next join. Defaults to Spread.
 	Strategy *apiv1alpha1.RoutingStrategy `json:"strategy,omitempty"`
 	// holdSeconds is the number of seconds that a player may wait at the proxy when no server has a
 	// free seat. It also limits the wait for a sleeping group. With 0, the player is refused

@@ -29,7 +29,8 @@ type ScalingApplyConfiguration struct {
 	// consolidation lets the group shrink even when every server has players. With Enabled, the
 	// group retires the emptiest server if its players would fit on the other servers with
 	// spareSlots still free. This must be true for scaleDownStabilizationSeconds before each
-	// retirement. The players stay until they leave. Defaults to Disabled.
+	// retirement. The players stay until they leave. Reversible also unretires such a server when
+	// the group needs seats again. Defaults to Disabled.
 	Consolidation *apiv1alpha1.Consolidation `json:"consolidation,omitempty"`
 }
 

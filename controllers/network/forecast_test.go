@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package network
+
+import (
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+func TestForecastsAreKeptOnlyForAdaptive(t *testing.T) {
+	var f forecasts
+	lobby := v1alpha1.ServerGroup{ObjectMeta: metav1.ObjectMeta{Name: "lobby"}, Spec: v1alpha1.ServerGroupSpec{
+		Type: v1alpha1.GroupEphemeral, MaxPlayers: 50, Scaling: v1alpha1.Scaling{MaxReplicas: 8},
+	}}
+	for i, step := range []struct {
+		strategy               v1alpha1.RoutingStrategy
+		playersPerServer, want int32
+	}{
+		{v1alpha1.RoutingAdaptive, 10, 1},
+		{v1alpha1.RoutingAdaptive, 40, 2}, // the group grows
+		{v1alpha1.RoutingSpread, 45, 0},
+		{v1alpha1.RoutingAdaptive, 50, 1}, // the history starts again
+	} {
+		observed := observation{
+			now: now.Add(time.Duration(i) * 5 * time.Minute), serverGroups: []v1alpha1.ServerGroup{lobby},
+			proxyGroups: []v1alpha1.ProxyGroup{{}, {Spec: v1alpha1.ProxyGroupSpec{Routing: v1alpha1.Routing{Strategy: step.strategy}}}},
+		}
+		directory := buildDirectory(observed)
+		for _, group := range []string{"lobby", "lobby", "other"} {
+			directory.Servers = append(directory.Servers, &agentv1alpha1.DirectoryServer{Group: group, Players: &step.playersPerServer})
+		}
+		f.addTo(directory, types.NamespacedName{Name: "production"}, observed)
+		if got := directory.Groups[0].GetStayingServers(); got != step.want {
+			t.Errorf("step %d: staying servers = %d, want %d", i, got, step.want)
+		}
+	}
+}
