@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -15,6 +16,9 @@ import (
 
 // WriteTimeout is the time after which a write fails if it makes no progress.
 const WriteTimeout = 30 * time.Second
+
+// writeRenewals is how often the write deadline is renewed, at most, within one write timeout.
+const writeRenewals = 30
 
 // Conn is a connection whose writes fail after WriteTimeout without progress. Writes to a slow peer
 // block. That also pauses the reader that relays to the peer, so no queue is needed.
@@ -25,6 +29,9 @@ type Conn struct {
 	finalDeadline atomic.Pointer[time.Time]
 	renewedAt     time.Time // last renewal of the read timeout; owned by the reader
 	traffic       *Traffic  // optional
+
+	writeMu        sync.Mutex
+	writeRenewedAt time.Time // last renewal of the write timeout; guarded by writeMu
 }
 
 // Traffic counts the bytes of many connections.
@@ -64,9 +71,11 @@ func (c *Conn) Read(b []byte) (int, error) {
 
 // Write writes all of b as long as the peer makes progress.
 func (c *Conn) Write(b []byte) (int, error) {
+	c.writeMu.Lock()
+	defer c.writeMu.Unlock()
 	written := 0
 	for {
-		if err := c.SetWriteDeadline(c.clock.Now().Add(time.Duration(c.writeTimeout.Load()))); err != nil {
+		if err := c.renewWriteTimeout(); err != nil {
 			return written, err
 		}
 		n, err := c.Conn.Write(b[written:])
@@ -78,6 +87,18 @@ func (c *Conn) Write(b []byte) (int, error) {
 			return written, err
 		}
 	}
+}
+
+// renewWriteTimeout moves the write deadline, but not for every packet, because that updates a timer.
+// The deadline is later by the same interval, so a write still gets the whole timeout.
+func (c *Conn) renewWriteTimeout() error {
+	timeout := time.Duration(c.writeTimeout.Load())
+	interval := timeout / writeRenewals
+	if c.clock.Since(c.writeRenewedAt) < interval {
+		return nil
+	}
+	c.writeRenewedAt = c.clock.Now()
+	return c.SetWriteDeadline(c.writeRenewedAt.Add(timeout + interval))
 }
 
 // CloseWrite closes only the write side. A full close could cause a TCP reset, which would discard
@@ -107,10 +128,9 @@ const renewInterval = time.Second
 // for every packet, including buffered packets, because relaying them to a slow receiver also takes
 // time.
 func (c *Conn) RenewReadTimeout(d time.Duration) error {
-	now := c.clock.Now()
-	if now.Sub(c.renewedAt) < renewInterval {
+	if c.clock.Since(c.renewedAt) < renewInterval {
 		return nil
 	}
-	c.renewedAt = now
+	c.renewedAt = c.clock.Now()
 	return c.SetReadTimeout(d)
 }

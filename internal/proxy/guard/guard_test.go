@@ -225,6 +225,37 @@ func TestRenewReadTimeoutExtendsDeadline(t *testing.T) {
 	}
 }
 
+// deadlineRecorder accepts all writes and records the write deadlines.
+type deadlineRecorder struct {
+	net.Conn
+	deadlines []time.Time
+}
+
+func (r *deadlineRecorder) Write(b []byte) (int, error) { return len(b), nil }
+
+func (r *deadlineRecorder) SetWriteDeadline(deadline time.Time) error {
+	r.deadlines = append(r.deadlines, deadline)
+	return nil
+}
+
+func TestEveryWriteGetsTheWholeTimeoutFromOneDeadlineASecond(t *testing.T) {
+	const seconds, tick = 60, 50 * time.Millisecond
+	clk, recorder := clocktesting.NewFakePassiveClock(time.Unix(0, 0)), &deadlineRecorder{}
+	c := NewConn(recorder, clk)
+	for range seconds * time.Second / tick {
+		if _, err := c.Write([]byte{1}); err != nil {
+			t.Fatal(err)
+		}
+		if left := recorder.deadlines[len(recorder.deadlines)-1].Sub(clk.Now()); left < WriteTimeout || left > WriteTimeout+time.Second {
+			t.Fatalf("a write had %s, want %s and at most a second more", left, WriteTimeout)
+		}
+		clk.SetTime(clk.Now().Add(tick))
+	}
+	if len(recorder.deadlines) != seconds {
+		t.Errorf("%d deadlines were set in %d seconds, want one a second", len(recorder.deadlines), seconds)
+	}
+}
+
 func TestFinalTimeoutCannotBeExtended(t *testing.T) {
 	c, _ := newConnPair(t)
 	c.SetFinalTimeout(50 * time.Millisecond)
