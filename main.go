@@ -34,12 +34,13 @@ const leaseName = "spawnery-manager"
 
 // A standby reads the Lease every 1 to 2.2 retry periods, and counts the lease duration from the
 // last change that it saw (k8s.io/client-go v0.37.2, tools/leaderelection). It therefore takes over
-// at most 16.4 seconds after the leader's last renewal.
+// at most 17.3 seconds after the leader's last renewal.
 const (
 	leaseDuration = 12 * time.Second
 	// renewDeadline is how long the leader may go without renewing its Lease.
 	renewDeadline = 10 * time.Second
-	retryPeriod   = time.Second
+	// retryPeriod is also the time between renewals, which gives 50 writes a minute.
+	retryPeriod = 1200 * time.Millisecond
 )
 
 // version is set when the image is built.
