@@ -5,6 +5,7 @@ package scale
 import (
 	"context"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,10 +17,9 @@ import (
 const (
 	shortSize fleet.Size = 20
 
-	// maxWritesPerServer limits the successful writes of the ramp. Seven or eight are usual. The rest is
-	// for a busy machine, on which a Server's status shows more steps of its start. The status of
-	// groups and of the Network is not counted, because the number of its writes depends on timing.
-	maxWritesPerServer = 9
+	// maxWritesPerServer limits the successful writes of the ramp. It leaves room for a busy machine,
+	// on which a Server's status shows more steps of its start.
+	maxWritesPerServer = 8
 	// maxBytesPerMove is far below one whole roster, which has more than 20,000 bytes here.
 	maxBytesPerMove = 1000
 	// minRosterEntryBytes is the size of a player's UUID and name.
@@ -56,10 +56,12 @@ func checkWritesPerServer(t *testing.T, ramp results.Phase) {
 	if got := ramp.Writes["create pods"]; got != ramp.ServersCreated {
 		t.Fatalf("the audit log has %d new pods for %d Servers: %v", got, ramp.ServersCreated, ramp.Writes)
 	}
+	// These patches are repeated while the cache lags, or while servers start one by one.
+	dependOnTiming := []string{"patch servergroups/status", "patch networks/status", "patch pods", "patch poddisruptionbudgets"}
 	writes := 0
 	for call, count := range ramp.Writes {
 		failed := strings.HasSuffix(call, ")")
-		if !failed && call != "patch servergroups/status" && call != "patch networks/status" {
+		if !failed && !slices.Contains(dependOnTiming, call) {
 			writes += count
 		}
 	}
