@@ -63,7 +63,7 @@ func (h *Handler) retireForStaff(ctx context.Context, sender staffRequest, name 
 	if denial := subject.AdmitStaffRetire(); denial != nil {
 		return h.denyStaff(ctx, sender, &target.group, "the retirement of "+name, denial), nil
 	}
-	if phaseOf(&target.server) == limits.Leaving {
+	if leavesForGood(&target.server, &target.group) {
 		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_DONE, name+" is already retiring or stopping"), nil
 	}
 	if err := h.setRetireReason(ctx, &target.server, v1alpha1.RetireRequested); err != nil {

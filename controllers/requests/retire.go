@@ -31,7 +31,7 @@ func (h *Handler) retire(ctx context.Context, request sessions.Request) (*agentv
 	if denial := subject.AdmitRetire(h.Clock.Now()); denial != nil {
 		return h.deny(ctx, sender, "its retirement", denial), nil
 	}
-	if subject.Phase == limits.Leaving {
+	if leavesForGood(&sender.server, &sender.group) {
 		return newResponse(agentv1alpha1.Verdict_VERDICT_DONE, ""), nil
 	}
 	if err := h.setRetireReason(ctx, &sender.server, v1alpha1.RetireRequested); err != nil {
@@ -59,6 +59,14 @@ func (h *Handler) setRetireReason(ctx context.Context, server *v1alpha1.Server, 
 		return fmt.Errorf("patch the retireReason of server %s: %w", server.Name, err)
 	}
 	return nil
+}
+
+// leavesForGood reports whether a request to retire the server has nothing left to do. A reversible
+// consolidation does not count, because the group can unretire the server.
+func leavesForGood(server *v1alpha1.Server, group *v1alpha1.ServerGroup) bool {
+	reversible := group.Spec.Scaling.Consolidation == v1alpha1.ConsolidationReversible &&
+		server.Spec.RetireReason == v1alpha1.RetireConsolidation && server.DeletionTimestamp == nil
+	return phaseOf(server) == limits.Leaving && !reversible
 }
 
 // phaseOf returns the Server's phase in the form that package limits uses. A retired or deleted

@@ -30,6 +30,9 @@ func TestRetireRequestIsRetriedAfterConflict(t *testing.T) {
 		"the group retired the server": {
 			func(s *v1alpha1.Server) { s.Spec.RetireReason = v1alpha1.RetirePin }, agentv1alpha1.Verdict_VERDICT_DONE, v1alpha1.RetirePin, 0,
 		},
+		"the group consolidated the server, and could unretire it": {
+			func(s *v1alpha1.Server) { s.Spec.RetireReason = v1alpha1.RetireConsolidation }, agentv1alpha1.Verdict_VERDICT_DONE, v1alpha1.RetireRequested, 1,
+		},
 		"the pod was replaced": {
 			func(s *v1alpha1.Server) { s.Status.PodUID = "another" }, agentv1alpha1.Verdict_VERDICT_FAILED, v1alpha1.RetireNone, 0,
 		},
@@ -37,6 +40,7 @@ func TestRetireRequestIsRetriedAfterConflict(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			objects := lobbyObjects("one")
 			objects[0].(*v1alpha1.ServerGroup).Spec.Type = v1alpha1.GroupEphemeral
+			objects[0].(*v1alpha1.ServerGroup).Spec.Scaling.Consolidation = v1alpha1.ConsolidationReversible
 			server := objects[1].(*v1alpha1.Server)
 			server.Status.Phase, server.Status.ReadySince = v1alpha1.ServerReady, &metav1.Time{Time: time.Now().Add(-time.Hour)}
 			// The Server changes between the handler's read and its first patch.

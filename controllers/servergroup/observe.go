@@ -155,6 +155,7 @@ func (r *Reconciler) observeServers(ctx context.Context, group *v1alpha1.ServerG
 		object := &observed.objects[i]
 		presence := observe.PresenceOf(object, r.Sessions, proxies)
 		server := observe.ServerOf(object, groupInfo, observed.podView(object), presence)
+		server.Readiness = observed.readinessOf(object)
 		if observed.podHash == "" {
 			server.Spec = model.SpecCurrent
 		}

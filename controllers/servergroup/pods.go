@@ -12,6 +12,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -42,4 +43,12 @@ func (o observation) podView(server *v1alpha1.Server) model.PodState {
 		return model.PodObserved
 	}
 	return model.PodNotObserved
+}
+
+// readinessOf returns whether the Server's pod is known to be unready.
+func (o observation) readinessOf(server *v1alpha1.Server) model.PodReadiness {
+	if pod := o.pods[types.UID(server.Status.PodUID)]; pod != nil && !podstatus.Available(pod) {
+		return model.PodNotReady
+	}
+	return model.PodReadyOrAbsent
 }

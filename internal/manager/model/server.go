@@ -51,6 +51,16 @@ const (
 	PodClaimUnavailable
 )
 
+// PodReadiness indicates whether a server's pod is known to be unready.
+type PodReadiness uint8
+
+const (
+	// PodReadyOrAbsent means that the pod is ready, or is not in the cache.
+	PodReadyOrAbsent PodReadiness = iota
+	// PodNotReady means that the pod is not ready, or is being deleted.
+	PodNotReady
+)
+
 // Resize indicates whether a server's file system is smaller than its volume.
 type Resize uint8
 
@@ -131,17 +141,18 @@ type Clocks struct {
 type Server struct {
 	Name string
 	// Ordinal is the server's number in a persistent group, or NoOrdinal.
-	Ordinal  int
-	Phase    v1alpha1.ServerPhase
-	Deletion Deletion
-	Retire   v1alpha1.RetireReason
-	Spec     SpecState
-	Pod      PodState
-	Node     NodeState
-	Door     Door
-	Resize   Resize
-	Claim    ClaimState
-	Outage   Outage
+	Ordinal   int
+	Phase     v1alpha1.ServerPhase
+	Deletion  Deletion
+	Retire    v1alpha1.RetireReason
+	Spec      SpecState
+	Pod       PodState
+	Readiness PodReadiness
+	Node      NodeState
+	Door      Door
+	Resize    Resize
+	Claim     ClaimState
+	Outage    Outage
 
 	Seats
 	Presence

@@ -115,9 +115,10 @@ func isReturning(s *model.Server, now time.Time) bool {
 		s.Node != model.NodeDeparting && canUnretire(s, now)
 }
 
-// returningSeats returns the free seats of a server that is about to be registered again.
+// returningSeats returns the free seats of a server that is about to be registered again. A server
+// whose pod is not ready has none, because it stays Retiring.
 func returningSeats(s *model.Server) int {
-	if s.Pod != model.PodObserved || s.Door == model.DoorClosed || s.Counts.State() != model.CountsFresh {
+	if s.Pod != model.PodObserved || s.Readiness == model.PodNotReady || s.Door == model.DoorClosed || s.Counts.State() != model.CountsFresh {
 		return 0
 	}
 	return s.Free(s.Counts.Seated())

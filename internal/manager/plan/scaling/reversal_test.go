@@ -46,6 +46,7 @@ func TestReversibleConsolidation(t *testing.T) {
 		"skips an old spec":                {short(one(old)), creates},
 		"skips a leaving node":             {short(one(departing)), creates},
 		"skips a closed door":              {short(one(closed)), creates},
+		"skips a pod that is not ready":    {short(one(func(s *model.Server) { s.Readiness = model.PodNotReady })), creates},
 		"skips a stale count":              {short(one(staleCount)), creates},
 		"skips a deleted server":           {short(one(deleted)), creates},
 		"skips other retirements":          {short([]model.Server{serving("a", 5, retired(v1alpha1.RetireRequested))}), creates},
