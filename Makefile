@@ -119,12 +119,12 @@ fuzz: ## Fuzz the parsers of untrusted input (TIME=30s, RUN=minecraft/protocol).
 
 .PHONY: bench
 bench: ## Run all benchmarks. RUN=proxy measures the proxy, and includes bench-relay (ten minutes on an idle machine).
+	@if [ '$(RUN)' = proxy ]; then $(MAKE) --no-print-directory bench-relay; fi
 	@if [ '$(RUN)' = proxy ]; then \
 		go test -run '^$$' -bench . -benchmem ./internal/proxy/... ./internal/minecraft/protocol && \
 		SPAWNERY_EVIDENCE=1 go test -count=1 -v -timeout 20m ./internal/proxy \
 			-run 'ThousandPlayers|RushThroughTwoProxies|TwoProxiesSpread|OverFiveLobbies|HeldPlayersSurvive|OnSlowLink|RolloutByTransfer' | grep --line-buffered -v '"level"'; \
 	else go test -run '^$$' -bench . -benchmem ./internal/...; fi
-	@if [ '$(RUN)' = proxy ]; then $(MAKE) --no-print-directory bench-relay; fi
 
 .PHONY: bench-relay
 bench-relay: ## Compare the proxy with haproxy (four minutes on an idle machine; ARGS=-help lists the options).
