@@ -23,6 +23,7 @@ HTTP or as HTTPS with authentication.
 The metrics below are gauges that are read from the manager's caches at each scrape. A series
 disappears when its object is deleted. Only the leader serves them. The manager also serves the
 metrics of controller-runtime (` + "`controller_runtime_…`, `workqueue_…`" + `) and the Go runtime.
+A reconcile that a busy manager postpones counts in ` + "`workqueue_retries_total`" + `, although nothing failed.
 
 | metric | labels | meaning |
 |---|---|---|
