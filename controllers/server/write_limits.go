@@ -20,8 +20,9 @@ import (
 // writeLimits limits the writes that can wait, so that they occupy neither the API server nor the
 // controller's workers. Decisions use the agents' reports, not the counts in the status.
 type writeLimits struct {
-	// pacer limits the count writes of each Server, and counts those of all Servers together.
-	pacer  status.Pacer
+	// pacer limits the count writes of each Server.
+	pacer status.Pacer
+	// counts limits the count writes of all Servers together.
 	counts status.SharedBudget
 	// plugins limits the writes that plugins cause. A plugin may change a field ten times a second.
 	plugins status.WriteBudget
@@ -48,10 +49,13 @@ func (l *writeLimits) postpone(server types.UID, previous, current v1alpha1.Serv
 		}
 	case ptr.Equal(previous.Players, current.Players) && len(previous.Conditions) < len(current.Conditions):
 		return 0, !l.agreements.Take(now)
-	case sameOccupancy && l.pacer.Wait(server, now) > 0:
-		wait = l.pacer.Wait(server, now)
 	default:
-		wait = l.counts.Reserve(server, now)
+		if sameOccupancy {
+			wait = l.pacer.Wait(server, now)
+		}
+		if wait <= 0 {
+			wait = l.counts.Reserve(server, now)
+		}
 	}
 	return wait, wait > 0
 }

@@ -21,8 +21,9 @@ const progressInterval = 5 * time.Second
 
 // writeLimits limits the status writes that no decision depends on.
 type writeLimits struct {
-	// pacer limits the writes of each group, and counts the count writes of all groups together.
-	pacer  status.Pacer
+	// pacer limits the writes of each group.
+	pacer status.Pacer
+	// counts limits the count writes of all groups together.
 	counts status.SharedBudget
 	// progress permits writes before progressInterval has passed.
 	progress status.Allowance

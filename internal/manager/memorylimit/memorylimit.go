@@ -15,7 +15,7 @@ import (
 
 const (
 	// runtimeShare is the part of the container's limit that Go may use. The rest is for the pages
-	// of the binary, about 40 MiB, and for the kernel's socket buffers.
+	// of the binary, about 50 MiB, and for the kernel's socket buffers.
 	runtimeShare = 0.8
 	// refreshInterval is how often the limit is read again, because a pod can be resized in place.
 	refreshInterval = time.Minute
@@ -26,6 +26,9 @@ const (
 func Follow(ctx context.Context) {
 	follow(ctx, memlimit.FromCgroup)
 }
+
+// ForContainer returns the limit that Follow sets in a container with the given limit, in bytes.
+func ForContainer(limit int64) int64 { return int64(float64(limit) * runtimeShare) }
 
 func follow(ctx context.Context, containerLimit memlimit.Provider) {
 	limit, err := memlimit.Set(
