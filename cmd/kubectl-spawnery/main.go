@@ -5,199 +5,26 @@
 package main
 
 import (
-	"errors"
+	"context"
 	"fmt"
-	"io"
 	"os"
-	"runtime/debug"
-	"strconv"
-	"strings"
-	"time"
+	"os/signal"
+	"syscall"
 
-	"github.com/spf13/pflag"
-	"golang.org/x/term"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
 
-	"github.com/spawnery/spawnery-operator/internal/simulator/whatif"
+	"github.com/spawnery/spawnery-operator/internal/cli"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
 
-const usage = `Tools for managing a Spawnery network.
-
-Usage:
-  kubectl spawnery simulate -f MANIFEST (--shape NAME | --trace FILE) [flags]
-  kubectl spawnery orphans [-n NAMESPACE | -A] [-o FORMAT | --commands] [flags]
-
-Commands:
-  simulate   show how minReplicas, maxReplicas and spareSlots of a ServerGroup
-             affect its players and its cost
-  orphans    list the world claims that no server uses and no group requires
-
-kubectl spawnery COMMAND --help lists the flags.
-`
-
-// gcPercent is the GOGC value. It is high so that garbage collection runs less often, because a
-// simulation is short and keeps little memory.
-const gcPercent = 800
-
 func main() {
-	debug.SetGCPercent(gcPercent)
-	if err := run(os.Args[1:], streams{in: os.Stdin, out: os.Stdout, err: os.Stderr}); err != nil {
-		fmt.Fprintf(os.Stderr, "error: %v\n", err)
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	// A second signal ends a command that does not watch its context.
+	context.AfterFunc(ctx, stop)
+	err := cli.Run(ctx, os.Args[1:], genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr})
+	stop()
+	if err != nil {
+		fmt.Fprintf(os.Stderr, "error: %s\n", terminal.CleanLines(err.Error()))
 		os.Exit(1)
 	}
-}
-
-// streams are the standard input and outputs of the program.
-type streams struct {
-	in  io.Reader
-	out io.Writer
-	// err receives notes and progress, so that out contains only the report.
-	err io.Writer
-}
-
-func run(args []string, s streams) error {
-	switch {
-	case len(args) == 0 || args[0] == "help" || args[0] == "--help" || args[0] == "-h":
-		_, err := io.WriteString(s.out, usage)
-		return err
-	case args[0] == "simulate":
-		return simulate(args[1:], s)
-	case args[0] == "orphans":
-		return orphans(args[1:], s)
-	}
-	return fmt.Errorf("unknown command %q; kubectl spawnery --help lists the commands", args[0])
-}
-
-// simulateOptions holds the flags of the simulate command.
-type simulateOptions struct {
-	file, group, shape, trace string
-	peak                      int
-	request                   whatif.Request
-	traceOptions              whatif.TraceOptions
-	streams
-}
-
-func simulate(args []string, s streams) error {
-	o := simulateOptions{streams: s}
-	flags := o.flags()
-	if err := flags.Parse(args); errors.Is(err, pflag.ErrHelp) {
-		return nil
-	} else if err != nil {
-		return err
-	}
-	if flags.NArg() > 0 {
-		return fmt.Errorf("unexpected argument %q", flags.Arg(0))
-	}
-	if err := o.loadInputs(); err != nil {
-		return err
-	}
-	for _, note := range o.request.Trace.Notes {
-		if _, err := fmt.Fprintf(o.err, "note: %s\n", note); err != nil {
-			return err
-		}
-	}
-	if file, ok := o.err.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
-		o.request.Progress = progressLine(file)
-	}
-	report, err := whatif.Simulate(&o.request)
-	if err != nil {
-		return err
-	}
-	_, err = io.WriteString(o.out, report.String())
-	return err
-}
-
-// progressLine returns a function that shows the progress on a single line of the terminal. The
-// function erases the line at the end.
-func progressLine(terminal io.Writer) func(percent int) {
-	return func(percent int) {
-		line := fmt.Sprintf("simulating: %3d%%", percent)
-		if percent == 100 {
-			line = strings.Repeat(" ", len(line))
-		}
-		// A failure to show progress must not prevent the report.
-		_, _ = io.WriteString(terminal, line+"\r")
-	}
-}
-
-func (o *simulateOptions) flags() *pflag.FlagSet {
-	flags := pflag.NewFlagSet("simulate", pflag.ContinueOnError)
-	flags.SortFlags = false
-	flags.StringVarP(&o.file, "filename", "f", "", "manifest with the ServerGroup; - reads from stdin")
-	flags.StringVar(&o.group, "group", "", "name of the ServerGroup, if the manifest has several")
-	flags.StringVar(&o.shape, "shape", "", "name of a built-in trace, from the list below")
-	flags.StringVar(&o.trace, "trace", "", "CSV file with the columns time,players or time,joins,leaves; - reads from stdin")
-	flags.StringVar(&o.traceOptions.TimeColumn, "time-column", "", "name of the trace's time column")
-	flags.StringArrayVar(&o.traceOptions.PlayersColumns, "players-column", nil, "name of the trace's player count column; repeat the flag to add up columns")
-	flags.StringVar((*string)(&o.traceOptions.TimeFormat), "time-format", "", "how to read ambiguous times: day-first, month-first, seconds or spreadsheet")
-	flags.StringVar((*string)(&o.traceOptions.Decimal), "decimal", "", "decimal mark of ambiguous numbers such as 1.035: point or comma")
-	flags.IntVar(&o.peak, "peak", 200, "highest number of players in the trace of --shape")
-	flags.DurationVar(&o.request.Boot, "boot", 40*time.Second, "startup time of a server; each start takes up to a quarter longer, at random")
-	flags.DurationVar(&o.request.Stay, "stay", 40*time.Minute, "how long a player stays on average; ignored for a trace of joins and leaves")
-	flags.DurationVar(&o.request.Hold, "hold", 2*time.Minute, "how long proxies hold a player without a seat: holdSeconds of the ProxyGroup")
-	flags.StringVar((*string)(&o.request.Strategy), "strategy", "Spread", "how proxies choose among the servers: routing.strategy of the ProxyGroup")
-	flags.Uint64Var(&o.request.Seed, "seed", 1, "random seed; the same seed gives the same report")
-	flags.IntVar(&o.request.Width, "width", 0, "width of the report in characters; 0 uses the terminal's width")
-	flags.Usage = func() {
-		lines := []string{"Usage:", "  kubectl spawnery simulate -f MANIFEST (--shape NAME | --trace FILE) [flags]", "", "Flags:", flags.FlagUsages(), "Shapes:"}
-		for _, shape := range whatif.Shapes() {
-			lines = append(lines, fmt.Sprintf("  %-9s %s", shape[0], shape[1]))
-		}
-		// The write error is ignored, because pflag's Usage function cannot return an error.
-		_, _ = io.WriteString(o.out, strings.Join(lines, "\n")+"\n")
-	}
-	return flags
-}
-
-// loadInputs reads the manifest and the trace that the flags name.
-func (o *simulateOptions) loadInputs() error {
-	if o.file == "" {
-		return errors.New("-f is required; set it to the manifest of the ServerGroup")
-	}
-	if (o.shape == "") == (o.trace == "") {
-		return errors.New("specify exactly one of --shape and --trace")
-	}
-	if o.file == "-" && o.trace == "-" {
-		return errors.New("only one of -f and --trace can read from stdin")
-	}
-	content, err := o.readFile(o.file)
-	if err != nil {
-		return fmt.Errorf("reading the manifest: %w", err)
-	}
-	if o.request.Group, err = whatif.ReadGroup(o.file, content, o.group); err != nil {
-		return err
-	}
-	if o.request.Width == 0 {
-		o.request.Width = terminalWidth(o.out)
-	}
-	if o.shape != "" {
-		o.request.Trace, err = whatif.ReadShape(o.shape, o.peak)
-		return err
-	}
-	if content, err = o.readFile(o.trace); err != nil {
-		return fmt.Errorf("reading the trace: %w", err)
-	}
-	o.request.Trace, err = whatif.ReadTrace(o.trace, content, o.traceOptions)
-	return err
-}
-
-func (o *simulateOptions) readFile(file string) ([]byte, error) {
-	if file == "-" {
-		return io.ReadAll(o.in)
-	}
-	return os.ReadFile(file)
-}
-
-// terminalWidth returns the width of the report. It uses the terminal's width if that is known,
-// then $COLUMNS, and otherwise 80.
-func terminalWidth(out io.Writer) int {
-	columns, _ := strconv.Atoi(os.Getenv("COLUMNS"))
-	if file, ok := out.(*os.File); ok {
-		if actual, _, err := term.GetSize(int(file.Fd())); err == nil {
-			columns = actual
-		}
-	}
-	if columns <= 0 {
-		columns = 80
-	}
-	return min(max(columns, whatif.MinWidth), whatif.MaxWidth)
 }

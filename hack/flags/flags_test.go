@@ -37,8 +37,8 @@ func TestFlagsPageMatchesHelpOutput(t *testing.T) {
 		{heading: "agent", command: "./cmd/agent run"},
 		{heading: "agent serve", command: "./cmd/agent serve"},
 		{heading: "proxy", command: "./cmd/proxy"},
-		{heading: "kubectl spawnery simulate", command: "./cmd/kubectl-spawnery simulate"},
-		{heading: "kubectl spawnery orphans", command: "./cmd/kubectl-spawnery orphans", unlisted: kubectlFlags()},
+		{heading: "kubectl spawnery simulate", command: "./cmd/kubectl-spawnery simulate", unlisted: append(kubectlFlags(), "help")},
+		{heading: "kubectl spawnery orphans", command: "./cmd/kubectl-spawnery orphans", unlisted: append(kubectlFlags(), "help")},
 	} {
 		t.Run(program.heading, func(t *testing.T) {
 			want := slices.DeleteFunc(flagNames(flagInHelp, helpOutput(t, program.command)), func(name string) bool {

@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package cli
 
 import (
 	"bytes"
 	"errors"
 	"flag"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"k8s.io/cli-runtime/pkg/genericclioptions"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
 )
 
 const (
@@ -28,7 +27,7 @@ func runCommand(t *testing.T, line, input string) (string, error) {
 	t.Helper()
 	t.Setenv("COLUMNS", "80")
 	out := &bytes.Buffer{}
-	err := run(strings.Fields(line), streams{in: strings.NewReader(input), out: out, err: out})
+	err := Run(t.Context(), strings.Fields(line), genericiooptions.IOStreams{In: strings.NewReader(input), Out: out, ErrOut: out})
 	return out.String(), err
 }
 
@@ -52,7 +51,7 @@ func TestGuideMatchesOutput(t *testing.T) {
 		want := line + "\n" + printed
 		parts[i+1] = want + "```\n" + after
 		if diff := cmp.Diff(want, shown); diff != "" && !*update {
-			t.Errorf("%s (+) differs from the output (-); update it with: go test ./cmd/kubectl-spawnery -update\n%s", guide, diff)
+			t.Errorf("%s (+) differs from the output (-); update it with: go test ./internal/cli -update\n%s", guide, diff)
 		}
 	}
 	if *update {
@@ -121,7 +120,7 @@ func TestSimulateHelpListsFlagsAndShapes(t *testing.T) {
 		}
 	}
 	if printed, err = runCommand(t, "", ""); err != nil || !strings.Contains(printed, "simulate") {
-		t.Errorf("run() without arguments = %q, %v, want the usage", printed, err)
+		t.Errorf("Run() without arguments = %q, %v, want the usage", printed, err)
 	}
 }
 
@@ -134,20 +133,6 @@ func TestOrphansHelpStatesThatNothingIsRemoved(t *testing.T) {
 		if !strings.Contains(printed, word) {
 			t.Errorf("the help does not contain %q:\n%s", word, printed)
 		}
-	}
-}
-
-func TestPrintedCommandsTargetSameCluster(t *testing.T) {
-	o := orphanOptions{connection: genericclioptions.NewConfigFlags(true)}
-	flags := o.flags(io.Discard)
-	if err := flags.Parse([]string{"-n", "minecraft", "--context", "the old one", "--token", "hidden", "--kubeconfig", "/a/it's"}); err != nil {
-		t.Fatal(err)
-	}
-	if err := o.complete(flags); err != nil {
-		t.Fatal(err)
-	}
-	if want := ` --context='the old one' --kubeconfig='/a/it'\''s'`; o.clusterFlags != want {
-		t.Errorf("clusterFlags = %s, want %s", o.clusterFlags, want)
 	}
 }
 
@@ -172,8 +157,8 @@ func TestRedirectedStderrGetsNotesButNoProgress(t *testing.T) {
 		t.Fatal(err)
 	}
 	out := &bytes.Buffer{}
-	s := streams{in: strings.NewReader("Time,online\n17:00,35\n18:00,80\n"), out: out, err: stderr}
-	if err := errors.Join(run(strings.Fields("simulate -f config/samples/lobby.yaml --trace -"), s), stderr.Close()); err != nil {
+	s := genericiooptions.IOStreams{In: strings.NewReader("Time,online\n17:00,35\n18:00,80\n"), Out: out, ErrOut: stderr}
+	if err := errors.Join(Run(t.Context(), strings.Fields("simulate -f config/samples/lobby.yaml --trace -"), s), stderr.Close()); err != nil {
 		t.Fatal(err)
 	}
 	got, err := os.ReadFile(stderr.Name())
@@ -182,16 +167,6 @@ func TestRedirectedStderrGetsNotesButNoProgress(t *testing.T) {
 	}
 	if !strings.HasPrefix(out.String(), "group lobby") {
 		t.Errorf("stdout is\n%s", out)
-	}
-}
-
-func TestProgressLineIsErasedAtEnd(t *testing.T) {
-	terminal := &bytes.Buffer{}
-	show := progressLine(terminal)
-	show(7)
-	show(100)
-	if want := "simulating:   7%\r                \r"; terminal.String() != want {
-		t.Errorf("output = %q, want %q", terminal, want)
 	}
 }
 

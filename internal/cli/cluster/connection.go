@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package cluster connects the plugin's commands to the cluster, with the caller's own credentials.
+package cluster
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
+	"k8s.io/client-go/kubernetes"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+// FieldOwner is the field manager of the plugin's writes.
+const FieldOwner = "kubectl-spawnery"
+
+// Connection holds kubectl's usual flags, such as --context and --namespace.
+type Connection struct {
+	flags *genericclioptions.ConfigFlags
+}
+
+// NewConnection returns a Connection with kubectl's defaults.
+func NewConnection() *Connection {
+	return &Connection{flags: genericclioptions.NewConfigFlags(true)}
+}
+
+// AddFlags adds the flags to a command and all of its subcommands.
+func (c *Connection) AddFlags(root *cobra.Command) {
+	c.flags.AddFlags(root.PersistentFlags())
+	cobra.CheckErr(root.RegisterFlagCompletionFunc("namespace", c.completeNamespaces))
+}
+
+// Namespace returns the namespace from --namespace or from the kubeconfig.
+func (c *Connection) Namespace() (string, error) {
+	namespace, _, err := c.flags.ToRawKubeConfigLoader().Namespace()
+	if err != nil {
+		return "", fmt.Errorf("finding the namespace: %w", err)
+	}
+	return namespace, nil
+}
+
+// Client reaches the cluster as the caller. It has no cache.
+type Client struct {
+	client.WithWatch
+	// Namespace is the namespace that the caller selected.
+	Namespace string
+	// Kube serves what the generic client does not, such as logs and discovery.
+	Kube kubernetes.Interface
+	// Config is for streams, such as exec.
+	Config *rest.Config
+}
+
+// Connect returns a client. It sends no request yet.
+func (c *Connection) Connect() (*Client, error) {
+	config, err := c.flags.ToRESTConfig()
+	if err != nil {
+		return nil, fmt.Errorf("finding the cluster: %w", err)
+	}
+	// The API server's priority and fairness limits the requests instead.
+	config.QPS = -1
+	namespace, err := c.Namespace()
+	if err != nil {
+		return nil, err
+	}
+	scheme := runtime.NewScheme()
+	kinds := runtime.NewSchemeBuilder(clientgoscheme.AddToScheme, apiextensionsv1.AddToScheme, v1alpha1.AddToScheme)
+	if err := kinds.AddToScheme(scheme); err != nil {
+		return nil, fmt.Errorf("building the scheme: %w", err)
+	}
+	generic, err := client.NewWithWatch(config, client.Options{Scheme: scheme, FieldOwner: FieldOwner})
+	if err != nil {
+		return nil, fmt.Errorf("creating a client: %w", err)
+	}
+	kube, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		return nil, fmt.Errorf("creating a client: %w", err)
+	}
+	return &Client{WithWatch: generic, Namespace: namespace, Kube: kube, Config: config}, nil
+}

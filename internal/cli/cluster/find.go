@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+// Kind is a kind of Spawnery's API that a command can take as an argument.
+type Kind string
+
+// The kinds that commands take as arguments.
+const (
+	ServerGroup Kind = "ServerGroup"
+	ProxyGroup  Kind = "ProxyGroup"
+	Server      Kind = "Server"
+	ScaleBoost  Kind = "ScaleBoost"
+)
+
+// Find returns the object that an argument names. The argument is NAME or KIND/NAME. A bare name
+// that objects of two kinds have is refused, so that a command never acts on the wrong one.
+func (c *Client) Find(ctx context.Context, argument string, kinds ...Kind) (client.Object, error) {
+	name, kinds, err := parseArgument(argument, kinds)
+	if err != nil {
+		return nil, err
+	}
+	var found client.Object
+	var choices []string
+	for _, kind := range kinds {
+		object, err := c.get(ctx, kind, name)
+		if apierrors.IsNotFound(err) {
+			continue
+		} else if err != nil {
+			return nil, Explain(err)
+		}
+		found = object
+		choices = append(choices, strings.ToLower(string(kind))+"/"+name)
+	}
+	switch len(choices) {
+	case 0:
+		return nil, fmt.Errorf("namespace %s has no %s named %q; kubectl spawnery status lists the names, and -n selects another namespace",
+			c.Namespace, anyOf(kinds), name)
+	case 1:
+		return found, nil
+	}
+	return nil, fmt.Errorf("the name %q is ambiguous; use %s", name, strings.Join(choices, " or "))
+}
+
+// parseArgument returns the name in an argument, and the kinds that it may belong to.
+func parseArgument(argument string, kinds []Kind) (string, []Kind, error) {
+	name := argument
+	if prefix, rest, qualified := strings.Cut(argument, "/"); qualified {
+		// kubectl get -o name appends the API group to the kind.
+		prefix = strings.TrimSuffix(prefix, "."+v1alpha1.GroupName)
+		i := slices.IndexFunc(kinds, func(kind Kind) bool { return strings.EqualFold(string(kind), strings.TrimSuffix(prefix, "s")) })
+		if i < 0 {
+			return "", nil, fmt.Errorf("%q is not a kind that this command takes; use %s", prefix, anyOf(kinds))
+		}
+		name, kinds = rest, kinds[i:i+1]
+	}
+	if len(validation.IsDNS1123Subdomain(name)) > 0 {
+		return "", nil, fmt.Errorf("%q is not the name of a %s; a name has lower case letters, digits and dashes", name, anyOf(kinds))
+	}
+	return name, kinds, nil
+}
+
+func (c *Client) get(ctx context.Context, kind Kind, name string) (client.Object, error) {
+	var object client.Object
+	switch kind {
+	case ServerGroup:
+		object = &v1alpha1.ServerGroup{}
+	case ProxyGroup:
+		object = &v1alpha1.ProxyGroup{}
+	case Server:
+		object = &v1alpha1.Server{}
+	case ScaleBoost:
+		object = &v1alpha1.ScaleBoost{}
+	}
+	if err := c.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, object); err != nil {
+		return nil, fmt.Errorf("reading %s %s: %w", kind, name, err)
+	}
+	return object, nil
+}
+
+func anyOf(kinds []Kind) string {
+	names := make([]string, len(kinds))
+	for i, kind := range kinds {
+		names[i] = string(kind)
+	}
+	return strings.Join(names, " or ")
+}
+
+// Explain adds the remedy to an error that means that Spawnery is not installed.
+func Explain(err error) error {
+	if meta.IsNoMatchError(err) {
+		return fmt.Errorf("%w; Spawnery's CRDs are not installed in this cluster, so check --context or run kubectl spawnery doctor", err)
+	}
+	return err
+}

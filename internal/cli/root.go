@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package cli assembles the commands of the kubectl plugin.
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/orphans"
+	"github.com/spawnery/spawnery-operator/internal/cli/simulate"
+)
+
+// Run runs one command line.
+func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams) error {
+	root := NewCommand()
+	// Cobra reads os.Args if the arguments are nil.
+	root.SetArgs(append([]string{}, args...))
+	root.SetIn(streams.In)
+	root.SetOut(streams.Out)
+	root.SetErr(streams.ErrOut)
+	return root.ExecuteContext(ctx)
+}
+
+// NewCommand returns the plugin's root command.
+func NewCommand() *cobra.Command {
+	connection := cluster.NewConnection()
+	root := &cobra.Command{
+		Use:           "kubectl-spawnery",
+		Short:         "Run a Spawnery network from the terminal",
+		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl spawnery"},
+		SilenceErrors: true,
+		SilenceUsage:  true,
+		Args:          rejectUnknownCommand,
+		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	connection.AddFlags(root)
+
+	addGroup(root, "Set up:",
+		simulate.NewCommand(),
+	)
+	addGroup(root, "Look at a network:",
+		orphans.NewCommand(connection),
+	)
+	return root
+}
+
+// addGroup adds commands that the help lists under one title.
+func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: title, Title: title})
+	for _, command := range commands {
+		command.GroupID = title
+		root.AddCommand(command)
+	}
+}
+
+func rejectUnknownCommand(_ *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	return fmt.Errorf("unknown command %q; kubectl spawnery --help lists the commands", args[0])
+}

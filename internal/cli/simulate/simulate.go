@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package simulate is the command that compares the scaling settings of a group.
+package simulate
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"runtime/debug"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"golang.org/x/term"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/simulator/whatif"
+)
+
+// gcPercent is the GOGC value. It is high so that garbage collection runs less often, because a
+// simulation is short and keeps little memory.
+const gcPercent = 800
+
+// options holds the flags of the simulate command.
+type options struct {
+	file, group, shape, trace string
+	peak                      int
+	request                   whatif.Request
+	traceOptions              whatif.TraceOptions
+	in                        io.Reader
+	// err receives notes and progress, so that out contains only the report.
+	out, err io.Writer
+}
+
+// NewCommand returns the simulate command.
+func NewCommand() *cobra.Command {
+	var o options
+	var shapes strings.Builder
+	for _, shape := range whatif.Shapes() {
+		fmt.Fprintf(&shapes, "\n  %-9s %s", shape[0], shape[1])
+	}
+	cmd := &cobra.Command{
+		Use:   "simulate -f MANIFEST (--shape NAME | --trace FILE)",
+		Short: "Compare the scaling settings of a group on a day or week of players",
+		Long: "Shows how minReplicas, maxReplicas and spareSlots of a ServerGroup affect its players and its cost.\n" +
+			"It needs no cluster.\n\nShapes:" + shapes.String(),
+		Example: "  kubectl spawnery simulate -f lobby.yaml --shape friday --peak 400",
+		Args:    cluster.Arguments(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			o.in, o.out, o.err = cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()
+			return o.run()
+		},
+	}
+	o.addFlags(cmd.Flags())
+	return cmd
+}
+
+func (o *options) run() error {
+	debug.SetGCPercent(gcPercent)
+	if err := o.loadInputs(); err != nil {
+		return err
+	}
+	for _, note := range o.request.Trace.Notes {
+		if _, err := fmt.Fprintf(o.err, "note: %s\n", note); err != nil {
+			return err
+		}
+	}
+	if terminal.IsTerminal(o.err) {
+		o.request.Progress = progressLine(o.err)
+	}
+	report, err := whatif.Simulate(&o.request)
+	if err != nil {
+		return err
+	}
+	_, err = io.WriteString(o.out, report.String())
+	return err
+}
+
+// progressLine returns a function that shows the progress on a single line of the terminal. The
+// function erases the line at the end.
+func progressLine(out io.Writer) func(percent int) {
+	return func(percent int) {
+		line := fmt.Sprintf("simulating: %3d%%", percent)
+		if percent == 100 {
+			line = strings.Repeat(" ", len(line))
+		}
+		// A failure to show progress must not prevent the report.
+		_, _ = io.WriteString(out, line+"\r")
+	}
+}
+
+func (o *options) addFlags(flags *pflag.FlagSet) {
+	flags.SortFlags = false
+	flags.StringVarP(&o.file, "filename", "f", "", "manifest with the ServerGroup; - reads from stdin")
+	flags.StringVar(&o.group, "group", "", "name of the ServerGroup, if the manifest has several")
+	flags.StringVar(&o.shape, "shape", "", "name of a built-in trace, from the list above")
+	flags.StringVar(&o.trace, "trace", "", "CSV file with the columns time,players or time,joins,leaves; - reads from stdin")
+	flags.StringVar(&o.traceOptions.TimeColumn, "time-column", "", "name of the trace's time column")
+	flags.StringArrayVar(&o.traceOptions.PlayersColumns, "players-column", nil, "name of the trace's player count column; repeat the flag to add up columns")
+	flags.StringVar((*string)(&o.traceOptions.TimeFormat), "time-format", "", "how to read ambiguous times: day-first, month-first, seconds or spreadsheet")
+	flags.StringVar((*string)(&o.traceOptions.Decimal), "decimal", "", "decimal mark of ambiguous numbers such as 1.035: point or comma")
+	flags.IntVar(&o.peak, "peak", 200, "highest number of players in the trace of --shape")
+	flags.DurationVar(&o.request.Boot, "boot", 40*time.Second, "startup time of a server; each start takes up to a quarter longer, at random")
+	flags.DurationVar(&o.request.Stay, "stay", 40*time.Minute, "how long a player stays on average; ignored for a trace of joins and leaves")
+	flags.DurationVar(&o.request.Hold, "hold", 2*time.Minute, "how long proxies hold a player without a seat: holdSeconds of the ProxyGroup")
+	flags.StringVar((*string)(&o.request.Strategy), "strategy", "Spread", "how proxies choose among the servers: routing.strategy of the ProxyGroup")
+	flags.Uint64Var(&o.request.Seed, "seed", 1, "random seed; the same seed gives the same report")
+	flags.IntVar(&o.request.Width, "width", 0, "width of the report in characters; 0 uses the terminal's width")
+}
+
+// loadInputs reads the manifest and the trace that the flags name.
+func (o *options) loadInputs() error {
+	if o.file == "" {
+		return errors.New("-f is required; set it to the manifest of the ServerGroup")
+	}
+	if (o.shape == "") == (o.trace == "") {
+		return errors.New("specify exactly one of --shape and --trace")
+	}
+	if o.file == "-" && o.trace == "-" {
+		return errors.New("only one of -f and --trace can read from stdin")
+	}
+	content, err := o.readFile(o.file)
+	if err != nil {
+		return fmt.Errorf("reading the manifest: %w", err)
+	}
+	if o.request.Group, err = whatif.ReadGroup(o.file, content, o.group); err != nil {
+		return err
+	}
+	if o.request.Width == 0 {
+		o.request.Width = terminalWidth(o.out)
+	}
+	if o.shape != "" {
+		o.request.Trace, err = whatif.ReadShape(o.shape, o.peak)
+		return err
+	}
+	if content, err = o.readFile(o.trace); err != nil {
+		return fmt.Errorf("reading the trace: %w", err)
+	}
+	o.request.Trace, err = whatif.ReadTrace(o.trace, content, o.traceOptions)
+	return err
+}
+
+func (o *options) readFile(file string) ([]byte, error) {
+	if file == "-" {
+		return io.ReadAll(o.in)
+	}
+	return os.ReadFile(file)
+}
+
+// terminalWidth returns the width of the report. It uses the terminal's width if that is known,
+// then $COLUMNS, and otherwise 80.
+func terminalWidth(out io.Writer) int {
+	columns, _ := strconv.Atoi(os.Getenv("COLUMNS"))
+	if file, ok := out.(*os.File); ok {
+		if actual, _, err := term.GetSize(int(file.Fd())); err == nil {
+			columns = actual
+		}
+	}
+	if columns <= 0 {
+		columns = 80
+	}
+	return min(max(columns, whatif.MinWidth), whatif.MaxWidth)
+}
