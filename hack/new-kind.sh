@@ -108,6 +108,6 @@ Added $kind. These steps are left; make test fails until 3 to 5 are done:
   3. Give the reason for each permission in internal/rbacaudit/required.go, first for reading $plural.
   4. Give the sample a status in config/manifests/samples/status.yaml.
   5. Update the tests that count the kinds: api/v1alpha1/crd_test.go and test/packaging/operatorhub/kinds_test.go.
-  6. Add $plural to config/rbac/user_roles.yaml if users may read or edit them.
+  6. Add $plural to config/rbac/user_roles.yaml and internal/rbacaudit/users.go if users may read or edit them.
   7. Run make generate manifests docs bundle.
 TEXT

@@ -1,6 +1,8 @@
-# Roles for users. A user who may view, edit or administer a namespace gets the
-# same access to its Spawnery resources. Servers are managed by the operator, so
-# users may only read them, or delete them to start a drain.
+# Roles for users. internal/rbacaudit/users.go gives the reason for each rule.
+#
+# A user who may view, edit or administer a namespace gets the same access to its
+# Spawnery resources. Servers are managed by the operator, so such users may only
+# read them, or delete them to start a drain.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -28,3 +30,48 @@ rules:
 - apiGroups: [spawnery.cloud]
   resources: [servers]
   verbs: [delete, deletecollection]
+---
+# The roles below are not aggregated. Bind them with a RoleBinding.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: spawnery-booster
+rules:
+- apiGroups: [spawnery.cloud]
+  resources: [networks, proxygroups, servergroups, servers, scaleboosts]
+  verbs: [get, list, watch]
+- apiGroups: [spawnery.cloud]
+  resources: [scaleboosts]
+  verbs: [create, delete]
+---
+# This role exposes the namespace's Secrets, through pods/exec and through the
+# mounts of a ServerGroup.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: spawnery-admin
+rules:
+- apiGroups: [spawnery.cloud]
+  resources: [networks, proxygroups, servergroups, servers, scaleboosts]
+  verbs: [get, list, watch]
+- apiGroups: [spawnery.cloud]
+  resources: [networks, proxygroups, servergroups, scaleboosts]
+  verbs: [create, update, patch, delete, deletecollection]
+- apiGroups: [spawnery.cloud]
+  resources: [servers]
+  verbs: [patch, delete, deletecollection]
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [get, list, watch]
+- apiGroups: [""]
+  resources: [pods/exec]
+  verbs: [get, create]
+- apiGroups: [""]
+  resources: [pods/log, namespaces]
+  verbs: [get]
+- apiGroups: ["", events.k8s.io]
+  resources: [events]
+  verbs: [list, watch]
+- apiGroups: [""]
+  resources: [persistentvolumeclaims, resourcequotas, services]
+  verbs: [get, list]

@@ -20,6 +20,7 @@ func main() {
 	}
 	for name, page := range map[string]string{
 		"permissions.md": permissionsPage(),
+		"user-roles.md":  userRolesPage(),
 		"conditions.md":  conditionsPage(),
 		"metrics.md":     metrics,
 		"events.md":      eventsPage(),

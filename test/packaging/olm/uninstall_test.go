@@ -53,7 +53,8 @@ func uninstall() period {
 	}
 	// The ClusterRoles for users remain, as do the CRDs that they refer to.
 	Eventually(operatorObjects).Should(ConsistOf(
-		"*v1.ClusterRole spawnery-editor", "*v1.ClusterRole spawnery-viewer", "*v1.ClusterRole spawnery-metrics-reader"))
+		"*v1.ClusterRole spawnery-editor", "*v1.ClusterRole spawnery-viewer", "*v1.ClusterRole spawnery-metrics-reader",
+		"*v1.ClusterRole spawnery-booster", "*v1.ClusterRole spawnery-admin"))
 	return removal
 }
 

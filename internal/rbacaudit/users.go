@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package rbacaudit
+
+import (
+	"slices"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+// UserRole is a ClusterRole that the installation provides for users.
+type UserRole struct {
+	Name string
+	// Purpose says whom the role is for.
+	Purpose string
+	// AggregatedTo lists the standard roles of Kubernetes that include this role.
+	AggregatedTo []string
+	// Permissions are all rules of the role.
+	Permissions []Permission
+}
+
+// UserRoles returns the roles for users. config/rbac/user_roles.yaml must match them exactly.
+func UserRoles() []UserRole {
+	read := spawneryRules([]string{"get", "list", "watch"}, "Every command reads the network.",
+		"networks", "proxygroups", "servergroups", "servers", "scaleboosts")
+	edit := slices.Concat(
+		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "Users own these objects. `restart` annotates a group.",
+			"networks", "proxygroups", "servergroups", "scaleboosts"),
+		spawneryRules([]string{"delete", "deletecollection"}, "`drain` and `restart` delete a Server. Only the manager creates one.", "servers"),
+	)
+	boost := spawneryRules([]string{"create", "delete"}, "`boost` and `pin` create a ScaleBoost, and `unboost` deletes it.", "scaleboosts")
+	return []UserRole{
+		{
+			Name: "spawnery-viewer", AggregatedTo: []string{"view", "edit", "admin"}, Permissions: read,
+			Purpose: "Looks at a network, and changes nothing.",
+		},
+		{
+			Name: "spawnery-booster", Permissions: slices.Concat(read, boost),
+			Purpose: "Changes the size of groups within their `maxReplicas`. This includes a pin to 0, which closes a group, " +
+				"and ending the boosts of others.",
+		},
+		{
+			Name: "spawnery-editor", AggregatedTo: []string{"edit", "admin"}, Permissions: edit,
+			Purpose: "Adds writing to `spawnery-viewer`.",
+		},
+		{
+			Name: "spawnery-admin", Permissions: slices.Concat(read, edit, adminPermissions()),
+			Purpose: "Runs a network with all commands that work within one namespace.",
+		},
+	}
+}
+
+func spawneryRules(verbs []string, reason string, resources ...string) []Permission {
+	var permissions []Permission
+	for _, resource := range resources {
+		permissions = append(permissions, Permission{Scope: Cluster, Group: v1alpha1.GroupName, Resource: resource, Verbs: verbs, Reason: reason})
+	}
+	return permissions
+}
+
+// adminPermissions returns what spawnery-admin has beyond spawnery-viewer and spawnery-editor.
+func adminPermissions() []Permission {
+	const events = "`status`, `why`, `report` and `kubectl events` show what happened."
+	inspect := []string{"get", "list"}
+	return []Permission{
+		{
+			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "servers", Verbs: []string{"patch"},
+			Reason: "`retire` and `unretire` annotate a Server. RBAC cannot limit a patch to annotations, so no aggregated role has this rule.",
+		},
+		{
+			Scope: Cluster, Resource: "pods", Verbs: []string{"get", "list", "watch"},
+			Reason: "Commands find the pods of servers and proxies. `logs` and `restart` follow them.",
+		},
+		{
+			Scope: Cluster, Resource: "pods/exec", Verbs: []string{"get", "create"},
+			Reason: "`players`, `send`, `exec` and `console` run a program in a pod. A WebSocket request is a get, and an SPDY request is a create.",
+		},
+		{Scope: Cluster, Resource: "pods/log", Verbs: []string{"get"}, Reason: "`logs` and `report` read logs."},
+		{Scope: Cluster, Resource: "events", Verbs: []string{"list", "watch"}, Reason: events},
+		{Scope: Cluster, Group: "events.k8s.io", Resource: "events", Verbs: []string{"list", "watch"}, Reason: events},
+		{
+			Scope: Cluster, Resource: "namespaces", Verbs: []string{"get"},
+			Reason: "`orphans` checks that the namespace exists, and `doctor` reads its Pod Security level. A RoleBinding covers only its own namespace.",
+		},
+		{
+			Scope: Cluster, Resource: "persistentvolumeclaims", Verbs: inspect,
+			Reason: "`orphans` and `doctor` read claims. The role cannot delete a claim.",
+		},
+		{Scope: Cluster, Resource: "resourcequotas", Verbs: inspect, Reason: "`doctor` checks the quotas."},
+		{Scope: Cluster, Resource: "services", Verbs: inspect, Reason: "`doctor` checks the addresses of the proxies."},
+	}
+}
