@@ -3,6 +3,7 @@
 #
 # Builds everything that is published for a stored release. It pushes nothing.
 # IMAGE_TAG_BASE is where the images will be, and the files name them there.
+# REPOSITORY_URL is the GitHub repository that gets the release.
 #
 #   hack/release-files.sh [VERSION]    default: the last one that is stored
 #
@@ -13,13 +14,14 @@
 #   catalog/, catalog.Dockerfile  the catalog of all stored bundles
 #   scorecard.tar                 the image of the custom scorecard tests
 #   notes.md                      the version's section of the changelog
-#   assets/                       install.yaml, the chart, the kubectl plugin, the SBOMs and checksums.txt
+#   assets/                       install.yaml, the chart, the kubectl plugin with its krew manifest, the SBOMs and checksums.txt
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$(realpath -m "${BIN:-bin}")
 version=${1:-$(go run ./hack/release last)}
 released=$bin/released/$version
 out=$bin/release-files
+root=$PWD
 
 if [[ ! $IMAGE_TAG_BASE =~ ^[A-Za-z0-9.-]+(:[0-9]+)?(/[a-z0-9][a-z0-9._-]*)+$ ]]; then
 	echo "IMAGE_TAG_BASE must be an image name without a tag, such as registry.example.com/spawnery-operator, not '$IMAGE_TAG_BASE'." >&2
@@ -62,6 +64,7 @@ for platform in $PLUGIN_PLATFORMS; do
 	GOOS=${platform%/*} GOARCH=${platform#*/} go build -ldflags '-s -w' -o "$folder/" ./cmd/kubectl-spawnery
 	(cd "$folder" && tar -czf "$out/assets/kubectl-spawnery_${version}_${platform/\//_}.tar.gz" --owner=0 --group=0 -- *)
 done
+go -C "$root" run ./hack/release krew "$version" "$REPOSITORY_URL" "$out/assets"
 
 cd "$out/assets"
 checksums=$(sha256sum -- *)

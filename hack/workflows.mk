@@ -14,7 +14,9 @@ vulncheck: ## Look for known vulnerabilities in the shipped programs. It reads G
 	@$(BIN)/govulncheck $(if $(VULNDB),-db '$(VULNDB)') . ./cmd/...
 
 PLUGIN_PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
+# The GitHub repository that gets the release. The krew manifest points to its files.
+REPOSITORY_URL ?= https://$(shell go list -m)
 
 .PHONY: release-files
 release-files: ## Build what is published for the last stored version, or RELEASED=x.y.z, in bin/release-files.
-	@BIN=$(BIN) IMAGE_TAG_BASE='$(IMAGE_TAG_BASE)' PLUGIN_PLATFORMS='$(PLUGIN_PLATFORMS)' hack/release-files.sh $(RELEASED)
+	@BIN=$(BIN) IMAGE_TAG_BASE='$(IMAGE_TAG_BASE)' PLUGIN_PLATFORMS='$(PLUGIN_PLATFORMS)' REPOSITORY_URL='$(REPOSITORY_URL)' hack/release-files.sh $(RELEASED)

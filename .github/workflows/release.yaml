@@ -52,7 +52,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
-      - run: make release-files "RELEASED=${TAG#v}"
+      - run: make release-files "RELEASED=${TAG#v}" "REPOSITORY_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
 
       # skopeo reads Docker's credentials too.
       - name: Log in to the registry

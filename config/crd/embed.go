@@ -3,9 +3,9 @@
 // Package crd embeds generated CRDs for programs that validate manifests without an API server.
 package crd
 
-import _ "embed"
+import "embed"
 
-// ServerGroups is the CustomResourceDefinition of ServerGroup, as YAML.
+// Bases holds the CustomResourceDefinitions as YAML files, in the folder "bases".
 //
-//go:embed bases/spawnery.cloud_servergroups.yaml
-var ServerGroups []byte
+//go:embed bases/*.yaml
+var Bases embed.FS

@@ -11,6 +11,7 @@
 //	release store VERSION COMMIT GO BUILT  store the folder BUILT that hack/rebuild.sh built from COMMIT
 //	release unpack ARCHIVE ARCH FOLDER     write the programs of an image for ARCH into FOLDER
 //	release sbom ARCHIVE FOLDER            write an SBOM for each platform of an image into FOLDER
+//	release krew VERSION URL FOLDER        write the krew manifest for the plugin's archives in FOLDER
 //	release last                           print the last stored version
 //	release open VERSION                   start the development of VERSION
 package main
@@ -27,6 +28,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	channels "github.com/spawnery/spawnery-operator/api/agent/v1alpha1/released"
 	"github.com/spawnery/spawnery-operator/hack/release/compat"
+	"github.com/spawnery/spawnery-operator/hack/release/krew"
 	"github.com/spawnery/spawnery-operator/hack/release/sbom"
 	"github.com/spawnery/spawnery-operator/hack/release/store"
 )
@@ -62,6 +64,7 @@ func run(ctx context.Context, args []string) error {
 		"store":        {4, func(a []string) error { return storeRelease(a[0], a[1], a[2], a[3]) }},
 		"unpack":       {3, func(a []string) error { return unpack(a[0], a[1], a[2]) }},
 		"sbom":         {2, func(a []string) error { return writeSBOMs(a[0], a[1]) }},
+		"krew":         {3, func(a []string) error { return writeKrewManifest(a[0], a[1], a[2]) }},
 		"last":         {0, func([]string) error { return printLastVersion() }},
 		"open":         {1, func(a []string) error { return openVersion(a[0]) }},
 	}
@@ -192,6 +195,14 @@ func writeSBOMs(archive, folder string) error {
 		return err
 	}
 	return sbom.Write(folder, image)
+}
+
+func writeKrewManifest(version, repository, folder string) error {
+	manifest, err := krew.Manifest(version, repository, folder)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(folder, krew.FileName), manifest, 0o644)
 }
 
 func printLastVersion() error {

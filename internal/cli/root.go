@@ -12,12 +12,13 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/orphans"
+	"github.com/spawnery/spawnery-operator/internal/cli/scaffold"
 	"github.com/spawnery/spawnery-operator/internal/cli/simulate"
 )
 
 // Run runs one command line.
 func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams) error {
-	root := NewCommand()
+	root := NewCommand() //nolint:contextcheck // Each command gets ctx from cobra.
 	// Cobra reads os.Args if the arguments are nil.
 	root.SetArgs(append([]string{}, args...))
 	root.SetIn(streams.In)
@@ -41,6 +42,7 @@ func NewCommand() *cobra.Command {
 	connection.AddFlags(root)
 
 	addGroup(root, "Set up:",
+		scaffold.NewCommand(),
 		simulate.NewCommand(),
 	)
 	addGroup(root, "Look at a network:",

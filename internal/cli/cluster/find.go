@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -102,7 +102,7 @@ func anyOf(kinds []Kind) string {
 
 // Explain adds the remedy to an error that means that Spawnery is not installed.
 func Explain(err error) error {
-	if meta.IsNoMatchError(err) {
+	if apimeta.IsNoMatchError(err) {
 		return fmt.Errorf("%w; Spawnery's CRDs are not installed in this cluster, so check --context or run kubectl spawnery doctor", err)
 	}
 	return err

@@ -4,13 +4,16 @@
 package simulate
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"os/signal"
 	"runtime/debug"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -53,16 +56,18 @@ func NewCommand() *cobra.Command {
 		Args:    cluster.Arguments(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.in, o.out, o.err = cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()
-			return o.run()
+			return o.run(cmd.Context())
 		},
 	}
 	o.addFlags(cmd.Flags())
 	return cmd
 }
 
-func (o *options) run() error {
+func (o *options) run(ctx context.Context) error {
+	// A simulation does not watch its context, so an interrupt must end the program.
+	signal.Reset(os.Interrupt, syscall.SIGTERM)
 	debug.SetGCPercent(gcPercent)
-	if err := o.loadInputs(); err != nil {
+	if err := o.loadInputs(ctx); err != nil {
 		return err
 	}
 	for _, note := range o.request.Trace.Notes {
@@ -114,7 +119,7 @@ func (o *options) addFlags(flags *pflag.FlagSet) {
 }
 
 // loadInputs reads the manifest and the trace that the flags name.
-func (o *options) loadInputs() error {
+func (o *options) loadInputs(ctx context.Context) error {
 	if o.file == "" {
 		return errors.New("-f is required; set it to the manifest of the ServerGroup")
 	}
@@ -128,7 +133,7 @@ func (o *options) loadInputs() error {
 	if err != nil {
 		return fmt.Errorf("reading the manifest: %w", err)
 	}
-	if o.request.Group, err = whatif.ReadGroup(o.file, content, o.group); err != nil {
+	if o.request.Group, err = whatif.ReadGroup(ctx, o.file, content, o.group); err != nil {
 		return err
 	}
 	if o.request.Width == 0 {

@@ -31,7 +31,7 @@ func sampleManifest(t testing.TB, replacements ...string) []byte {
 }
 
 func TestReadGroupAppliesDefaults(t *testing.T) {
-	group, err := ReadGroup("lobby.yaml", sampleManifest(t), "")
+	group, err := ReadGroup(t.Context(), "lobby.yaml", sampleManifest(t), "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +62,7 @@ func TestReadGroupAppliesDefaults(t *testing.T) {
 }
 
 func TestReadGroupAcceptsEncodingsAndLists(t *testing.T) {
-	want, err := ReadGroup("lobby.yaml", sampleManifest(t), "")
+	want, err := ReadGroup(t.Context(), "lobby.yaml", sampleManifest(t), "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +75,7 @@ func TestReadGroupAcceptsEncodingsAndLists(t *testing.T) {
 		"a List from kubectl get":    "apiVersion: v1\nkind: List\nitems:\n- " + string(sampleManifest(t, "\n", "\n  ")),
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := ReadGroup("lobby.yaml", []byte(content), "")
+			got, err := ReadGroup(t.Context(), "lobby.yaml", []byte(content), "")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -87,6 +87,7 @@ func TestReadGroupAcceptsEncodingsAndLists(t *testing.T) {
 }
 
 func TestInvalidManifestErrorNamesFileAndField(t *testing.T) {
+	const scaling = "  scaling:\n    minReplicas: 1\n    maxReplicas: 8\n    spareSlots: 20\n    consolidation: Enabled\n"
 	two := string(sampleManifest(t)) + "---\n" + string(sampleManifest(t, "name: lobby", "name: other"))
 	for name, row := range map[string]struct {
 		content string
@@ -101,34 +102,38 @@ func TestInvalidManifestErrorNamesFileAndField(t *testing.T) {
 		"two groups":          {two, "", "lobby.yaml: found 2 ServerGroups (lobby, other); select one with --group"},
 		"no such group":       {two, "hub", `lobby.yaml: ServerGroup "hub" not found; the file has lobby, other`},
 		"a misspelled name":   {string(sampleManifest(t, "spareSlots", "spareSlot")), "", `lobby.yaml: unknown field "spec.scaling.spareSlot"`},
-		"a missing number":    {string(sampleManifest(t, "    spareSlots: 20\n", "")), "", "lobby.yaml: spec.scaling.spareSlots is required"},
+		"a missing number":    {string(sampleManifest(t, "    spareSlots: 20\n", "")), "", "lobby.yaml: spec.scaling.spareSlots: Required value"},
 		"a word for a number": {string(sampleManifest(t, "maxReplicas: 8", "maxReplicas: eight")), "", "lobby.yaml: spec.scaling.maxReplicas must be a whole number, in digits and without quotes"},
 		"a code block":        {"```yaml\nkind: ServerGroup\n```\n", "", "lobby.yaml: invalid YAML: found character that cannot start any token; line 1 is the fence of a Markdown code block; remove it"},
 		"a tab":               {"kind: Network\n---\nspec:\n\ta: 1\n", "", "lobby.yaml: invalid YAML: line 4: found character that cannot start any token; line 4 is indented with a tab; use spaces"},
 		"a no-break space":    {"a:\u00a01\nb: 2\n", "", "lobby.yaml: invalid YAML: line 2: mapping values are not allowed in this context; line 1 has a no-break space; use a plain space"},
 		"a misspelled kind":   {string(sampleManifest(t, "kind: ServerGroup", "kind: Servergroup")), "", `lobby.yaml: no ServerGroup found; the file has kind "Servergroup"`},
 		"too small":           {string(sampleManifest(t, "maxReplicas: 8", "maxReplicas: 0")), "", "lobby.yaml: spec.scaling.maxReplicas should be greater than or equal to 1"},
-		"no such type":        {string(sampleManifest(t, "Ephemeral", "Fleeting")), "", "lobby.yaml: spec.type should be one of [Ephemeral Persistent]"},
-		"minimum too large":   {string(sampleManifest(t, "minReplicas: 1", "minReplicas: 9")), "", "lobby.yaml: spec.scaling.minReplicas is 9: minReplicas must not exceed maxReplicas, which is 8"},
-		"no scaling":          {string(sampleManifest(t, "  scaling:\n    minReplicas: 1\n    maxReplicas: 8\n    spareSlots: 20\n    consolidation: Enabled\n", "")), "", "lobby.yaml: spec.scaling is required for type Ephemeral"},
-		"too many playable":   {string(sampleManifest(t, "maxPlayers: 40", "maxPlayers: 40\n  playableSlots: 41")), "", "lobby.yaml: spec.playableSlots is 41: playableSlots must not exceed maxPlayers, which is 40"},
+		"no such type":        {string(sampleManifest(t, "Ephemeral", "Fleeting")), "", `lobby.yaml: spec.type: Unsupported value: "Fleeting": supported values: "Ephemeral", "Persistent"`},
+		"minimum too large":   {string(sampleManifest(t, "minReplicas: 1", "minReplicas: 9")), "", "lobby.yaml: spec.scaling: minReplicas must not exceed maxReplicas"},
+		"no scaling":          {string(sampleManifest(t, scaling, "")), "", "lobby.yaml: spec: scaling is required for type Ephemeral and forbidden for Persistent"},
+		"too many playable":   {string(sampleManifest(t, "maxPlayers: 40", "maxPlayers: 40\n  playableSlots: 41")), "", "lobby.yaml: spec: playableSlots must not exceed maxPlayers"},
 		"minAvailable too large": {
 			string(sampleManifest(t, "maxPlayers: 40", "maxPlayers: 40\n  update: {minAvailable: 8}")), "",
-			"lobby.yaml: spec.update.minAvailable is 8: update.minAvailable must be less than scaling.maxReplicas, which is 8",
+			"lobby.yaml: spec: update.minAvailable must be less than scaling.maxReplicas",
+		},
+		"a rule that does not affect scaling": {
+			string(sampleManifest(t, "name: TYPE", "name: SPAWNERY_TYPE")), "",
+			"lobby.yaml: spec.env[0]: names beginning SPAWNERY_ belong to the operator",
 		},
 		"a persistent group": {
-			string(sampleManifest(t, "Ephemeral", "Persistent")), "",
+			string(sampleManifest(t, "Ephemeral", "Persistent", scaling, "  replicas: 1\n  storage: {size: 1Gi}\n")), "",
 			"lobby.yaml: spec.type is Persistent: only Ephemeral groups are sized by minReplicas, maxReplicas and spareSlots",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := ReadGroup("lobby.yaml", []byte(row.content), row.group)
+			_, err := ReadGroup(t.Context(), "lobby.yaml", []byte(row.content), row.group)
 			if err == nil || err.Error() != row.want {
 				t.Errorf("ReadGroup() error = %v\nwant %s", err, row.want)
 			}
 		})
 	}
-	if group, err := ReadGroup("lobby.yaml", []byte(two), "other"); err != nil || group.Name != "other" {
+	if group, err := ReadGroup(t.Context(), "lobby.yaml", []byte(two), "other"); err != nil || group.Name != "other" {
 		t.Errorf("ReadGroup() = %v, %v, want the group named other", group, err)
 	}
 }

@@ -17,7 +17,7 @@ import (
 // sampleRequest returns a request for the sample group and a built-in shape.
 func sampleRequest(t testing.TB, shape string, peak int) *Request {
 	t.Helper()
-	group, err := ReadGroup(sample, sampleManifest(t), "")
+	group, err := ReadGroup(t.Context(), sample, sampleManifest(t), "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package cli
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+func TestInitWritesWhatTheFlagsSelect(t *testing.T) {
+	for name, row := range map[string]struct {
+		flags string
+		want  []string
+	}{
+		"the defaults":                    {"", []string{"namespace: minecraft", "onlineMode: true", "port: 30565", "value: PAPER", `value: "26.1.2"`, "2026.8.1-java25"}},
+		"an older version needs Java 21":  {"--version 1.21", []string{`value: "1.21"`, "2026.8.1-java21"}},
+		"Fabric needs two mods":           {"--type Fabric", []string{"flavor: Fabric", `"fabric-api,fabricproxy-lite"`}},
+		"Folia has no management server":  {"--type folia", []string{"value: FOLIA", "managementServer: Disabled"}},
+		"vanilla has no forwarding":       {"--type vanilla", []string{"forwarding: None", "warning: vanilla has no forwarding"}},
+		"a load balancer":                 {"--load-balancer", []string{"type: LoadBalancer"}},
+		"offline mode":                    {"--offline", []string{"onlineMode: false"}},
+		"names that YAML would misread":   {"--name no -n 2026", []string{`name: "no"`, `namespace: "2026"`}},
+		"an image and sizes of one's own": {"--image example.com/paper:1 --memory 2Gi --world-size 1Ti", []string{"image: example.com/paper:1", "memory: 2Gi", "size: 1Ti"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			printed, err := runCommand(t, "init --accept-eula "+row.flags, "")
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, want := range row.want {
+				if !strings.Contains(printed, want) {
+					t.Errorf("the output does not contain %q:\n%s", want, printed)
+				}
+			}
+		})
+	}
+}
+
+func TestInitRefusesInvalidFlags(t *testing.T) {
+	for name, row := range map[string]struct{ flags, want string }{
+		"no EULA":               {"--accept-eula=false", "read https://aka.ms/MinecraftEULA, then add --accept-eula"},
+		"an unknown type":       {"--type spigot", `--type "spigot" is unknown; use one of fabric, folia, paper, purpur, vanilla`},
+		"an old version":        {"--version 1.20.4", `--version "1.20.4" is not supported; use a release from 1.20.5 to `},
+		"a moving version":      {"--version latest", `--version "latest" is not supported`},
+		"a name in upper case":  {"--name MyNet", `--name "MyNet" is not a valid name`},
+		"a name that is long":   {"--name " + strings.Repeat("a", 60), "the flags give an invalid Network: the name must be"},
+		"an invalid namespace":  {"-n my_net", `--namespace "my_net" is not a valid name`},
+		"memory without a unit": {"--memory 4096", `--memory is "4096"; give at least 256Mi, with a unit such as 4Gi`},
+		"an unknown unit":       {"--world-size 10GB", `--world-size is "10GB"`},
+		"no port":               {"--node-port 0", "--node-port is 0"},
+		"two ways to expose":    {"--node-port 30001 --load-balancer", "none of the others can be"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			printed, err := runCommand(t, "init --accept-eula "+row.flags, "")
+			if err == nil || !strings.Contains(err.Error(), row.want) || printed != "" {
+				t.Errorf("output = %q, error = %v\nwant no output and %s", printed, err, row.want)
+			}
+		})
+	}
+}
+
+func TestInitNeverOverwrites(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const line = "init --accept-eula -f network.yaml"
+	if printed, err := runCommand(t, line, ""); err != nil || !strings.Contains(printed, "kubectl apply -f network.yaml") {
+		t.Fatalf("output = %q, %v, want the next steps", printed, err)
+	}
+	if _, err := runCommand(t, line+" --type folia", ""); err == nil || !strings.Contains(err.Error(), "network.yaml exists already") {
+		t.Errorf("error = %v, want a refusal", err)
+	}
+	if content, err := os.ReadFile("network.yaml"); err != nil || !strings.Contains(string(content), "value: PAPER") {
+		t.Errorf("network.yaml = %q, %v, want the first manifest", content, err)
+	}
+}
+
+func TestSimulateReadsWhatInitWrites(t *testing.T) {
+	manifest, err := runCommand(t, "init --accept-eula", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	printed, err := runCommand(t, "simulate -f - --group hub --shape event --peak 20", manifest)
+	if err != nil || !strings.Contains(printed, "group hub") {
+		t.Errorf("error = %v, want a report; output:\n%s", err, printed)
+	}
+}

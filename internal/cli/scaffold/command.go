@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package scaffold is the init command, which writes the manifest of a new network.
+package scaffold
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+)
+
+const (
+	defaultVersion   = "26.1.2"
+	defaultNamespace = "minecraft"
+)
+
+// options holds the flags of the init command.
+type options struct {
+	network
+	serverType string
+	file       string
+	acceptEULA bool
+}
+
+// NewCommand returns the init command.
+func NewCommand() *cobra.Command {
+	var o options
+	cmd := &cobra.Command{
+		Use:   "init --accept-eula",
+		Short: "Write the manifest of a new network",
+		Long: `Writes a Network with a proxy, a lobby and a survival world. It needs no cluster and applies nothing.
+The namespace is minecraft, unless you set -n.
+
+The manifest has no Namespace, so that deleting it with kubectl keeps the world.`,
+		Example: `  kubectl spawnery init --accept-eula -f network.yaml
+  kubectl spawnery init --accept-eula --type fabric --version 1.21.11 --load-balancer`,
+		Args: cluster.Arguments(),
+		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd) },
+	}
+	flags := cmd.Flags()
+	flags.SortFlags = false
+	flags.BoolVar(&o.acceptEULA, "accept-eula", false, "accept the Minecraft EULA, https://aka.ms/MinecraftEULA")
+	flags.StringVarP(&o.file, "filename", "f", "", "new file to write; the default is stdout")
+	flags.StringVar(&o.serverType, "type", "paper", "server software: paper, purpur, folia, fabric or vanilla")
+	flags.StringVar(&o.Version, "version", defaultVersion, "Minecraft version of the servers and their players")
+	flags.StringVar(&o.Image, "image", "", "image of the servers; the default is itzg/minecraft-server with the Java that the version needs")
+	flags.StringVar(&o.Name, "name", "production", "name of the Network")
+	flags.StringVar(&o.Memory, "memory", "4Gi", "memory limit of each server")
+	flags.StringVar(&o.WorldSize, "world-size", "10Gi", "size of the survival world's claim")
+	flags.IntVar(&o.NodePort, "node-port", 30565, "port of the nodes that players connect to")
+	flags.BoolVar(&o.LoadBalancer, "load-balancer", false, "expose the proxies with a load balancer instead of a node port")
+	flags.BoolVar(&o.Offline, "offline", false, "do not check players' accounts; only for tests")
+	cmd.MarkFlagsMutuallyExclusive("node-port", "load-balancer")
+	cobra.CheckErr(errors.Join(
+		cmd.RegisterFlagCompletionFunc("type", cobra.FixedCompletions(serverTypeNames(), cobra.ShellCompDirectiveNoFileComp)),
+		cmd.RegisterFlagCompletionFunc("version", completeVersions),
+	))
+	return cmd
+}
+
+func completeVersions(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	versions, err := releases()
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveError
+	}
+	return versions, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
+}
+
+func (o *options) run(cmd *cobra.Command) error {
+	// The kubeconfig's namespace is usually "default", which is no place for a network.
+	o.Namespace = cmp.Or(cmd.Flag("namespace").Value.String(), defaultNamespace)
+	var err error
+	if o.Software, err = softwareOf(o.serverType); err != nil {
+		return err
+	}
+	manifest, err := o.render(cmd.Context())
+	if err != nil {
+		return err
+	}
+	if !o.acceptEULA {
+		return errors.New("a server starts only if you accept the Minecraft EULA; read https://aka.ms/MinecraftEULA, then add --accept-eula")
+	}
+	if o.Software.warning != "" {
+		cmd.PrintErrln("warning:", o.Software.warning)
+	}
+	if o.file == "" || o.file == "-" {
+		_, err = io.WriteString(cmd.OutOrStdout(), manifest)
+		return err
+	}
+	if err := writeNewFile(o.file, manifest); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(cmd.OutOrStdout(), `Wrote %[1]s. To start the network, run:
+
+  kubectl create namespace %[2]s
+  kubectl apply -f %[1]s
+  kubectl spawnery status -n %[2]s --watch
+`, o.file, o.Namespace)
+	return err
+}
+
+func writeNewFile(path, content string) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	if errors.Is(err, fs.ErrExist) {
+		return fmt.Errorf("%s exists already; remove it, or name another file with -f", path)
+	} else if err != nil {
+		return fmt.Errorf("creating the manifest: %w", err)
+	}
+	_, err = file.WriteString(content)
+	if err = errors.Join(err, file.Close()); err != nil {
+		return fmt.Errorf("writing the manifest: %w", err)
+	}
+	return nil
+}
