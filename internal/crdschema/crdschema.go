@@ -21,6 +21,7 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/objectmeta"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/validation"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 	"sigs.k8s.io/yaml"
@@ -57,6 +58,9 @@ func Admit(ctx context.Context, object map[string]any) error {
 
 	problems := validation.ValidateCustomResource(nil, object, d.openAPI)
 	problems = append(problems, listtype.ValidateListSetsAndMaps(nil, d.structural, object)...)
+	if name, _, _ := unstructured.NestedString(object, "metadata", "name"); name == "" {
+		problems = append(problems, field.Required(field.NewPath("metadata", "name"), ""))
+	}
 	// The rules assume that the object fits the schema.
 	if len(problems) == 0 {
 		problems, _ = d.rules.Validate(ctx, nil, d.structural, object, nil, celconfig.RuntimeCELCostBudget)

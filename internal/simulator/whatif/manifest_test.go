@@ -108,6 +108,7 @@ func TestInvalidManifestErrorNamesFileAndField(t *testing.T) {
 		"a tab":               {"kind: Network\n---\nspec:\n\ta: 1\n", "", "lobby.yaml: invalid YAML: line 4: found character that cannot start any token; line 4 is indented with a tab; use spaces"},
 		"a no-break space":    {"a:\u00a01\nb: 2\n", "", "lobby.yaml: invalid YAML: line 2: mapping values are not allowed in this context; line 1 has a no-break space; use a plain space"},
 		"a misspelled kind":   {string(sampleManifest(t, "kind: ServerGroup", "kind: Servergroup")), "", `lobby.yaml: no ServerGroup found; the file has kind "Servergroup"`},
+		"no name":             {string(sampleManifest(t, "  name: lobby\n", "")), "", "lobby.yaml: metadata.name: Required value"},
 		"too small":           {string(sampleManifest(t, "maxReplicas: 8", "maxReplicas: 0")), "", "lobby.yaml: spec.scaling.maxReplicas should be greater than or equal to 1"},
 		"no such type":        {string(sampleManifest(t, "Ephemeral", "Fleeting")), "", `lobby.yaml: spec.type: Unsupported value: "Fleeting": supported values: "Ephemeral", "Persistent"`},
 		"minimum too large":   {string(sampleManifest(t, "minReplicas: 1", "minReplicas: 9")), "", "lobby.yaml: spec.scaling: minReplicas must not exceed maxReplicas"},
