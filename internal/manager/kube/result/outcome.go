@@ -10,7 +10,7 @@ import (
 	"fmt"
 	"time"
 
-	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
 // Kind determines how the reconcile proceeds after a step.
@@ -87,11 +87,11 @@ func (o Outcome) HasReason() bool { return o.Reason != "" }
 // Result returns the reconciler's result. It requeues the object after the outcome's delay or after
 // recheck, whichever is shorter. A zero duration means no requeue. After an error the result is
 // empty, because the queue applies its backoff.
-func (o Outcome) Result(recheck time.Duration) ctrl.Result {
+func (o Outcome) Result(recheck time.Duration) reconcile.Result {
 	if o.Err != nil {
-		return ctrl.Result{}
+		return reconcile.Result{}
 	}
-	return ctrl.Result{RequeueAfter: Soonest(o.After, recheck)}
+	return reconcile.Result{RequeueAfter: Soonest(o.After, recheck)}
 }
 
 // StaleCacheDelay is the delay before repeating a reconcile that used outdated cache data. Usually a watch
