@@ -94,6 +94,7 @@ func createRows() map[string]admissionRow {
 		networkRows(), proxyGroupRows(), routingRows(), proxyBoundsRows(), proxyProtocolRows(), proxyConfigMapRows(), rateLimitRows(), joinPermissionRows(), groupTypeRows(), groupNumberRows(),
 		updateStrategyRows(), gameServerRows(), environmentRows(), claimAnnotationRows(), templateRows(),
 		agentResourcesRows(),
+		podExtensionRows(),
 		portRows(), policyRows(), serverRows(), boostRows(), proxyUpdateRows(), maximumRows(),
 	} {
 		maps.Copy(rows, part)

@@ -64,6 +64,8 @@ const (
 	ConditionCountsAgree = "CountsAgree"
 	// ConditionDrainProgressing indicates whether players are being moved off a draining server.
 	ConditionDrainProgressing = "DrainProgressing"
+	// ConditionSidecarsRunning indicates whether all containers of spec.sidecars run in a server's pod.
+	ConditionSidecarsRunning = "SidecarsRunning"
 )
 
 // Reasons of the Accepted condition.
@@ -173,4 +175,6 @@ const (
 	ReasonNoFallbackSeat    = "NoFallbackSeat"
 	ReasonCountsMatch       = "CountsMatch"
 	ReasonRosterDisagrees   = "RosterDisagrees"
+	ReasonSidecarsRunning   = "SidecarsRunning"
+	ReasonSidecarNotRunning = "SidecarNotRunning"
 )

@@ -357,6 +357,13 @@ type ProxyGroupSpec struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Scheduling",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Scheduling *Scheduling `json:"scheduling,omitempty"`
+
+	// podMetadata holds labels and annotations for the pods. A change replaces the proxies one at a
+	// time.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Pod metadata",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	PodMetadata *PodMetadata `json:"podMetadata,omitempty"`
 }
 
 // ProxyGroupStatus is the observed state of a ProxyGroup.

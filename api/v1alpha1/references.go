@@ -41,10 +41,15 @@ type KeyReference struct {
 	// +kubebuilder:validation:MaxLength=253
 	Name string `json:"name,omitempty"`
 
-	// key is the key to select. The pod does not start if the key is missing.
+	// key is the key to select. The pod does not start if the key is missing, unless it is optional.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Key string `json:"key,omitempty"`
+
+	// optional leaves the variable unset if the object or the key does not exist. Defaults to false.
+	//
+	// +optional
+	Optional *bool `json:"optional,omitempty"`
 }

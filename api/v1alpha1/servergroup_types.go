@@ -47,6 +47,13 @@ const (
 // +kubebuilder:validation:XValidation:rule="!has(self.mounts) || self.mounts.all(mount, mount.mountPath != self.server.dataDir && !self.server.dataDir.startsWith(mount.mountPath + '/'))",message="a mount must not cover server.dataDir"
 // +kubebuilder:validation:XValidation:rule="!has(self.server.overlayEnv) || self.server.overlayEnv.all(name, has(self.env) && self.env.exists(variable, variable.name == name))",message="server.overlayEnv must name variables of env"
 // +kubebuilder:validation:XValidation:rule="self.server.flavor != 'Fabric' || self.server.forwarding != 'Velocity' || !has(self.env) || !self.env.exists(variable, variable.name.startsWith('FABRIC_PROXY_SECRET'))",message="env names beginning FABRIC_PROXY_SECRET belong to the operator with flavor Fabric: use forwardingSecretRef of the Network"
+// +kubebuilder:validation:XValidation:rule="!has(self.volumeMounts) || self.volumeMounts.all(mount, mount.name == 'data' || has(self.volumes) && self.volumes.exists(volume, volume.name == mount.name))",message="volumeMounts must name data or an entry of volumes"
+// +kubebuilder:validation:XValidation:rule="!has(self.initContainers) || self.initContainers.all(one, !has(one.volumeMounts) || one.volumeMounts.all(mount, mount.name == 'data' || has(self.volumes) && self.volumes.exists(volume, volume.name == mount.name)))",message="volumeMounts of initContainers must name data or an entry of volumes"
+// +kubebuilder:validation:XValidation:rule="!has(self.sidecars) || self.sidecars.all(one, !has(one.volumeMounts) || one.volumeMounts.all(mount, mount.name == 'data' || has(self.volumes) && self.volumes.exists(volume, volume.name == mount.name)))",message="volumeMounts of sidecars must name data or an entry of volumes"
+// +kubebuilder:validation:XValidation:rule="!has(self.initContainers) || !has(self.sidecars) || !self.sidecars.exists(one, self.initContainers.exists(other, other.name == one.name))",message="initContainers and sidecars must not share a name"
+// +kubebuilder:validation:XValidation:rule="!has(self.volumes) || !has(self.server.template) || !self.volumes.exists(volume, has(volume.persistentVolumeClaim) && self.server.template.exists(layer, has(layer.persistentVolumeClaim) && layer.persistentVolumeClaim.name == volume.persistentVolumeClaim.claimName))",message="volumes and server.template must not use the same claim"
+// +kubebuilder:validation:XValidation:rule="!has(self.service) || self.service.ports.all(one, has(self.ports) && self.ports.exists(other, other.name == one.name))",message="service.ports must name entries of ports"
+// +kubebuilder:validation:XValidation:rule="!has(self.service) || self.service.type == 'ClusterIP' || !has(self.ports) || !self.ports.exists(one, one.from != 'Anywhere' && self.service.ports.exists(other, other.name == one.name))",message="with service.type NodePort or LoadBalancer, each of its ports needs from: Anywhere in ports, or the NetworkPolicy blocks its clients"
 type ServerGroupSpec struct {
 	// networkRef names the Network that this group belongs to. It is immutable.
 	//
@@ -205,8 +212,8 @@ type ServerGroupSpec struct {
 	Server GameServer `json:"server,omitzero"`
 
 	// ports lists additional ports of the game container, for example for voice chat, votes, web
-	// maps or metrics. The group's NetworkPolicy allows traffic to them. The operator creates no
-	// Service for them.
+	// maps or metrics. The group's NetworkPolicy allows traffic to them. A sidecar can listen on
+	// them too.
 	//
 	// +optional
 	// +listType=map
@@ -215,6 +222,33 @@ type ServerGroupSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(one, self.exists_one(other, other.port == one.port && other.protocol == one.protocol))",message="every port is given once with the same protocol"
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Ports",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Ports []ServerPort `json:"ports,omitempty"`
+
+	// service makes the operator create the Service <group>-server for some of the ports. A change
+	// restarts no pods. If unset, the group has no Service.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Service",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Service ServerService `json:"service,omitzero"`
+
+	// command replaces the entrypoint of the game image. $(NAME) is replaced with the value of a
+	// variable.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MaxLength=16384
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Command",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Command []string `json:"command,omitempty"`
+
+	// args replaces the arguments of the game image. $(NAME) is replaced with the value of a
+	// variable.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MaxLength=16384
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Arguments",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Args []string `json:"args,omitempty"`
 
 	// env lists environment variables for the game container. Names that start with SPAWNERY_ and
 	// other variables that the operator sets are rejected.
@@ -226,6 +260,16 @@ type ServerGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Environment",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Env []EnvVar `json:"env,omitempty"`
 
+	// envFrom lists Secrets and ConfigMaps whose keys become variables of the game container. Later
+	// entries take precedence, and env takes precedence over all of them. A server fails to start
+	// if one of them sets a variable that the operator manages.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Environment sources",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	EnvFrom []EnvFromSource `json:"envFrom,omitempty"`
+
 	// mounts lists Secrets and ConfigMaps to mount read-only in the game container.
 	//
 	// +optional
@@ -234,6 +278,48 @@ type ServerGroupSpec struct {
 	// +kubebuilder:validation:MaxItems=32
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Mounts",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Mounts []Mount `json:"mounts,omitempty"`
+
+	// volumes lists additional volumes of each pod, for the volumeMounts of the game, the init
+	// containers and the sidecars.
+	//
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:XValidation:rule="self.all(one, !has(one.persistentVolumeClaim) || self.exists_one(other, has(other.persistentVolumeClaim) && other.persistentVolumeClaim.claimName == one.persistentVolumeClaim.claimName))",message="a claim can be in only one volume; mount that volume several times"
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Volumes",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Volumes []Volume `json:"volumes,omitempty"`
+
+	// volumeMounts lists the volumes to mount in the game container. A mount must not hide the data
+	// directory or a file that the operator prepares.
+	//
+	// +optional
+	// +listType=map
+	// +listMapKey=mountPath
+	// +kubebuilder:validation:MaxItems=16
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Volume mounts",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	VolumeMounts []VolumeMount `json:"volumeMounts,omitempty"`
+
+	// initContainers run one after another, after server.template is copied and before the
+	// operator writes the game's configuration. If one fails, the server fails to start.
+	//
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=8
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Init containers",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	InitContainers []Container `json:"initContainers,omitempty"`
+
+	// sidecars run beside the game. They start before it, are restarted when they exit, and are
+	// stopped after it. A sidecar that crashes while the game runs does not affect the server's
+	// phase. The Server's condition SidecarsRunning reports it.
+	//
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=8
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Sidecars",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Sidecars []Container `json:"sidecars,omitempty"`
 
 	// configOverlay applies files from ConfigMaps to the data directory before the game starts.
 	// Later entries are applied on top of earlier entries. The files may contain
@@ -270,133 +356,12 @@ type ServerGroupSpec struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Scheduling",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Scheduling *Scheduling `json:"scheduling,omitempty"`
-}
 
-// ServerGroupStatus is the observed state of a ServerGroup.
-//
-// +kubebuilder:validation:MinProperties=1
-type ServerGroupStatus struct {
-	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
-	// StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-	// ScalingLimited, and a Persistent group also has StorageResize.
-	// Reconciling and Stalled are present only while they are True.
+	// podMetadata holds labels and annotations for the pods. A change replaces the servers.
 	//
 	// +optional
-	// +listType=map
-	// +listMapKey=type
-	// +kubebuilder:validation:MaxItems=16
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Conditions",xDescriptors={"urn:alm:descriptor:io.kubernetes.conditions"}
-	Conditions []metav1.Condition `json:"conditions,omitempty"`
-
-	// observedGeneration is the generation of the spec that this status is based on.
-	//
-	// +optional
-	// +kubebuilder:validation:Minimum=0
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Observed generation"
-	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
-
-	// phase summarizes the conditions as Pending, Ready or Degraded.
-	//
-	// +optional
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Phase",xDescriptors={"urn:alm:descriptor:io.kubernetes.phase"}
-	Phase GroupPhase `json:"phase,omitempty"`
-
-	// replicas is the current number of servers.
-	//
-	// +optional
-	// +kubebuilder:validation:Minimum=0
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Servers"
-	Replicas *int32 `json:"replicas,omitempty"`
-
-	// readyReplicas is the number of servers that accept players.
-	//
-	// +optional
-	// +kubebuilder:validation:Minimum=0
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Ready servers"
-	ReadyReplicas *int32 `json:"readyReplicas,omitempty"`
-
-	// updatedReplicas is the number of servers that were created from the current spec.
-	//
-	// +optional
-	// +kubebuilder:validation:Minimum=0
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Up-to-date servers"
-	UpdatedReplicas *int32 `json:"updatedReplicas,omitempty"`
-
-	// onlinePlayers is the total number of players on the servers of this group.
-	//
-	// +optional
-	// +kubebuilder:validation:Minimum=0
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Players online"
-	OnlinePlayers *int32 `json:"onlinePlayers,omitempty"`
-
-	// freeSlots is the number of free seats that the proxies can send players to. Autoscaling
-	// compares it with scaling.spareSlots.
-	//
-	// +optional
-	// +kubebuilder:validation:Minimum=0
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Free seats"
-	FreeSlots *int32 `json:"freeSlots,omitempty"`
-
-	// boostedReplicas is the sum of the replicas of all active Add boosts, even if maxReplicas
-	// limits their effect. It is 0 while the group is pinned.
-	//
-	// +optional
-	// +kubebuilder:validation:Minimum=0
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Boosted servers"
-	BoostedReplicas *int32 `json:"boostedReplicas,omitempty"`
-
-	// pinnedReplicas is the replicas value of the newest active Exact boost of an Ephemeral group,
-	// before maxReplicas is applied. It is unset unless the group is pinned.
-	//
-	// +optional
-	// +kubebuilder:validation:Minimum=0
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Pinned servers"
-	PinnedReplicas *int32 `json:"pinnedReplicas,omitempty"`
-
-	// pinnedUntil is the time at which the Exact boost that pins the group expires. It is unset if
-	// the group is not pinned or the boost never expires.
-	//
-	// +optional
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Pinned until"
-	PinnedUntil *metav1.Time `json:"pinnedUntil,omitempty"`
-
-	// consecutiveFailures is the number of failed server starts since the last successful start.
-	//
-	// +optional
-	// +kubebuilder:validation:Minimum=0
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Consecutive failed starts"
-	ConsecutiveFailures *int32 `json:"consecutiveFailures,omitempty"`
-
-	// lastFailureAt is the time of the most recent failed start. It is unset until a start fails.
-	//
-	// +optional
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last failure"
-	LastFailureAt *metav1.Time `json:"lastFailureAt,omitempty"`
-
-	// observedRetry is the last value of the annotation spawnery.cloud/retry that the operator has
-	// handled, truncated to 253 characters.
-	//
-	// +optional
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=253
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Observed retry"
-	ObservedRetry string `json:"observedRetry,omitempty"`
-
-	// firstRegisteredAt is the time at which a server of this group was first registered with the
-	// proxies. It is never cleared.
-	//
-	// +optional
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="First registered"
-	FirstRegisteredAt *metav1.Time `json:"firstRegisteredAt,omitempty"`
-
-	// lastDecision describes the latest scaling decision, with its reason and the numbers that it
-	// is based on. It is updated when the decision changes.
-	//
-	// +optional
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=1024
-	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last decision",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
-	LastDecision string `json:"lastDecision,omitempty"`
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Pod metadata",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	PodMetadata *PodMetadata `json:"podMetadata,omitempty"`
 }
 
 // ServerGroup runs a set of identical Minecraft servers, such as lobbies, minigame servers or
@@ -415,7 +380,8 @@ type ServerGroupStatus struct {
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 40 && self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="the name must be a DNS label of at most 40 characters"
 // +kubebuilder:validation:XValidation:rule="self.spec.type != 'Persistent' || !has(self.spec.server.template) || !self.spec.server.template.exists(layer, has(layer.persistentVolumeClaim) && layer.persistentVolumeClaim.name.endsWith('-data') && layer.persistentVolumeClaim.name.startsWith(self.metadata.name + '-') && layer.persistentVolumeClaim.name.substring(self.metadata.name.size() + 1).matches('^[0-9]+-data$'))",message="a layer must not be a claim of the group's own worlds"
-// +operator-sdk:csv:customresourcedefinitions:displayName="Server group",resources={{Server,v1alpha1,""},{PodDisruptionBudget,v1,""},{NetworkPolicy,v1,""},{Pod,v1,""},{PersistentVolumeClaim,v1,""}}
+// +kubebuilder:validation:XValidation:rule="self.spec.type != 'Persistent' || !has(self.spec.volumes) || !self.spec.volumes.exists(volume, has(volume.persistentVolumeClaim) && volume.persistentVolumeClaim.claimName.startsWith(self.metadata.name + '-') && volume.persistentVolumeClaim.claimName.substring(self.metadata.name.size() + 1).matches('^[0-9]+-data$'))",message="spec.volumes must not use a claim of the group's own worlds; mount the volume named data"
+// +operator-sdk:csv:customresourcedefinitions:displayName="Server group",resources={{Server,v1alpha1,""},{PodDisruptionBudget,v1,""},{NetworkPolicy,v1,""},{Service,v1,""},{Pod,v1,""},{PersistentVolumeClaim,v1,""}}
 type ServerGroup struct {
 	metav1.TypeMeta `json:",inline"`
 	// metadata is the standard object metadata.
@@ -424,7 +390,8 @@ type ServerGroup struct {
 	metav1.ObjectMeta `json:"metadata,omitzero"`
 
 	// spec is the desired state of the ServerGroup. Changing image, maxPlayers, server,
-	// configOverlay, ports, env, mounts, resources, agentResources, scheduling or
+	// configOverlay, ports, command, args, env, envFrom, mounts, volumes, volumeMounts,
+	// initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
 	// terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows the settings
 	// in update. A Persistent group drains and recreates one server at a time, and keeps each
 	// server's claim. All other fields apply to running servers.

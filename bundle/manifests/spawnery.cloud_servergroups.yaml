@@ -78,7 +78,8 @@ spec:
           spec:
             description: |-
               spec is the desired state of the ServerGroup. Changing image, maxPlayers, server,
-              configOverlay, ports, env, mounts, resources, agentResources, scheduling or
+              configOverlay, ports, command, args, env, envFrom, mounts, volumes, volumeMounts,
+              initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
               terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows the settings
               in update. A Persistent group drains and recreates one server at a time, and keeps each
               server's claim. All other fields apply to running servers.
@@ -152,6 +153,26 @@ spec:
                 - message: limits.memory must be at least 128Mi
                   rule: '!has(self.limits) || !(''memory'' in self.limits) || quantity(string(self.limits[''memory''])).compareTo(quantity(''128Mi''))
                     >= 0'
+              args:
+                description: |-
+                  args replaces the arguments of the game image. $(NAME) is replaced with the value of a
+                  variable.
+                items:
+                  maxLength: 16384
+                  type: string
+                maxItems: 64
+                type: array
+                x-kubernetes-list-type: atomic
+              command:
+                description: |-
+                  command replaces the entrypoint of the game image. $(NAME) is replaced with the value of a
+                  variable.
+                items:
+                  maxLength: 16384
+                  type: string
+                maxItems: 64
+                type: array
+                x-kubernetes-list-type: atomic
               configOverlay:
                 description: |-
                   configOverlay applies files from ConfigMaps to the data directory before the game starts.
@@ -295,7 +316,7 @@ spec:
                           properties:
                             key:
                               description: key is the key to select. The pod does
-                                not start if the key is missing.
+                                not start if the key is missing, unless it is optional.
                               maxLength: 253
                               minLength: 1
                               type: string
@@ -305,6 +326,10 @@ spec:
                               maxLength: 253
                               minLength: 1
                               type: string
+                            optional:
+                              description: optional leaves the variable unset if the
+                                object or the key does not exist. Defaults to false.
+                              type: boolean
                           required:
                           - key
                           - name
@@ -314,7 +339,7 @@ spec:
                           properties:
                             key:
                               description: key is the key to select. The pod does
-                                not start if the key is missing.
+                                not start if the key is missing, unless it is optional.
                               maxLength: 253
                               minLength: 1
                               type: string
@@ -324,6 +349,10 @@ spec:
                               maxLength: 253
                               minLength: 1
                               type: string
+                            optional:
+                              description: optional leaves the variable unset if the
+                                object or the key does not exist. Defaults to false.
+                              type: boolean
                           required:
                           - key
                           - name
@@ -366,6 +395,64 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              envFrom:
+                description: |-
+                  envFrom lists Secrets and ConfigMaps whose keys become variables of the game container. Later
+                  entries take precedence, and env takes precedence over all of them. A server fails to start
+                  if one of them sets a variable that the operator manages.
+                items:
+                  description: EnvFromSource turns all keys of a Secret or a ConfigMap
+                    into environment variables.
+                  properties:
+                    configMapRef:
+                      description: configMapRef names a ConfigMap.
+                      properties:
+                        name:
+                          description: name is the name of an object in the same namespace.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        optional:
+                          description: optional lets the pod start if the object does
+                            not exist. Defaults to false.
+                          type: boolean
+                      required:
+                      - name
+                      type: object
+                    prefix:
+                      description: prefix is put before each key to form the variable's
+                        name.
+                      maxLength: 64
+                      minLength: 1
+                      pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
+                      type: string
+                      x-kubernetes-validations:
+                      - message: names beginning SPAWNERY_ belong to the operator
+                        rule: '!self.startsWith(''SPAWNERY_'')'
+                    secretRef:
+                      description: secretRef names a Secret.
+                      properties:
+                        name:
+                          description: name is the name of an object in the same namespace.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        optional:
+                          description: optional lets the pod start if the object does
+                            not exist. Defaults to false.
+                          type: boolean
+                      required:
+                      - name
+                      type: object
+                  type: object
+                  x-kubernetes-validations:
+                  - message: exactly one of the fields in [secretRef configMapRef]
+                      must be set
+                    rule: (has(self.secretRef)?1:0)+(has(self.configMapRef)?1:0) ==
+                      1
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
               failedRetentionSeconds:
                 default: 3600
                 description: |-
@@ -381,6 +468,334 @@ spec:
                 maxLength: 512
                 minLength: 1
                 type: string
+              initContainers:
+                description: |-
+                  initContainers run one after another, after server.template is copied and before the
+                  operator writes the game's configuration. If one fails, the server fails to start.
+                items:
+                  description: |-
+                    Container is an init container or a sidecar of a server's pod. It runs as the game's user, with
+                    no capabilities and no ServiceAccount token. Each field has the same meaning as in a pod spec.
+                  properties:
+                    args:
+                      description: args replaces the image's arguments. $(NAME) is
+                        replaced with the value of a variable.
+                      items:
+                        maxLength: 16384
+                        type: string
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    command:
+                      description: command replaces the image's entrypoint. $(NAME)
+                        is replaced with the value of a variable.
+                      items:
+                        maxLength: 16384
+                        type: string
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    env:
+                      description: |-
+                        env lists environment variables. They can refer to SPAWNERY_NETWORK, SPAWNERY_GROUP,
+                        SPAWNERY_SERVER and, in a Persistent group, SPAWNERY_ORDINAL, which the operator sets.
+                      items:
+                        description: ContainerEnvVar is an environment variable of
+                          an init container or a sidecar.
+                        properties:
+                          name:
+                            description: name is the name of the variable. Names that
+                              start with SPAWNERY_ are rejected.
+                            maxLength: 128
+                            minLength: 1
+                            pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
+                            type: string
+                          value:
+                            description: value is the value of the variable. Defaults
+                              to the empty string.
+                            maxLength: 4096
+                            minLength: 0
+                            type: string
+                          valueFrom:
+                            description: valueFrom reads the value from a Secret or
+                              a ConfigMap when the container starts.
+                            properties:
+                              configMapKeyRef:
+                                description: configMapKeyRef selects a key of a ConfigMap.
+                                properties:
+                                  key:
+                                    description: key is the key to select. The pod
+                                      does not start if the key is missing, unless
+                                      it is optional.
+                                    maxLength: 253
+                                    minLength: 1
+                                    type: string
+                                  name:
+                                    description: name is the name of a Secret or ConfigMap
+                                      in the same namespace.
+                                    maxLength: 253
+                                    minLength: 1
+                                    type: string
+                                  optional:
+                                    description: optional leaves the variable unset
+                                      if the object or the key does not exist. Defaults
+                                      to false.
+                                    type: boolean
+                                required:
+                                - key
+                                - name
+                                type: object
+                              secretKeyRef:
+                                description: secretKeyRef selects a key of a Secret.
+                                properties:
+                                  key:
+                                    description: key is the key to select. The pod
+                                      does not start if the key is missing, unless
+                                      it is optional.
+                                    maxLength: 253
+                                    minLength: 1
+                                    type: string
+                                  name:
+                                    description: name is the name of a Secret or ConfigMap
+                                      in the same namespace.
+                                    maxLength: 253
+                                    minLength: 1
+                                    type: string
+                                  optional:
+                                    description: optional leaves the variable unset
+                                      if the object or the key does not exist. Defaults
+                                      to false.
+                                    type: boolean
+                                required:
+                                - key
+                                - name
+                                type: object
+                            type: object
+                            x-kubernetes-validations:
+                            - message: exactly one of secretKeyRef and configMapKeyRef
+                                is required
+                              rule: has(self.secretKeyRef) != has(self.configMapKeyRef)
+                        required:
+                        - name
+                        type: object
+                        x-kubernetes-validations:
+                        - message: names beginning SPAWNERY_ belong to the operator
+                          rule: '!self.name.startsWith(''SPAWNERY_'')'
+                        - message: value and valueFrom exclude each other
+                          rule: '!(has(self.value) && has(self.valueFrom))'
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - name
+                      x-kubernetes-list-type: map
+                    envFrom:
+                      description: envFrom lists Secrets and ConfigMaps whose keys
+                        become environment variables.
+                      items:
+                        description: EnvFromSource turns all keys of a Secret or a
+                          ConfigMap into environment variables.
+                        properties:
+                          configMapRef:
+                            description: configMapRef names a ConfigMap.
+                            properties:
+                              name:
+                                description: name is the name of an object in the
+                                  same namespace.
+                                maxLength: 253
+                                minLength: 1
+                                type: string
+                              optional:
+                                description: optional lets the pod start if the object
+                                  does not exist. Defaults to false.
+                                type: boolean
+                            required:
+                            - name
+                            type: object
+                          prefix:
+                            description: prefix is put before each key to form the
+                              variable's name.
+                            maxLength: 64
+                            minLength: 1
+                            pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
+                            type: string
+                            x-kubernetes-validations:
+                            - message: names beginning SPAWNERY_ belong to the operator
+                              rule: '!self.startsWith(''SPAWNERY_'')'
+                          secretRef:
+                            description: secretRef names a Secret.
+                            properties:
+                              name:
+                                description: name is the name of an object in the
+                                  same namespace.
+                                maxLength: 253
+                                minLength: 1
+                                type: string
+                              optional:
+                                description: optional lets the pod start if the object
+                                  does not exist. Defaults to false.
+                                type: boolean
+                            required:
+                            - name
+                            type: object
+                        type: object
+                        x-kubernetes-validations:
+                        - message: exactly one of the fields in [secretRef configMapRef]
+                            must be set
+                          rule: (has(self.secretRef)?1:0)+(has(self.configMapRef)?1:0)
+                            == 1
+                      maxItems: 16
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    image:
+                      description: image is the container image. It is pulled with
+                        the same pull secrets as the game image.
+                      maxLength: 512
+                      minLength: 1
+                      type: string
+                    imagePullPolicy:
+                      description: |-
+                        imagePullPolicy is Always, IfNotPresent or Never. If unset, Kubernetes chooses by the image's
+                        tag.
+                      enum:
+                      - Always
+                      - IfNotPresent
+                      - Never
+                      type: string
+                    name:
+                      description: |-
+                        name is the name of the container. The names of the operator's containers, and names that
+                        start with spawnery-, are rejected.
+                      maxLength: 63
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                      x-kubernetes-validations:
+                      - message: the names install, template, prepare, agent, server
+                          and spawnery-* belong to the operator
+                        rule: '!(self in [''install'', ''template'', ''prepare'',
+                          ''agent'', ''server'']) && !self.startsWith(''spawnery-'')'
+                    resources:
+                      description: resources are the compute resources of the container.
+                        The Network's defaults do not apply.
+                      properties:
+                        claims:
+                          items:
+                            properties:
+                              name:
+                                type: string
+                              request:
+                                type: string
+                            required:
+                            - name
+                            type: object
+                          type: array
+                          x-kubernetes-list-map-keys:
+                          - name
+                          x-kubernetes-list-type: map
+                        limits:
+                          additionalProperties:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                            x-kubernetes-int-or-string: true
+                          type: object
+                        requests:
+                          additionalProperties:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                            x-kubernetes-int-or-string: true
+                          type: object
+                      type: object
+                      x-kubernetes-validations:
+                      - message: 'claims are not allowed: the pod has no resource
+                          claims'
+                        rule: '!has(self.claims)'
+                    volumeMounts:
+                      description: |-
+                        volumeMounts lists the volumes to mount. The volume named data holds the server's data
+                        directory, which contains the forwarding secret.
+                      items:
+                        description: VolumeMount mounts a volume in a container. Each
+                          field has the same meaning as in a pod spec.
+                        properties:
+                          mountPath:
+                            description: mountPath is the absolute path of the mount
+                              in the container.
+                            maxLength: 255
+                            minLength: 2
+                            pattern: ^(/[^/:]+)+$
+                            type: string
+                            x-kubernetes-validations:
+                            - message: /spawnery and everything below it belongs to
+                                the operator
+                              rule: self != '/spawnery' && !self.startsWith('/spawnery/')
+                            - message: mountPath must not contain . or .. as a part
+                              rule: '!self.matches(''/[.][.]?(/|$)'')'
+                          name:
+                            description: name is the name of an entry in the group's
+                              volumes, or data for the server's data directory.
+                            maxLength: 63
+                            minLength: 1
+                            type: string
+                          readOnly:
+                            description: readOnly mounts the volume read-only. Defaults
+                              to false.
+                            type: boolean
+                          subPath:
+                            description: |-
+                              subPath is the relative path of the file or directory in the volume to mount. Defaults to the
+                              volume's root.
+                            maxLength: 255
+                            minLength: 1
+                            type: string
+                            x-kubernetes-validations:
+                            - message: subPath must be a relative path without ..
+                                as a part
+                              rule: '!self.matches(''^/|(^|/)[.][.](/|$)'')'
+                          subPathExpr:
+                            description: |-
+                              subPathExpr is like subPath, but $(NAME) is replaced with the value of a variable. Use
+                              $(SPAWNERY_SERVER) to give each server its own directory on a shared claim.
+                            maxLength: 255
+                            minLength: 1
+                            type: string
+                            x-kubernetes-validations:
+                            - message: subPathExpr must be a relative path without
+                                .. as a part
+                              rule: '!self.matches(''^/|(^|/)[.][.](/|$)'')'
+                        required:
+                        - mountPath
+                        - name
+                        type: object
+                        x-kubernetes-validations:
+                        - message: at most one of the fields in [subPath subPathExpr]
+                            may be set
+                          rule: (has(self.subPath)?1:0)+(has(self.subPathExpr)?1:0)
+                            <= 1
+                      maxItems: 16
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - mountPath
+                      x-kubernetes-list-type: map
+                    workingDir:
+                      description: workingDir is the absolute path of the working
+                        directory. Defaults to that of the image.
+                      maxLength: 255
+                      minLength: 1
+                      pattern: ^/
+                      type: string
+                  required:
+                  - image
+                  - name
+                  type: object
+                maxItems: 8
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               joinPermission:
                 description: |-
                   joinPermission restricts which players may join this group, whether a proxy picks the server
@@ -498,11 +913,56 @@ spec:
                 maximum: 100000
                 minimum: 1
                 type: integer
+              podMetadata:
+                description: podMetadata holds labels and annotations for the pods.
+                  A change replaces the servers.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      annotations are added to each pod. Keys in the domain spawnery.cloud are rejected. So are the
+                      annotations with which the operator protects players from node autoscalers, and those that
+                      select an AppArmor or seccomp profile.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: an annotation has a qualified name as its key, and
+                        a value of at most 4096 characters
+                      rule: self.all(key, key.size() <= 317 && key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                        && self[key].size() <= 4096)
+                    - message: annotations of spawnery.cloud belong to the operator
+                      rule: '!self.exists(key, key.matches(''^([^/]*[.])?spawnery[.]cloud/''))'
+                    - message: cluster-autoscaler.kubernetes.io/safe-to-evict and
+                        karpenter.sh/do-not-disrupt belong to the operator, which
+                        sets them while a pod has players
+                      rule: '!(''cluster-autoscaler.kubernetes.io/safe-to-evict''
+                        in self) && !(''karpenter.sh/do-not-disrupt'' in self)'
+                    - message: annotations must not select an AppArmor or seccomp
+                        profile
+                      rule: '!self.exists(key, key.matches(''^[^/]*[.]security[.](alpha|beta)[.]kubernetes[.]io/''))'
+                  labels:
+                    additionalProperties:
+                      description: LabelValue is the value of a label.
+                      maxLength: 63
+                      pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
+                      type: string
+                    description: labels are added to each pod. Keys in the domain
+                      spawnery.cloud are rejected.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: the key of a label must be a qualified name, such as
+                        example.org/team
+                      rule: self.all(key, key.size() <= 317 && key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                    - message: labels of spawnery.cloud belong to the operator
+                      rule: '!self.exists(key, key.matches(''^([^/]*[.])?spawnery[.]cloud/''))'
+                type: object
               ports:
                 description: |-
                   ports lists additional ports of the game container, for example for voice chat, votes, web
-                  maps or metrics. The group's NetworkPolicy allows traffic to them. The operator creates no
-                  Service for them.
+                  maps or metrics. The group's NetworkPolicy allows traffic to them. A sidecar can listen on
+                  them too.
                 items:
                   description: ServerPort is an additional port of the game container.
                   properties:
@@ -1435,6 +1895,418 @@ spec:
                 x-kubernetes-validations:
                 - message: forwarding must be None with flavor Vanilla
                   rule: self.flavor != 'Vanilla' || self.forwarding == 'None'
+              service:
+                description: |-
+                  service makes the operator create the Service <group>-server for some of the ports. A change
+                  restarts no pods. If unset, the group has no Service.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      annotations are added to the Service, for example to configure a load balancer. Removing an
+                      entry also removes it from the Service.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: an annotation has a qualified name as its key, and
+                        a value of at most 1024 characters
+                      rule: self.all(key, key.size() <= 317 && key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                        && self[key].size() <= 1024)
+                    - message: annotations of spawnery.cloud belong to the operator
+                      rule: '!self.exists(key, key.matches(''^([^/]*[.])?spawnery[.]cloud/''))'
+                  externalTrafficPolicy:
+                    description: |-
+                      externalTrafficPolicy is Local or Cluster. Local preserves the clients' IP addresses, but only
+                      nodes that run a server of the group accept connections. It is not allowed with the type
+                      ClusterIP. Defaults to Local.
+                    enum:
+                    - Local
+                    - Cluster
+                    type: string
+                  ports:
+                    description: ports selects the entries of the group's ports that
+                      the Service exposes.
+                    items:
+                      description: ServicePort is a port of a group's Service.
+                      properties:
+                        name:
+                          description: name is the name of an entry in the group's
+                            ports.
+                          maxLength: 15
+                          minLength: 1
+                          type: string
+                        nodePort:
+                          description: |-
+                            nodePort is the port to open on every node. It must be in the cluster's node port range. If
+                            unset, the cluster chooses one.
+                          format: int32
+                          maximum: 65535
+                          minimum: 1
+                          type: integer
+                        port:
+                          description: port is the port number of the Service. Defaults
+                            to the number in the group's ports.
+                          format: int32
+                          maximum: 65535
+                          minimum: 1
+                          type: integer
+                      required:
+                      - name
+                      type: object
+                    maxItems: 16
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                  type:
+                    default: ClusterIP
+                    description: |-
+                      type is ClusterIP, NodePort or LoadBalancer. With the last two, each port of the Service must
+                      have from: Anywhere in the group's ports. Defaults to ClusterIP.
+                    enum:
+                    - ClusterIP
+                    - NodePort
+                    - LoadBalancer
+                    type: string
+                required:
+                - ports
+                type: object
+                x-kubernetes-validations:
+                - message: externalTrafficPolicy and nodePort are only allowed with
+                    type NodePort or LoadBalancer
+                  rule: self.type != 'ClusterIP' || !(has(self.externalTrafficPolicy)
+                    || self.ports.exists(port, has(port.nodePort)))
+              sidecars:
+                description: |-
+                  sidecars run beside the game. They start before it, are restarted when they exit, and are
+                  stopped after it. A sidecar that crashes while the game runs does not affect the server's
+                  phase. The Server's condition SidecarsRunning reports it.
+                items:
+                  description: |-
+                    Container is an init container or a sidecar of a server's pod. It runs as the game's user, with
+                    no capabilities and no ServiceAccount token. Each field has the same meaning as in a pod spec.
+                  properties:
+                    args:
+                      description: args replaces the image's arguments. $(NAME) is
+                        replaced with the value of a variable.
+                      items:
+                        maxLength: 16384
+                        type: string
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    command:
+                      description: command replaces the image's entrypoint. $(NAME)
+                        is replaced with the value of a variable.
+                      items:
+                        maxLength: 16384
+                        type: string
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    env:
+                      description: |-
+                        env lists environment variables. They can refer to SPAWNERY_NETWORK, SPAWNERY_GROUP,
+                        SPAWNERY_SERVER and, in a Persistent group, SPAWNERY_ORDINAL, which the operator sets.
+                      items:
+                        description: ContainerEnvVar is an environment variable of
+                          an init container or a sidecar.
+                        properties:
+                          name:
+                            description: name is the name of the variable. Names that
+                              start with SPAWNERY_ are rejected.
+                            maxLength: 128
+                            minLength: 1
+                            pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
+                            type: string
+                          value:
+                            description: value is the value of the variable. Defaults
+                              to the empty string.
+                            maxLength: 4096
+                            minLength: 0
+                            type: string
+                          valueFrom:
+                            description: valueFrom reads the value from a Secret or
+                              a ConfigMap when the container starts.
+                            properties:
+                              configMapKeyRef:
+                                description: configMapKeyRef selects a key of a ConfigMap.
+                                properties:
+                                  key:
+                                    description: key is the key to select. The pod
+                                      does not start if the key is missing, unless
+                                      it is optional.
+                                    maxLength: 253
+                                    minLength: 1
+                                    type: string
+                                  name:
+                                    description: name is the name of a Secret or ConfigMap
+                                      in the same namespace.
+                                    maxLength: 253
+                                    minLength: 1
+                                    type: string
+                                  optional:
+                                    description: optional leaves the variable unset
+                                      if the object or the key does not exist. Defaults
+                                      to false.
+                                    type: boolean
+                                required:
+                                - key
+                                - name
+                                type: object
+                              secretKeyRef:
+                                description: secretKeyRef selects a key of a Secret.
+                                properties:
+                                  key:
+                                    description: key is the key to select. The pod
+                                      does not start if the key is missing, unless
+                                      it is optional.
+                                    maxLength: 253
+                                    minLength: 1
+                                    type: string
+                                  name:
+                                    description: name is the name of a Secret or ConfigMap
+                                      in the same namespace.
+                                    maxLength: 253
+                                    minLength: 1
+                                    type: string
+                                  optional:
+                                    description: optional leaves the variable unset
+                                      if the object or the key does not exist. Defaults
+                                      to false.
+                                    type: boolean
+                                required:
+                                - key
+                                - name
+                                type: object
+                            type: object
+                            x-kubernetes-validations:
+                            - message: exactly one of secretKeyRef and configMapKeyRef
+                                is required
+                              rule: has(self.secretKeyRef) != has(self.configMapKeyRef)
+                        required:
+                        - name
+                        type: object
+                        x-kubernetes-validations:
+                        - message: names beginning SPAWNERY_ belong to the operator
+                          rule: '!self.name.startsWith(''SPAWNERY_'')'
+                        - message: value and valueFrom exclude each other
+                          rule: '!(has(self.value) && has(self.valueFrom))'
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - name
+                      x-kubernetes-list-type: map
+                    envFrom:
+                      description: envFrom lists Secrets and ConfigMaps whose keys
+                        become environment variables.
+                      items:
+                        description: EnvFromSource turns all keys of a Secret or a
+                          ConfigMap into environment variables.
+                        properties:
+                          configMapRef:
+                            description: configMapRef names a ConfigMap.
+                            properties:
+                              name:
+                                description: name is the name of an object in the
+                                  same namespace.
+                                maxLength: 253
+                                minLength: 1
+                                type: string
+                              optional:
+                                description: optional lets the pod start if the object
+                                  does not exist. Defaults to false.
+                                type: boolean
+                            required:
+                            - name
+                            type: object
+                          prefix:
+                            description: prefix is put before each key to form the
+                              variable's name.
+                            maxLength: 64
+                            minLength: 1
+                            pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
+                            type: string
+                            x-kubernetes-validations:
+                            - message: names beginning SPAWNERY_ belong to the operator
+                              rule: '!self.startsWith(''SPAWNERY_'')'
+                          secretRef:
+                            description: secretRef names a Secret.
+                            properties:
+                              name:
+                                description: name is the name of an object in the
+                                  same namespace.
+                                maxLength: 253
+                                minLength: 1
+                                type: string
+                              optional:
+                                description: optional lets the pod start if the object
+                                  does not exist. Defaults to false.
+                                type: boolean
+                            required:
+                            - name
+                            type: object
+                        type: object
+                        x-kubernetes-validations:
+                        - message: exactly one of the fields in [secretRef configMapRef]
+                            must be set
+                          rule: (has(self.secretRef)?1:0)+(has(self.configMapRef)?1:0)
+                            == 1
+                      maxItems: 16
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    image:
+                      description: image is the container image. It is pulled with
+                        the same pull secrets as the game image.
+                      maxLength: 512
+                      minLength: 1
+                      type: string
+                    imagePullPolicy:
+                      description: |-
+                        imagePullPolicy is Always, IfNotPresent or Never. If unset, Kubernetes chooses by the image's
+                        tag.
+                      enum:
+                      - Always
+                      - IfNotPresent
+                      - Never
+                      type: string
+                    name:
+                      description: |-
+                        name is the name of the container. The names of the operator's containers, and names that
+                        start with spawnery-, are rejected.
+                      maxLength: 63
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                      x-kubernetes-validations:
+                      - message: the names install, template, prepare, agent, server
+                          and spawnery-* belong to the operator
+                        rule: '!(self in [''install'', ''template'', ''prepare'',
+                          ''agent'', ''server'']) && !self.startsWith(''spawnery-'')'
+                    resources:
+                      description: resources are the compute resources of the container.
+                        The Network's defaults do not apply.
+                      properties:
+                        claims:
+                          items:
+                            properties:
+                              name:
+                                type: string
+                              request:
+                                type: string
+                            required:
+                            - name
+                            type: object
+                          type: array
+                          x-kubernetes-list-map-keys:
+                          - name
+                          x-kubernetes-list-type: map
+                        limits:
+                          additionalProperties:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                            x-kubernetes-int-or-string: true
+                          type: object
+                        requests:
+                          additionalProperties:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                            x-kubernetes-int-or-string: true
+                          type: object
+                      type: object
+                      x-kubernetes-validations:
+                      - message: 'claims are not allowed: the pod has no resource
+                          claims'
+                        rule: '!has(self.claims)'
+                    volumeMounts:
+                      description: |-
+                        volumeMounts lists the volumes to mount. The volume named data holds the server's data
+                        directory, which contains the forwarding secret.
+                      items:
+                        description: VolumeMount mounts a volume in a container. Each
+                          field has the same meaning as in a pod spec.
+                        properties:
+                          mountPath:
+                            description: mountPath is the absolute path of the mount
+                              in the container.
+                            maxLength: 255
+                            minLength: 2
+                            pattern: ^(/[^/:]+)+$
+                            type: string
+                            x-kubernetes-validations:
+                            - message: /spawnery and everything below it belongs to
+                                the operator
+                              rule: self != '/spawnery' && !self.startsWith('/spawnery/')
+                            - message: mountPath must not contain . or .. as a part
+                              rule: '!self.matches(''/[.][.]?(/|$)'')'
+                          name:
+                            description: name is the name of an entry in the group's
+                              volumes, or data for the server's data directory.
+                            maxLength: 63
+                            minLength: 1
+                            type: string
+                          readOnly:
+                            description: readOnly mounts the volume read-only. Defaults
+                              to false.
+                            type: boolean
+                          subPath:
+                            description: |-
+                              subPath is the relative path of the file or directory in the volume to mount. Defaults to the
+                              volume's root.
+                            maxLength: 255
+                            minLength: 1
+                            type: string
+                            x-kubernetes-validations:
+                            - message: subPath must be a relative path without ..
+                                as a part
+                              rule: '!self.matches(''^/|(^|/)[.][.](/|$)'')'
+                          subPathExpr:
+                            description: |-
+                              subPathExpr is like subPath, but $(NAME) is replaced with the value of a variable. Use
+                              $(SPAWNERY_SERVER) to give each server its own directory on a shared claim.
+                            maxLength: 255
+                            minLength: 1
+                            type: string
+                            x-kubernetes-validations:
+                            - message: subPathExpr must be a relative path without
+                                .. as a part
+                              rule: '!self.matches(''^/|(^|/)[.][.](/|$)'')'
+                        required:
+                        - mountPath
+                        - name
+                        type: object
+                        x-kubernetes-validations:
+                        - message: at most one of the fields in [subPath subPathExpr]
+                            may be set
+                          rule: (has(self.subPath)?1:0)+(has(self.subPathExpr)?1:0)
+                            <= 1
+                      maxItems: 16
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - mountPath
+                      x-kubernetes-list-type: map
+                    workingDir:
+                      description: workingDir is the absolute path of the working
+                        directory. Defaults to that of the image.
+                      maxLength: 255
+                      minLength: 1
+                      pattern: ^/
+                      type: string
+                  required:
+                  - image
+                  - name
+                  type: object
+                maxItems: 8
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               slowRetrySeconds:
                 description: |-
                   slowRetrySeconds makes the group try again after six starts in a row have failed. It waits this
@@ -1592,6 +2464,183 @@ spec:
                 x-kubernetes-validations:
                 - message: maxStaleSeconds must be 0 with strategy WhenEmpty
                   rule: self.strategy != 'WhenEmpty' || self.maxStaleSeconds == 0
+              volumeMounts:
+                description: |-
+                  volumeMounts lists the volumes to mount in the game container. A mount must not hide the data
+                  directory or a file that the operator prepares.
+                items:
+                  description: VolumeMount mounts a volume in a container. Each field
+                    has the same meaning as in a pod spec.
+                  properties:
+                    mountPath:
+                      description: mountPath is the absolute path of the mount in
+                        the container.
+                      maxLength: 255
+                      minLength: 2
+                      pattern: ^(/[^/:]+)+$
+                      type: string
+                      x-kubernetes-validations:
+                      - message: /spawnery and everything below it belongs to the
+                          operator
+                        rule: self != '/spawnery' && !self.startsWith('/spawnery/')
+                      - message: mountPath must not contain . or .. as a part
+                        rule: '!self.matches(''/[.][.]?(/|$)'')'
+                    name:
+                      description: name is the name of an entry in the group's volumes,
+                        or data for the server's data directory.
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                    readOnly:
+                      description: readOnly mounts the volume read-only. Defaults
+                        to false.
+                      type: boolean
+                    subPath:
+                      description: |-
+                        subPath is the relative path of the file or directory in the volume to mount. Defaults to the
+                        volume's root.
+                      maxLength: 255
+                      minLength: 1
+                      type: string
+                      x-kubernetes-validations:
+                      - message: subPath must be a relative path without .. as a part
+                        rule: '!self.matches(''^/|(^|/)[.][.](/|$)'')'
+                    subPathExpr:
+                      description: |-
+                        subPathExpr is like subPath, but $(NAME) is replaced with the value of a variable. Use
+                        $(SPAWNERY_SERVER) to give each server its own directory on a shared claim.
+                      maxLength: 255
+                      minLength: 1
+                      type: string
+                      x-kubernetes-validations:
+                      - message: subPathExpr must be a relative path without .. as
+                          a part
+                        rule: '!self.matches(''^/|(^|/)[.][.](/|$)'')'
+                  required:
+                  - mountPath
+                  - name
+                  type: object
+                  x-kubernetes-validations:
+                  - message: at most one of the fields in [subPath subPathExpr] may
+                      be set
+                    rule: (has(self.subPath)?1:0)+(has(self.subPathExpr)?1:0) <= 1
+                maxItems: 16
+                type: array
+                x-kubernetes-list-map-keys:
+                - mountPath
+                x-kubernetes-list-type: map
+              volumes:
+                description: |-
+                  volumes lists additional volumes of each pod, for the volumeMounts of the game, the init
+                  containers and the sidecars.
+                items:
+                  description: |-
+                    Volume is an additional volume of a server's pod. Each field has the same meaning as in a pod
+                    spec.
+                  properties:
+                    configMap:
+                      description: configMap is a ConfigMap, with one read-only file
+                        for each key.
+                      properties:
+                        name:
+                          description: name is the name of an object in the same namespace.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        optional:
+                          description: optional lets the pod start if the object does
+                            not exist. Defaults to false.
+                          type: boolean
+                      required:
+                      - name
+                      type: object
+                    emptyDir:
+                      description: emptyDir is a directory that starts empty and is
+                        deleted with the pod.
+                      properties:
+                        medium:
+                          description: medium is Memory for a volume in memory. If
+                            unset, the node's disk is used.
+                          enum:
+                          - Memory
+                          type: string
+                        sizeLimit:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          description: |-
+                            sizeLimit is the maximum size of the volume. The kubelet evicts a pod that exceeds it on disk,
+                            which disconnects its players. If unset, there is no limit.
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          x-kubernetes-int-or-string: true
+                      type: object
+                    name:
+                      description: |-
+                        name is the name of the volume. The names of the operator's volumes, and names that start
+                        with spawnery-, are rejected.
+                      maxLength: 63
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                      x-kubernetes-validations:
+                      - message: the names data, tmp, spawnery-*, mount-N, layer-N
+                          and overlay-N belong to the operator
+                        rule: '!self.matches(''^(data|tmp|spawnery-.*|(mount|layer|overlay)-[0-9]+)$'')'
+                    persistentVolumeClaim:
+                      description: |-
+                        persistentVolumeClaim is an existing claim, which all servers of the group share. The operator
+                        never creates, changes or deletes it. It must not hold a world of the group.
+                      properties:
+                        claimName:
+                          description: |-
+                            claimName is the name of a claim in the same namespace. It must be mountable on every node
+                            that runs the group.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        readOnly:
+                          description: readOnly makes all mounts of the volume read-only.
+                            Defaults to false.
+                          type: boolean
+                      required:
+                      - claimName
+                      type: object
+                    secret:
+                      description: secret is a Secret, with one read-only file for
+                        each key.
+                      properties:
+                        optional:
+                          description: optional lets the pod start if the Secret does
+                            not exist. Defaults to false.
+                          type: boolean
+                        secretName:
+                          description: secretName is the name of a Secret in the same
+                            namespace.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                      required:
+                      - secretName
+                      type: object
+                  required:
+                  - name
+                  type: object
+                  x-kubernetes-validations:
+                  - message: exactly one of the fields in [emptyDir persistentVolumeClaim
+                      secret configMap] must be set
+                    rule: (has(self.emptyDir)?1:0)+(has(self.persistentVolumeClaim)?1:0)+(has(self.secret)?1:0)+(has(self.configMap)?1:0)
+                      == 1
+                maxItems: 16
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
+                x-kubernetes-validations:
+                - message: a claim can be in only one volume; mount that volume several
+                    times
+                  rule: self.all(one, !has(one.persistentVolumeClaim) || self.exists_one(other,
+                    has(other.persistentVolumeClaim) && other.persistentVolumeClaim.claimName
+                    == one.persistentVolumeClaim.claimName))
             required:
             - image
             - maxPlayers
@@ -1627,6 +2676,35 @@ spec:
                 with flavor Fabric: use forwardingSecretRef of the Network'
               rule: self.server.flavor != 'Fabric' || self.server.forwarding != 'Velocity'
                 || !has(self.env) || !self.env.exists(variable, variable.name.startsWith('FABRIC_PROXY_SECRET'))
+            - message: volumeMounts must name data or an entry of volumes
+              rule: '!has(self.volumeMounts) || self.volumeMounts.all(mount, mount.name
+                == ''data'' || has(self.volumes) && self.volumes.exists(volume, volume.name
+                == mount.name))'
+            - message: volumeMounts of initContainers must name data or an entry of
+                volumes
+              rule: '!has(self.initContainers) || self.initContainers.all(one, !has(one.volumeMounts)
+                || one.volumeMounts.all(mount, mount.name == ''data'' || has(self.volumes)
+                && self.volumes.exists(volume, volume.name == mount.name)))'
+            - message: volumeMounts of sidecars must name data or an entry of volumes
+              rule: '!has(self.sidecars) || self.sidecars.all(one, !has(one.volumeMounts)
+                || one.volumeMounts.all(mount, mount.name == ''data'' || has(self.volumes)
+                && self.volumes.exists(volume, volume.name == mount.name)))'
+            - message: initContainers and sidecars must not share a name
+              rule: '!has(self.initContainers) || !has(self.sidecars) || !self.sidecars.exists(one,
+                self.initContainers.exists(other, other.name == one.name))'
+            - message: volumes and server.template must not use the same claim
+              rule: '!has(self.volumes) || !has(self.server.template) || !self.volumes.exists(volume,
+                has(volume.persistentVolumeClaim) && self.server.template.exists(layer,
+                has(layer.persistentVolumeClaim) && layer.persistentVolumeClaim.name
+                == volume.persistentVolumeClaim.claimName))'
+            - message: service.ports must name entries of ports
+              rule: '!has(self.service) || self.service.ports.all(one, has(self.ports)
+                && self.ports.exists(other, other.name == one.name))'
+            - message: 'with service.type NodePort or LoadBalancer, each of its ports
+                needs from: Anywhere in ports, or the NetworkPolicy blocks its clients'
+              rule: '!has(self.service) || self.service.type == ''ClusterIP'' || !has(self.ports)
+                || !self.ports.exists(one, one.from != ''Anywhere'' && self.service.ports.exists(other,
+                other.name == one.name))'
           status:
             description: status is the observed state of the ServerGroup.
             minProperties: 1
@@ -1782,6 +2860,12 @@ spec:
             || !self.spec.server.template.exists(layer, has(layer.persistentVolumeClaim)
             && layer.persistentVolumeClaim.name.endsWith('-data') && layer.persistentVolumeClaim.name.startsWith(self.metadata.name
             + '-') && layer.persistentVolumeClaim.name.substring(self.metadata.name.size()
+            + 1).matches('^[0-9]+-data$'))
+        - message: spec.volumes must not use a claim of the group's own worlds; mount
+            the volume named data
+          rule: self.spec.type != 'Persistent' || !has(self.spec.volumes) || !self.spec.volumes.exists(volume,
+            has(volume.persistentVolumeClaim) && volume.persistentVolumeClaim.claimName.startsWith(self.metadata.name
+            + '-') && volume.persistentVolumeClaim.claimName.substring(self.metadata.name.size()
             + 1).matches('^[0-9]+-data$'))
     served: true
     storage: true

@@ -144,7 +144,7 @@ spec:
               conditions:
                 description: |-
                   conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-                  ForwardingSecretCurrent, CountsAgree and DrainProgressing.
+                  ForwardingSecretCurrent, CountsAgree, DrainProgressing and SidecarsRunning.
                 items:
                   properties:
                     lastTransitionTime:

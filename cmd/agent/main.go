@@ -107,7 +107,7 @@ func prepareData(ctx context.Context, opts options) error {
 	if err == nil {
 		err = prepare.Run(ctx, prepare.Config{
 			Spec: spec, RunDir: opts.runDir, ForwardingDir: opts.forwardingDir,
-			OverlayDir: opts.overlayDir, LookupEnv: os.LookupEnv,
+			OverlayDir: opts.overlayDir, LookupEnv: os.LookupEnv, Environment: os.Environ(),
 		})
 	}
 	return recordFailure(opts, err)

@@ -74,6 +74,9 @@ func (r *Reconciler) observe(ctx context.Context, server *v1alpha1.Server) (obse
 	if err := r.observePod(ctx, server, &observed); err != nil {
 		return observed, err
 	}
+	if err := r.observeSidecars(ctx, &observed); err != nil {
+		return observed, err
+	}
 	observed.awaitsNode = server.Annotations[podspec.AnnotationStandby] != "" && (observed.pod == nil || observed.pod.Spec.NodeName == "")
 	if err := r.observeClaim(ctx, server, &observed); err != nil {
 		return observed, err

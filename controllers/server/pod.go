@@ -55,7 +55,7 @@ func podState(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
 	}
 	game := podstatus.Container(pod.Status.ContainerStatuses, podspec.ContainerServer)
 	switch {
-	case podstatus.IsTrue(pod, corev1.PodReady):
+	case podstatus.Ready(pod):
 		return phase.PodReady, ""
 	case game != nil && game.State.Running != nil:
 		return phase.PodRunning, ""
@@ -65,9 +65,10 @@ func podState(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
 
 // initFailure reports whether an init container failed. The returned string is the container's
 // termination message, which names the template layer, or the file and key, that caused the
-// failure.
+// failure. For a user's container, it names the container instead.
 func initFailure(pod *corev1.Pod) (phase.Pod, string, bool) {
-	for _, name := range podspec.PreparingContainers() {
+	users := podspec.UserInitContainers(pod)
+	for _, name := range append(podspec.PreparingContainers(), users...) {
 		status := podstatus.Container(pod.Status.InitContainerStatuses, name)
 		if status == nil {
 			continue
@@ -75,6 +76,9 @@ func initFailure(pod *corev1.Pod) (phase.Pod, string, bool) {
 		ended := finalTermination(pod, status)
 		if ended == nil || ended.ExitCode == 0 {
 			continue
+		}
+		if slices.Contains(users, name) {
+			return phase.PodPrepareFailed, "init container " + describeUserExit(pod, name, ended), true
 		}
 		return phase.PodPrepareFailed, cmp.Or(strings.TrimSpace(ended.Message), describeExit(name, ended)), true
 	}

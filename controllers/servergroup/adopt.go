@@ -5,6 +5,7 @@ package servergroup
 import (
 	"context"
 
+	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -19,12 +20,13 @@ import (
 // references change.
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=delete
 
-// adopt takes back the group's Servers, budget and policy if they have lost their owner references.
+// adopt takes back the group's Servers, budget, policy and Service if they have lost their owner references.
 func (r *Reconciler) adopt(ctx context.Context, group *v1alpha1.ServerGroup) result.Outcome {
 	adopter := kube.Adopter{Client: r.Client, Live: r.Live, FieldOwner: fieldOwner, Kind: podspec.KindServerGroup, Owner: group}
 	children, err := adopter.FindFormerChildren(ctx, map[client.Object]string{
 		&policyv1.PodDisruptionBudget{}: podspec.BudgetName(podspec.RoleServer, group.Name),
 		&networkingv1.NetworkPolicy{}:   podspec.PolicyName(group.Name),
+		&corev1.Service{}:               podspec.ServerServiceName(group.Name),
 	})
 	if err != nil {
 		return result.Retry(err)

@@ -105,7 +105,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 	// The NetworkPolicy is written before any Server is created. Its outcome is merged after the
 	// outcome of act, so that a problem with the Servers takes precedence in the status.
 	policyOutcome := r.reconcilePolicy(ctx, group, observed)
-	outcome := result.Join(r.act(ctx, group, observed, decided), policyOutcome, r.protect(ctx, group, observed))
+	outcome := result.Join(r.act(ctx, group, observed, decided), policyOutcome, r.protect(ctx, group, observed), r.reconcileService(ctx, group, observed))
 	due, err := r.report(ctx, group, observed, decided, outcome)
 	if err != nil {
 		return ctrl.Result{}, err

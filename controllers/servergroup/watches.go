@@ -41,6 +41,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Owns(&v1alpha1.Server{}).
 		Owns(&policyv1.PodDisruptionBudget{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Owns(&networkingv1.NetworkPolicy{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Owns(&corev1.Service{}).
+		Watches(&corev1.Service{}, kube.EnqueueFormerGroup()).
 		Watches(&v1alpha1.Server{}, kube.EnqueueFormerGroup()).
 		Watches(&policyv1.PodDisruptionBudget{}, kube.EnqueueFormerGroup()).
 		Watches(&networkingv1.NetworkPolicy{}, kube.EnqueueFormerGroup()).

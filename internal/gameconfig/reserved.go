@@ -26,6 +26,29 @@ func ReservedProperties() []ReservedKey {
 	}
 }
 
+// ReservedVariables returns the names that spec.env and spec.envFrom must not set, because some images
+// let these variables override the prepared files. The CRD enforces the list for spec.env. The tests
+// compare it with the CRD, with the image itzg/minecraft-server and with the manual.
+func ReservedVariables() []ReservedKey {
+	return []ReservedKey{
+		{"SPAWNERY_*", "these names are reserved for the operator"},
+		{"EULA", "use spec.server.acceptEula"},
+		{"SERVER_PORT", "use spec.server.port"},
+		{"SERVER_IP", "the game listens on the pod's address"},
+		{"ONLINE_MODE", "use onlineMode of the Network; proxies authenticate players"},
+		{"MAX_PLAYERS", "use spec.maxPlayers"},
+		{"ENABLE_STATUS", "the agent needs it to count players"},
+		{"PREVENT_PROXY_CONNECTIONS", "players come through proxies"},
+		{"ACCEPTS_TRANSFERS", "players come through proxies"},
+		{"NETWORK_COMPRESSION_THRESHOLD", "proxies and servers must use the same value"},
+		{"MANAGEMENT_SERVER_*", "the agent uses it; spec.server.managementServer turns it off"},
+		{"STOP_DURATION", "use spec.terminationGracePeriodSeconds"},
+		{"ENABLE_AUTOPAUSE", "a paused game does not respond; use scaling.minReplicas"},
+		{"ENABLE_AUTOSTOP", "servers are stopped by the operator; use scaling"},
+		{"PAPER_VELOCITY_SECRET", "use forwardingSecretRef of the Network"},
+	}
+}
+
 // reservedPaperKeys returns the reserved keys of each of Paper's files.
 func reservedPaperKeys() map[string][]ReservedKey {
 	return map[string][]ReservedKey{

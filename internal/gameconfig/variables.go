@@ -64,7 +64,7 @@ func Variables(spec serverspec.Spec, container Container) []Variable {
 	if spec.AcceptEULA {
 		variables = append(variables, Variable{"EULA", "TRUE"})
 	}
-	return slices.Concat(variables, heapVariables(container), rconVariables(spec, container))
+	return slices.Concat(variables, heapVariables(container), rconVariables(spec, container), envFromGuards(spec))
 }
 
 // rconVariables repeats the user's RCON properties as variables. itzg/minecraft-server 2026.8.1

@@ -68,7 +68,8 @@ func workloadPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "services", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
-			Reason: "Each ProxyGroup has a Service that players connect to. Garbage collection deletes it with the group. " + adoption,
+			Reason: "Each ProxyGroup has a Service that players connect to. Garbage collection deletes it with the group. " +
+				"A ServerGroup has a Service while spec.service is set, and the manager deletes it when that field is removed. " + adoption,
 		},
 		{
 			Scope: Cluster, Group: "policy", Resource: "poddisruptionbudgets", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},

@@ -18,14 +18,24 @@ import (
 func ForKind(kind schema.GroupVersionKind) interface{} {
 	switch kind {
 	// Group=spawnery.cloud, Version=v1alpha1
+	case v1alpha1.SchemeGroupVersion.WithKind("ClaimVolume"):
+		return &apiv1alpha1.ClaimVolumeApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ConfigOverlay"):
 		return &apiv1alpha1.ConfigOverlayApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ConfigOverlayItem"):
 		return &apiv1alpha1.ConfigOverlayItemApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Container"):
+		return &apiv1alpha1.ContainerApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ContainerEnvVar"):
+		return &apiv1alpha1.ContainerEnvVarApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("EgressPort"):
 		return &apiv1alpha1.EgressPortApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("EgressRule"):
 		return &apiv1alpha1.EgressRuleApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("EmptyDirVolume"):
+		return &apiv1alpha1.EmptyDirVolumeApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("EnvFromSource"):
+		return &apiv1alpha1.EnvFromSourceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("EnvVar"):
 		return &apiv1alpha1.EnvVarApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("EnvVarSource"):
@@ -68,8 +78,12 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.NetworkSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("NetworkStatus"):
 		return &apiv1alpha1.NetworkStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("OptionalReference"):
+		return &apiv1alpha1.OptionalReferenceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PermissionGroup"):
 		return &apiv1alpha1.PermissionGroupApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("PodMetadata"):
+		return &apiv1alpha1.PodMetadataApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ProxyConfig"):
 		return &apiv1alpha1.ProxyConfigApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ProxyDrain"):
@@ -96,6 +110,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ScalingApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Scheduling"):
 		return &apiv1alpha1.SchedulingApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("SecretVolume"):
+		return &apiv1alpha1.SecretVolumeApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Server"):
 		return &apiv1alpha1.ServerApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ServerDrain"):
@@ -108,6 +124,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ServerGroupStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ServerPort"):
 		return &apiv1alpha1.ServerPortApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ServerService"):
+		return &apiv1alpha1.ServerServiceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ServerSpec"):
 		return &apiv1alpha1.ServerSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ServerStatus"):
@@ -116,12 +134,18 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ServerUpdateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ServerUser"):
 		return &apiv1alpha1.ServerUserApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ServicePort"):
+		return &apiv1alpha1.ServicePortApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("SessionServerLimits"):
 		return &apiv1alpha1.SessionServerLimitsApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Storage"):
 		return &apiv1alpha1.StorageApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("TemplateLayer"):
 		return &apiv1alpha1.TemplateLayerApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Volume"):
+		return &apiv1alpha1.VolumeApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("VolumeMount"):
+		return &apiv1alpha1.VolumeMountApplyConfiguration{}
 
 	}
 	return nil

@@ -168,6 +168,13 @@ spec:
           immutable.
         displayName: Network
         path: networkRef
+      - description: |-
+          podMetadata holds labels and annotations for the pods. A change replaces the proxies one at a
+          time.
+        displayName: Pod metadata
+        path: podMetadata
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: replicas is the desired number of proxies. Defaults to 1.
         displayName: Proxies
         path: replicas
@@ -294,6 +301,9 @@ spec:
       - kind: Server
         name: ""
         version: v1alpha1
+      - kind: Service
+        name: ""
+        version: v1
       specDescriptors:
       - description: |-
           agentResources are the compute resources of the agent and of the operator's init containers.
@@ -303,6 +313,20 @@ spec:
         path: agentResources
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:resourceRequirements
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          args replaces the arguments of the game image. $(NAME) is replaced with the value of a
+          variable.
+        displayName: Arguments
+        path: args
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          command replaces the entrypoint of the game image. $(NAME) is replaced with the value of a
+          variable.
+        displayName: Command
+        path: command
+        x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           configOverlay applies files from ConfigMaps to the data directory before the game starts.
@@ -342,6 +366,14 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
+          envFrom lists Secrets and ConfigMaps whose keys become variables of the game container. Later
+          entries take precedence, and env takes precedence over all of them. A server fails to start
+          if one of them sets a variable that the operator manages.
+        displayName: Environment sources
+        path: envFrom
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
           failedRetentionSeconds is the number of seconds for which a failed server is kept for
           diagnosis. In a Persistent group, the server is not replaced during this time. Defaults to
           3600.
@@ -355,6 +387,13 @@ spec:
         path: image
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
+      - description: |-
+          initContainers run one after another, after server.template is copied and before the
+          operator writes the game's configuration. If one fails, the server fails to start.
+        displayName: Init containers
+        path: initContainers
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           joinPermission restricts which players may join this group, whether a proxy picks the server
           or the player is sent there by name. The proxies check it against the Network's permissions
@@ -388,10 +427,16 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:number
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: podMetadata holds labels and annotations for the pods. A change
+          replaces the servers.
+        displayName: Pod metadata
+        path: podMetadata
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           ports lists additional ports of the game container, for example for voice chat, votes, web
-          maps or metrics. The group's NetworkPolicy allows traffic to them. The operator creates no
-          Service for them.
+          maps or metrics. The group's NetworkPolicy allows traffic to them. A sidecar can listen on
+          them too.
         displayName: Ports
         path: ports
         x-descriptors:
@@ -426,6 +471,21 @@ spec:
       - description: server configures the Minecraft server in the game container.
         displayName: Game server
         path: server
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          service makes the operator create the Service <group>-server for some of the ports. A change
+          restarts no pods. If unset, the group has no Service.
+        displayName: Service
+        path: service
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          sidecars run beside the game. They start before it, are restarted when they exit, and are
+          stopped after it. A sidecar that crashes while the game runs does not affect the server's
+          phase. The Server's condition SidecarsRunning reports it.
+        displayName: Sidecars
+        path: sidecars
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
@@ -474,6 +534,20 @@ spec:
           their players may stay without a time limit.
         displayName: Update (Ephemeral)
         path: update
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          volumeMounts lists the volumes to mount in the game container. A mount must not hide the data
+          directory or a file that the operator prepares.
+        displayName: Volume mounts
+        path: volumeMounts
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          volumes lists additional volumes of each pod, for the volumeMounts of the game, the init
+          containers and the sidecars.
+        displayName: Volumes
+        path: volumes
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       statusDescriptors:
@@ -614,7 +688,7 @@ spec:
         path: address
       - description: |-
           conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-          ForwardingSecretCurrent, CountsAgree and DrainProgressing.
+          ForwardingSecretCurrent, CountsAgree, DrainProgressing and SidecarsRunning.
         displayName: Conditions
         path: conditions
         x-descriptors:

@@ -37,10 +37,15 @@ type Config struct {
 	// LookupEnv looks up an environment variable, like os.LookupEnv. It is called only for the names
 	// in Spec.OverlayEnv.
 	LookupEnv func(name string) (string, bool)
+	// Environment holds the container's variables, like os.Environ. Only their names are used.
+	Environment []string
 }
 
 // Run writes the server's configuration files. It is idempotent.
 func Run(ctx context.Context, cfg Config) error {
+	if err := gameconfig.CheckEnvFrom(cfg.Spec, cfg.Environment); err != nil {
+		return err
+	}
 	secrets, err := collectSecrets(cfg)
 	if err != nil {
 		return err

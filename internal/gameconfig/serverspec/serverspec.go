@@ -161,7 +161,21 @@ type Spec struct {
 	StopToken string `json:"stopToken"`
 	// Layers are copied into the data directory in this order, before any other file is written.
 	Layers []Layer `json:"layers,omitempty"`
+	// EnvFrom describes the game's envFrom, which the prepare container checks.
+	EnvFrom EnvFromCheck `json:"envFrom,omitzero"`
 }
+
+// EnvFromCheck describes the Secrets and ConfigMaps whose keys become variables of the game.
+type EnvFromCheck struct {
+	// Sources describes each source in messages, such as "Secret tokens".
+	Sources []string `json:"sources,omitempty"`
+	// Shadowed names variables that are not reserved, but that would have no effect in a source.
+	Shadowed []string `json:"shadowed,omitempty"`
+}
+
+// EnvFromPrefix returns the prefix with which the prepare container sees the variables of the source
+// with the given index.
+func EnvFromPrefix(index int) string { return fmt.Sprintf("SPAWNERY_FROM_%d_", index) }
 
 // Layer is a tree of files that is copied into the data directory.
 type Layer struct {

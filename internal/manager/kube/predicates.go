@@ -41,7 +41,7 @@ type podProgress struct {
 func progressOf(pod *corev1.Pod) podProgress {
 	return podProgress{
 		node: pod.Spec.NodeName, phase: pod.Status.Phase, terminating: pod.DeletionTimestamp != nil,
-		sandboxed: podstatus.IsTrue(pod, corev1.PodReadyToStartContainers), ready: podstatus.IsTrue(pod, corev1.PodReady),
+		sandboxed: podstatus.IsTrue(pod, corev1.PodReadyToStartContainers), ready: podstatus.Ready(pod),
 	}
 }
 

@@ -46,6 +46,7 @@ func Digest(in Inputs) string {
 
 		ManagementServer: omitDefault(in.managementServer, v1alpha1.ManagementServerEnabled),
 		AgentResources:   normalizeQuantities(in.agentOverrides),
+		extension:        in.extension,
 	}
 	return document.sum()
 }
@@ -63,6 +64,8 @@ func ProxyDigest(in ProxyInputs) string {
 // digestDocument is encoded as JSON and hashed. Its JSON tags must never change and must omit
 // default values. Otherwise an upgrade would change the digests and replace all pods.
 type digestDocument struct {
+	podMetadata
+
 	Epoch            int                                       `json:"epoch"`
 	Image            string                                    `json:"image,omitempty"`
 	ImagePullSecrets []corev1.LocalObjectReference             `json:"imagePullSecrets,omitempty"`
@@ -88,6 +91,8 @@ type proxyConfigMaps struct {
 
 // serverDigest holds the server-only fields. MaxPlayers is never omitted, because it is required.
 type serverDigest struct {
+	extension
+
 	MaxPlayers int32                    `json:"maxPlayers"`
 	Flavor     v1alpha1.Flavor          `json:"flavor,omitempty"`
 	DataDir    string                   `json:"dataDir,omitempty"`
@@ -113,6 +118,7 @@ type serverDigest struct {
 
 func newSharedDigest(in shared) digestDocument {
 	return digestDocument{
+		podMetadata:      in.metadata,
 		Epoch:            Epoch,
 		ImagePullSecrets: in.imagePullSecrets,
 		Quantities:       normalizeQuantities(in.resources),

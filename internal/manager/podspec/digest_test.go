@@ -111,6 +111,19 @@ func serverFieldChanges() map[string]fieldChange {
 		"env": podChange(func(s *v1alpha1.ServerGroupSpec) {
 			s.Env = append(s.Env, v1alpha1.EnvVar{Name: "CHANGED"})
 		}),
+		"service": runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Service.Ports = []v1alpha1.ServicePort{{Name: "changed"}} }),
+		"command": podChange(func(s *v1alpha1.ServerGroupSpec) { s.Command = []string{"changed"} }),
+		"args":    podChange(func(s *v1alpha1.ServerGroupSpec) { s.Args = []string{"changed"} }),
+		"envFrom": podChange(func(s *v1alpha1.ServerGroupSpec) { s.EnvFrom = []v1alpha1.EnvFromSource{{Prefix: "CHANGED"}} }),
+		"volumes": podChange(func(s *v1alpha1.ServerGroupSpec) { s.Volumes = []v1alpha1.Volume{{Name: "changed"}} }),
+		"volumeMounts": podChange(func(s *v1alpha1.ServerGroupSpec) {
+			s.VolumeMounts = []v1alpha1.VolumeMount{{Name: "data", MountPath: "/changed"}}
+		}),
+		"initContainers": podChange(func(s *v1alpha1.ServerGroupSpec) { s.InitContainers = []v1alpha1.Container{{Name: "changed"}} }),
+		"sidecars":       podChange(func(s *v1alpha1.ServerGroupSpec) { s.Sidecars = []v1alpha1.Container{{Name: "changed"}} }),
+		"podMetadata": podChange(func(s *v1alpha1.ServerGroupSpec) {
+			s.PodMetadata = &v1alpha1.PodMetadata{Annotations: map[string]string{"changed": ""}}
+		}),
 		"mounts": podChange(func(s *v1alpha1.ServerGroupSpec) {
 			s.Mounts = append(s.Mounts, v1alpha1.Mount{MountPath: "/changed", Secret: v1alpha1.LocalReference{Name: "x"}})
 		}),
@@ -261,6 +274,9 @@ func proxyFieldChanges() map[string]struct {
 		"update": {false, func(s *v1alpha1.ProxyGroupSpec) { s.Update.Transfer = v1alpha1.TransferEnabled }},
 		"resources": {true, func(s *v1alpha1.ProxyGroupSpec) {
 			s.Resources = &corev1.ResourceRequirements{Requests: corev1.ResourceList{"cpu": resource.MustParse("13m")}}
+		}},
+		"podMetadata": {true, func(s *v1alpha1.ProxyGroupSpec) {
+			s.PodMetadata = &v1alpha1.PodMetadata{Labels: map[string]v1alpha1.LabelValue{"changed": ""}}
 		}},
 		"scheduling": {true, func(s *v1alpha1.ProxyGroupSpec) {
 			s.Scheduling = &v1alpha1.Scheduling{PriorityClassName: "changed"}

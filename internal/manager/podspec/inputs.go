@@ -57,6 +57,7 @@ type Inputs struct {
 	// NetworkPolicy.
 	ports        []v1alpha1.ServerPort
 	graceSeconds int32
+	extension    extension
 	// restartedAt is not rendered into the pod. It only changes the digest.
 	restartedAt string
 }
@@ -86,13 +87,14 @@ type shared struct {
 	forwardingSecret string
 	// onlineMode is the mode in effect, which can differ from the Network's spec.
 	onlineMode bool
+	metadata   podMetadata
 }
 
 // ResolveServer returns the inputs for the servers of a group. network must be the group's Network.
 func ResolveServer(network *v1alpha1.Network, group *v1alpha1.ServerGroup) Inputs {
 	defaults, spec, server := defaultsOf(network), group.Spec, group.Spec.Server
 	return Inputs{
-		shared:       resolveShared(network, spec.Resources, spec.Scheduling),
+		shared:       resolveShared(network, spec.Resources, spec.Scheduling, spec.PodMetadata),
 		image:        spec.Image,
 		maxPlayers:   spec.MaxPlayers,
 		flavor:       cmp.Or(server.Flavor, v1alpha1.FlavorPaper),
@@ -109,6 +111,7 @@ func ResolveServer(network *v1alpha1.Network, group *v1alpha1.ServerGroup) Input
 		overlayEnv:   slices.Sorted(slices.Values(server.OverlayEnv)),
 		ports:        resolvePorts(spec.Ports),
 		graceSeconds: cmp.Or(spec.TerminationGracePeriodSeconds, defaultGraceSeconds),
+		extension:    resolveExtension(spec),
 		restartedAt:  group.Annotations[v1alpha1.AnnotationRestartedAt],
 
 		managementServer: cmp.Or(server.ManagementServer, v1alpha1.ManagementServerEnabled),
@@ -120,7 +123,7 @@ func ResolveServer(network *v1alpha1.Network, group *v1alpha1.ServerGroup) Input
 // ResolveProxy returns the inputs for the proxies of a group. network must be the group's Network.
 func ResolveProxy(network *v1alpha1.Network, group *v1alpha1.ProxyGroup) ProxyInputs {
 	return ProxyInputs{
-		shared: resolveShared(network, group.Spec.Resources, group.Spec.Scheduling),
+		shared: resolveShared(network, group.Spec.Resources, group.Spec.Scheduling, group.Spec.PodMetadata),
 		image:  group.Spec.Image,
 		// Validation allows hostPort only with the type HostPort.
 		hostPort: group.Spec.Expose.HostPort.Port,
@@ -137,7 +140,7 @@ func ResolveProxy(network *v1alpha1.Network, group *v1alpha1.ProxyGroup) ProxyIn
 // default name counts as unset, so that both have the same digest. The online mode comes from the
 // Network's status, or from its spec until the Network is accepted.
 func resolveShared(
-	network *v1alpha1.Network, resources *corev1.ResourceRequirements, scheduling *v1alpha1.Scheduling,
+	network *v1alpha1.Network, resources *corev1.ResourceRequirements, scheduling *v1alpha1.Scheduling, metadata *v1alpha1.PodMetadata,
 ) shared {
 	defaults := defaultsOf(network)
 	secret := network.Spec.ForwardingSecretRef.Name
@@ -146,6 +149,7 @@ func resolveShared(
 	}
 	result := shared{
 		forwardingSecret: secret,
+		metadata:         resolveMetadata(metadata),
 		onlineMode:       *firstSet(network.Status.OnlineMode, network.Spec.OnlineMode, new(true)),
 	}
 	for _, reference := range defaults.ImagePullSecrets {
@@ -248,11 +252,13 @@ func valueSource(source *v1alpha1.EnvVarSource) *corev1.EnvVarSource {
 		return &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{
 			LocalObjectReference: corev1.LocalObjectReference{Name: source.SecretKeyRef.Name},
 			Key:                  source.SecretKeyRef.Key,
+			Optional:             omitFalse(source.SecretKeyRef.Optional),
 		}}
 	case source.ConfigMapKeyRef.Name != "":
 		return &corev1.EnvVarSource{ConfigMapKeyRef: &corev1.ConfigMapKeySelector{
 			LocalObjectReference: corev1.LocalObjectReference{Name: source.ConfigMapKeyRef.Name},
 			Key:                  source.ConfigMapKeyRef.Key,
+			Optional:             omitFalse(source.ConfigMapKeyRef.Optional),
 		}}
 	}
 	return nil

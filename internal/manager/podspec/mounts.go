@@ -59,15 +59,21 @@ func ValidateMounts(group *v1alpha1.ServerGroup) error {
 		errs = append(errs, fmt.Errorf("server.dataDir %s: %s is a separate volume", dataDir, tempDir))
 	}
 	seen := map[string]bool{}
-	for _, mount := range group.Spec.Mounts {
-		target := path.Clean(mount.MountPath)
+	check := func(field, mountPath string) {
+		target := path.Clean(mountPath)
 		if err := validateMount(target, dataDir, preparedFiles(group.Spec)); err != nil {
-			errs = append(errs, err)
+			errs = append(errs, fmt.Errorf("%s %s: %w", field, target, err))
 		}
 		if seen[target] {
-			errs = append(errs, fmt.Errorf("mount %s: another mount already uses this path", target))
+			errs = append(errs, fmt.Errorf("%s %s: another mount already uses this path", field, target))
 		}
 		seen[target] = true
+	}
+	for _, mount := range group.Spec.Mounts {
+		check("mount", mount.MountPath)
+	}
+	for _, mount := range group.Spec.VolumeMounts {
+		check("volumeMounts", mount.MountPath)
 	}
 	return errors.Join(errs...)
 }
@@ -75,19 +81,19 @@ func ValidateMounts(group *v1alpha1.ServerGroup) error {
 // validateMount returns the first rule that a cleaned mount path violates.
 func validateMount(target, dataDir string, prepared []string) error {
 	if !path.IsAbs(target) {
-		return fmt.Errorf("mount %s: the path must be absolute", target)
+		return errors.New("the path must be absolute")
 	}
 	if reserved := findOverlap(target, reservedDirs()); reserved != "" {
-		return fmt.Errorf("mount %s: %s belongs to the operator", target, reserved)
+		return fmt.Errorf("%s belongs to the operator", reserved)
 	}
 	for _, volume := range []string{dataDir, tempDir} {
 		if covers(target, volume) {
-			return fmt.Errorf("mount %s: it would hide %s, which the game writes to", target, volume)
+			return fmt.Errorf("it would hide %s, which the game writes to", volume)
 		}
 	}
 	for _, file := range prepared {
 		if hidden := findOverlap(target, []string{path.Join(dataDir, file)}); hidden != "" {
-			return fmt.Errorf("mount %s: it would hide %s, which the operator prepares", target, hidden)
+			return fmt.Errorf("it would hide %s, which the operator prepares", hidden)
 		}
 	}
 	return nil

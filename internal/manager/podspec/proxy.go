@@ -76,6 +76,7 @@ func BuildProxyPod(in ProxyInputs, runtime ProxyRuntime) *corev1.Pod {
 	meta.Labels = groupLabels(RoleProxy, network, group.Name)
 	meta.Annotations = OccupancyAnnotations(Vacant)
 	meta.Annotations[AnnotationPodHash] = ProxyDigest(in)
+	in.metadata.addTo(&meta)
 
 	pod := &corev1.Pod{ObjectMeta: meta, Spec: corev1.PodSpec{
 		ServiceAccountName:            ProxyServiceAccount,

@@ -68,6 +68,7 @@ type serverPod struct {
 // rejects.
 func BuildServerPod(in Inputs, runtime Runtime) (*corev1.Pod, error) {
 	pod := serverPod{Inputs: in, Runtime: runtime, spec: agentSpec(in, runtime)}
+	pod.spec.EnvFrom = in.envFromCheck(pod.spec)
 	document, err := pod.spec.Encode()
 	if err != nil {
 		return nil, err
@@ -111,14 +112,17 @@ func describeData(server *v1alpha1.Server) string {
 	return "the claim " + DataClaimName(server.Name)
 }
 
-// render builds the pod. It does not override the command, arguments or working directory of the
-// game image.
+// render builds the pod. It overrides the command and arguments of the game image only if the group
+// sets them.
 func (p serverPod) render() *corev1.Pod {
 	server := p.Server
 	meta := ownedMeta(KindServer, server, server.Name)
 	meta.Labels = groupLabels(RoleServer, server.Spec.NetworkRef.Name, server.Spec.GroupRef.Name)
 	meta.Labels[LabelServer] = server.Name
 	meta.Annotations = OccupancyAnnotations(Vacant)
+	listContainers(meta.Annotations, annotationInitContainers, p.extension.InitContainers)
+	listContainers(meta.Annotations, annotationSidecars, p.extension.Sidecars)
+	p.metadata.addTo(&meta)
 
 	security := podSecurityContext()
 	applyUser(security, p.user)
@@ -131,9 +135,9 @@ func (p serverPod) render() *corev1.Pod {
 		TerminationGracePeriodSeconds: new(int64(p.graceSeconds)),
 		SecurityContext:               security,
 		ImagePullSecrets:              p.imagePullSecrets,
-		InitContainers:                append(p.templateContainers(), p.prepareContainer(), p.agentContainer()),
-		Containers:                    []corev1.Container{p.gameContainer(mounts)},
-		Volumes:                       slices.Concat(p.volumes(), p.layerVolumes(), overlayVolumes(p.overlay), volumes),
+		InitContainers:                p.initContainers(),
+		Containers:                    []corev1.Container{p.gameContainer(append(mounts, p.extension.VolumeMounts...))},
+		Volumes:                       slices.Concat(p.volumes(), p.layerVolumes(), overlayVolumes(p.overlay), volumes, p.extension.Volumes),
 	}}
 	applyScheduling(&pod.Spec, p.scheduling)
 	return pod
@@ -176,6 +180,7 @@ func (p serverPod) prepareContainer() corev1.Container {
 		Command:                  []string{agentProgram},
 		Args:                     []string{"prepare"},
 		Env:                      append([]corev1.EnvVar{{Name: serverspec.Variable, Value: p.document}}, p.overlayEnvironment()...),
+		EnvFrom:                  p.envFromToCheck(),
 		Resources:                p.agentResources(),
 		SecurityContext:          operatorSecurityContext(),
 		TerminationMessagePath:   serverspec.TerminationLog,
@@ -220,7 +225,10 @@ func (p serverPod) gameContainer(mounts []corev1.VolumeMount) corev1.Container {
 	return corev1.Container{
 		Name:                     ContainerServer,
 		Image:                    p.image,
+		Command:                  p.extension.Command,
+		Args:                     p.extension.Args,
 		Env:                      p.environment(),
+		EnvFrom:                  p.extension.EnvFrom,
 		Ports:                    p.gamePorts(),
 		Resources:                *p.resources.DeepCopy(),
 		SecurityContext:          containerSecurityContext(),
@@ -241,6 +249,15 @@ func (p serverPod) gameContainer(mounts []corev1.VolumeMount) corev1.Container {
 // environment returns the game's variables. The operator's variables come first, so that user
 // variables can refer to them, as in $(SPAWNERY_GROUP).
 func (p serverPod) environment() []corev1.EnvVar {
+	result := p.identity()
+	for _, variable := range gameconfig.Variables(p.spec, p.gameConfigInput()) {
+		result = append(result, corev1.EnvVar{Name: variable.Name, Value: escapeEnvValue(variable.Value)})
+	}
+	return append(result, p.env...)
+}
+
+// identity returns the variables that tell a container which server it belongs to.
+func (p serverPod) identity() []corev1.EnvVar {
 	server := p.Server
 	result := []corev1.EnvVar{
 		{Name: "SPAWNERY_NETWORK", Value: server.Spec.NetworkRef.Name},
@@ -250,10 +267,7 @@ func (p serverPod) environment() []corev1.EnvVar {
 	if server.Spec.Ordinal != nil {
 		result = append(result, corev1.EnvVar{Name: "SPAWNERY_ORDINAL", Value: strconv.Itoa(int(*server.Spec.Ordinal))})
 	}
-	for _, variable := range gameconfig.Variables(p.spec, p.gameConfigInput()) {
-		result = append(result, corev1.EnvVar{Name: variable.Name, Value: escapeEnvValue(variable.Value)})
-	}
-	return append(result, p.env...)
+	return result
 }
 
 // overlayEnvironment returns the variables that the prepare container needs for overlays. These are
@@ -270,12 +284,12 @@ func (p serverPod) overlayEnvironment() []corev1.EnvVar {
 }
 
 // gameConfigInput returns the settings from which gameconfig derives the image's variables.
-func (p serverPod) gameConfigInput() gameconfig.Container {
-	env := make(map[string]gameconfig.EnvValue, len(p.env))
-	for _, variable := range p.env {
+func (in Inputs) gameConfigInput() gameconfig.Container {
+	env := make(map[string]gameconfig.EnvValue, len(in.env))
+	for _, variable := range in.env {
 		env[variable.Name] = gameconfig.EnvValue{Text: variable.Value, FromSource: variable.ValueFrom != nil}
 	}
-	return gameconfig.Container{MemoryLimit: p.resources.Limits.Memory().Value(), Env: env}
+	return gameconfig.Container{MemoryLimit: in.resources.Limits.Memory().Value(), Env: env}
 }
 
 // escapeEnvValue escapes a variable's value, because the kubelet expands $(NAME) and reads $$ as $.

@@ -39,11 +39,18 @@ func BuildService(group *v1alpha1.ProxyGroup) *corev1.Service {
 	if policy := group.Spec.Expose.IPFamilyPolicy; policy != "" {
 		service.Spec.IPFamilyPolicy = new(corev1.IPFamilyPolicy(policy))
 	}
-	if configured := group.Spec.Expose.LoadBalancer.Annotations; len(configured) > 0 {
-		service.Annotations = maps.Clone(configured)
-		service.Annotations[AnnotationCopiedKeys] = strings.Join(slices.Sorted(maps.Keys(configured)), ",")
-	}
+	service.Annotations = copiedAnnotations(group.Spec.Expose.LoadBalancer.Annotations)
 	return service
+}
+
+// copiedAnnotations returns the annotations of a Service: the configured ones, and a list of their keys.
+func copiedAnnotations(configured map[string]string) map[string]string {
+	if len(configured) == 0 {
+		return nil
+	}
+	annotations := maps.Clone(configured)
+	annotations[AnnotationCopiedKeys] = strings.Join(slices.Sorted(maps.Keys(configured)), ",")
+	return annotations
 }
 
 // StaleAnnotations returns the annotation keys to remove from service because the group no longer sets

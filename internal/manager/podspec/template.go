@@ -5,6 +5,7 @@ package podspec
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 
@@ -16,6 +17,9 @@ import (
 )
 
 const volumeProgram = "spawnery-program"
+
+// layerVolumeName matches the results of layerVolume.
+var layerVolumeName = regexp.MustCompile(`^layer-[0-9]+$`)
 
 // minImageVolumeVersion is the first Kubernetes version that enables image volumes by default.
 var minImageVolumeVersion = version.MajorMinor(1, 35)
@@ -49,7 +53,7 @@ func ValidateTemplate(group *v1alpha1.ServerGroup, kubernetesVersion string) err
 func LayerClaims(pod *corev1.Pod) []string {
 	var claims []string
 	for _, volume := range pod.Spec.Volumes {
-		if claim := volume.PersistentVolumeClaim; claim != nil && claim.ReadOnly {
+		if claim := volume.PersistentVolumeClaim; claim != nil && layerVolumeName.MatchString(volume.Name) {
 			claims = append(claims, claim.ClaimName)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	volumeData       = "data"
+	volumeData       = v1alpha1.DataVolume
 	volumeTemp       = "tmp"
 	volumeRun        = "spawnery-run"
 	volumeForwarding = "spawnery-forwarding"

@@ -46,6 +46,7 @@ var _ = Describe("A restricted namespace", Label("admission"), func() {
 		Entry(nil, "survival"),
 		Entry(nil, "modded"),
 		Entry(nil, "classic"),
+		Entry(nil, "extended"),
 	)
 
 	DescribeTable("admits the objects of the ProxyGroup",

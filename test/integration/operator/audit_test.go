@@ -82,8 +82,8 @@ func coveredByWatch(grant rbacaudit.Grant, used []rbacaudit.Grant) bool {
 
 // unusedGrants returns the permissions that the lifecycle specs do not use. The manager needs them
 // for leader election, certificate renewal, secure metrics and a changed endpoint. The list also has
-// the verb get on each status subresource, which is granted together with the write verbs. No request
-// uses delete on Services and budgets, but the API server checks it when the manager adopts one.
+// the verb get on each status subresource, which is granted together with the write verbs. These specs
+// delete no Service or budget. The API server also checks that verb when the manager adopts one.
 func unusedGrants() []string {
 	return []string{
 		"ClusterRole: create events",

@@ -29,6 +29,15 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.BoostMode
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ClaimVolume
+  map:
+    fields:
+    - name: claimName
+      type:
+        scalar: string
+    - name: readOnly
+      type:
+        scalar: boolean
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ConfigOverlay
   map:
     fields:
@@ -56,6 +65,70 @@ var schemaYAML = typed.YAMLObject(`types:
       default: Refuse
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Consolidation
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.Container
+  map:
+    fields:
+    - name: args
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: command
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: env
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ContainerEnvVar
+          elementRelationship: associative
+          keys:
+          - name
+    - name: envFrom
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.EnvFromSource
+          elementRelationship: atomic
+    - name: image
+      type:
+        scalar: string
+    - name: imagePullPolicy
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.PullPolicy
+    - name: name
+      type:
+        scalar: string
+    - name: resources
+      type:
+        namedType: io.k8s.api.core.v1.ResourceRequirements
+    - name: volumeMounts
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.VolumeMount
+          elementRelationship: associative
+          keys:
+          - mountPath
+    - name: workingDir
+      type:
+        scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ContainerEnvVar
+  map:
+    fields:
+    - name: name
+      type:
+        scalar: string
+    - name: value
+      type:
+        scalar: string
+    - name: valueFrom
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.EnvVarSource
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.EgressPort
   map:
     fields:
@@ -81,6 +154,27 @@ var schemaYAML = typed.YAMLObject(`types:
           keys:
           - port
           - protocol
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.EmptyDirVolume
+  map:
+    fields:
+    - name: medium
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.StorageMedium
+    - name: sizeLimit
+      type:
+        namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.EnvFromSource
+  map:
+    fields:
+    - name: configMapRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.OptionalReference
+    - name: prefix
+      type:
+        scalar: string
+    - name: secretRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.OptionalReference
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.EnvVar
   map:
     fields:
@@ -265,6 +359,11 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
+    - name: optional
+      type:
+        scalar: boolean
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.LabelValue
+  scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.LocalReference
   map:
     fields:
@@ -406,6 +505,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: serverGroups
       type:
         scalar: numeric
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.OptionalReference
+  map:
+    fields:
+    - name: name
+      type:
+        scalar: string
+    - name: optional
+      type:
+        scalar: boolean
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.PermissionGroup
   map:
     fields:
@@ -434,6 +542,19 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: boolean
       default: false
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.PodMetadata
+  map:
+    fields:
+    - name: annotations
+      type:
+        map:
+          elementType:
+            scalar: string
+    - name: labels
+      type:
+        map:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.LabelValue
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.PolicyMode
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.PortAccess
@@ -534,6 +655,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: networkRef
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.NetworkReference
+    - name: podMetadata
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.PodMetadata
     - name: replicas
       type:
         scalar: numeric
@@ -600,6 +724,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: withdrawSeconds
       type:
         scalar: numeric
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.PullPolicy
+  scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.RateLimits
   map:
     fields:
@@ -731,6 +857,15 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: io.k8s.api.core.v1.TopologySpreadConstraint
           elementRelationship: atomic
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.SecretVolume
+  map:
+    fields:
+    - name: optional
+      type:
+        scalar: boolean
+    - name: secretName
+      type:
+        scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Server
   map:
     fields:
@@ -780,6 +915,18 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: agentResources
       type:
         namedType: io.k8s.api.core.v1.ResourceRequirements
+    - name: args
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: command
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: configOverlay
       type:
         list:
@@ -806,6 +953,12 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - name
+    - name: envFrom
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.EnvFromSource
+          elementRelationship: atomic
     - name: failedRetentionSeconds
       type:
         scalar: numeric
@@ -813,6 +966,14 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: image
       type:
         scalar: string
+    - name: initContainers
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Container
+          elementRelationship: associative
+          keys:
+          - name
     - name: joinPermission
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.JoinPermission
@@ -833,6 +994,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: playableSlots
       type:
         scalar: numeric
+    - name: podMetadata
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.PodMetadata
     - name: ports
       type:
         list:
@@ -858,6 +1022,17 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.GameServer
       default:
         flavor: Paper
+    - name: service
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerService
+    - name: sidecars
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Container
+          elementRelationship: associative
+          keys:
+          - name
     - name: slowRetrySeconds
       type:
         scalar: numeric
@@ -877,6 +1052,22 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: update
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerUpdate
+    - name: volumeMounts
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.VolumeMount
+          elementRelationship: associative
+          keys:
+          - mountPath
+    - name: volumes
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Volume
+          elementRelationship: associative
+          keys:
+          - name
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerGroupStatus
   map:
     fields:
@@ -952,6 +1143,29 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Protocol
       default: TCP
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerService
+  map:
+    fields:
+    - name: annotations
+      type:
+        map:
+          elementType:
+            scalar: string
+    - name: externalTrafficPolicy
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.TrafficPolicy
+    - name: ports
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ServicePort
+          elementRelationship: associative
+          keys:
+          - name
+    - name: type
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ServiceType
+      default: ClusterIP
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerSpec
   map:
     fields:
@@ -1087,6 +1301,20 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: uid
       type:
         scalar: numeric
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServicePort
+  map:
+    fields:
+    - name: name
+      type:
+        scalar: string
+    - name: nodePort
+      type:
+        scalar: numeric
+    - name: port
+      type:
+        scalar: numeric
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServiceType
+  scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.SessionServerLimits
   map:
     fields:
@@ -1120,6 +1348,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: storageClassName
       type:
         scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.StorageMedium
+  scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.TemplateLayer
   map:
     fields:
@@ -1150,6 +1380,42 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.UserPolicy
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.Volume
+  map:
+    fields:
+    - name: configMap
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.OptionalReference
+    - name: emptyDir
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.EmptyDirVolume
+    - name: name
+      type:
+        scalar: string
+    - name: persistentVolumeClaim
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ClaimVolume
+    - name: secret
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.SecretVolume
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.VolumeMount
+  map:
+    fields:
+    - name: mountPath
+      type:
+        scalar: string
+    - name: name
+      type:
+        scalar: string
+    - name: readOnly
+      type:
+        scalar: boolean
+    - name: subPath
+      type:
+        scalar: string
+    - name: subPathExpr
+      type:
+        scalar: string
 - name: io.k8s.api.core.v1.Affinity
   map:
     fields:

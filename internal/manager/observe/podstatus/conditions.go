@@ -22,5 +22,5 @@ func IsTrue(pod *corev1.Pod, conditionType corev1.PodConditionType) bool {
 
 // Available reports whether a pod is ready and is not being deleted.
 func Available(pod *corev1.Pod) bool {
-	return IsTrue(pod, corev1.PodReady) && pod.DeletionTimestamp == nil
+	return Ready(pod) && pod.DeletionTimestamp == nil
 }

@@ -16,7 +16,7 @@ func startBlocked(kind string) []Entry {
 		isTrue(v1alpha1.ReasonImagePullFailed, "A node cannot pull an image. The message quotes the kubelet."),
 		isTrue(v1alpha1.ReasonContainerNotStarted, "A container cannot be created or started, for example because a variable needs a missing Secret. The message quotes the kubelet."),
 		isTrue(v1alpha1.ReasonOutOfMemory, "A container was killed because it ran out of memory."),
-		isTrue(v1alpha1.ReasonCrashLoopBackoff, "A proxy or an agent exited and is not ready again. The message gives the exit code."),
+		isTrue(v1alpha1.ReasonCrashLoopBackoff, "A proxy or an agent exited and is not ready again, or a sidecar exited before the game started. The message gives the exit code."),
 	)
 }
 
@@ -24,7 +24,7 @@ func serverStartBlocked(kind string) []Entry {
 	return append(startBlocked(kind), entries(kind, v1alpha1.ConditionStartBlocked,
 		isTrue(v1alpha1.ReasonClaimNotBound, "A pod has waited for a claim for a minute. The message names the claim."),
 		isTrue(v1alpha1.ReasonNodeNotReady, "A persistent server's pod or volume is on a node that is not ready. The message repeats the Server's Ready condition."),
-		isTrue(v1alpha1.ReasonPrepareFailed, "The game's files could not be prepared. The message names the layer, or the file and key."),
+		isTrue(v1alpha1.ReasonPrepareFailed, "The game's files could not be prepared. The message names the layer, the file and key, the variable of envFrom, or the init container."),
 		isTrue(v1alpha1.ReasonGameExited, "The game crashed, or exited before it was ready. The message gives the exit code."),
 		isTrue(v1alpha1.ReasonNotForwarding, "A server does not use forwarding. The message names the setting to change."),
 		isTrue(v1alpha1.ReasonServerNotAccepted, "A Server gets no pod for another reason. The message repeats its Accepted condition."),

@@ -148,6 +148,7 @@ func serverGroupConditions() []Entry {
 			"message names the layer and the alternatives."),
 		isFalse(v1alpha1.ReasonServerNameTaken, "A Server of another group already has the name that an ordinal needs. The message names that Server."),
 		isFalse(v1alpha1.ReasonBudgetRefused, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
+		isFalse(v1alpha1.ReasonServiceRefused, "The Service of spec.service could not be written. The servers keep running. The message gives the cause."),
 		isFalse(v1alpha1.ReasonPolicyRefused, "The NetworkPolicy could not be created, so clients other than the proxies may reach the servers. The message gives the cause."),
 		isFalse(v1alpha1.ReasonQuotaExceeded, "A Server would exceed a ResourceQuota of the namespace."),
 		isFalse(v1alpha1.ReasonNamespaceTerminating, "The namespace is being deleted, so no objects can be created in it."),
@@ -217,6 +218,10 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonSecretOutdated, "The forwarding Secret has changed, so the group replaces the server in a rollout."),
 		isFalse(v1alpha1.ReasonSecretMissing, "The key `secret` of the forwarding Secret is missing or empty. The server keeps running."),
 	)...)
+	rows = append(rows, entries(kind, v1alpha1.ConditionSidecarsRunning,
+		isTrue(v1alpha1.ReasonSidecarsRunning, "All containers of spec.sidecars are running. A server without sidecars does not have this condition."),
+		isFalse(v1alpha1.ReasonSidecarNotRunning, "A sidecar has exited or cannot start. The message names it. A running game keeps its players."),
+	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionCountsAgree,
 		isTrue(v1alpha1.ReasonCountsMatch, "The game and the proxies report the same player count."),
 		isFalse(v1alpha1.ReasonRosterDisagrees, "The game and the proxies have reported different player counts for 30 seconds. The higher count is "+
@@ -232,7 +237,7 @@ func serverReadiness(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionReady,
 		isTrue(v1alpha1.ReasonGameReady, "The server accepts players."),
 		isFalse(v1alpha1.ReasonGameNotReady, "The game is not accepting players."),
-		isFalse(v1alpha1.ReasonPrepareFailed, "The game's files could not be prepared. The message names the layer of server.template, or the file and key."),
+		isFalse(v1alpha1.ReasonPrepareFailed, "The game's files could not be prepared. The message names the layer of server.template, the file and key, the variable of envFrom, or the init container."),
 		isFalse(v1alpha1.ReasonStartupTimeout, "The server did not become ready before its startup deadline."),
 		isFalse(v1alpha1.ReasonRecoveryTimeout, "The server lost readiness and did not recover before its startup deadline."),
 		isFalse(v1alpha1.ReasonNodeNotReady, "A persistent server waits, because its pod or its volume is on a node that is not ready. This is not a failure."),

@@ -47,19 +47,41 @@ func ofServerExits(pod *corev1.Pod, readySince time.Time) Cause {
 		name, exit := containers[i].Name, lastExit(&containers[i])
 		isGame := name == podspec.ContainerServer
 		switch {
+		case slices.Contains(podspec.Sidecars(pod), name):
+			// ofSidecars explains these.
 		case exit == nil, !readySince.IsZero() && exit.FinishedAt.Time.Before(readySince):
 		case isGame && readySince.IsZero():
-			cause := ofExit(pod, name, exit)
-			if cause.Reason == v1alpha1.ReasonGameExited {
-				cause.problem += " before it was ready"
-				cause.remedy = "Check " + EULAHint + ". " + cause.remedy
-			}
-			return cause
+			return ofEarlyGameExit(pod, exit)
 		case exit.ExitCode != 0:
 			return ofExit(pod, name, exit)
 		case isGame:
 			// The game was stopped on purpose, or its round has ended.
 			return Cause{}
+		}
+	}
+	return Cause{}
+}
+
+func ofEarlyGameExit(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) Cause {
+	cause := ofExit(pod, podspec.ContainerServer, exit)
+	if cause.Reason == v1alpha1.ReasonGameExited {
+		cause.problem += " before it was ready"
+		cause.remedy = "Check " + EULAHint + ". " + cause.remedy
+	}
+	return cause
+}
+
+// ofSidecars returns the cause if a user's sidecar keeps the game from starting. The kubelet starts
+// the game only after it has seen each sidecar running, so even an exit with code 0 blocks it. Once
+// the game has started, a sidecar is never the cause.
+func ofSidecars(pod *corev1.Pod) Cause {
+	game := podstatus.Container(pod.Status.ContainerStatuses, podspec.ContainerServer)
+	if game != nil && (game.State.Waiting == nil || game.LastTerminationState.Terminated != nil) {
+		return Cause{}
+	}
+	for _, name := range podspec.Sidecars(pod) {
+		if sidecar := podstatus.Container(pod.Status.InitContainerStatuses, name); sidecar != nil && lastExit(sidecar) != nil {
+			return ofExit(pod, name, lastExit(sidecar))
 		}
 	}
 	return Cause{}
@@ -99,6 +121,8 @@ func ofExit(pod *corev1.Pod, container string, exit *corev1.ContainerStateTermin
 		return Cause{
 			Reason: v1alpha1.ReasonPrepareFailed, problem: exited, quote: exit.Message, remedy: "Correct the file, key or layer",
 		}
+	case slices.Contains(podspec.UserInitContainers(pod), container):
+		return Cause{Reason: v1alpha1.ReasonPrepareFailed, problem: exited, remedy: readLog}
 	}
 	return Cause{Reason: v1alpha1.ReasonCrashLoopBackoff, problem: exited, remedy: readLog}
 }

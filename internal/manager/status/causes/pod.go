@@ -10,6 +10,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
@@ -122,14 +123,14 @@ func claimsOf(pod *corev1.Pod) []string {
 	return names
 }
 
-// sourcesOf returns the Secrets, required ConfigMaps and claims that a pod mounts.
+// sourcesOf returns the required Secrets and ConfigMaps, and the claims, that a pod mounts.
 func sourcesOf(pod *corev1.Pod) []string {
 	var sources []string
 	for i := range pod.Spec.Volumes {
 		switch volume := &pod.Spec.Volumes[i]; {
-		case volume.Secret != nil:
+		case volume.Secret != nil && !ptr.Deref(volume.Secret.Optional, false):
 			sources = append(sources, "Secret "+volume.Secret.SecretName)
-		case volume.ConfigMap != nil && (volume.ConfigMap.Optional == nil || !*volume.ConfigMap.Optional):
+		case volume.ConfigMap != nil && !ptr.Deref(volume.ConfigMap.Optional, false):
 			sources = append(sources, "ConfigMap "+volume.ConfigMap.Name)
 		case volume.PersistentVolumeClaim != nil:
 			sources = append(sources, "claim "+volume.PersistentVolumeClaim.ClaimName)

@@ -35,7 +35,7 @@ func OfServer(server *v1alpha1.Server, pod *corev1.Pod, now time.Time) Cause {
 	}
 	// The kubelet stops the containers of a deleted or evicted pod. Those exits are not failures.
 	stopped := pod.DeletionTimestamp != nil || podstatus.IsTrue(pod, corev1.DisruptionTarget)
-	if exit := ofServerExits(pod, readySince); exit.Found() && !stopped {
+	if exit := ofServerExits(pod, readySince).Or(ofSidecars(pod)); exit.Found() && !stopped {
 		return exit
 	}
 	return ofServerConditions(server).Or(waiting)

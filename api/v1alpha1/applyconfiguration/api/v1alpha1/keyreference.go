@@ -11,8 +11,10 @@ package v1alpha1
 type KeyReferenceApplyConfiguration struct {
 	// name is the name of a Secret or ConfigMap in the same namespace.
 	Name *string `json:"name,omitempty"`
-	// key is the key to select. The pod does not start if the key is missing.
+	// key is the key to select. The pod does not start if the key is missing, unless it is optional.
 	Key *string `json:"key,omitempty"`
+	// optional leaves the variable unset if the object or the key does not exist. Defaults to false.
+	Optional *bool `json:"optional,omitempty"`
 }
 
 // KeyReferenceApplyConfiguration constructs a declarative configuration of the KeyReference type for use with
@@ -34,5 +36,13 @@ func (b *KeyReferenceApplyConfiguration) WithName(value string) *KeyReferenceApp
 // If called multiple times, the Key field is set to the value of the last call.
 func (b *KeyReferenceApplyConfiguration) WithKey(value string) *KeyReferenceApplyConfiguration {
 	b.Key = &value
+	return b
+}
+
+// WithOptional sets the Optional field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Optional field is set to the value of the last call.
+func (b *KeyReferenceApplyConfiguration) WithOptional(value bool) *KeyReferenceApplyConfiguration {
+	b.Optional = &value
 	return b
 }

@@ -39,6 +39,9 @@ type ProxyGroupSpecApplyConfiguration struct {
 	// scheduling constrains the nodes on which the proxies run. Defaults to the Network's
 	// defaults.scheduling.
 	Scheduling *SchedulingApplyConfiguration `json:"scheduling,omitempty"`
+	// podMetadata holds labels and annotations for the pods. A change replaces the proxies one at a
+	// time.
+	PodMetadata *PodMetadataApplyConfiguration `json:"podMetadata,omitempty"`
 }
 
 // ProxyGroupSpecApplyConfiguration constructs a declarative configuration of the ProxyGroupSpec type for use with
@@ -124,5 +127,13 @@ func (b *ProxyGroupSpecApplyConfiguration) WithResources(value v1.ResourceRequir
 // If called multiple times, the Scheduling field is set to the value of the last call.
 func (b *ProxyGroupSpecApplyConfiguration) WithScheduling(value *SchedulingApplyConfiguration) *ProxyGroupSpecApplyConfiguration {
 	b.Scheduling = value
+	return b
+}
+
+// WithPodMetadata sets the PodMetadata field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PodMetadata field is set to the value of the last call.
+func (b *ProxyGroupSpecApplyConfiguration) WithPodMetadata(value *PodMetadataApplyConfiguration) *ProxyGroupSpecApplyConfiguration {
+	b.PodMetadata = value
 	return b
 }

@@ -74,14 +74,40 @@ type ServerGroupSpecApplyConfiguration struct {
 	// server configures the Minecraft server in the game container.
 	Server *GameServerApplyConfiguration `json:"server,omitempty"`
 	// ports lists additional ports of the game container, for example for voice chat, votes, web
-	// maps or metrics. The group's NetworkPolicy allows traffic to them. The operator creates no
-	// Service for them.
+	// maps or metrics. The group's NetworkPolicy allows traffic to them. A sidecar can listen on
+	// them too.
 	Ports []ServerPortApplyConfiguration `json:"ports,omitempty"`
+	// service makes the operator create the Service <group>-server for some of the ports. A change
+	// restarts no pods. If unset, the group has no Service.
+	Service *ServerServiceApplyConfiguration `json:"service,omitempty"`
+	// command replaces the entrypoint of the game image. $(NAME) is replaced with the value of a
+	// variable.
+	Command []string `json:"command,omitempty"`
+	// args replaces the arguments of the game image. $(NAME) is replaced with the value of a
+	// variable.
+	Args []string `json:"args,omitempty"`
 	// env lists environment variables for the game container. Names that start with SPAWNERY_ and
 	// other variables that the operator sets are rejected.
 	Env []EnvVarApplyConfiguration `json:"env,omitempty"`
+	// envFrom lists Secrets and ConfigMaps whose keys become variables of the game container. Later
+	// entries take precedence, and env takes precedence over all of them. A server fails to start
+	// if one of them sets a variable that the operator manages.
+	EnvFrom []EnvFromSourceApplyConfiguration `json:"envFrom,omitempty"`
 	// mounts lists Secrets and ConfigMaps to mount read-only in the game container.
 	Mounts []MountApplyConfiguration `json:"mounts,omitempty"`
+	// volumes lists additional volumes of each pod, for the volumeMounts of the game, the init
+	// containers and the sidecars.
+	Volumes []VolumeApplyConfiguration `json:"volumes,omitempty"`
+	// volumeMounts lists the volumes to mount in the game container. A mount must not hide the data
+	// directory or a file that the operator prepares.
+	VolumeMounts []VolumeMountApplyConfiguration `json:"volumeMounts,omitempty"`
+	// initContainers run one after another, after server.template is copied and before the
+	// operator writes the game's configuration. If one fails, the server fails to start.
+	InitContainers []ContainerApplyConfiguration `json:"initContainers,omitempty"`
+	// sidecars run beside the game. They start before it, are restarted when they exit, and are
+	// stopped after it. A sidecar that crashes while the game runs does not affect the server's
+	// phase. The Server's condition SidecarsRunning reports it.
+	Sidecars []ContainerApplyConfiguration `json:"sidecars,omitempty"`
 	// configOverlay applies files from ConfigMaps to the data directory before the game starts.
 	// Later entries are applied on top of earlier entries. The files may contain
 	// ${SPAWNERY_SERVER}, ${SPAWNERY_GROUP}, ${SPAWNERY_ORDINAL}, and ${env:NAME} for variables in
@@ -98,6 +124,8 @@ type ServerGroupSpecApplyConfiguration struct {
 	// scheduling constrains the nodes on which the servers run. Defaults to the Network's
 	// defaults.scheduling.
 	Scheduling *SchedulingApplyConfiguration `json:"scheduling,omitempty"`
+	// podMetadata holds labels and annotations for the pods. A change replaces the servers.
+	PodMetadata *PodMetadataApplyConfiguration `json:"podMetadata,omitempty"`
 }
 
 // ServerGroupSpecApplyConfiguration constructs a declarative configuration of the ServerGroupSpec type for use with
@@ -263,6 +291,34 @@ func (b *ServerGroupSpecApplyConfiguration) WithPorts(values ...*ServerPortApply
 	return b
 }
 
+// WithService sets the Service field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Service field is set to the value of the last call.
+func (b *ServerGroupSpecApplyConfiguration) WithService(value *ServerServiceApplyConfiguration) *ServerGroupSpecApplyConfiguration {
+	b.Service = value
+	return b
+}
+
+// WithCommand adds the given value to the Command field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Command field.
+func (b *ServerGroupSpecApplyConfiguration) WithCommand(values ...string) *ServerGroupSpecApplyConfiguration {
+	for i := range values {
+		b.Command = append(b.Command, values[i])
+	}
+	return b
+}
+
+// WithArgs adds the given value to the Args field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Args field.
+func (b *ServerGroupSpecApplyConfiguration) WithArgs(values ...string) *ServerGroupSpecApplyConfiguration {
+	for i := range values {
+		b.Args = append(b.Args, values[i])
+	}
+	return b
+}
+
 // WithEnv adds the given value to the Env field in the declarative configuration
 // and returns the receiver, so that objects can be build by chaining "With" function invocations.
 // If called multiple times, values provided by each call will be appended to the Env field.
@@ -276,6 +332,19 @@ func (b *ServerGroupSpecApplyConfiguration) WithEnv(values ...*EnvVarApplyConfig
 	return b
 }
 
+// WithEnvFrom adds the given value to the EnvFrom field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the EnvFrom field.
+func (b *ServerGroupSpecApplyConfiguration) WithEnvFrom(values ...*EnvFromSourceApplyConfiguration) *ServerGroupSpecApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithEnvFrom")
+		}
+		b.EnvFrom = append(b.EnvFrom, *values[i])
+	}
+	return b
+}
+
 // WithMounts adds the given value to the Mounts field in the declarative configuration
 // and returns the receiver, so that objects can be build by chaining "With" function invocations.
 // If called multiple times, values provided by each call will be appended to the Mounts field.
@@ -285,6 +354,58 @@ func (b *ServerGroupSpecApplyConfiguration) WithMounts(values ...*MountApplyConf
 			panic("nil value passed to WithMounts")
 		}
 		b.Mounts = append(b.Mounts, *values[i])
+	}
+	return b
+}
+
+// WithVolumes adds the given value to the Volumes field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Volumes field.
+func (b *ServerGroupSpecApplyConfiguration) WithVolumes(values ...*VolumeApplyConfiguration) *ServerGroupSpecApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithVolumes")
+		}
+		b.Volumes = append(b.Volumes, *values[i])
+	}
+	return b
+}
+
+// WithVolumeMounts adds the given value to the VolumeMounts field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the VolumeMounts field.
+func (b *ServerGroupSpecApplyConfiguration) WithVolumeMounts(values ...*VolumeMountApplyConfiguration) *ServerGroupSpecApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithVolumeMounts")
+		}
+		b.VolumeMounts = append(b.VolumeMounts, *values[i])
+	}
+	return b
+}
+
+// WithInitContainers adds the given value to the InitContainers field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the InitContainers field.
+func (b *ServerGroupSpecApplyConfiguration) WithInitContainers(values ...*ContainerApplyConfiguration) *ServerGroupSpecApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithInitContainers")
+		}
+		b.InitContainers = append(b.InitContainers, *values[i])
+	}
+	return b
+}
+
+// WithSidecars adds the given value to the Sidecars field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Sidecars field.
+func (b *ServerGroupSpecApplyConfiguration) WithSidecars(values ...*ContainerApplyConfiguration) *ServerGroupSpecApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithSidecars")
+		}
+		b.Sidecars = append(b.Sidecars, *values[i])
 	}
 	return b
 }
@@ -323,5 +444,13 @@ func (b *ServerGroupSpecApplyConfiguration) WithAgentResources(value v1.Resource
 // If called multiple times, the Scheduling field is set to the value of the last call.
 func (b *ServerGroupSpecApplyConfiguration) WithScheduling(value *SchedulingApplyConfiguration) *ServerGroupSpecApplyConfiguration {
 	b.Scheduling = value
+	return b
+}
+
+// WithPodMetadata sets the PodMetadata field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PodMetadata field is set to the value of the last call.
+func (b *ServerGroupSpecApplyConfiguration) WithPodMetadata(value *PodMetadataApplyConfiguration) *ServerGroupSpecApplyConfiguration {
+	b.PodMetadata = value
 	return b
 }

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package v1alpha1
+
+// LabelValue is the value of a label.
+//
+// +kubebuilder:validation:MaxLength=63
+// +kubebuilder:validation:Pattern=`^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$`
+type LabelValue string
+
+// PodMetadata holds labels and annotations for the pods of a group.
+type PodMetadata struct {
+	// labels are added to each pod. Keys in the domain spawnery.cloud are rejected.
+	//
+	// +optional
+	// +kubebuilder:validation:MaxProperties=32
+	// +kubebuilder:validation:XValidation:rule="self.all(key, key.size() <= 317 && key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))",message="the key of a label must be a qualified name, such as example.org/team"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(key, key.matches('^([^/]*[.])?spawnery[.]cloud/'))",message="labels of spawnery.cloud belong to the operator"
+	Labels map[string]LabelValue `json:"labels,omitempty"`
+
+	// annotations are added to each pod. Keys in the domain spawnery.cloud are rejected. So are the
+	// annotations with which the operator protects players from node autoscalers, and those that
+	// select an AppArmor or seccomp profile.
+	//
+	// +optional
+	// +kubebuilder:validation:MaxProperties=32
+	// +kubebuilder:validation:XValidation:rule="self.all(key, key.size() <= 317 && key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[key].size() <= 4096)",message="an annotation has a qualified name as its key, and a value of at most 4096 characters"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(key, key.matches('^([^/]*[.])?spawnery[.]cloud/'))",message="annotations of spawnery.cloud belong to the operator"
+	// +kubebuilder:validation:XValidation:rule="!('cluster-autoscaler.kubernetes.io/safe-to-evict' in self) && !('karpenter.sh/do-not-disrupt' in self)",message="cluster-autoscaler.kubernetes.io/safe-to-evict and karpenter.sh/do-not-disrupt belong to the operator, which sets them while a pod has players"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(key, key.matches('^[^/]*[.]security[.](alpha|beta)[.]kubernetes[.]io/'))",message="annotations must not select an AppArmor or seccomp profile"
+	Annotations map[string]string `json:"annotations,omitempty"`
+}

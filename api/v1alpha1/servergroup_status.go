@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// ServerGroupStatus is the observed state of a ServerGroup.
+//
+// +kubebuilder:validation:MinProperties=1
+type ServerGroupStatus struct {
+	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
+	// StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
+	// ScalingLimited, and a Persistent group also has StorageResize.
+	// Reconciling and Stalled are present only while they are True.
+	//
+	// +optional
+	// +listType=map
+	// +listMapKey=type
+	// +kubebuilder:validation:MaxItems=16
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Conditions",xDescriptors={"urn:alm:descriptor:io.kubernetes.conditions"}
+	Conditions []metav1.Condition `json:"conditions,omitempty"`
+
+	// observedGeneration is the generation of the spec that this status is based on.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Observed generation"
+	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
+
+	// phase summarizes the conditions as Pending, Ready or Degraded.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Phase",xDescriptors={"urn:alm:descriptor:io.kubernetes.phase"}
+	Phase GroupPhase `json:"phase,omitempty"`
+
+	// replicas is the current number of servers.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Servers"
+	Replicas *int32 `json:"replicas,omitempty"`
+
+	// readyReplicas is the number of servers that accept players.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Ready servers"
+	ReadyReplicas *int32 `json:"readyReplicas,omitempty"`
+
+	// updatedReplicas is the number of servers that were created from the current spec.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Up-to-date servers"
+	UpdatedReplicas *int32 `json:"updatedReplicas,omitempty"`
+
+	// onlinePlayers is the total number of players on the servers of this group.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Players online"
+	OnlinePlayers *int32 `json:"onlinePlayers,omitempty"`
+
+	// freeSlots is the number of free seats that the proxies can send players to. Autoscaling
+	// compares it with scaling.spareSlots.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Free seats"
+	FreeSlots *int32 `json:"freeSlots,omitempty"`
+
+	// boostedReplicas is the sum of the replicas of all active Add boosts, even if maxReplicas
+	// limits their effect. It is 0 while the group is pinned.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Boosted servers"
+	BoostedReplicas *int32 `json:"boostedReplicas,omitempty"`
+
+	// pinnedReplicas is the replicas value of the newest active Exact boost of an Ephemeral group,
+	// before maxReplicas is applied. It is unset unless the group is pinned.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Pinned servers"
+	PinnedReplicas *int32 `json:"pinnedReplicas,omitempty"`
+
+	// pinnedUntil is the time at which the Exact boost that pins the group expires. It is unset if
+	// the group is not pinned or the boost never expires.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Pinned until"
+	PinnedUntil *metav1.Time `json:"pinnedUntil,omitempty"`
+
+	// consecutiveFailures is the number of failed server starts since the last successful start.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Consecutive failed starts"
+	ConsecutiveFailures *int32 `json:"consecutiveFailures,omitempty"`
+
+	// lastFailureAt is the time of the most recent failed start. It is unset until a start fails.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last failure"
+	LastFailureAt *metav1.Time `json:"lastFailureAt,omitempty"`
+
+	// observedRetry is the last value of the annotation spawnery.cloud/retry that the operator has
+	// handled, truncated to 253 characters.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Observed retry"
+	ObservedRetry string `json:"observedRetry,omitempty"`
+
+	// firstRegisteredAt is the time at which a server of this group was first registered with the
+	// proxies. It is never cleared.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="First registered"
+	FirstRegisteredAt *metav1.Time `json:"firstRegisteredAt,omitempty"`
+
+	// lastDecision describes the latest scaling decision, with its reason and the numbers that it
+	// is based on. It is updated when the decision changes.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=1024
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last decision",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
+	LastDecision string `json:"lastDecision,omitempty"`
+}

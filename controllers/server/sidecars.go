@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/nodes"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/manager/phase"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+)
+
+// observeSidecars stops ignoring a crashed sidecar when the pod's node is down. Kubernetes marks the
+// pods of such a node as not ready, which changes nothing in a pod that is already not ready.
+func (r *Reconciler) observeSidecars(ctx context.Context, observed *observation) error {
+	if observed.podState != phase.PodReady || !podstatus.OnlySidecarsUnready(observed.pod) {
+		return nil
+	}
+	var node corev1.Node
+	name := observed.pod.Spec.NodeName
+	if err := r.Client.Get(ctx, client.ObjectKey{Name: name}, &node, client.UnsafeDisableDeepCopy); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read node %s: %w", name, err)
+	}
+	if nodes.Down(&node) {
+		observed.podState = phase.PodRunning
+	}
+	return nil
+}
+
+// serversWithCrashedSidecars enqueues the Servers on a node for which observeSidecars reads that node.
+func (r *Reconciler) serversWithCrashedSidecars(ctx context.Context, node client.Object) []reconcile.Request {
+	var pods corev1.PodList
+	if err := r.Client.List(ctx, &pods, client.UnsafeDisableDeepCopy); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Could not list the pods of a node")
+		return nil
+	}
+	var requests []reconcile.Request
+	for i := range pods.Items {
+		if pod := &pods.Items[i]; pod.Spec.NodeName == node.GetName() && podstatus.OnlySidecarsUnready(pod) {
+			requests = append(requests, serverForPod(ctx, pod)...)
+		}
+	}
+	return requests
+}
+
+// reportSidecars sets the SidecarsRunning condition if the pod has sidecars. The condition keeps its
+// value once the pod is ending, because the kubelet then stops the sidecars.
+func reportSidecars(conditions *status.Conditions, observed observation) {
+	live := observed.podState == phase.PodWaiting || observed.podState == phase.PodRunning || observed.podState == phase.PodReady
+	if !live {
+		conditions.Keep(v1alpha1.ConditionSidecarsRunning)
+		return
+	}
+	sidecars := podspec.Sidecars(observed.pod)
+	var problems []string
+	running := 0
+	for _, name := range sidecars {
+		switch container := podstatus.Container(observed.pod.Status.InitContainerStatuses, name); {
+		case container == nil:
+		case container.State.Running != nil:
+			running++
+		default:
+			if problem := sidecarProblem(observed.pod, container); problem != "" {
+				problems = append(problems, problem)
+			}
+		}
+	}
+	switch {
+	case len(problems) > 0:
+		conditions.False(v1alpha1.ConditionSidecarsRunning, v1alpha1.ReasonSidecarNotRunning, strings.Join(problems, "; "))
+	case running > 0 && running == len(sidecars):
+		conditions.True(v1alpha1.ConditionSidecarsRunning, v1alpha1.ReasonSidecarsRunning, "all sidecars are running")
+	}
+}
+
+// sidecarProblem explains why a sidecar does not run. It returns "" while the sidecar waits for its
+// first start.
+func sidecarProblem(pod *corev1.Pod, container *corev1.ContainerStatus) string {
+	waiting := container.State.Waiting
+	if waiting != nil && waiting.Reason != crashLoop && waiting.Message != "" {
+		return fmt.Sprintf("sidecar %s cannot start: %s", container.Name, waiting.Message)
+	}
+	if exit := cmp.Or(container.State.Terminated, container.LastTerminationState.Terminated); exit != nil {
+		return "sidecar " + describeUserExit(pod, container.Name, exit)
+	}
+	return ""
+}
+
+// describeUserExit describes the exit of a user's container, starting with its name. It does not
+// quote what the container wrote, which may contain secrets.
+func describeUserExit(pod *corev1.Pod, name string, exit *corev1.ContainerStateTerminated) string {
+	switch {
+	case podstatus.OutOfMemory(exit):
+		return name + " ran out of memory; raise its memory limit"
+	case podstatus.NeverStarted(exit):
+		return name + " cannot start: " + exit.Message
+	}
+	return fmt.Sprintf("%s exited with code %d; read its log: kubectl logs %s -c %[1]s -n %[4]s", name, exit.ExitCode, pod.Name, pod.Namespace)
+}

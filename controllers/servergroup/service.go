@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servergroup
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// +kubebuilder:rbac:groups="",resources=services,verbs=get;list;watch;create;patch;delete
+
+// reconcileService reconciles the Service for the group's additional ports. A Service that cannot be
+// written is reported and does not block servers. Without an accepted Network, the existing Service
+// is kept.
+func (r *Reconciler) reconcileService(ctx context.Context, group *v1alpha1.ServerGroup, observed observation) result.Outcome {
+	if observed.network == nil {
+		return result.Continue()
+	}
+	return kube.OutcomeOfWrite(r.syncService(ctx, group, podspec.BuildServerService(group)), v1alpha1.ReasonServiceRefused, rejectedRetryDelay)
+}
+
+// syncService creates, updates or deletes the Service. A nil Service means that none should exist.
+func (r *Reconciler) syncService(ctx context.Context, group *v1alpha1.ServerGroup, desired *corev1.Service) error {
+	var existing corev1.Service
+	name := podspec.ServerServiceName(group.Name)
+	err := r.Client.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: name}, &existing, client.UnsafeDisableDeepCopy)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read service %s: %w", name, err)
+	}
+	owned := err == nil && kube.OwnedBy(&existing, group.UID)
+	switch {
+	case owned && existing.DeletionTimestamp != nil, !owned && desired == nil:
+		return nil
+	case desired == nil:
+		return kube.DeleteChild(ctx, r.Client, &existing)
+	case owned:
+		return r.updateService(ctx, &existing, desired)
+	}
+	return r.createService(ctx, desired)
+}
+
+func (r *Reconciler) createService(ctx context.Context, desired *corev1.Service) error {
+	// The API server allocates node ports before it checks the name. If the cache lags, a second
+	// create would therefore be refused because of the Service's own node port.
+	var live corev1.Service
+	err := r.Live.Get(ctx, client.ObjectKeyFromObject(desired), &live)
+	switch {
+	case apierrors.IsNotFound(err):
+		_, err = kube.CreateChild(ctx, r.Client, r.Live, desired)
+		return err
+	case err != nil:
+		return fmt.Errorf("read service %s: %w", desired.Name, err)
+	case !kube.OwnedBy(&live, desired.OwnerReferences[0].UID):
+		return fmt.Errorf("service %s exists and does not belong to this group; delete it: %w", desired.Name, kube.ErrNameTaken)
+	}
+	return nil
+}
+
+// updateService uses a merge patch, because server-side apply would not remove ports that were set
+// when the Service was created. After a conflict, the Service's watch triggers another reconcile.
+func (r *Reconciler) updateService(ctx context.Context, existing, desired *corev1.Service) error {
+	updated := podspec.UpdatedServerService(existing, desired)
+	if equality.Semantic.DeepEqual(existing, updated) {
+		return nil
+	}
+	err := r.Client.Patch(ctx, updated, client.MergeFromWithOptions(existing, client.MergeFromWithOptimisticLock{}), fieldOwner)
+	if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
+		return fmt.Errorf("patch service %s: %w", existing.Name, err)
+	}
+	return nil
+}

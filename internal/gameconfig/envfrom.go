@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package gameconfig
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+)
+
+// ShadowedVariables returns the variables that the user may set in spec.env, but that would have no
+// effect in spec.envFrom, because a variable that the operator has derived takes precedence.
+func ShadowedVariables(spec serverspec.Spec, container Container) []string {
+	var names []string
+	heap := heapVariables(container)
+	for _, variable := range slices.Concat(heap, rconVariables(spec, container)) {
+		names = append(names, variable.Name)
+	}
+	if len(heap) > 0 {
+		names = append(names, "MEMORY")
+	}
+	// A heap size in megabytes becomes an -Xmx flag, which competes with the user's flags.
+	if slices.ContainsFunc(heap, func(v Variable) bool { return strings.HasSuffix(v.Value, "M") }) {
+		names = append(names, jvmOptionVariables...)
+	}
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), container.hasEnv)
+}
+
+// envFromGuards keep two reserved variables off. The prepare container checks spec.envFrom only
+// once, but the kubelet reads its sources again whenever it restarts the game.
+func envFromGuards(spec serverspec.Spec) []Variable {
+	if len(spec.EnvFrom.Sources) == 0 {
+		return nil
+	}
+	return []Variable{{"ENABLE_AUTOPAUSE", "FALSE"}, {"ENABLE_AUTOSTOP", "FALSE"}}
+}
+
+// CheckEnvFrom returns an error for each variable that spec.envFrom must not set. environment has
+// the format of os.Environ, with the prefixes of serverspec.EnvFromPrefix. The errors contain no
+// values.
+func CheckEnvFrom(spec serverspec.Spec, environment []string) error {
+	var problems []error
+	reserved := reservedInEnvFrom(spec)
+	environment = slices.Sorted(slices.Values(environment))
+	for i, source := range spec.EnvFrom.Sources {
+		for _, entry := range environment {
+			variable, _, _ := strings.Cut(entry, "=")
+			name, fromSource := strings.CutPrefix(variable, serverspec.EnvFromPrefix(i))
+			if at := slices.IndexFunc(reserved, func(r ReservedKey) bool { return r.matches(name) }); fromSource && at >= 0 {
+				problems = append(problems, fmt.Errorf("spec.envFrom[%d]: remove %s from the %s: %s", i, name, source, reserved[at].Hint))
+			}
+		}
+	}
+	return JoinProblems(problems)
+}
+
+func reservedInEnvFrom(spec serverspec.Spec) []ReservedKey {
+	reserved := ReservedVariables()
+	if spec.Flavor == serverspec.FlavorFabric && spec.Forwarding == serverspec.ForwardingVelocity {
+		reserved = append(reserved, ReservedKey{"FABRIC_PROXY_SECRET*", "use forwardingSecretRef of the Network"})
+	}
+	for _, name := range spec.EnvFrom.Shadowed {
+		reserved = append(reserved, ReservedKey{name, "set it in spec.env, or a value that the operator derives takes precedence"})
+	}
+	return reserved
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package podspec
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+// ServerServiceName returns the name of a ServerGroup's Service.
+func ServerServiceName(group string) string { return group + "-" + string(RoleServer) }
+
+// BuildServerService builds the Service for the additional ports of a group, or returns nil if the
+// group has none. It refers to the pods' ports by name, because old and new pods can have different
+// port numbers during a rollout.
+func BuildServerService(group *v1alpha1.ServerGroup) *corev1.Service {
+	configured := group.Spec.Service
+	if len(configured.Ports) == 0 {
+		return nil
+	}
+	meta := ownedMeta(KindServerGroup, group, ServerServiceName(group.Name))
+	meta.Labels = groupLabels(RoleServer, group.Spec.NetworkRef.Name, group.Name)
+	meta.Annotations = copiedAnnotations(configured.Annotations)
+	service := &corev1.Service{ObjectMeta: meta, Spec: corev1.ServiceSpec{
+		Type:     corev1.ServiceType(cmp.Or(configured.Type, v1alpha1.ServiceClusterIP)),
+		Selector: GroupPods(RoleServer, group.Name),
+	}}
+	if service.Spec.Type != corev1.ServiceTypeClusterIP {
+		policy := cmp.Or(configured.ExternalTrafficPolicy, v1alpha1.TrafficLocal)
+		service.Spec.ExternalTrafficPolicy = corev1.ServiceExternalTrafficPolicy(policy)
+	}
+	for _, port := range resolvePorts(group.Spec.Ports) {
+		at := slices.IndexFunc(configured.Ports, func(p v1alpha1.ServicePort) bool { return p.Name == port.Name })
+		if at < 0 {
+			continue
+		}
+		service.Spec.Ports = append(service.Spec.Ports, corev1.ServicePort{
+			Name: port.Name, Protocol: corev1.Protocol(port.Protocol), TargetPort: intstr.FromString(port.Name),
+			Port: cmp.Or(configured.Ports[at].Port, port.Port), NodePort: configured.Ports[at].NodePort,
+		})
+	}
+	return service
+}
+
+// UpdatedServerService returns a copy of an existing Service with the settings of desired. It keeps
+// the node ports that the cluster has chosen, and the annotations of other clients.
+func UpdatedServerService(existing, desired *corev1.Service) *corev1.Service {
+	updated := existing.DeepCopy()
+	updated.Annotations = replaceKeys(existing.Annotations, desired.Annotations, StaleAnnotations(existing, desired)...)
+	spec := &updated.Spec
+	spec.Type, spec.ExternalTrafficPolicy = desired.Spec.Type, desired.Spec.ExternalTrafficPolicy
+	spec.Selector, spec.Ports = maps.Clone(desired.Spec.Selector), slices.Clone(desired.Spec.Ports)
+	if spec.Type == corev1.ServiceTypeClusterIP {
+		return updated
+	}
+	for _, old := range existing.Spec.Ports {
+		if at := slices.IndexFunc(spec.Ports, func(p corev1.ServicePort) bool { return p.Name == old.Name }); at >= 0 {
+			spec.Ports[at].NodePort = cmp.Or(spec.Ports[at].NodePort, old.NodePort)
+		}
+	}
+	return updated
+}
