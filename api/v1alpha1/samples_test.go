@@ -41,7 +41,7 @@ func testSamples(t *testing.T, env *testenv.Env) {
 		t.Errorf("samples are %v, want %v", files, want)
 	}
 	var kinds []string
-	for _, resource := range want[:len(want)-1] {
+	for _, resource := range append(want[:len(want)-1], "sidecars/mc-backup.yaml") {
 		for _, sample := range testenv.ReadManifests(t, filepath.Join(directory, resource)) {
 			if err := apply(t, env, sample); err != nil {
 				t.Errorf("%s: %v", resource, err)
@@ -126,6 +126,7 @@ func testDocumented(t *testing.T, env *testenv.Env) {
 func testDocSnippets(t *testing.T, env *testenv.Env) {
 	for file, base := range map[string]string{
 		"docs/guides/routing.md": "proxygroup", "docs/guides/exposing.md": "proxygroup",
+		"docs/guides/sidecars.md": "ephemeral",
 	} {
 		content, err := os.ReadFile(testenv.Path(t, file))
 		if err != nil {
