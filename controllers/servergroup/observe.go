@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -73,7 +72,7 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ServerGroup) (
 	if err != nil {
 		return observed, err
 	}
-	observed.boosts = boosts.EffectAt(observed.now, group.Spec.Type, boostsOf(boostObjects))
+	observed.boosts = boosts.EffectAt(observed.now, group.Spec.Type, observe.BoostsOf(boostObjects))
 	return observed, nil
 }
 
@@ -190,21 +189,4 @@ func (r *Reconciler) countPlayers(group client.ObjectKey, observed *observation)
 	for i := range observed.servers {
 		observed.servers[i].Counts = observed.servers[i].Counts.WithSeated(count.Seated[observed.servers[i].Name])
 	}
-}
-
-func boostsOf(objects []v1alpha1.ScaleBoost) []boosts.Boost {
-	all := make([]boosts.Boost, 0, len(objects))
-	for i := range objects {
-		if objects[i].DeletionTimestamp != nil {
-			continue
-		}
-		all = append(all, boosts.Boost{
-			Name:      objects[i].Name,
-			Mode:      objects[i].Spec.Mode,
-			CreatedAt: objects[i].CreationTimestamp.Time,
-			Replicas:  int(ptr.Deref(objects[i].Spec.Replicas, 0)),
-			ExpiresAt: observe.FromAPITime(objects[i].Spec.ExpiresAt),
-		})
-	}
-	return all
 }

@@ -26,7 +26,7 @@ func (s *Conditions) RecordEvents(recorder events.EventRecorder, object runtime.
 			continue
 		}
 		eventType := corev1.EventTypeNormal
-		if isProblem(transition.New) {
+		if IsProblem(transition.New) {
 			eventType = corev1.EventTypeWarning
 		} else if transition.Old.Type == "" {
 			continue
@@ -55,8 +55,8 @@ var failureReasons = map[string]bool{
 	v1alpha1.ReasonOutOfMemory: true, v1alpha1.ReasonNodeNotReady: true,
 }
 
-// isProblem reports whether a condition needs a user's attention.
-func isProblem(condition metav1.Condition) bool {
+// IsProblem reports whether a condition needs a user's attention.
+func IsProblem(condition metav1.Condition) bool {
 	switch condition.Type {
 	case v1alpha1.ConditionBackingOff, v1alpha1.ConditionDegraded, v1alpha1.ConditionScalingLimited, v1alpha1.ConditionStartBlocked:
 		return condition.Status == metav1.ConditionTrue

@@ -12,12 +12,10 @@ import (
 // summary formats the decision for status.lastDecision. The text must not change unless the
 // decision changes.
 func (g *group) summary(wanted, missing int, plan *Plan) string {
-	waiting := fmt.Sprintf("waiting %d", g.waiting)
-	if g.Displaced > 0 {
-		waiting += fmt.Sprintf(", to move %d", g.Displaced)
-	}
-	return fmt.Sprintf("provisional %d, spare %d, %s, wanted %d, alive %d, floor %d, ceiling %d: %s",
-		g.provisional, g.Sizes.SpareSlots, waiting, wanted, g.count, g.floor, g.ceiling, g.outcome(missing, plan))
+	return Summary{
+		Provisional: g.provisional, Spare: g.Sizes.SpareSlots, Waiting: g.waiting, Displaced: g.Displaced,
+		Wanted: wanted, Alive: g.count, Floor: g.floor, Ceiling: g.ceiling, Outcome: g.outcome(missing, plan),
+	}.String()
 }
 
 func (g *group) outcome(missing int, plan *Plan) string {

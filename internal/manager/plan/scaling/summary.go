@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package scaling
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Summary is the content of status.lastDecision. The manager writes it, and the kubectl plugin reads
+// it back. Their versions may differ, so the format must not change.
+type Summary struct {
+	// Provisional is the number of free seats, including those of starting servers.
+	Provisional int `json:"provisional"`
+	// Spare is spec.scaling.spareSlots.
+	Spare int `json:"spare"`
+	// Waiting is the number of waiting players that count as demand.
+	Waiting int `json:"waiting"`
+	// Displaced is the number of players who must move off a leaving node.
+	Displaced int `json:"toMove"`
+	// Wanted is the number of additional servers that demand requires.
+	Wanted  int `json:"wanted"`
+	Alive   int `json:"alive"`
+	Floor   int `json:"floor"`
+	Ceiling int `json:"ceiling"`
+	// Outcome says what the group does.
+	Outcome string `json:"outcome"`
+}
+
+const (
+	seatsFormat     = "provisional %d, spare %d, waiting %d, "
+	displacedFormat = "to move %d, "
+	sizesFormat     = "wanted %d, alive %d, floor %d, ceiling %d"
+)
+
+// String formats the summary as one line.
+func (s Summary) String() string {
+	if s.Displaced > 0 {
+		return fmt.Sprintf(seatsFormat+displacedFormat+sizesFormat+": %s",
+			s.Provisional, s.Spare, s.Waiting, s.Displaced, s.Wanted, s.Alive, s.Floor, s.Ceiling, s.Outcome)
+	}
+	return fmt.Sprintf(seatsFormat+sizesFormat+": %s", s.Provisional, s.Spare, s.Waiting, s.Wanted, s.Alive, s.Floor, s.Ceiling, s.Outcome)
+}
+
+// ParseSummary is the reverse of String. It reports false for a decision without numbers.
+func ParseSummary(line string) (Summary, bool) {
+	var s Summary
+	numbers, outcome, _ := strings.Cut(line, ": ")
+	_, err := fmt.Sscanf(numbers, seatsFormat+sizesFormat, &s.Provisional, &s.Spare, &s.Waiting, &s.Wanted, &s.Alive, &s.Floor, &s.Ceiling)
+	if err != nil {
+		_, err = fmt.Sscanf(numbers, seatsFormat+displacedFormat+sizesFormat,
+			&s.Provisional, &s.Spare, &s.Waiting, &s.Displaced, &s.Wanted, &s.Alive, &s.Floor, &s.Ceiling)
+	}
+	s.Outcome = outcome
+	return s, err == nil
+}
+
+// MinFree returns the number of free seats that the group needs.
+func (s Summary) MinFree() int { return s.Spare + s.Waiting + s.Displaced }
+
+// Headroom returns the number of seats that can be taken before demand requires another server. It
+// is negative if seats are missing.
+func (s Summary) Headroom() int { return s.Provisional - s.MinFree() }
