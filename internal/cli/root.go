@@ -14,6 +14,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/orphans"
 	"github.com/spawnery/spawnery-operator/internal/cli/scaffold"
 	"github.com/spawnery/spawnery-operator/internal/cli/simulate"
+	"github.com/spawnery/spawnery-operator/internal/cli/status"
+	"github.com/spawnery/spawnery-operator/internal/cli/why"
 )
 
 // Run runs one command line.
@@ -46,6 +48,8 @@ func NewCommand() *cobra.Command {
 		simulate.NewCommand(),
 	)
 	addGroup(root, "Look at a network:",
+		status.NewCommand(connection),
+		why.NewCommand(connection),
 		orphans.NewCommand(connection),
 	)
 	return root

@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package overview
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
+)
+
+type key struct{ namespace, name string }
+
+type builder struct {
+	// flags ends each suggested command.
+	flags    string
+	networks map[key]*Network
+	groups   map[key]*ServerGroup
+	problems []Problem
+}
+
+// Build returns the overview of the objects. Its order does not depend on theirs. flags is the result
+// of cluster.RepeatFlags.
+func Build(objects *Objects, now time.Time, flags string) Overview {
+	b := &builder{flags: flags, networks: map[key]*Network{}, groups: map[key]*ServerGroup{}, problems: []Problem{}}
+	for i := range objects.Networks.Items {
+		b.addNetwork(&objects.Networks.Items[i])
+	}
+	for i := range objects.ServerGroups.Items {
+		b.addServerGroup(&objects.ServerGroups.Items[i])
+	}
+	for i := range objects.ProxyGroups.Items {
+		b.addProxyGroup(&objects.ProxyGroups.Items[i])
+	}
+	b.addBoosts(objects.Boosts.Items, now)
+	// Servers come last, because they add the groups that no longer exist.
+	for i := range objects.Servers.Items {
+		b.addServer(&objects.Servers.Items[i])
+	}
+	networks := slices.AppendSeq([]*Network{}, maps.Values(b.networks))
+	slices.SortFunc(networks, func(a, b *Network) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	for _, network := range networks {
+		network.finish()
+	}
+	slices.SortStableFunc(b.problems, compareProblems)
+	return Overview{Problems: b.problems, Networks: networks}
+}
+
+func stateOf(object metav1.Object, observedGeneration *int64) State {
+	switch {
+	case object.GetDeletionTimestamp() != nil:
+		return Deleting
+	case observedGeneration == nil:
+		return NoStatus
+	case *observedGeneration < object.GetGeneration():
+		return Outdated
+	}
+	return Current
+}
+
+func rollingOut(conditions []metav1.Condition) bool {
+	progressing := apimeta.FindStatusCondition(conditions, v1alpha1.ConditionProgressing)
+	return progressing != nil && progressing.Reason == v1alpha1.ReasonRollingOut
+}
+
+// network returns the entry of a Network. It adds a Missing one if there is none.
+func (b *builder) network(namespace, name string) *Network {
+	id := key{namespace, name}
+	if b.networks[id] == nil {
+		b.networks[id] = &Network{Namespace: namespace, Name: name, State: Missing, ProxyGroups: []*ProxyGroup{}, ServerGroups: []*ServerGroup{}}
+	}
+	return b.networks[id]
+}
+
+// serverGroup returns the entry of a group. It adds a Missing one to the Network if there is none.
+func (b *builder) serverGroup(id key, networkName string) *ServerGroup {
+	if b.groups[id] == nil {
+		b.groups[id] = &ServerGroup{Name: id.name, State: Missing, Boosts: []Boost{}, Servers: []Server{}}
+		network := b.network(id.namespace, networkName)
+		network.ServerGroups = append(network.ServerGroups, b.groups[id])
+	}
+	return b.groups[id]
+}
+
+func (b *builder) addNetwork(object *v1alpha1.Network) {
+	network := b.network(object.Namespace, object.Name)
+	network.State = stateOf(object, object.Status.ObservedGeneration)
+	network.Accepted = apimeta.IsStatusConditionTrue(object.Status.Conditions, v1alpha1.ConditionAccepted)
+	b.report(KindNetwork, object, "", append(ofState(network.State), ofConditions(object.Status.Conditions)...))
+}
+
+func (b *builder) addProxyGroup(object *v1alpha1.ProxyGroup) {
+	status := &object.Status
+	group := &ProxyGroup{
+		Name: object.Name, State: stateOf(object, status.ObservedGeneration), Phase: status.Phase, RollingOut: rollingOut(status.Conditions),
+		Replicas: object.Spec.Replicas, ReadyReplicas: status.ReadyReplicas, Players: status.ConnectedPlayers, Address: status.Address,
+	}
+	network := b.network(object.Namespace, object.Spec.NetworkRef.Name)
+	network.ProxyGroups = append(network.ProxyGroups, group)
+	b.report(KindProxyGroup, object, object.Name,
+		slices.Concat(ofState(group.State), ofGroup(status.Conditions), ofAddress(status), ofRouting(&object.Spec.Routing, network)))
+}
+
+func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
+	status := &object.Status
+	group := b.serverGroup(key{object.Namespace, object.Name}, object.Spec.NetworkRef.Name)
+	group.State, group.Type = stateOf(object, status.ObservedGeneration), object.Spec.Type
+	group.Phase, group.RollingOut = status.Phase, rollingOut(status.Conditions)
+	group.Replicas, group.ReadyReplicas = status.Replicas, status.ReadyReplicas
+	group.Players, group.FreeSeats = status.OnlinePlayers, status.FreeSlots
+	b.report(KindServerGroup, object, object.Name, append(ofState(group.State), ofGroup(status.Conditions)...))
+}
+
+func (b *builder) addBoosts(objects []v1alpha1.ScaleBoost, now time.Time) {
+	live := map[key][]boosts.Boost{}
+	for i := range objects {
+		id := key{objects[i].Namespace, objects[i].Spec.GroupRef.Name}
+		switch boost := observe.BoostsOf(objects[i : i+1]); {
+		case len(boost) == 0 || !boost[0].Live(now):
+		case b.groups[id] == nil:
+			b.report(KindScaleBoost, &objects[i], id.name, ofBoostWithoutGroup(id.name))
+		default:
+			live[id] = append(live[id], boost[0])
+		}
+	}
+	for id, all := range live {
+		group := b.groups[id]
+		pin := boosts.EffectAt(now, group.Type, all).Pin
+		for _, boost := range all {
+			group.Boosts = append(group.Boosts, Boost{
+				Name: boost.Name, Mode: boost.Mode, Replicas: boost.Replicas, ExpiresAt: observe.ToAPITime(boost.ExpiresAt),
+				InEffect: group.Type == v1alpha1.GroupEphemeral && (!pin.Active() || pin.Name == boost.Name),
+			})
+		}
+	}
+}
+
+func (b *builder) addServer(object *v1alpha1.Server) {
+	status := &object.Status
+	server := Server{
+		Name: object.Name, Ordinal: object.Spec.Ordinal, Phase: cmp.Or(status.Phase, v1alpha1.ServerPending),
+		Players: status.Players, Slots: status.Slots, Uncounted: status.Players == nil && mayHavePlayers(status),
+		JoinsOpen: status.JoinsOpen, RetireReason: object.Spec.RetireReason,
+	}
+	problems := ofServer(status)
+	if len(problems) > 0 {
+		server.Problem = problems[0].Reason
+	}
+	group := b.serverGroup(key{object.Namespace, object.Spec.GroupRef.Name}, object.Spec.NetworkRef.Name)
+	group.Servers = append(group.Servers, server)
+	b.report(KindServer, object, group.Name, problems)
+}
+
+func mayHavePlayers(status *v1alpha1.ServerStatus) bool {
+	switch status.Phase {
+	case v1alpha1.ServerReady, v1alpha1.ServerRetiring, v1alpha1.ServerDraining:
+		return true
+	case v1alpha1.ServerStarting:
+		return ptr.Deref(status.WasRegistered, false)
+	case v1alpha1.ServerPending, v1alpha1.ServerTerminating, v1alpha1.ServerFailed:
+	}
+	return false
+}
+
+// finish sorts the Network's groups and adds up their players. The Network's own status is not used,
+// because it is written at other times and would not match the groups.
+func (n *Network) finish() {
+	slices.SortFunc(n.ProxyGroups, func(a, b *ProxyGroup) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(n.ServerGroups, func(a, b *ServerGroup) int { return cmp.Compare(a.Name, b.Name) })
+	var players int32
+	complete := n.State == Current || len(n.ServerGroups) > 0
+	for _, group := range n.ServerGroups {
+		group.finish()
+		n.UncountedServers += group.UncountedServers
+		players += ptr.Deref(group.Players, 0)
+		complete = complete && group.Players != nil
+	}
+	if complete || players > 0 {
+		n.Players = &players
+	}
+}
+
+// finish sorts the group's members. The manager writes 0 for a sum whose parts are unknown, so finish
+// turns such a sum into nil.
+func (g *ServerGroup) finish() {
+	slices.SortFunc(g.Boosts, func(a, b Boost) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(g.Servers, func(a, b Server) int {
+		return cmp.Or(cmp.Compare(ptr.Deref(a.Ordinal, 0), ptr.Deref(b.Ordinal, 0)), cmp.Compare(a.Name, b.Name))
+	})
+	for i := range g.Servers {
+		if g.Servers[i].Uncounted {
+			g.UncountedServers++
+		}
+	}
+	if g.UncountedServers > 0 && ptr.Deref(g.Players, 0) == 0 {
+		g.Players = nil
+	}
+	if g.UncountedServers > 0 && ptr.Deref(g.FreeSeats, 0) == 0 {
+		g.FreeSeats = nil
+	}
+}

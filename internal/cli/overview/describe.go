@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package overview
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dustin/go-humanize/english"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+)
+
+// Describe returns the state of the Network in a few words.
+func (n *Network) Describe() string {
+	var accepted string
+	if !n.Accepted && n.State != Missing && n.State != NoStatus {
+		accepted = "not accepted"
+	}
+	return phrases(n.State.describe(), accepted, n.describe())
+}
+
+// Describe returns the state of the group in a few words.
+func (g *ProxyGroup) Describe() string {
+	if g.Phase == "" {
+		return g.State.describe()
+	}
+	address := "no address"
+	if g.Address != "" {
+		address = "address " + g.Address
+	}
+	return phrases(string(g.Phase), g.State.describe(), when(g.RollingOut, "rolling out"),
+		describeReady(g.ReadyReplicas, &g.Replicas, "proxies"), describeCount(g.Players, "player"), address)
+}
+
+// Describe returns the state of the group in a few words.
+func (g *ServerGroup) Describe() string {
+	if g.Phase == "" {
+		return g.State.describe()
+	}
+	return phrases(string(g.Phase), g.State.describe(), when(g.RollingOut, "rolling out"),
+		describeReady(g.ReadyReplicas, g.Replicas, "servers"), g.describe(), describeCount(g.FreeSeats, "free seat"))
+}
+
+// Describe returns the state of the server in a few words.
+func (s *Server) Describe() string {
+	var players string
+	switch {
+	case s.Uncounted:
+		players = describeCount(nil, "player")
+	case s.Players != nil && s.Slots != nil:
+		players = fmt.Sprintf("%d/%d players", *s.Players, *s.Slots)
+	case s.Players != nil:
+		players = describeCount(s.Players, "player")
+	}
+	closed := s.Phase == v1alpha1.ServerReady && !ptr.Deref(s.JoinsOpen, true)
+	return phrases(string(s.Phase), s.Problem, players, when(closed, "door closed"),
+		when(s.RetireReason != v1alpha1.RetireNone, "retired ("+string(s.RetireReason)+")"))
+}
+
+// Describe returns what the boost does, and for how long.
+func (b *Boost) Describe() string {
+	size := "+" + english.Plural(b.Replicas, "server", "")
+	if b.Mode == v1alpha1.BoostExact {
+		size = "exactly " + english.Plural(b.Replicas, "server", "")
+	}
+	end := "with no end"
+	if b.ExpiresAt != nil {
+		end = "until " + model.FormatTime(b.ExpiresAt.Time)
+	}
+	return phrases(size+" "+end, when(!b.InEffect, "not in effect"))
+}
+
+// Label returns "boost NAME" or "pin NAME".
+func (b *Boost) Label() string {
+	if b.Mode == v1alpha1.BoostExact {
+		return "pin " + b.Name
+	}
+	return "boost " + b.Name
+}
+
+// Title returns the first line of a problem, ready for a terminal.
+func (p *Problem) Title(colours terminal.Colours) string {
+	paint := colours.Red
+	if p.Severity == Warning {
+		paint = colours.Yellow
+	}
+	return paint(string(p.Severity)+":") + terminal.Clean(" "+p.Kind+" "+p.Name+": "+p.Reason)
+}
+
+func (s State) describe() string {
+	switch s {
+	case Outdated:
+		return "status outdated"
+	case NoStatus:
+		return "no status yet"
+	case Deleting:
+		return "being deleted"
+	case Missing:
+		return "does not exist"
+	case Current:
+	}
+	return ""
+}
+
+func (c Count) describe() string {
+	text := describeCount(c.Players, "player")
+	if c.Players != nil && c.UncountedServers > 0 {
+		text += " (" + english.Plural(c.UncountedServers, "server has", "servers have") + " no current count)"
+	}
+	return text
+}
+
+func describeCount(count *int32, noun string) string {
+	if count == nil {
+		return noun + "s unknown"
+	}
+	return english.Plural(int(*count), noun, "")
+}
+
+func describeReady(ready, all *int32, plural string) string {
+	if ready == nil || all == nil {
+		return "ready " + plural + " unknown"
+	}
+	return fmt.Sprintf("%d/%d %s ready", *ready, *all, plural)
+}
+
+func when(condition bool, phrase string) string {
+	if condition {
+		return phrase
+	}
+	return ""
+}
+
+// phrases joins the phrases that are not empty.
+func phrases(all ...string) string {
+	return strings.Join(slices.DeleteFunc(all, func(phrase string) bool { return phrase == "" }), ", ")
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package overview
+
+import (
+	"context"
+	"fmt"
+
+	"golang.org/x/sync/errgroup"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+)
+
+// The kinds of the objects.
+const (
+	KindNetwork     = "Network"
+	KindProxyGroup  = string(cluster.ProxyGroup)
+	KindServerGroup = string(cluster.ServerGroup)
+	KindServer      = string(cluster.Server)
+	KindScaleBoost  = string(cluster.ScaleBoost)
+)
+
+// Objects holds all objects that an overview is built from. The role spawnery-viewer can read them.
+type Objects struct {
+	Networks     v1alpha1.NetworkList
+	ProxyGroups  v1alpha1.ProxyGroupList
+	ServerGroups v1alpha1.ServerGroupList
+	Servers      v1alpha1.ServerList
+	Boosts       v1alpha1.ScaleBoostList
+}
+
+// Lists returns pointers to the lists, by kind.
+func (o *Objects) Lists() map[string]client.ObjectList {
+	return map[string]client.ObjectList{
+		KindNetwork: &o.Networks, KindProxyGroup: &o.ProxyGroups, KindServerGroup: &o.ServerGroups,
+		KindServer: &o.Servers, KindScaleBoost: &o.Boosts,
+	}
+}
+
+// Read reads the objects of a namespace, with one request for each kind. An empty namespace selects
+// all namespaces.
+func Read(ctx context.Context, reader client.Reader, namespace string) (*Objects, error) {
+	objects := &Objects{}
+	requests, ctx := errgroup.WithContext(ctx)
+	for kind, list := range objects.Lists() {
+		requests.Go(func() error {
+			if err := reader.List(ctx, list, client.InNamespace(namespace)); err != nil {
+				return cluster.Explain(fmt.Errorf("listing %ss: %w", kind, err))
+			}
+			return nil
+		})
+	}
+	return objects, requests.Wait()
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package overview arranges Spawnery's objects into networks, groups and servers, and finds their
+// problems. The commands status and why print it.
+package overview
+
+import (
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+// Overview is the output of status -o json, which docs/guides/cli-status.md documents. A count is nil
+// while it is unknown.
+type Overview struct {
+	Problems []Problem  `json:"problems"`
+	Networks []*Network `json:"networks"`
+}
+
+// State says how far the status of a Network or a group can be trusted.
+type State string
+
+// The states of an object.
+const (
+	// Current means that the status describes the current spec.
+	Current State = "Current"
+	// Outdated means that the status describes an earlier spec.
+	Outdated State = "Outdated"
+	// NoStatus means that no manager has written a status.
+	NoStatus State = "NoStatus"
+	// Deleting means that the object is being deleted.
+	Deleting State = "Deleting"
+	// Missing means that the object does not exist, although another object refers to it.
+	Missing State = "Missing"
+)
+
+// Network is a Network with its groups.
+type Network struct {
+	Namespace string `json:"namespace"`
+	Name      string `json:"name"`
+	State     State  `json:"state"`
+	Accepted  bool   `json:"accepted"`
+	Count
+	ProxyGroups  []*ProxyGroup  `json:"proxyGroups"`
+	ServerGroups []*ServerGroup `json:"serverGroups"`
+}
+
+// Count is the number of players on several servers.
+type Count struct {
+	Players *int32 `json:"players"`
+	// UncountedServers is the number of servers that may have players, but have no current count.
+	UncountedServers int `json:"uncountedServers"`
+}
+
+// ProxyGroup is the state of a ProxyGroup.
+type ProxyGroup struct {
+	Name          string              `json:"name"`
+	State         State               `json:"state"`
+	Phase         v1alpha1.GroupPhase `json:"phase,omitempty"`
+	RollingOut    bool                `json:"rollingOut"`
+	Replicas      int32               `json:"replicas"`
+	ReadyReplicas *int32              `json:"readyReplicas"`
+	Players       *int32              `json:"players"`
+	Address       string              `json:"address,omitempty"`
+}
+
+// ServerGroup is a ServerGroup with its boosts and servers.
+type ServerGroup struct {
+	Name          string              `json:"name"`
+	State         State               `json:"state"`
+	Type          v1alpha1.GroupType  `json:"type,omitempty"`
+	Phase         v1alpha1.GroupPhase `json:"phase,omitempty"`
+	RollingOut    bool                `json:"rollingOut"`
+	Replicas      *int32              `json:"replicas"`
+	ReadyReplicas *int32              `json:"readyReplicas"`
+	Count
+	FreeSeats *int32   `json:"freeSeats"`
+	Boosts    []Boost  `json:"boosts"`
+	Servers   []Server `json:"servers"`
+}
+
+// Boost is a ScaleBoost that has not expired.
+type Boost struct {
+	Name      string             `json:"name"`
+	Mode      v1alpha1.BoostMode `json:"mode"`
+	Replicas  int                `json:"replicas"`
+	ExpiresAt *metav1.Time       `json:"expiresAt"`
+	// InEffect is false if a pin overrides the boost, or if the group is Persistent.
+	InEffect bool `json:"inEffect"`
+}
+
+// Server is the state of a Server.
+type Server struct {
+	Name    string               `json:"name"`
+	Ordinal *int32               `json:"ordinal,omitempty"`
+	Phase   v1alpha1.ServerPhase `json:"phase"`
+	Players *int32               `json:"players"`
+	Slots   *int32               `json:"slots"`
+	// Uncounted is true if the server may have players, but has no current count.
+	Uncounted    bool                  `json:"uncounted"`
+	JoinsOpen    *bool                 `json:"joinsOpen"`
+	RetireReason v1alpha1.RetireReason `json:"retireReason,omitempty"`
+	// Problem is the reason of the server's first problem.
+	Problem string `json:"problem,omitempty"`
+}
+
+// OnlyGroup returns the groups of the given name, with their Networks and the problems of both.
+func (o Overview) OnlyGroup(name string) Overview {
+	only := Overview{Problems: []Problem{}, Networks: []*Network{}}
+	kept := map[key]bool{}
+	for _, original := range o.Networks {
+		network := *original
+		network.ProxyGroups = slices.DeleteFunc(slices.Clone(network.ProxyGroups), func(g *ProxyGroup) bool { return g.Name != name })
+		network.ServerGroups = slices.DeleteFunc(slices.Clone(network.ServerGroups), func(g *ServerGroup) bool { return g.Name != name })
+		if len(network.ProxyGroups)+len(network.ServerGroups) > 0 {
+			only.Networks = append(only.Networks, &network)
+			kept[key{network.Namespace, network.Name}] = true
+		}
+	}
+	for _, problem := range o.Problems {
+		if problem.Group == name || (problem.Kind == KindNetwork && kept[key{problem.Namespace, problem.Name}]) {
+			only.Problems = append(only.Problems, problem)
+		}
+	}
+	return only
+}

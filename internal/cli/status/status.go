@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package status is the command that shows a network as a tree, with its problems first.
+package status
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+)
+
+// options holds the command line of the status command.
+type options struct {
+	allNamespaces, allServers, watch bool
+	format                           terminal.Format
+
+	group string
+	// namespace is empty for all namespaces.
+	namespace string
+	// flags ends each suggested command.
+	flags string
+}
+
+// NewCommand returns the status command.
+func NewCommand(connection *cluster.Connection) *cobra.Command {
+	var o options
+	cmd := &cobra.Command{
+		Use:   "status [GROUP]",
+		Short: "Show a network's problems, proxies, groups and servers",
+		Long: "Shows the problems of a network, and then the network as a tree: the proxies with\n" +
+			"their address, and the groups with their players, free seats, boosts and servers.\n" +
+			"With GROUP, it shows only that group. The role spawnery-viewer is enough.",
+		Example: "  kubectl spawnery status -n minecraft\n" +
+			"  kubectl spawnery status lobby --watch\n" +
+			"  kubectl spawnery status -A -o json",
+		Args: func(cmd *cobra.Command, args []string) error {
+			return cluster.Arguments()(cmd, args[min(1, len(args)):])
+		},
+		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.ProxyGroup),
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args) },
+	}
+	flags := cmd.Flags()
+	flags.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "show the networks of all namespaces")
+	flags.BoolVar(&o.allServers, "all-servers", false, fmt.Sprintf("list every server, also in groups of more than %d servers", maxServers))
+	flags.BoolVarP(&o.watch, "watch", "w", false, "show each change, until Ctrl-C")
+	o.format.AddFlag(cmd)
+	return cmd
+}
+
+func (o *options) run(cmd *cobra.Command, connection *cluster.Connection, args []string) error {
+	client, err := connection.Connect()
+	if err != nil {
+		return err
+	}
+	if len(args) > 0 {
+		o.group = args[0]
+	}
+	if !o.allNamespaces {
+		o.namespace = client.Namespace
+	}
+	o.flags = cluster.RepeatFlags(cmd.Flags())
+	if o.watch {
+		return o.follow(cmd.Context(), client, newScreen(cmd.OutOrStdout(), cmd.ErrOrStderr(), o.format))
+	}
+	objects, err := overview.Read(cmd.Context(), client, o.namespace)
+	if err != nil {
+		return err
+	}
+	view := o.build(objects)
+	if isEmpty(view) {
+		return errors.New(o.nothingFound())
+	}
+	return o.print(cmd.OutOrStdout(), view, terminal.ColoursFor(cmd.OutOrStdout()))
+}
+
+func (o *options) build(objects *overview.Objects) overview.Overview {
+	view := overview.Build(objects, time.Now(), o.flags)
+	if o.group != "" {
+		return view.OnlyGroup(o.group)
+	}
+	return view
+}
+
+func (o *options) print(out io.Writer, view overview.Overview, colours terminal.Colours) error {
+	return o.format.Print(out, view, func() string {
+		if isEmpty(view) {
+			return terminal.Clean(o.nothingFound()) + "\n"
+		}
+		return printer{colours: colours, allServers: o.allServers}.text(view)
+	})
+}
+
+func isEmpty(view overview.Overview) bool { return len(view.Networks)+len(view.Problems) == 0 }
+
+func (o *options) nothingFound() string {
+	switch {
+	case o.group != "" && o.allNamespaces:
+		return fmt.Sprintf("the cluster has no group named %q; kubectl spawnery status -A lists the groups", o.group)
+	case o.group != "":
+		return fmt.Sprintf("namespace %s has no group named %q; kubectl spawnery status lists the groups, and -A searches all namespaces", o.namespace, o.group)
+	case o.allNamespaces:
+		return "the cluster has no Network; kubectl spawnery init writes the manifests for one"
+	}
+	return fmt.Sprintf("namespace %s has no Network; kubectl spawnery status -A shows the networks of all namespaces, and -n selects one", o.namespace)
+}

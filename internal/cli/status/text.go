@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package status
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/dustin/go-humanize/english"
+	"github.com/xlab/treeprint"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+)
+
+// maxServers is the number of servers that a group lists without --all-servers.
+const maxServers = 10
+
+// printer turns an overview into text for people. The text has no ages, so that it changes only when
+// the network does.
+type printer struct {
+	colours    terminal.Colours
+	allServers bool
+}
+
+func (p printer) text(view overview.Overview) string {
+	parts := []string{p.problems(view.Problems)}
+	for _, network := range view.Networks {
+		parts = append(parts, p.network(network))
+	}
+	return strings.Join(parts, "\n")
+}
+
+// problems prints only the first of the problems that are alike, and counts the others.
+func (p printer) problems(problems []overview.Problem) string {
+	if len(problems) == 0 {
+		return p.colours.Green("No problems.") + "\n"
+	}
+	alike := map[string]int{}
+	for i := range problems {
+		alike[likeness(&problems[i])]++
+	}
+	var text strings.Builder
+	for i := range problems {
+		problem := &problems[i]
+		count, first := alike[likeness(problem)]
+		if !first {
+			continue
+		}
+		delete(alike, likeness(problem))
+		text.WriteString(problem.Title(p.colours))
+		if count > 1 {
+			fmt.Fprintf(&text, " (and %d more like it)", count-1)
+		}
+		fmt.Fprintf(&text, "\n  %s\n  Run: %s\n", terminal.Clean(problem.Message), terminal.Clean(problem.Command))
+	}
+	return text.String()
+}
+
+// likeness is equal for the servers of a group that have the same problem, and for all objects of a
+// namespace that have no status.
+func likeness(problem *overview.Problem) string {
+	switch {
+	case problem.Reason == overview.ReasonNoStatus:
+		return problem.Namespace
+	case problem.Kind == overview.KindServer:
+		return problem.Namespace + "/" + problem.Group + "/" + problem.Reason
+	}
+	return fmt.Sprint(*problem)
+}
+
+func (p printer) network(network *overview.Network) string {
+	tree := treeprint.NewWithRoot(p.line("Network "+network.Name+" in namespace "+network.Namespace, network.Describe()))
+	for _, group := range network.ProxyGroups {
+		tree.AddNode(p.line("ProxyGroup "+group.Name, group.Describe()))
+	}
+	for _, group := range network.ServerGroups {
+		branch := tree.AddBranch(p.line("ServerGroup "+group.Name, group.Describe()))
+		for _, boost := range group.Boosts {
+			branch.AddNode(terminal.Clean(boost.Label() + ": " + boost.Describe()))
+		}
+		shown, folded := p.fold(group.Servers)
+		for i := range shown {
+			branch.AddNode(p.server(&shown[i]))
+		}
+		if len(folded) > 0 {
+			branch.AddNode(terminal.Clean(describeFolded(folded)))
+		}
+	}
+	return tree.String()
+}
+
+func (p printer) line(name, description string) string {
+	return p.colours.Bold(terminal.Clean(name)) + ": " + terminal.Clean(description)
+}
+
+func (p printer) server(server *overview.Server) string {
+	paint := [...]func(string) string{troubled: p.colours.Red, changing: p.colours.Yellow, healthy: p.colours.Green}[healthOf(server)]
+	return terminal.Clean(server.Name) + ": " + paint(terminal.Clean(server.Describe()))
+}
+
+// health orders servers by how much attention they need.
+type health int
+
+const (
+	troubled health = iota
+	changing
+	healthy
+)
+
+func healthOf(server *overview.Server) health {
+	switch {
+	case server.Problem != "" || server.Phase == v1alpha1.ServerFailed:
+		return troubled
+	case server.Phase != v1alpha1.ServerReady || server.Uncounted || server.RetireReason != v1alpha1.RetireNone:
+		return changing
+	}
+	return healthy
+}
+
+// fold splits the servers into those to list and those to count. A large group lists no healthy server,
+// and at most maxServers others, those with a problem first.
+func (p printer) fold(servers []overview.Server) ([]overview.Server, []overview.Server) {
+	if p.allServers || len(servers) <= maxServers {
+		return servers, nil
+	}
+	sorted := slices.Clone(servers)
+	slices.SortStableFunc(sorted, func(a, b overview.Server) int { return int(healthOf(&a) - healthOf(&b)) })
+	shown := 0
+	for shown < maxServers && healthOf(&sorted[shown]) != healthy {
+		shown++
+	}
+	return sorted[:shown], sorted[shown:]
+}
+
+func describeFolded(servers []overview.Server) string {
+	counts := map[v1alpha1.ServerPhase]int{}
+	for i := range servers {
+		counts[servers[i].Phase]++
+	}
+	phases := make([]string, 0, len(counts))
+	for _, phase := range slices.Sorted(maps.Keys(counts)) {
+		phases = append(phases, fmt.Sprintf("%d %s", counts[phase], phase))
+	}
+	return fmt.Sprintf("%s not listed: %s (--all-servers lists them)", english.Plural(len(servers), "server", ""), strings.Join(phases, ", "))
+}

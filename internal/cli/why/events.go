@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package why
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+// maxEvents is the number of events that an explanation shows.
+const maxEvents = 5
+
+type event struct {
+	Time    metav1.Time `json:"time"`
+	Type    string      `json:"type"`
+	Reason  string      `json:"reason"`
+	Message string      `json:"message"`
+}
+
+// readEvents returns the latest events of an object, oldest first. A Server also gets the events of its
+// group that name it, because they say why it was created, retired or deleted.
+func readEvents(ctx context.Context, reader client.Reader, object client.Object) ([]event, error) {
+	found, err := listEvents(ctx, reader, object.GetNamespace(), string(object.GetUID()))
+	if _, isServer := object.(*v1alpha1.Server); isServer && err == nil {
+		if group := metav1.GetControllerOf(object); group != nil {
+			var ofGroup []corev1.Event
+			ofGroup, err = listEvents(ctx, reader, object.GetNamespace(), string(group.UID))
+			found = append(found, slices.DeleteFunc(ofGroup, func(e corev1.Event) bool { return !mentions(e.Message, object.GetName()) })...)
+		}
+	}
+	slices.SortFunc(found, func(a, b corev1.Event) int {
+		return cmp.Or(lastSeen(&a).Compare(lastSeen(&b)), cmp.Compare(a.Name, b.Name))
+	})
+	events := []event{}
+	for i := max(0, len(found)-maxEvents); i < len(found); i++ {
+		events = append(events, event{metav1.NewTime(lastSeen(&found[i])), found[i].Type, found[i].Reason, found[i].Message})
+	}
+	return events, err
+}
+
+func listEvents(ctx context.Context, reader client.Reader, namespace, uid string) ([]corev1.Event, error) {
+	var list corev1.EventList
+	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{"involvedObject.uid": uid})
+	return list.Items, err
+}
+
+// mentions reports whether a message has the name as a whole word.
+func mentions(message, name string) bool {
+	return slices.Contains(strings.FieldsFunc(message, func(r rune) bool { return strings.ContainsRune(" ,:;.()", r) }), name)
+}
+
+// lastSeen returns the time of an event's last occurrence. The two APIs for events use different fields.
+func lastSeen(e *corev1.Event) time.Time {
+	switch {
+	case e.Series != nil:
+		return e.Series.LastObservedTime.Time
+	case !e.LastTimestamp.IsZero():
+		return e.LastTimestamp.Time
+	}
+	return e.EventTime.Time
+}
+
+func describeEventsError(err error) string {
+	if apierrors.IsForbidden(err) {
+		return "Events are left out, because you may not list them."
+	}
+	return fmt.Sprintf("Events are left out: %v", err)
+}

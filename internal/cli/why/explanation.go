@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package why
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
+)
+
+type target struct {
+	Kind      string `json:"kind"`
+	Namespace string `json:"namespace"`
+	Name      string `json:"name"`
+}
+
+// explanation is the output of why -o json, which docs/guides/cli-status.md documents.
+type explanation struct {
+	target
+	Summary  string             `json:"summary"`
+	Problems []overview.Problem `json:"problems"`
+	// Decision holds the numbers of an Ephemeral group's last decision.
+	Decision *scaling.Summary `json:"decision,omitempty"`
+	// Deadline is the end of a server's phase.
+	Deadline *metav1.Time `json:"deadline,omitempty"`
+	Reasons  []string     `json:"reasons"`
+	Changes  []change     `json:"changes"`
+	Events   []event      `json:"events"`
+	// Omitted says what the caller could not read.
+	Omitted []string `json:"omitted"`
+}
+
+// change is something that would lead to another decision.
+type change struct {
+	Text    string `json:"text"`
+	Command string `json:"command,omitempty"`
+}
+
+// explainer collects the explanation of one object.
+type explainer struct {
+	explanation
+	objects *overview.Objects
+	view    overview.Overview
+	now     time.Time
+	flags   string
+}
+
+// explain returns nil if the target is not among the objects, which must be those of its namespace.
+func explain(objects *overview.Objects, about target, now time.Time, flags string) *explanation {
+	e := &explainer{objects: objects, view: overview.Build(objects, now, flags), now: now, flags: flags}
+	e.explanation = explanation{
+		target: about, Problems: []overview.Problem{}, Reasons: []string{}, Changes: []change{}, Events: []event{}, Omitted: []string{},
+	}
+	switch about.Kind {
+	case overview.KindServerGroup:
+		e.explainServerGroup(named(objects.ServerGroups.Items, about.Name))
+	case overview.KindProxyGroup:
+		e.explainProxyGroup(named(objects.ProxyGroups.Items, about.Name))
+	case overview.KindServer:
+		e.explainServer(named(objects.Servers.Items, about.Name))
+	}
+	if e.Summary == "" {
+		return nil
+	}
+	return &e.explanation
+}
+
+// named returns the object with the name, or nil.
+func named[T any, P interface {
+	*T
+	GetName() string
+}](objects []T, name string) P {
+	for i := range objects {
+		if object := P(&objects[i]); object.GetName() == name {
+			return object
+		}
+	}
+	return nil
+}
+
+// serverGroup returns the overview of a group that exists or has a server.
+func (e *explainer) serverGroup(name string) *overview.ServerGroup {
+	for _, network := range e.view.Networks {
+		if i := slices.IndexFunc(network.ServerGroups, func(group *overview.ServerGroup) bool { return group.Name == name }); i >= 0 {
+			return network.ServerGroups[i]
+		}
+	}
+	return nil
+}
+
+// addProblemsOf adds the problems of an object.
+func (e *explainer) addProblemsOf(kind, name string) {
+	for _, problem := range e.view.Problems {
+		if problem.Kind == kind && problem.Name == name {
+			e.Problems = append(e.Problems, problem)
+		}
+	}
+}
+
+func (e *explainer) reason(format string, args ...any) {
+	e.Reasons = append(e.Reasons, fmt.Sprintf(format, args...))
+}
+
+func (e *explainer) change(format string, args ...any) {
+	e.Changes = append(e.Changes, change{Text: fmt.Sprintf(format, args...)})
+}
+
+// suggest adds a change that a kubectl command makes.
+func (e *explainer) suggest(text, arguments string) {
+	e.Changes = append(e.Changes, change{Text: text, Command: "kubectl " + arguments + " -n " + e.Namespace + e.flags})
+}
+
+// held reports whether the manager does not size a group now, and says what must happen first. The
+// usual rules would then promise something that the manager does not do.
+func (e *explainer) held(state overview.State, conditions []metav1.Condition) bool {
+	switch {
+	case state == overview.Deleting:
+		e.change("The group is being deleted. This cannot be undone.")
+	case state != overview.Current:
+		e.suggest("The manager has not acted on the current spec yet. If this lasts, check the manager.", "spawnery doctor")
+	case apimeta.IsStatusConditionFalse(conditions, v1alpha1.ConditionAccepted):
+		e.change("The group is not accepted. Fix the error above first.")
+	default:
+		return false
+	}
+	return true
+}
+
+// at formats a time, with its distance from now.
+func (e *explainer) at(instant time.Time) string {
+	if instant.After(e.now) {
+		return model.FormatTime(instant) + " (in " + duration.HumanDuration(instant.Sub(e.now)) + ")"
+	}
+	return model.FormatTime(instant) + " (" + duration.HumanDuration(e.now.Sub(instant)) + " ago)"
+}
+
+// conditionOf returns the zero value if there is no condition of the type.
+func conditionOf(conditions []metav1.Condition, conditionType string) metav1.Condition {
+	if condition := apimeta.FindStatusCondition(conditions, conditionType); condition != nil {
+		return *condition
+	}
+	return metav1.Condition{}
+}
+
+// sentence ends a message of the manager with a full stop.
+func sentence(message string) string { return strings.TrimSuffix(message, ".") + "." }
+
+func (e *explanation) text(colours terminal.Colours) string {
+	var text strings.Builder
+	line := func(indent, content string) { text.WriteString(indent + terminal.Clean(content) + "\n") }
+	title := func(content string, entries int) {
+		if entries > 0 {
+			text.WriteString("\n" + colours.Bold(content) + "\n")
+		}
+	}
+	line(colours.Bold(terminal.Clean(e.Kind+" "+e.Name))+": ", e.Summary)
+	title("Problems", len(e.Problems))
+	for i := range e.Problems {
+		text.WriteString("  " + e.Problems[i].Title(colours) + "\n")
+		line("    ", e.Problems[i].Message)
+	}
+	title("Why", len(e.Reasons))
+	for _, reason := range e.Reasons {
+		line("  ", reason)
+	}
+	title("What would change it", len(e.Changes))
+	for _, change := range e.Changes {
+		line("  ", change.Text)
+		if change.Command != "" {
+			line("    ", change.Command)
+		}
+	}
+	title("Recent events", len(e.Events))
+	for _, event := range e.Events {
+		line("  ", model.FormatTime(event.Time.Time)+" "+event.Reason+": "+event.Message)
+	}
+	for _, omitted := range e.Omitted {
+		line("\n", omitted)
+	}
+	return text.String()
+}

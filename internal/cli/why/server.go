@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package why
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dustin/go-humanize/english"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/phase"
+)
+
+// overdueAfter is the time after a deadline by which a running manager has acted on it.
+const overdueAfter = time.Minute
+
+var retireCauses = map[v1alpha1.RetireReason]string{
+	v1alpha1.RetireChangeover:    "a rollout replaces it",
+	v1alpha1.RetirePin:           "a pin has made its group smaller",
+	v1alpha1.RetireConsolidation: "the other servers have room for its players (spec.scaling.consolidation)",
+	v1alpha1.RetireRequested:     "a user or a plugin asked for it",
+	v1alpha1.RetireNodeDraining:  "its node is being drained",
+}
+
+// serverExplainer explains a Server.
+type serverExplainer struct {
+	*explainer
+	object *v1alpha1.Server
+	// group is nil if the server's group does not exist.
+	group *v1alpha1.ServerGroup
+	// in holds the phase, the clocks and the limits, as the manager reads them.
+	in phase.Input
+}
+
+func (e *explainer) explainServer(object *v1alpha1.Server) {
+	if object == nil {
+		return
+	}
+	members := e.serverGroup(object.Spec.GroupRef.Name).Servers
+	server := members[slices.IndexFunc(members, func(server overview.Server) bool { return server.Name == object.Name })]
+	e.Summary = server.Describe()
+	e.addProblemsOf(overview.KindServer, object.Name)
+
+	s := serverExplainer{explainer: e, object: object, group: named(e.objects.ServerGroups.Items, object.Spec.GroupRef.Name)}
+	s.in = (&observe.Lifecycle{Now: e.now, Group: s.group}).Input(object)
+	// A group unretires a server that has the current spec again, so a retired one has an old spec.
+	s.in.Spec = model.SpecOld
+	if object.Status.Phase == "" {
+		e.reason("The manager has not written a status yet.")
+		e.suggest("If this lasts, check the manager.", "spawnery doctor")
+		return
+	}
+	s.explainState(server)
+	s.explainPhase()
+	if e.Deadline != nil && e.now.After(e.Deadline.Add(overdueAfter)) {
+		e.suggest("The deadline has passed, but the phase has not changed. Check the manager.", "spawnery doctor")
+	}
+}
+
+func (s serverExplainer) explainPhase() {
+	switch s.in.Phase {
+	case v1alpha1.ServerPending, v1alpha1.ServerStarting:
+		s.explainStart()
+	case v1alpha1.ServerReady:
+		s.explainReady()
+	case v1alpha1.ServerRetiring:
+		s.explainRetiring()
+	case v1alpha1.ServerDraining:
+		s.explainDraining()
+	case v1alpha1.ServerFailed:
+		s.explainFailed()
+	case v1alpha1.ServerTerminating:
+		s.change("The Server is deleted when its pod has stopped. This cannot be undone.")
+	}
+}
+
+// explainState adds what applies in every phase.
+func (s serverExplainer) explainState(server overview.Server) {
+	ready := conditionOf(s.object.Status.Conditions, v1alpha1.ConditionReady)
+	if !slices.ContainsFunc(s.Problems, func(problem overview.Problem) bool { return problem.Message == ready.Message }) && ready.Message != "" {
+		s.reason("%s", sentence(ready.Message))
+	}
+	if cause, retired := retireCauses[s.in.Retire]; retired {
+		s.reason("It was retired because %s.", cause)
+	}
+	if ready.Reason == v1alpha1.ReasonSurplusOrdinal {
+		s.reason("Its ordinal is not below the group's spec.replicas. Its claim is kept.")
+	}
+	if s.group == nil {
+		s.reason("Its group %s does not exist.", s.object.Spec.GroupRef.Name)
+	}
+	if server.Uncounted {
+		s.reason("It has no current player count. It may have players, and none of its seats count as free.")
+	}
+	if s.in.Losses > 0 {
+		s.reason("It has lost readiness %s recently.", english.Plural(s.in.Losses, "time", ""))
+	}
+}
+
+// deadline records the deadline of the phase, and formats it. It returns "" if there is none.
+func (s serverExplainer) deadline() string {
+	if s.Deadline = observe.ToAPITime(phase.Deadline(s.in)); s.Deadline == nil {
+		return ""
+	}
+	return s.at(s.Deadline.Time)
+}
+
+func (s serverExplainer) explainStart() {
+	switch {
+	case s.in.StartedAt.IsZero():
+		s.change("It becomes Ready when its pod runs and the game accepts players. Its startup deadline does not run during this wait.")
+	case s.in.Limits.Startup == 0:
+		s.change("It becomes Ready when the game accepts players. It fails if that takes longer than the manager's --startup-deadline, "+
+			"counted from %s. The group's spec.startupDeadlineSeconds overrides that.", s.at(s.in.StartedAt))
+	default:
+		s.change("It becomes Ready when the game accepts players. Otherwise it fails at %s. "+
+			"Raise the group's spec.startupDeadlineSeconds to wait longer.", s.deadline())
+	}
+	if s.group != nil && apimeta.IsStatusConditionTrue(s.group.Status.Conditions, v1alpha1.ConditionStartBlocked) {
+		s.suggest("Its group reports what keeps its servers from starting.", "spawnery why servergroup/"+s.group.Name)
+	}
+	if s.in.Phase == v1alpha1.ServerStarting {
+		s.suggestLog()
+	} else if pod := s.object.Status.PodName; s.object.Status.PodUID != "" {
+		s.suggest("The pod's events show what it waits for.", "describe pod/"+pod)
+	}
+}
+
+func (s serverExplainer) suggestLog() {
+	if s.object.Status.PodUID != "" {
+		s.suggest("The game's log may show the cause.", "spawnery logs server/"+s.Name)
+	}
+}
+
+func (s serverExplainer) explainReady() {
+	status := &s.object.Status
+	if !s.in.ReadySince.IsZero() {
+		s.reason("It has been Ready since %s.", s.at(s.in.ReadySince))
+	}
+	if !ptr.Deref(status.JoinsOpen, true) {
+		s.reason("A plugin has closed its door, so the proxies do not pick it, and none of its seats count as free.")
+	}
+	if status.EmptySince != nil {
+		s.reason("It has been empty since %s.", s.at(status.EmptySince.Time))
+	}
+	if s.group != nil && s.group.IsEphemeral() && status.EmptySince != nil {
+		stabilization := time.Duration(ptr.Deref(s.group.Spec.Scaling.ScaleDownStabilizationSeconds, 0)) * time.Second
+		s.suggest("From "+s.at(status.EmptySince.Add(stabilization))+", a scale-down may delete it, if its group can do without it.",
+			"spawnery why servergroup/"+s.group.Name)
+	}
+	if s.object.Spec.Ordinal == nil {
+		s.suggest("A retirement sends it no new players, and lets its players stay.", "spawnery retire "+s.Name)
+	}
+	s.suggestDrain()
+}
+
+func (s serverExplainer) suggestDrain() {
+	s.suggest("A drain moves its players to other servers now, and then stops it.", "spawnery drain "+s.Name)
+}
+
+func (s serverExplainer) explainRetiring() {
+	if !s.in.RetiringSince.IsZero() {
+		s.reason("It has been retiring since %s.", s.at(s.in.RetiringSince))
+	}
+	switch deadline := s.deadline(); {
+	case deadline != "":
+		s.change("It stops when its last player leaves. At %s, its players are moved (the group's spec.update.maxStaleSeconds).", deadline)
+	case s.in.Retire == v1alpha1.RetireNodeDraining:
+		s.change("It stops when its last player leaves. Its players are moved when servers on other nodes have room for them.")
+	default:
+		s.change("It stops when its last player leaves. There is no deadline.")
+	}
+	if s.in.Retire == v1alpha1.RetirePin {
+		s.change("If the pin ends first, it accepts players again.")
+	}
+	s.suggestDrain()
+}
+
+func (s serverExplainer) explainDraining() {
+	if moving := conditionOf(s.object.Status.Conditions, v1alpha1.ConditionDrainProgressing); moving.Status == metav1.ConditionTrue {
+		s.reason("Progress: %s", sentence(moving.Message))
+	}
+	s.change("It stops when its last player has been moved.")
+	if deadline := s.deadline(); deadline != "" {
+		s.change("At %s, it stops anyway, and the remaining players are disconnected.", deadline)
+	}
+	if s.group != nil {
+		s.change("Raise the group's spec.drain.timeoutSeconds to wait longer.")
+	}
+}
+
+func (s serverExplainer) explainFailed() {
+	if !s.in.FailedAt.IsZero() {
+		s.reason("It failed at %s.", s.at(s.in.FailedAt))
+	}
+	if s.in.Deletion == model.DeletionRequested {
+		s.change("It is being deleted. Any players are moved first.")
+		return
+	}
+	if deadline := s.deadline(); deadline != "" {
+		s.change("It is kept for diagnosis until %s (the group's spec.failedRetentionSeconds).", deadline)
+	}
+	if s.in.Failure == phase.FailureDeadline && s.in.Retire == v1alpha1.RetireNone {
+		s.change("It only missed a deadline, so it can still become Ready if the game accepts players.")
+	}
+	s.suggestLog()
+	if s.object.Spec.Ordinal == nil {
+		s.change("It does not count towards its group's size. It is deleted earlier if another server of the group fails.")
+	} else {
+		s.suggest("Its ordinal gets no new server while it is kept. You can delete it now. Its claim is kept.", "delete server/"+s.Name)
+	}
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package why
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dustin/go-humanize/english"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
+)
+
+// groupExplainer explains a ServerGroup.
+type groupExplainer struct {
+	*explainer
+	object *v1alpha1.ServerGroup
+	group  *overview.ServerGroup
+}
+
+func (e *explainer) explainServerGroup(object *v1alpha1.ServerGroup) {
+	if object == nil {
+		return
+	}
+	g := groupExplainer{e, object, e.serverGroup(object.Name)}
+	e.Summary = g.group.Describe()
+	e.addProblemsOf(overview.KindNetwork, object.Spec.NetworkRef.Name)
+	e.addProblemsOf(overview.KindServerGroup, object.Name)
+	g.explainDecision()
+	g.explainProgress()
+	if e.held(g.group.State, object.Status.Conditions) || g.channelDegraded() {
+		return
+	}
+	g.suggestRetry()
+	switch {
+	case !object.IsEphemeral():
+		g.suggestOrdinals()
+	case e.Decision != nil:
+		g.suggestSizes()
+	}
+	g.suggestRollout()
+	if apimeta.IsStatusConditionTrue(object.Status.Conditions, v1alpha1.ConditionNodeDraining) {
+		e.change("If a node is uncordoned and loses its drain taints, the servers that still run on it can stay.")
+	}
+	g.suggestServer()
+}
+
+func (g groupExplainer) explainDecision() {
+	last := g.object.Status.LastDecision
+	summary, hasNumbers := scaling.ParseSummary(last)
+	switch {
+	case last == "":
+		g.reason("The manager has not made a decision yet.")
+	case hasNumbers:
+		g.Decision = &summary
+		g.reason("Last decision: %s", sentence(summary.Outcome))
+		g.explainBounds()
+		g.explainDemand()
+	case g.object.IsEphemeral():
+		g.reason("Last decision: %s", sentence(last))
+	default:
+		g.explainOrdinals()
+	}
+}
+
+func (g groupExplainer) explainOrdinals() {
+	replicas := ptr.Deref(g.object.Spec.Replicas, 0)
+	g.reason("Last decision: %s", sentence(strings.TrimPrefix(g.object.Status.LastDecision, fmt.Sprintf("replicas %d: ", replicas))))
+	switch replicas {
+	case 0:
+		g.reason("The group needs no server, because spec.replicas is 0.")
+	case 1:
+		g.reason("The group needs one server, with ordinal 0, because spec.replicas is 1.")
+	default:
+		g.reason("The group needs one server for each ordinal from 0 to %d, because spec.replicas is %d.", replicas-1, replicas)
+	}
+	// The numbers in the message are followed by the ordinals that are not ready.
+	if _, unready, found := strings.Cut(conditionOf(g.object.Status.Conditions, v1alpha1.ConditionAvailable).Message, "; "); found {
+		g.reason("Not ready: %s", sentence(unready))
+	}
+	if len(g.group.Boosts) > 0 {
+		g.reason("Players, boosts and pins do not change the size of a Persistent group.")
+	}
+}
+
+func (g groupExplainer) explainProgress() {
+	if g.group.RollingOut {
+		// The rest of the message is in the last decision.
+		progress, _, _ := strings.Cut(conditionOf(g.object.Status.Conditions, v1alpha1.ConditionProgressing).Message, "; ")
+		g.reason("A rollout is in progress: %s", sentence(progress))
+	}
+	if failures := ptr.Deref(g.object.Status.ConsecutiveFailures, 0); failures > 0 && g.object.Status.LastFailureAt != nil {
+		g.reason("%s failed in a row, the last at %s.",
+			english.Plural(int(failures), "attempt to start a server has", "attempts to start a server have"), g.at(g.object.Status.LastFailureAt.Time))
+	}
+}
+
+func (g groupExplainer) channelDegraded() bool {
+	network := named(g.objects.Networks.Items, g.object.Spec.NetworkRef.Name)
+	if network == nil || !apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionChannelDegraded) {
+		return false
+	}
+	g.suggest("No server is created or removed until the agents reach the manager again.", "spawnery doctor")
+	return true
+}
+
+// mayCreate reports whether no backoff keeps the group from creating servers.
+func (g groupExplainer) mayCreate() bool {
+	backingOff := conditionOf(g.object.Status.Conditions, v1alpha1.ConditionBackingOff)
+	return backingOff.Status != metav1.ConditionTrue && backingOff.Reason != v1alpha1.ReasonGaveUp
+}
+
+func (g groupExplainer) suggestRetry() {
+	if !g.mayCreate() {
+		g.suggest("Failed starts hold back new servers. Fix the cause. A change of the spec then ends the wait, and so does this command.",
+			fmt.Sprintf(`annotate servergroup/%s --overwrite %s="$(date +%%s)"`, g.Name, v1alpha1.AnnotationRetry))
+	}
+}
+
+func (g groupExplainer) suggestOrdinals() {
+	g.change("Raise spec.replicas to add ordinals.")
+	if ptr.Deref(g.object.Spec.Replicas, 0) > 0 {
+		g.change("Lower spec.replicas to drain and delete the highest ordinals, one at a time. Their claims are kept.")
+	}
+}
+
+func (g groupExplainer) suggestRollout() {
+	update := g.object.Spec.Update
+	switch {
+	case !g.group.RollingOut:
+	case !g.object.IsEphemeral():
+		g.change("The rollout recreates one server at a time, from the highest ordinal down.")
+	case update.Strategy == v1alpha1.UpdateWhenEmpty:
+		g.change("The rollout replaces only empty servers. With spec.update.strategy RollingUpdate, it also retires occupied ones.")
+	case ptr.Deref(update.MaxStaleSeconds, 0) == 0:
+		g.change("Players may stay on a retired server without a limit. Set spec.update.maxStaleSeconds to move them.")
+		fallthrough
+	default:
+		g.change("The rollout retires up to %s at a time. Raise spec.update.maxUnavailable to retire more.", servers(int(max(1, update.MaxUnavailable))))
+	}
+}
+
+// suggestServer points to the first server with a problem.
+func (g groupExplainer) suggestServer() {
+	if i := slices.IndexFunc(g.group.Servers, func(server overview.Server) bool { return server.Problem != "" }); i >= 0 {
+		server := g.group.Servers[i]
+		g.suggest("Server "+server.Name+" has a problem ("+server.Problem+").", "spawnery why server/"+server.Name)
+	}
+}
+
+func servers(count int) string { return english.Plural(count, "server", "") }

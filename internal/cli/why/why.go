@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package why is the command that explains the state of a group or a server. It decides nothing
+// itself. It puts into sentences what the manager has recorded.
+package why
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+)
+
+var kinds = []cluster.Kind{cluster.ServerGroup, cluster.ProxyGroup, cluster.Server}
+
+// NewCommand returns the why command.
+func NewCommand(connection *cluster.Connection) *cobra.Command {
+	var format terminal.Format
+	cmd := &cobra.Command{
+		Use:   "why GROUP|SERVER",
+		Short: "Explain a group's size or a server's phase, and what would change it",
+		Long: "For a group, it explains the manager's last decision with its numbers. For a server,\n" +
+			"it explains the phase, what the server waits for, and its deadline. It then says\n" +
+			"what would change that. If two kinds share a name, write KIND/NAME.\n" +
+			"The role spawnery-viewer is enough. Recent events are shown if you may list them.",
+		Example: "  kubectl spawnery why lobby\n" +
+			"  kubectl spawnery why survival-0\n" +
+			"  kubectl spawnery why proxygroup/edge -o json",
+		Args:              cluster.Arguments("GROUP or SERVER"),
+		ValidArgsFunction: connection.CompleteNames(0, kinds...),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			client, err := connection.Connect()
+			if err != nil {
+				return err
+			}
+			answer, err := ask(cmd.Context(), client, args[0], cluster.RepeatFlags(cmd.Flags()))
+			if err != nil {
+				return err
+			}
+			out := cmd.OutOrStdout()
+			return format.Print(out, answer, func() string { return answer.text(terminal.ColoursFor(out)) })
+		},
+	}
+	format.AddFlag(cmd)
+	return cmd
+}
+
+func ask(ctx context.Context, client *cluster.Client, argument, flags string) (*explanation, error) {
+	object, err := client.Find(ctx, argument, kinds...)
+	if err != nil {
+		return nil, err
+	}
+	kind, err := client.GroupVersionKindFor(object)
+	if err != nil {
+		return nil, fmt.Errorf("finding the kind of %s: %w", object.GetName(), err)
+	}
+	objects, err := overview.Read(ctx, client, client.Namespace)
+	if err != nil {
+		return nil, err
+	}
+	answer := explain(objects, target{kind.Kind, client.Namespace, object.GetName()}, time.Now(), flags)
+	if answer == nil {
+		return nil, fmt.Errorf("%s %s has just been deleted", kind.Kind, object.GetName())
+	}
+	answer.Events, err = readEvents(ctx, client, object)
+	if err != nil {
+		answer.Omitted = append(answer.Omitted, describeEventsError(err))
+	}
+	return answer, ctx.Err()
+}
