@@ -92,7 +92,7 @@ func createRows() map[string]admissionRow {
 	rows := map[string]admissionRow{}
 	for _, part := range []map[string]admissionRow{
 		networkRows(), proxyGroupRows(), routingRows(), proxyBoundsRows(), proxyProtocolRows(), proxyConfigMapRows(), rateLimitRows(), joinPermissionRows(), groupTypeRows(), groupNumberRows(),
-		updateStrategyRows(), gameServerRows(), environmentRows(), claimAnnotationRows(), templateRows(),
+		updateStrategyRows(), gameServerRows(), environmentRows(), claimAnnotationRows(), existingClaimRows(), templateRows(),
 		agentResourcesRows(),
 		podExtensionRows(),
 		portRows(), policyRows(), serverRows(), boostRows(), proxyUpdateRows(), maximumRows(),

@@ -86,6 +86,9 @@ const (
 	ReasonPodNameConflict      = "PodNameConflict"
 	ReasonClaimNotOurs         = "ClaimNotOurs"
 	ReasonClaimTerminating     = "ClaimTerminating"
+	ReasonClaimNotFound        = "ClaimNotFound"
+	ReasonClaimNotRetained     = "ClaimNotRetained"
+	ReasonClaimInUse           = "ClaimInUse"
 	ReasonDuplicateOrdinal     = "DuplicateOrdinal"
 )
 

@@ -20,14 +20,23 @@ type ServerSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Network"
 	NetworkRef NetworkReference `json:"networkRef,omitzero"`
 
-	// ordinal is the number of the server in a Persistent group, starting at 0. The server mounts
-	// the claim <group>-<ordinal>-data. The field is unset in an Ephemeral group.
+	// ordinal is the number of the server in a Persistent group, starting at 0. The field is unset
+	// in an Ephemeral group.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=999
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Ordinal",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:number"}
 	Ordinal *int32 `json:"ordinal,omitempty"`
+
+	// claimName is the claim of the group's storage.existingClaims that the server's pod mounts. If
+	// it is unset, a server with an ordinal mounts the claim <group>-<ordinal>-data.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Existing claim",xDescriptors={"urn:alm:descriptor:io.kubernetes:PersistentVolumeClaim"}
+	ClaimName string `json:"claimName,omitempty"`
 
 	// groupGeneration is the generation of the group when this server was created. It is
 	// informational. Rollouts compare podHash instead.

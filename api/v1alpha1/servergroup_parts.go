@@ -57,6 +57,19 @@ type Storage struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(key, key.size() <= 317 && key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[key].size() <= 1024)",message="an annotation has a qualified name as its key, and a value of at most 1024 characters"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(key, key.matches('^([^/]*[.])?(kubernetes[.]io|k8s[.]io|spawnery[.]cloud)/'))",message="annotations of kubernetes.io, k8s.io and spawnery.cloud are not an owner's to set"
 	Annotations map[string]string `json:"annotations,omitempty"`
+
+	// existingClaims gives ordinals an existing claim instead of <group>-<ordinal>-data. The
+	// operator never creates such a claim. It mounts the claim once the claim has the labels
+	// spawnery.cloud/managed-by=spawnery-operator and spawnery.cloud/world-of=<group>, has no owner,
+	// and no other pod can write to it. Only size applies to it. Adding, changing or removing an
+	// entry drains and recreates the server of that ordinal, and keeps its old claim.
+	//
+	// +optional
+	// +listType=map
+	// +listMapKey=ordinal
+	// +kubebuilder:validation:MaxItems=128
+	// +kubebuilder:validation:XValidation:rule="self.all(one, self.exists_one(other, other.name == one.name))",message="two ordinals cannot have the same claim; give each name once"
+	ExistingClaims []ExistingClaim `json:"existingClaims,omitempty"`
 }
 
 // UpdateStrategy selects which outdated servers a rollout may replace.

@@ -54,6 +54,7 @@ const (
 // +kubebuilder:validation:XValidation:rule="!has(self.volumes) || !has(self.server.template) || !self.volumes.exists(volume, has(volume.persistentVolumeClaim) && self.server.template.exists(layer, has(layer.persistentVolumeClaim) && layer.persistentVolumeClaim.name == volume.persistentVolumeClaim.claimName))",message="volumes and server.template must not use the same claim"
 // +kubebuilder:validation:XValidation:rule="!has(self.service) || self.service.ports.all(one, has(self.ports) && self.ports.exists(other, other.name == one.name))",message="service.ports must name entries of ports"
 // +kubebuilder:validation:XValidation:rule="!has(self.service) || self.service.type == 'ClusterIP' || !has(self.ports) || !self.ports.exists(one, one.from != 'Anywhere' && self.service.ports.exists(other, other.name == one.name))",message="with service.type NodePort or LoadBalancer, each of its ports needs from: Anywhere in ports, or the NetworkPolicy blocks its clients"
+// +kubebuilder:validation:XValidation:rule="!has(self.storage) || !has(self.storage.existingClaims) || !has(self.server.template) || !self.server.template.exists(layer, has(layer.persistentVolumeClaim) && self.storage.existingClaims.exists(one, one.name == layer.persistentVolumeClaim.name))",message="a layer of server.template must not be a claim of storage.existingClaims"
 type ServerGroupSpec struct {
 	// networkRef names the Network that this group belongs to. It is immutable.
 	//
@@ -381,6 +382,7 @@ type ServerGroupSpec struct {
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 40 && self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="the name must be a DNS label of at most 40 characters"
 // +kubebuilder:validation:XValidation:rule="self.spec.type != 'Persistent' || !has(self.spec.server.template) || !self.spec.server.template.exists(layer, has(layer.persistentVolumeClaim) && layer.persistentVolumeClaim.name.endsWith('-data') && layer.persistentVolumeClaim.name.startsWith(self.metadata.name + '-') && layer.persistentVolumeClaim.name.substring(self.metadata.name.size() + 1).matches('^[0-9]+-data$'))",message="a layer must not be a claim of the group's own worlds"
 // +kubebuilder:validation:XValidation:rule="self.spec.type != 'Persistent' || !has(self.spec.volumes) || !self.spec.volumes.exists(volume, has(volume.persistentVolumeClaim) && volume.persistentVolumeClaim.claimName.startsWith(self.metadata.name + '-') && volume.persistentVolumeClaim.claimName.substring(self.metadata.name.size() + 1).matches('^[0-9]+-data$'))",message="spec.volumes must not use a claim of the group's own worlds; mount the volume named data"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.storage) || !has(self.spec.storage.existingClaims) || self.spec.storage.existingClaims.all(one, !one.name.startsWith(self.metadata.name + '-') || !one.name.substring(self.metadata.name.size() + 1).matches('^(0|[1-9][0-9]{0,2})-data$') || int(one.name.substring(self.metadata.name.size() + 1, one.name.size() - 5)) in self.spec.storage.existingClaims.map(other, other.ordinal))",message="storage.existingClaims names the default claim of another ordinal; give that ordinal an entry with another claim"
 // +operator-sdk:csv:customresourcedefinitions:displayName="Server group",resources={{Server,v1alpha1,""},{PodDisruptionBudget,v1,""},{NetworkPolicy,v1,""},{Service,v1,""},{Pod,v1,""},{PersistentVolumeClaim,v1,""}}
 type ServerGroup struct {
 	metav1.TypeMeta `json:",inline"`
@@ -394,7 +396,8 @@ type ServerGroup struct {
 	// initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
 	// terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows the settings
 	// in update. A Persistent group drains and recreates one server at a time, and keeps each
-	// server's claim. All other fields apply to running servers.
+	// server's claim. An entry of storage.existingClaims replaces only the server of its ordinal.
+	// All other fields apply to running servers.
 	//
 	// +required
 	Spec ServerGroupSpec `json:"spec,omitzero"`

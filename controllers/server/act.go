@@ -164,11 +164,8 @@ func (r *Reconciler) createPod(ctx context.Context, rs *reconcileState) result.O
 	case phase.PodNameTerminating, phase.PodNameTaken:
 		return result.Wait(nameConflictPollInterval, nameConflictReason(rs.observed.podState), nameConflictMessage(rs.observed))
 	case phase.PodNotCreated:
-		return r.buildAndCreatePod(ctx, rs)
-	case phase.PodClaimUnavailable:
-		// The claim has become usable since it was observed.
-		return result.Wait(shortRetryDelay, "", "")
-	case phase.PodNotObserved, phase.PodWaiting, phase.PodRunning, phase.PodReady, phase.PodFinished, phase.PodGameExited,
+		return r.createPodOnFreeClaim(ctx, rs)
+	case phase.PodClaimUnavailable, phase.PodNotObserved, phase.PodWaiting, phase.PodRunning, phase.PodReady, phase.PodFinished, phase.PodGameExited,
 		phase.PodOutOfMemory, phase.PodPrepareFailed, phase.PodEvicted, phase.PodTerminating, phase.PodAbsent:
 	}
 	return result.Continue()
@@ -230,20 +227,22 @@ func nameConflictMessage(observed observation) string {
 		"%s -n %s --force --grace-period=0. If the node is only unreachable, the game server may still be running and using the volume", holder.Name, holder.Spec.NodeName, holder.Name, holder.Namespace)
 }
 
-// syncPodHash updates spec.podHash if the group was edited between the creation of the Server and
-// the creation of its pod. If the pod already exists and is only missing from the cache, the hash
-// is not changed, because that pod has the old spec.
+// syncPodHash updates spec.podHash and spec.claimName if the group was edited between the creation of
+// the Server and the creation of its pod. If the pod already exists and is only missing from the
+// cache, nothing is changed, because that pod has the old spec.
 func (r *Reconciler) syncPodHash(ctx context.Context, rs *reconcileState) error {
-	if rs.server.Spec.PodHash == rs.observed.podHash {
+	claim := podspec.ExistingClaimOf(rs.observed.group, rs.server.Spec.Ordinal).Name
+	if rs.server.Spec.PodHash == rs.observed.podHash && rs.server.Spec.ClaimName == claim {
 		return nil
 	}
 	if existing, err := r.readPod(ctx, r.Live, rs.server); err != nil || existing != nil {
 		return err
 	}
-	patch, err := json.Marshal(map[string]any{
-		"metadata": map[string]any{"uid": rs.server.UID},
-		"spec":     map[string]any{"podHash": rs.observed.podHash, "groupGeneration": rs.observed.group.Generation},
-	})
+	spec := map[string]any{"podHash": rs.observed.podHash, "groupGeneration": rs.observed.group.Generation, "claimName": nil}
+	if claim != "" {
+		spec["claimName"] = claim
+	}
+	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"uid": rs.server.UID}, "spec": spec})
 	if err != nil {
 		return fmt.Errorf("encode the podHash patch: %w", err)
 	}
@@ -257,5 +256,8 @@ func (r *Reconciler) syncPodHash(ctx context.Context, rs *reconcileState) error 
 
 // runtime returns the inputs for building the pod that do not come from the user's spec.
 func (r *Reconciler) runtime(rs *reconcileState) podspec.Runtime {
-	return podspec.Runtime{Server: rs.server, OperatorImage: r.Image, StopToken: r.NewStopToken()}
+	return podspec.Runtime{
+		Server: rs.server, OperatorImage: r.Image, StopToken: r.NewStopToken(),
+		ExistingClaim: podspec.ExistingClaimOf(rs.observed.group, rs.server.Spec.Ordinal),
+	}
 }

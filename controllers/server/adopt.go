@@ -44,17 +44,22 @@ func (r *Reconciler) adoptPod(ctx context.Context, server *v1alpha1.Server, obse
 
 // copyPodHash sets spec.podHash to the digest of the pod, which may have been built from an older
 // spec than the Server. A pod of an earlier release has no digest, and counts as outdated. So
-// does a pod of another Network, which the digest does not cover.
+// does a pod of another Network, which the digest does not cover. It also copies the pod's claim to
+// spec.claimName, so that this claim is not listed as an orphan.
 func (r *Reconciler) copyPodHash(ctx context.Context, server *v1alpha1.Server, pod *corev1.Pod) error {
 	hash := pod.Annotations[podspec.AnnotationPodHash]
 	if pod.Labels[podspec.LabelNetwork] != server.Spec.NetworkRef.Name {
 		hash = ""
 	}
-	if server.Spec.PodHash == hash {
+	claim := podspec.WorldClaim(pod)
+	if claim == podspec.DataClaimName(server.Name) {
+		claim = ""
+	}
+	if server.Spec.PodHash == hash && server.Spec.ClaimName == claim {
 		return nil
 	}
 	patch := client.MergeFromWithOptions(server.DeepCopy(), client.MergeFromWithOptimisticLock{})
-	server.Spec.PodHash = hash
+	server.Spec.PodHash, server.Spec.ClaimName = hash, claim
 	if err := r.Client.Patch(ctx, server, patch, fieldOwner); err != nil {
 		return fmt.Errorf("copy the digest of pod %s to podHash: %w", pod.Name, err)
 	}

@@ -5,14 +5,14 @@ package server
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
@@ -24,63 +24,57 @@ func hasWorld(server *v1alpha1.Server, group *v1alpha1.ServerGroup) bool {
 	return group != nil && !group.IsEphemeral() && server.Spec.Ordinal != nil
 }
 
+// mountOf describes the claim that the Server's pod mounts. Until the pod is created, that is the
+// claim that the group's spec gives the ordinal.
+func mountOf(server *v1alpha1.Server, observed *observation) claims.Mount {
+	mount := claims.NextMount(observed.group, server)
+	created := observed.pod != nil || server.Status.PodUID != "" || observed.podState == phase.PodNotObserved
+	if current := podspec.CurrentClaim(server, observed.pod); created && current != mount.Claim {
+		mount.Claim, mount.SubPath, mount.Existing = current, "", current != podspec.DataClaimName(server.Name)
+	}
+	return mount
+}
+
 // observeClaim sets PodClaimUnavailable if the server's PersistentVolumeClaim must not be mounted.
-// A server in that state waits and never fails. The check runs only until the pod is created. If
-// the claim is not in the cache, it is read from the API server, but only if the Server's status
-// shows that it blocked an earlier reconcile.
+// A server in that state waits and never fails. The check runs only until the pod is created. It
+// asks the API server about a claim of storage.existingClaims, and about any claim that blocked an
+// earlier reconcile.
 func (r *Reconciler) observeClaim(ctx context.Context, server *v1alpha1.Server, observed *observation) error {
-	if observed.podState != phase.PodNotCreated || !hasWorld(server, observed.group) {
+	if !hasWorld(server, observed.group) {
 		return nil
 	}
-	name := podspec.DataClaimName(server.Name)
-	claim, err := readClaim(ctx, r.Client, server.Namespace, name)
-	if claim == nil && err == nil && observe.ClaimUnavailable(server) {
-		claim, err = readClaim(ctx, r.Live, server.Namespace, name)
+	observed.mount = mountOf(server, observed)
+	if observed.podState != phase.PodNotCreated {
+		return nil
 	}
+	wasBlocked := observe.ClaimUnavailable(server)
+	reader := r.Live
+	if !wasBlocked && !observed.mount.Existing {
+		reader = r.Client
+	}
+	claim, err := live.Claim(ctx, reader, server.Namespace, observed.mount.Claim)
 	if err != nil {
 		return err
 	}
-	if claim != nil {
-		if reason, _ := claimProblem(claim, nil); reason != "" {
-			observed.podState = phase.PodClaimUnavailable
+	observed.claimProblem = observed.mount.Check(claim)
+	if !observed.claimProblem.Found() && wasBlocked {
+		if observed.claimProblem, err = live.CheckUsers(ctx, r.Live, observed.mount); err != nil {
+			return err
 		}
+	}
+	if observed.claimProblem.Found() {
+		observed.podState = phase.PodClaimUnavailable
 	}
 	return nil
 }
 
-// readClaim returns the claim, or nil if it does not exist.
-func readClaim(ctx context.Context, reader client.Reader, namespace, name string) (*corev1.PersistentVolumeClaim, error) {
-	var claim corev1.PersistentVolumeClaim
-	err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &claim)
-	if apierrors.IsNotFound(err) {
-		return nil, nil
+// waitForClaim reports a problem with a claim. It polls, because the cache lacks unlabelled claims
+// and foreign pods.
+func waitForClaim(problem claims.Problem) result.Outcome {
+	if problem.Reason == v1alpha1.ReasonClaimInUse {
+		return result.Wait(nameConflictPollInterval, problem.Reason, problem.Message)
 	}
-	if err != nil {
-		return nil, fmt.Errorf("read claim %s: %w", name, err)
-	}
-	return &claim, nil
-}
-
-// claimProblem returns a reason and a message if the claim must not be mounted, and otherwise two
-// empty strings. A claim is managed by the operator only if it has LabelManagedBy. No new pod may
-// mount a terminating claim, because that pod would delay the claim's deletion.
-func claimProblem(claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) (string, string) {
-	switch {
-	case claim.Labels[podspec.LabelManagedBy] != podspec.ManagedBy:
-		return v1alpha1.ReasonClaimNotOurs, fmt.Sprintf(
-			"claim %s exists and is not managed by this operator; label it %s=%s to hand it over",
-			claim.Name, podspec.LabelManagedBy, podspec.ManagedBy)
-	case claim.DeletionTimestamp == nil:
-		return "", ""
-	case pod != nil:
-		return v1alpha1.ReasonClaimTerminating, fmt.Sprintf(
-			"claim %s is being deleted. It and its world are removed as soon as pod %s stops, and this cannot be "+
-				"canceled; copy any data that you need now", claim.Name, pod.Name)
-	}
-	return v1alpha1.ReasonClaimTerminating, fmt.Sprintf(
-		"claim %s is being deleted, together with its world. No new pod mounts it, and an empty claim "+
-			"replaces it when it is gone. Its finalizers (%s) delay the deletion; check for other pods that mount it",
-		claim.Name, strings.Join(claim.Finalizers, ", "))
+	return result.Wait(rejectedRetryDelay, problem.Reason, problem.Message)
 }
 
 // reconcileClaim reconciles the claim of a persistent server. It creates the claim before the pod, waits
@@ -91,22 +85,38 @@ func (r *Reconciler) reconcileClaim(ctx context.Context, rs *reconcileState) res
 	}
 	rs.resizeError = rs.server.Status.StorageResizeError
 	rs.resizePending = ptr.Deref(rs.server.Status.StorageResizePending, false)
+	if rs.observed.claimProblem.Found() {
+		return waitForClaim(rs.observed.claimProblem)
+	}
 	claim, outcome := r.ensureClaim(ctx, rs)
 	if claim == nil {
 		return outcome
 	}
-	if reason, message := claimProblem(claim, rs.observed.pod); reason != "" {
-		return result.Wait(rejectedRetryDelay, reason, message)
+	if pod := rs.observed.pod; pod != nil && claim.DeletionTimestamp != nil {
+		return result.Wait(rejectedRetryDelay, v1alpha1.ReasonClaimTerminating, fmt.Sprintf(
+			"claim %s is being deleted. It and its world are removed as soon as pod %s stops, and this cannot be "+
+				"canceled; copy any data that you need now", claim.Name, pod.Name))
+	}
+	if problem := rs.observed.mount.Check(claim); problem.Found() {
+		return waitForClaim(problem)
+	}
+	if rs.observed.mount.Claim != podspec.NextClaim(rs.observed.group, rs.server) {
+		// The ordinal is about to leave this claim, so it is not expanded.
+		return result.Continue()
 	}
 	return r.growClaim(ctx, rs, claim)
 }
 
-// ensureClaim returns the claim, and creates it if necessary. A claim is matched only by its name
-// and LabelManagedBy. It has no owner reference, so deleting a group by mistake does not delete a
-// world.
+// ensureClaim returns the claim, and creates it if necessary. It never creates a claim of
+// storage.existingClaims. A new claim has no owner reference, so deleting a group by mistake does
+// not delete a world.
 func (r *Reconciler) ensureClaim(ctx context.Context, rs *reconcileState) (*corev1.PersistentVolumeClaim, result.Outcome) {
+	if mount := rs.observed.mount; mount.Existing {
+		existing, err := live.Claim(ctx, r.Client, mount.Namespace, mount.Claim)
+		return existing, result.FromError(err)
+	}
 	desired := podspec.BuildDataClaim(rs.observed.group.DeepCopy(), *rs.server.Spec.Ordinal)
-	existing, err := readClaim(ctx, r.Client, desired.Namespace, desired.Name)
+	existing, err := live.Claim(ctx, r.Client, desired.Namespace, desired.Name)
 	if err != nil {
 		return nil, result.Retry(err)
 	}
@@ -123,7 +133,7 @@ func (r *Reconciler) ensureClaim(ctx context.Context, rs *reconcileState) (*core
 	if !apierrors.IsAlreadyExists(err) {
 		return nil, outcomeOfWrite(fmt.Errorf("create claim %s: %w", desired.Name, err))
 	}
-	existing, err = readClaim(ctx, r.Live, desired.Namespace, desired.Name)
+	existing, err = live.Claim(ctx, r.Live, desired.Namespace, desired.Name)
 	switch {
 	case err != nil:
 		return nil, result.Retry(err)

@@ -82,6 +82,7 @@ type Reconciler struct {
 	writes   writeLimits
 	// resizeRetries limits how often a rejected claim resize is retried.
 	resizeRetries status.Pacer
+	claimLocks    claimLocks
 }
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch;patch;delete

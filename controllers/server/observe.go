@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
@@ -50,6 +51,10 @@ type observation struct {
 	proxySecrets []proxySecrets
 	// podHash is the digest of a new pod. It is empty if group or network is nil.
 	podHash string
+	// mount describes the claim of a persistent server. claimProblem explains why its pod cannot be
+	// created on that claim.
+	mount        claims.Mount
+	claimProblem claims.Problem
 	// duplicate names another Server that has the same ordinal and takes precedence.
 	duplicate string
 	// awaitsNode is true if the Server has AnnotationStandby and its pod is not scheduled yet. Such
@@ -117,7 +122,7 @@ func (r *Reconciler) observeParents(ctx context.Context, server *v1alpha1.Server
 		return fmt.Errorf("read network %s: %w", server.Spec.NetworkRef.Name, err)
 	}
 	if observed.accepted() {
-		observed.podHash = r.digests.Of(observed.network, observed.group)
+		observed.podHash = podspec.ServerDigest(r.digests.Of(observed.network, observed.group), observed.group, server)
 	}
 	return nil
 }

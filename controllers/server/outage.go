@@ -14,11 +14,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/nodes"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 // observeOutage sets observed.outage if a persistent server cannot run because a node is down. An
@@ -41,7 +42,7 @@ func (r *Reconciler) observeOutage(ctx context.Context, server *v1alpha1.Server,
 			"If the machine is off for good, run: kubectl delete pod %s -n %s --force --grace-period=0. "+
 			"If it is only unreachable, the game may still be running and using the volume.", node.Name, pod.Name, pod.Namespace)
 	case observed.podState == phase.PodWaiting:
-		observed.outage, err = r.volumeOutage(ctx, server)
+		observed.outage, err = r.volumeOutage(ctx, observed.mount)
 	}
 	return err
 }
@@ -49,12 +50,12 @@ func (r *Reconciler) observeOutage(ctx context.Context, server *v1alpha1.Server,
 // volumeOutage returns a message if the server's PersistentVolume requires, or is still attached
 // to, a node that is down. Otherwise it returns "". It also returns "" for an unbound claim, so
 // that server fails at the startup deadline.
-func (r *Reconciler) volumeOutage(ctx context.Context, server *v1alpha1.Server) (string, error) {
+func (r *Reconciler) volumeOutage(ctx context.Context, mount claims.Mount) (string, error) {
 	view, err := observe.Nodes(ctx, r.Client, r.DrainTaints)
 	if err != nil || !view.AnyDown() {
 		return "", err
 	}
-	claim, err := readClaim(ctx, r.Client, server.Namespace, podspec.DataClaimName(server.Name))
+	claim, err := live.Claim(ctx, r.Client, mount.Namespace, mount.Claim)
 	if claim == nil || claim.Status.Phase != corev1.ClaimBound {
 		return "", err
 	}

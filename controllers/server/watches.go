@@ -5,6 +5,7 @@ package server
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -40,6 +41,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 		For(&v1alpha1.Server{}).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(serverForPod)).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(serverForClaim)).
+		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(r.serversForExistingClaim)).
 		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(r.serversForGroup), builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.serversForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.startingWorlds), builder.WithPredicates(outageChanged())).
@@ -74,6 +76,29 @@ func serverForClaim(_ context.Context, claim client.Object) []reconcile.Request 
 	}
 	name := podspec.PersistentServerName(group, ordinal)
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: claim.GetNamespace(), Name: name}}}
+}
+
+// serversForExistingClaim enqueues the Servers that mount a claim of storage.existingClaims, or wait
+// for it. Only the group that the claim belongs to can have such Servers.
+func (r *Reconciler) serversForExistingClaim(ctx context.Context, object client.Object) []reconcile.Request {
+	claim, ok := object.(*corev1.PersistentVolumeClaim)
+	if !ok {
+		return nil
+	}
+	return listRequests(ctx, func() ([]v1alpha1.Server, error) {
+		var group v1alpha1.ServerGroup
+		key := client.ObjectKey{Namespace: claim.Namespace, Name: podspec.GroupOfClaim(claim)}
+		if err := r.Client.Get(ctx, key, &group, client.UnsafeDisableDeepCopy); err != nil {
+			return nil, client.IgnoreNotFound(err)
+		}
+		if len(group.Spec.Storage.ExistingClaims) == 0 && claim.Labels[v1alpha1.LabelWorldOf] == "" {
+			return nil, nil
+		}
+		servers, err := kube.ListGroupServers(ctx, r.Client, group.Namespace, group.Name)
+		return slices.DeleteFunc(servers, func(server v1alpha1.Server) bool {
+			return server.Spec.ClaimName != claim.Name && podspec.ExistingClaimOf(&group, server.Spec.Ordinal).Name != claim.Name
+		}), err
+	})
 }
 
 func (r *Reconciler) serversForGroup(ctx context.Context, group client.Object) []reconcile.Request {

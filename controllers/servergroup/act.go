@@ -131,7 +131,7 @@ func buildServer(group *v1alpha1.ServerGroup, observed observation, creation pla
 	if creation.Standby {
 		annotations = map[string]string{podspec.AnnotationStandby: "true"}
 	}
-	return &v1alpha1.Server{
+	server := &v1alpha1.Server{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace:       group.Namespace,
 			Name:            name,
@@ -145,9 +145,11 @@ func buildServer(group *v1alpha1.ServerGroup, observed observation, creation pla
 			NetworkRef:      group.Spec.NetworkRef,
 			Ordinal:         creation.Ordinal,
 			GroupGeneration: &group.Generation,
-			PodHash:         observed.podHash,
+			ClaimName:       podspec.ExistingClaimOf(group, creation.Ordinal).Name,
 		},
 	}
+	server.Spec.PodHash = podspec.ServerDigest(observed.podHash, group, server)
+	return server
 }
 
 func (r *Reconciler) remove(ctx context.Context, group *v1alpha1.ServerGroup, observed observation, removals []model.Action) error {

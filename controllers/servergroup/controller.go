@@ -117,6 +117,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 // resync of an Ephemeral group.
 func (r *Reconciler) recheck(group *v1alpha1.ServerGroup, observed observation, decided plan.Plan) time.Duration {
 	wait := result.Until(model.Earliest(decided.Recheck, observed.pending.ExpiresAt, findStartProblems(observed).recheck), observed.now)
+	if len(observed.claims.Problems) > 0 {
+		wait = result.Soonest(wait, claimPollInterval)
+	}
 	if !group.IsEphemeral() {
 		return wait
 	}

@@ -19,6 +19,7 @@ func (r *Reconciler) decide(group *v1alpha1.ServerGroup, observed observation) p
 		Pending:             observed.pending.Creates,
 		Stranded:            observed.stranded,
 		Standby:             observed.standbyServers(),
+		Claims:              observed.claims,
 		Boosts:              observed.boosts,
 		Waiting:             observed.waiting,
 		Channel:             observed.channel,

@@ -46,7 +46,7 @@ func (r *Reconciler) observeNodes(ctx context.Context, group *v1alpha1.ServerGro
 		if pod == nil || pod.DeletionTimestamp != nil || !view.Departing(pod.Spec.NodeName) {
 			continue
 		}
-		volume, err := r.volumeAffinity(ctx, &observed.objects[i])
+		volume, err := r.volumeAffinity(ctx, group, &observed.objects[i])
 		if err != nil {
 			return err
 		}
@@ -82,13 +82,14 @@ func (o observation) standbyServers() []string {
 	return names
 }
 
-// volumeAffinity returns the node affinity of a persistent server's volume. Nil means any node.
-func (r *Reconciler) volumeAffinity(ctx context.Context, server *v1alpha1.Server) (*corev1.VolumeNodeAffinity, error) {
+// volumeAffinity returns the node affinity of the volume that a persistent server's next pod would
+// mount. Nil means any node.
+func (r *Reconciler) volumeAffinity(ctx context.Context, group *v1alpha1.ServerGroup, server *v1alpha1.Server) (*corev1.VolumeNodeAffinity, error) {
 	if server.Spec.Ordinal == nil {
 		return nil, nil
 	}
 	var claim corev1.PersistentVolumeClaim
-	key := client.ObjectKey{Namespace: server.Namespace, Name: podspec.DataClaimName(server.Name)}
+	key := client.ObjectKey{Namespace: server.Namespace, Name: podspec.NextClaim(group, server)}
 	if err := r.Client.Get(ctx, key, &claim); err != nil {
 		return nil, client.IgnoreNotFound(err)
 	}

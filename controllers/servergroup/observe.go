@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -48,6 +49,8 @@ type observation struct {
 	leavingServers []leavingServer
 	// stranded names the servers on leaving nodes whose replacement pod would stay Pending.
 	stranded []string
+	// claims describes the claims that the next pods of a Persistent group would mount.
+	claims ordinals.Claims
 	// outdated is a message that names the agents that are too old for the manager, or is empty.
 	outdated string
 	pending  expectations.Pending
@@ -66,6 +69,9 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ServerGroup) (
 		return observed, err
 	}
 	if err := r.observeServers(ctx, group, &observed); err != nil {
+		return observed, err
+	}
+	if err := r.observeClaims(ctx, group, &observed); err != nil {
 		return observed, err
 	}
 	boostObjects, err := kube.ListBoosts(ctx, r.Client, group.Namespace, group.Name)
@@ -147,11 +153,10 @@ func (r *Reconciler) observeServers(ctx context.Context, group *v1alpha1.ServerG
 		return err
 	}
 	proxies := observe.UIDsOf(proxyPods)
-	groupInfo := observe.Group{
-		PodHash: observed.podHash, PlayableSlots: group.Spec.PlayableSlots, MaxPlayers: group.Spec.MaxPlayers,
-	}
+	groupInfo := observe.Group{PlayableSlots: group.Spec.PlayableSlots, MaxPlayers: group.Spec.MaxPlayers}
 	for i := range observed.objects {
 		object := &observed.objects[i]
+		groupInfo.PodHash = podspec.ServerDigest(observed.podHash, group, object)
 		presence := observe.PresenceOf(object, r.Sessions, proxies)
 		server := observe.ServerOf(object, groupInfo, observed.podView(object), presence)
 		server.Readiness = observed.readinessOf(object)

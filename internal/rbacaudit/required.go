@@ -55,7 +55,8 @@ func workloadPermissions() []Permission {
 			Scope: Cluster, Resource: "pods",
 			Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "Servers and proxies run as bare pods. The manager creates them, labels them while they have players, and deletes them. " +
-				"It gives each server pod a second owner, so that a foreground deletion waits for the drain.",
+				"It gives each server pod a second owner, so that a foreground deletion waits for the drain. " +
+				"Before it starts a server on an existing claim, it lists the namespace's other pods to find one that still mounts the claim.",
 		},
 		{
 			// The verbs delete and update are omitted on purpose. Without delete, a bug can leave

@@ -52,6 +52,8 @@ type persistentGroup struct {
 	user         *v1alpha1.ServerUser
 	template     []v1alpha1.TemplateLayer
 	overlay      []v1alpha1.ConfigOverlay
+
+	existingClaims []v1alpha1.ExistingClaim
 }
 
 // manifest returns the ServerGroup without empty fields, like a manifest that a user writes.
@@ -59,6 +61,9 @@ func (p persistentGroup) manifest() map[string]any {
 	storage := map[string]any{"size": "16Mi"}
 	if p.storageClass != "" {
 		storage["storageClassName"] = p.storageClass
+	}
+	if p.existingClaims != nil {
+		storage["existingClaims"] = p.existingClaims
 	}
 	server := map[string]any{"acceptEula": true}
 	if p.user != nil {

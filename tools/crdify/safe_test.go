@@ -38,6 +38,16 @@ var safeChanges = []string{
 	"ServerGroup ^.spec: rule added: self.server.flavor != 'Fabric' || self.server.forwarding != 'Velocity' || !has(self.env) || " +
 		"!self.env.exists(variable, variable.name.startsWith('FABRIC_PROXY_SECRET'))",
 
+	// These rules apply only if storage.existingClaims is set, which 0.2.0 does not have.
+	"ServerGroup ^: rule added: !has(self.spec.storage) || !has(self.spec.storage.existingClaims) || " +
+		"self.spec.storage.existingClaims.all(one, !one.name.startsWith(self.metadata.name + '-') || " +
+		"!one.name.substring(self.metadata.name.size() + 1).matches('^(0|[1-9][0-9]{0,2})-data$') || " +
+		"int(one.name.substring(self.metadata.name.size() + 1, one.name.size() - 5)) in " +
+		"self.spec.storage.existingClaims.map(other, other.ordinal))",
+	"ServerGroup ^.spec: rule added: !has(self.storage) || !has(self.storage.existingClaims) || !has(self.server.template) || " +
+		"!self.server.template.exists(layer, has(layer.persistentVolumeClaim) && " +
+		"self.storage.existingClaims.exists(one, one.name == layer.persistentVolumeClaim.name))",
+
 	// In 0.1.0, replicas has a minimum of 1.
 	"ScaleBoost ^.spec: rule added: self.mode != 'Add' || self.replicas >= 1",
 }

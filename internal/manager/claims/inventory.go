@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package claims gives each PersistentVolumeClaim of a Persistent group a state, such as InService,
-// Waiting or Orphaned. It changes nothing: only a user deletes a claim.
+// Waiting or Orphaned, and decides whether a server may mount a claim. It changes nothing: only a
+// user deletes a claim.
 package claims
 
 import (
@@ -32,19 +33,19 @@ type Input struct {
 type State string
 
 const (
-	// InService means that a Server with the claim's ordinal exists, in any phase, or that a
+	// InService means that a Server, in any phase, mounts the claim or is to mount it, or that a
 	// ServerGroup copies files from the claim.
 	InService State = "InService"
 	// Waiting means that the group needs the claim's ordinal, but the ordinal has no Server. The
 	// Server has not been created yet, or it failed to start.
 	Waiting State = "Waiting"
-	// Orphaned means that the claim has no Server, and that no group needs its ordinal.
+	// Orphaned means that the claim has no Server, and that no required ordinal has the claim.
 	Orphaned State = "Orphaned"
 	// BeingDeleted means that the claim has a deletion timestamp. Kubernetes removes the claim when
 	// no pod uses it.
 	BeingDeleted State = "BeingDeleted"
-	// Unrelated means that the claim has the operator's label, but its name is not one that a
-	// server would mount. The operator did not create the claim.
+	// Unrelated means that the claim has the operator's label, but belongs to no group by its
+	// name or its labels, and no group names it. The operator did not create the claim.
 	Unrelated State = "Unrelated"
 )
 
@@ -59,8 +60,8 @@ type Ordinal struct {
 type Claim struct {
 	Namespace string `json:"namespace"`
 	Name      string `json:"claim"`
-	// Group and Ordinal are parsed from the claim's name, because servers find their claim by name
-	// and not by label. For an Unrelated claim, Group is empty and Ordinal is -1.
+	// Group and Ordinal identify the world that the claim holds or held. Ordinal is -1 if it is not
+	// known. For an Unrelated claim, Group is empty too.
 	Group   string `json:"group,omitempty"`
 	Ordinal int32  `json:"ordinal"`
 	State   State  `json:"state"`
@@ -111,31 +112,50 @@ type index struct {
 	serverNames map[Ordinal]string
 	// templateUsers maps a claim to a group that names it in server.template.
 	templateUsers map[objectKey]string
+	// namedBy maps a claim to the ordinals that name it in storage.existingClaims.
+	namedBy map[objectKey][]Ordinal
+	// mountedBy maps a claim to a Server whose pod mounts it, or will.
+	mountedBy map[objectKey]*v1alpha1.Server
 }
 
 type objectKey struct{ namespace, name string }
 
-// Classify classifies each claim and lists the required ordinals that have no Server.
-func Classify(in Input) Inventory {
-	idx := index{groups: map[objectKey]*v1alpha1.ServerGroup{}, serverNames: map[Ordinal]string{}, templateUsers: map[objectKey]string{}}
+func newIndex(in Input) index {
+	idx := index{
+		groups: map[objectKey]*v1alpha1.ServerGroup{}, serverNames: map[Ordinal]string{}, templateUsers: map[objectKey]string{},
+		namedBy: map[objectKey][]Ordinal{}, mountedBy: map[objectKey]*v1alpha1.Server{},
+	}
 	for i := range in.Groups {
 		group := &in.Groups[i]
 		idx.groups[objectKey{group.Namespace, group.Name}] = group
 		for _, layer := range group.Spec.Server.Template {
 			idx.templateUsers[objectKey{group.Namespace, layer.PersistentVolumeClaim.Name}] = group.Name
 		}
+		for _, entry := range group.Spec.Storage.ExistingClaims {
+			key := objectKey{group.Namespace, entry.Name}
+			idx.namedBy[key] = append(idx.namedBy[key], Ordinal{group.Namespace, group.Name, ptr.Deref(entry.Ordinal, 0)})
+			slices.SortFunc(idx.namedBy[key], compareOrdinals)
+		}
 	}
 	for i := range in.Servers {
 		if server := &in.Servers[i]; server.Spec.Ordinal != nil {
-			idx.serverNames[Ordinal{server.Namespace, server.Spec.GroupRef.Name, *server.Spec.Ordinal}] = server.Name
+			ordinal := Ordinal{server.Namespace, server.Spec.GroupRef.Name, *server.Spec.Ordinal}
+			idx.serverNames[ordinal] = server.Name
+			idx.mountedBy[objectKey{server.Namespace, cmp.Or(server.Spec.ClaimName, defaultClaim(ordinal.Group, ordinal.Ordinal))}] = server
 		}
 	}
+	return idx
+}
+
+// Classify classifies each claim and lists the required ordinals that have no Server.
+func Classify(in Input) Inventory {
+	idx := newIndex(in)
 	var inventory Inventory
-	claimNames := map[Ordinal]string{}
+	claimNames := map[objectKey]string{}
 	for i := range in.Claims {
 		if in.Claims[i].Labels[podspec.LabelManagedBy] == podspec.ManagedBy {
 			claim := idx.classifyClaim(&in.Claims[i])
-			claimNames[Ordinal{claim.Namespace, claim.Group, claim.Ordinal}] = claim.Name
+			claimNames[objectKey{claim.Namespace, claim.Name}] = claim.Name
 			inventory.Claims = append(inventory.Claims, claim)
 		}
 	}
@@ -161,37 +181,57 @@ func (idx *index) classifyClaim(object *corev1.PersistentVolumeClaim) Claim {
 		Requested: object.Spec.Resources.Requests[corev1.ResourceStorage],
 		Capacity:  object.Status.Capacity[corev1.ResourceStorage],
 		Created:   object.CreationTimestamp, Usage: usageOf(object),
+		State: Unrelated, Message: "no server mounts a claim of this name",
 	}
-	group, ordinal, isDataClaim := podspec.OrdinalOfDataClaim(object.Name)
-	if isDataClaim {
-		claim.Group, claim.Ordinal = group, ordinal
+	key := objectKey{object.Namespace, object.Name}
+	for _, ordinal := range idx.candidates(object) {
+		state, message := idx.classifyOrdinal(ordinal, object.Name)
+		if claim.State == Unrelated || (claim.State == Orphaned && state != Orphaned) {
+			claim.Group, claim.Ordinal, claim.State, claim.Message = ordinal.Group, ordinal.Ordinal, state, message
+		}
 	}
-	key := Ordinal{claim.Namespace, claim.Group, claim.Ordinal}
-	switch {
+	if server := idx.mountedBy[key]; server != nil {
+		claim.Group, claim.Ordinal = server.Spec.GroupRef.Name, *server.Spec.Ordinal
+		claim.State, claim.Message = InService, "Server "+server.Name
+	}
+	switch group := idx.templateUsers[key]; {
 	case object.DeletionTimestamp != nil:
 		claim.State, claim.Message = BeingDeleted, "the claim was deleted and remains until no pod uses it"
-	case !isDataClaim:
-		claim.State, claim.Message = Unrelated, "no server mounts a claim of this name"
-	case idx.serverNames[key] != "":
-		claim.State, claim.Message = InService, "Server "+idx.serverNames[key]
-	default:
-		claim.State, claim.Message = idx.classifyOrdinal(key)
-		if group := idx.templateUsers[objectKey{object.Namespace, object.Name}]; group != "" && claim.State == Orphaned {
-			claim.State, claim.Message = InService, "ServerGroup "+group+" copies files from it, and "+claim.Message
-		}
+	case group != "" && claim.State == Orphaned:
+		claim.State, claim.Message = InService, "ServerGroup "+group+" copies files from it, and "+claim.Message
 	}
 	return claim
 }
 
-// classifyOrdinal classifies an ordinal that has no Server: Waiting if its group requires it,
-// otherwise Orphaned.
-func (idx *index) classifyOrdinal(ordinal Ordinal) (State, string) {
+// candidates returns the ordinals that may need a claim: those that name it in
+// storage.existingClaims, and the ordinal that it is named after. If the label LabelWorldOf names
+// another group than the claim's name does, that group is a candidate with the ordinal -1.
+func (idx *index) candidates(claim *corev1.PersistentVolumeClaim) []Ordinal {
+	found := slices.Clone(idx.namedBy[objectKey{claim.Namespace, claim.Name}])
+	byName, ordinal, isDataClaim := podspec.OrdinalOfDataClaim(claim.Name)
+	if group := podspec.GroupOfClaim(claim); group != byName {
+		found = append(found, Ordinal{claim.Namespace, group, -1})
+	}
+	if isDataClaim {
+		found = append(found, Ordinal{claim.Namespace, byName, ordinal})
+	}
+	return found
+}
+
+// classifyOrdinal classifies a claim by whether one ordinal needs it.
+func (idx *index) classifyOrdinal(ordinal Ordinal, claim string) (State, string) {
 	group := idx.groups[objectKey{ordinal.Namespace, ordinal.Group}]
 	switch {
 	case group == nil:
 		return Orphaned, "there is no ServerGroup " + ordinal.Group
 	case group.IsEphemeral():
 		return Orphaned, fmt.Sprintf("ServerGroup %s is not Persistent", ordinal.Group)
+	case ordinal.Ordinal < 0:
+		return Orphaned, fmt.Sprintf("ServerGroup %s does not name it in storage.existingClaims", ordinal.Group)
+	case claimOf(group, ordinal.Ordinal) != claim:
+		return Orphaned, fmt.Sprintf("ServerGroup %s gives ordinal %d the claim %s", ordinal.Group, ordinal.Ordinal, claimOf(group, ordinal.Ordinal))
+	case idx.serverNames[ordinal] != "":
+		return InService, "Server " + idx.serverNames[ordinal]
 	case ordinal.Ordinal >= replicas(group):
 		return Orphaned, fmt.Sprintf("ServerGroup %s has replicas %d", ordinal.Group, replicas(group))
 	}
@@ -199,10 +239,19 @@ func (idx *index) classifyOrdinal(ordinal Ordinal) (State, string) {
 		ordinal.Group, replicas(group), podspec.PersistentServerName(ordinal.Group, ordinal.Ordinal))
 }
 
+// claimOf returns the name of the claim that a group's spec gives an ordinal.
+func claimOf(group *v1alpha1.ServerGroup, ordinal int32) string {
+	return cmp.Or(podspec.ExistingClaimOf(group, &ordinal).Name, defaultClaim(group.Name, ordinal))
+}
+
+func defaultClaim(group string, ordinal int32) string {
+	return podspec.DataClaimName(podspec.PersistentServerName(group, ordinal))
+}
+
 func replicas(group *v1alpha1.ServerGroup) int32 { return ptr.Deref(group.Spec.Replicas, 0) }
 
 // waitingOrdinals returns the required ordinals of a group that have no Server.
-func (idx *index) waitingOrdinals(group *v1alpha1.ServerGroup, claimNames map[Ordinal]string) []WaitingOrdinal {
+func (idx *index) waitingOrdinals(group *v1alpha1.ServerGroup, claimNames map[objectKey]string) []WaitingOrdinal {
 	if group.IsEphemeral() {
 		return nil
 	}
@@ -211,7 +260,8 @@ func (idx *index) waitingOrdinals(group *v1alpha1.ServerGroup, claimNames map[Or
 	for ordinal := range replicas(group) {
 		key := Ordinal{group.Namespace, group.Name, ordinal}
 		if idx.serverNames[key] == "" {
-			found = append(found, WaitingOrdinal{Ordinal: key, Claim: claimNames[key], Reason: reason, Message: message})
+			claim := claimNames[objectKey{group.Namespace, claimOf(group, ordinal)}]
+			found = append(found, WaitingOrdinal{Ordinal: key, Claim: claim, Reason: reason, Message: message})
 		}
 	}
 	return found

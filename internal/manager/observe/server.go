@@ -179,7 +179,8 @@ func PodNameTaken(server *v1alpha1.Server) bool {
 // ClaimUnavailable reports whether the last reconcile of the Server found that its claim cannot be
 // mounted.
 func ClaimUnavailable(server *v1alpha1.Server) bool {
-	return hasAcceptedReason(server, v1alpha1.ReasonClaimNotOurs, v1alpha1.ReasonClaimTerminating)
+	return hasAcceptedReason(server, v1alpha1.ReasonClaimNotOurs, v1alpha1.ReasonClaimTerminating,
+		v1alpha1.ReasonClaimNotFound, v1alpha1.ReasonClaimNotRetained, v1alpha1.ReasonClaimInUse)
 }
 
 // hasAcceptedReason reports whether the Accepted condition has one of the given reasons.

@@ -47,6 +47,8 @@ type Input struct {
 	// Stranded names the servers of an ephemeral group that are on leaving nodes and for which no
 	// node could run a replacement. Standby names the servers that have podspec.AnnotationStandby.
 	Stranded, Standby []string
+	// Claims describes the claims that the next pods of a persistent group would mount.
+	Claims ordinals.Claims
 }
 
 // Creation describes one Server to create.
@@ -163,6 +165,7 @@ func (p *Plan) planPersistent(in Input) {
 		LeaderSince:    in.LeaderSince,
 		Retention:      time.Duration(ptr.Deref(in.Group.Spec.FailedRetentionSeconds, 0)) * time.Second,
 		InvalidSpec:    in.InvalidSpec,
+		Claims:         in.Claims,
 
 		LastFailureAt: p.Failures.Streak.LastFailureAt,
 	})

@@ -45,8 +45,8 @@ func PersistentServerName(group string, ordinal int32) string {
 // PolicyName returns the name of a ServerGroup's NetworkPolicy.
 func PolicyName(group string) string { return group + "-" + string(RoleServer) }
 
-// DataClaimName returns the name of a persistent server's claim. A recreated server has the same
-// name, so it gets the same world.
+// DataClaimName returns the name of a persistent server's default claim. A recreated server has the
+// same name, so it gets the same world.
 func DataClaimName(server string) string {
 	return server + dataSuffix
 }

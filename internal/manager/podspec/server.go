@@ -47,6 +47,8 @@ type Runtime struct {
 	// Server owns the pod, and the pod gets the Server's name. If the Server has an ordinal, the
 	// pod mounts the claim of that ordinal.
 	Server *v1alpha1.Server
+	// ExistingClaim is the ordinal's entry of storage.existingClaims. It is zero if there is none.
+	ExistingClaim v1alpha1.ExistingClaim
 	// OperatorImage is the image that contains the agent.
 	OperatorImage string
 	// StopToken authorizes requests to the agent to stop the game. It is random and unique to the
@@ -86,7 +88,7 @@ func agentSpec(in Inputs, runtime Runtime) serverspec.Spec {
 		Ordinal:      server.Spec.Ordinal,
 		Flavor:       serverspec.Flavor(in.flavor),
 		DataDir:      in.dataDir,
-		DataVolume:   describeData(server),
+		DataVolume:   describeData(runtime),
 		Port:         in.port,
 		MaxPlayers:   in.maxPlayers,
 		Forwarding:   serverspec.Forwarding(in.forwarding),
@@ -105,11 +107,11 @@ func agentSpec(in Inputs, runtime Runtime) serverspec.Spec {
 
 // describeData describes the data volume for the agent's error messages, so that users know which
 // object to check.
-func describeData(server *v1alpha1.Server) string {
-	if server.Spec.Ordinal == nil {
-		return "an emptyDir of the pod " + server.Name
+func describeData(runtime Runtime) string {
+	if runtime.Server.Spec.Ordinal == nil {
+		return "an emptyDir of the pod " + runtime.Server.Name
 	}
-	return "the claim " + DataClaimName(server.Name)
+	return "the claim " + runtime.claimName()
 }
 
 // render builds the pod. It overrides the command and arguments of the game image only if the group
@@ -140,6 +142,7 @@ func (p serverPod) render() *corev1.Pod {
 		Volumes:                       slices.Concat(p.volumes(), p.layerVolumes(), overlayVolumes(p.overlay), volumes, p.extension.Volumes),
 	}}
 	applyScheduling(&pod.Spec, p.scheduling)
+	p.applyExistingClaim(pod)
 	return pod
 }
 
@@ -157,7 +160,7 @@ func (p serverPod) restartPolicy() corev1.RestartPolicy {
 func (p serverPod) volumes() []corev1.Volume {
 	data := emptyVolume(volumeData)
 	if p.Server.Spec.Ordinal != nil {
-		data = claimVolume(DataClaimName(p.Server.Name))
+		data = claimVolume(p.claimName())
 	}
 	secret := cmp.Or(p.forwardingSecret, ForwardingSecretName(p.Server.Spec.NetworkRef.Name))
 	return []corev1.Volume{

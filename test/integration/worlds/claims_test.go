@@ -28,17 +28,21 @@ func (t *trial) listClaims() []corev1.PersistentVolumeClaim {
 	return list.Items
 }
 
-// createClaim simulates a user who creates an ordinal's claim, with or without the managed-by
-// label.
-func (t *trial) createClaim() {
-	ordinal, labelled, size := t.random.Int32N(maxReplicas), t.random.IntN(2) == 0, t.randomSize()
-	claim := &corev1.PersistentVolumeClaim{
-		ObjectMeta: t.objectMeta(podspec.DataClaimName(podspec.PersistentServerName(groupName, ordinal))),
+func (t *trial) newClaim(name string, size resource.Quantity) *corev1.PersistentVolumeClaim {
+	return &corev1.PersistentVolumeClaim{
+		ObjectMeta: t.objectMeta(name),
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}, StorageClassName: new(expandableClass),
 			Resources: corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: size}},
 		},
 	}
+}
+
+// createClaim simulates a user who creates an ordinal's claim, with or without the managed-by
+// label.
+func (t *trial) createClaim() {
+	ordinal, labelled, size := t.random.Int32N(maxReplicas), t.random.IntN(2) == 0, t.randomSize()
+	claim := t.newClaim(podspec.DataClaimName(podspec.PersistentServerName(groupName, ordinal)), size)
 	if labelled {
 		claim.Labels = podspec.ManagedLabels()
 	}

@@ -17,6 +17,10 @@ const (
 	claimsGrown        counter = "claims grown"
 	podsCreated        counter = "pods created"
 	worldsReused       counter = "worlds reused by a later pod"
+	worldsImported     counter = "servers started on an imported claim"
+	worldsSwapped      counter = "servers started on another ordinal's claim"
+	formerPods         counter = "pods of a former workload"
+	rivalsCreated      counter = "claims handed to a second group"
 	proxyGroupsCreated counter = "ProxyGroups created"
 	lobbiesCreated     counter = "Ephemeral groups created"
 	managersStarted    counter = "managers started"
@@ -31,6 +35,7 @@ const (
 var allCounters = []counter{
 	claimsCreated, claimsGrown, podsCreated, worldsReused, proxyGroupsCreated, lobbiesCreated, managersStarted,
 	crashes, failedRequests, lostResponses, staleCaches, uninstalls, crdDeletions,
+	worldsImported, worldsSwapped, formerPods, rivalsCreated,
 }
 
 // counters holds the value of each counter, summed over all trials.

@@ -82,6 +82,9 @@ func (m *monitor) observeClaim(now time.Time, eventType watch.EventType, claim *
 		m.compareClaims(now, before, claim)
 	} else {
 		m.counters.increment(claimsCreated)
+		if strings.HasPrefix(claim.Name, importPrefix) && !slices.Equal(fieldManagers(claim), []string{userFieldManager}) {
+			m.addViolation(now, "claim %s of storage.existingClaims was not created by a user", claim.Name)
+		}
 	}
 	m.claims[claim.Name] = claim.DeepCopy()
 }
@@ -173,7 +176,7 @@ func (m *monitor) observePod(now time.Time, eventType watch.EventType, pod *core
 	}
 }
 
-// countNewPod increments podsCreated, and worldsReused if an earlier pod mounted the same claim.
+// countNewPod counts a new pod, and the kind of claim that it mounts.
 func (m *monitor) countNewPod(pod *corev1.Pod) {
 	m.counters.increment(podsCreated)
 	for _, claim := range mountedClaims(pod) {
@@ -181,6 +184,13 @@ func (m *monitor) countNewPod(pod *corev1.Pod) {
 			m.counters.increment(worldsReused)
 		}
 		m.mounted[claim] = true
+		switch {
+		case pod.Labels[podspec.LabelClaim] == "":
+		case strings.HasPrefix(claim, importPrefix):
+			m.counters.increment(worldsImported)
+		default:
+			m.counters.increment(worldsSwapped)
+		}
 	}
 }
 

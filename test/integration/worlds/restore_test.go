@@ -64,6 +64,7 @@ func (t *trial) repair() {
 		}, "set the retry annotation")
 	}
 	t.resolveConflicts(&group)
+	t.finishImports(&group)
 }
 
 // resolveConflicts deletes the Servers and pods that block the group, and adds the operator's label
@@ -97,7 +98,7 @@ func (t *trial) checkGroupRunning() error {
 	if group.DeletionTimestamp != nil {
 		return errors.New("the group is being deleted")
 	}
-	running := map[string]bool{}
+	running := map[string][]string{}
 	for _, pod := range t.listPods() {
 		if pod.Labels[podspec.LabelGroup] != groupName {
 			continue
@@ -105,15 +106,12 @@ func (t *trial) checkGroupRunning() error {
 		if pod.DeletionTimestamp != nil || pod.Status.Phase != corev1.PodRunning {
 			return fmt.Errorf("pod %s is %s", pod.Name, podState(&pod))
 		}
-		if got, want := mountedClaims(&pod), []string{podspec.DataClaimName(pod.Name)}; !slices.Equal(got, want) {
-			return fmt.Errorf("pod %s mounts %v, want %v", pod.Name, got, want)
-		}
-		running[pod.Name] = true
+		running[pod.Name] = mountedClaims(&pod)
 	}
 	for ordinal := range *group.Spec.Replicas {
 		name := podspec.PersistentServerName(groupName, ordinal)
-		if !running[name] {
-			return fmt.Errorf("pod %s is missing", name)
+		if got, want := running[name], []string{claimOf(&group, ordinal)}; !slices.Equal(got, want) {
+			return fmt.Errorf("pod %s is missing or mounts %v, want %v", name, got, want)
 		}
 		delete(running, name)
 	}

@@ -57,6 +57,10 @@ func steps() []step {
 		{4, (*trial).createClaim},
 		{4, (*trial).unlabelClaim},
 		{2, (*trial).growClaim},
+		{8, (*trial).importClaim},
+		{8, (*trial).swapClaims},
+		{2, (*trial).resetClaims},
+		{3, (*trial).createRival},
 		{1, (*trial).uninstall},
 		{3, (*trial).restartManager},
 		{10, (*trial).crashManager},
@@ -130,17 +134,21 @@ func (t *trial) createGroup() {
 	if t.random.IntN(4) == 0 {
 		class = fixedClass
 	}
-	group.Spec = v1alpha1.ServerGroupSpec{
+	group.Spec = persistentSpec(1+t.random.Int32N(maxReplicas), size, class)
+	err := t.userClient.Create(t.ctx, group)
+	t.recordAction(err, "create ServerGroup %s: %d replicas of %s of class %s", groupName, *group.Spec.Replicas, &size, class)
+}
+
+func persistentSpec(replicas int32, size resource.Quantity, class string) v1alpha1.ServerGroupSpec {
+	return v1alpha1.ServerGroupSpec{
 		NetworkRef: v1alpha1.NetworkReference{Name: networkName},
 		Type:       v1alpha1.GroupPersistent, Image: imagePrefix + "0", MaxPlayers: seats,
-		Replicas:                      new(1 + t.random.Int32N(maxReplicas)),
+		Replicas:                      &replicas,
 		Storage:                       v1alpha1.Storage{Size: &size, StorageClassName: &class},
 		Drain:                         v1alpha1.ServerDrain{TimeoutSeconds: clockSpeed},
 		FailedRetentionSeconds:        new(int32(clockSpeed / 2)),
 		TerminationGracePeriodSeconds: 1,
 	}
-	err := t.userClient.Create(t.ctx, group)
-	t.recordAction(err, "create ServerGroup %s: %d replicas of %s of class %s", groupName, *group.Spec.Replicas, &size, class)
 }
 
 func (t *trial) deleteGroup() {

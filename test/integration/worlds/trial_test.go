@@ -59,8 +59,8 @@ type trial struct {
 	// manager is nil while no manager is running.
 	manager *managerProcess
 
-	uninstalled, crdsDeleted                   bool
-	managerStarts, groupsCreated, serverCopies int
+	uninstalled, crdsDeleted                            bool
+	managerStarts, groupsCreated, serverCopies, imports int
 
 	// done is closed when the trial has ended. Only then may other goroutines read the failures
 	// field.

@@ -196,6 +196,18 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: secretKeyRef
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.KeyReference
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ExistingClaim
+  map:
+    fields:
+    - name: name
+      type:
+        scalar: string
+    - name: ordinal
+      type:
+        scalar: numeric
+    - name: subPath
+      type:
+        scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Expose
   map:
     fields:
@@ -1169,6 +1181,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerSpec
   map:
     fields:
+    - name: claimName
+      type:
+        scalar: string
     - name: groupGeneration
       type:
         scalar: numeric
@@ -1342,6 +1357,14 @@ var schemaYAML = typed.YAMLObject(`types:
         map:
           elementType:
             scalar: string
+    - name: existingClaims
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ExistingClaim
+          elementRelationship: associative
+          keys:
+          - ordinal
     - name: size
       type:
         namedType: io.k8s.apimachinery.pkg.api.resource.Quantity

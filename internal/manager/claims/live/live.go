@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package live reads the claim inventory from a cluster. It only gets and lists objects.
+// Package live reads claims and the pods that use them from a cluster. It only gets and lists objects.
 package live
 
 import (

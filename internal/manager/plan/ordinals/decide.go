@@ -33,6 +33,7 @@ type Input struct {
 	// InvalidSpec explains why no server can be created from the current spec. It is empty if the
 	// spec is valid.
 	InvalidSpec string
+	Claims      Claims
 }
 
 // Plan lists the changes to a persistent group.
@@ -73,7 +74,7 @@ type Update struct {
 // Ordinals below Replicas are required, and the others are surplus. Surplus ordinals are deleted
 // first, starting with the highest. They are deleted even if they have players, because no other
 // server can replace them and the drain moves the players. A required ordinal is deleted only to
-// recreate it on another node, with a new spec, or with a larger file system.
+// recreate it on another claim or node, with a new spec, or with a larger file system.
 func DecidePersistentSize(in Input) Plan {
 	in.Servers = slices.SortedFunc(slices.Values(in.Servers), func(a, b model.Server) int {
 		return cmp.Or(cmp.Compare(a.Ordinal, b.Ordinal), cmp.Compare(a.Name, b.Name))

@@ -20,8 +20,8 @@ func (p *Plan) moveOffNode(in *Input, serverCounts map[int]int) {
 		stays := s.Node != model.NodeDeparting || s.Phase == v1alpha1.ServerFailed
 		switch {
 		case stays || s.Leaving() || s.Ordinal >= in.Replicas || serverCounts[s.Ordinal] != 1:
-		case s.Claim == model.ClaimTerminating:
-			p.NodeWait = s.Name + noteClaimTerminating
+		case claimBlocker(in, &s) != "":
+			p.NodeWait = claimBlocker(in, &s)
 		default:
 			servers = append(servers, s)
 		}

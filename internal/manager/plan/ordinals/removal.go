@@ -3,6 +3,7 @@
 package ordinals
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -14,8 +15,10 @@ import (
 // in.Servers is sorted by ordinal, so a loop that keeps its last match finds the highest ordinal.
 func (p *Plan) selectRemoval(in *Input, serverCounts map[int]int) {
 	p.removeSurplus(in, serverCounts)
+	claimNote := p.changeClaim(in, serverCounts)
 	p.moveOffNode(in, serverCounts)
 	p.update(in, serverCounts)
+	p.Update.Note = cmp.Or(claimNote, p.Update.Note)
 	p.resize(in, serverCounts)
 }
 
@@ -104,8 +107,8 @@ func nextOutdated(in *Input, serverCounts map[int]int) (*model.Server, string) {
 		s := &in.Servers[i]
 		switch {
 		case !required(in, serverCounts, s) || !serves(s) || s.Current():
-		case s.Claim == model.ClaimTerminating:
-			skipped = s.Name + noteClaimTerminating
+		case claimBlocker(in, s) != "":
+			skipped = claimBlocker(in, s)
 		case s.Node == model.NodeDepartingVolumeBound:
 			skipped = s.Name + noteVolumeBound
 		default:
@@ -132,7 +135,7 @@ func (p *Plan) resize(in *Input, serverCounts map[int]int) {
 	for i := range in.Servers {
 		s := &in.Servers[i]
 		if required(in, serverCounts, s) && serves(s) && s.Resize == model.ResizePending &&
-			s.Claim == model.ClaimRetained && s.Node != model.NodeDepartingVolumeBound {
+			claimBlocker(in, s) == "" && s.Node != model.NodeDepartingVolumeBound {
 			next = s
 		}
 	}

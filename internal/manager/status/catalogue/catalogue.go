@@ -194,9 +194,13 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonNetworkNotFound, "The Network does not exist in the namespace."),
 		isFalse(v1alpha1.ReasonPodNameTerminating, "A pod with the same name is still terminating. The message names it."),
 		isFalse(v1alpha1.ReasonPodNameConflict, "A pod with the same name exists and does not belong to this server. The message names it."),
-		isFalse(v1alpha1.ReasonClaimNotOurs, "A claim with the same name exists and is not managed by the operator. The message names the label that lets the operator use it."),
+		isFalse(v1alpha1.ReasonClaimNotOurs, "The claim is not managed by the operator, or belongs to another group. The message names the labels that hand it over."),
 		isFalse(v1alpha1.ReasonClaimTerminating, "The claim and its world are being deleted, so no new pod mounts it. The message explains why the "+
 			"deletion is waiting and what happens next."),
+		isFalse(v1alpha1.ReasonClaimNotFound, "The claim in `storage.existingClaims` does not exist. The operator waits for it and never creates it."),
+		isFalse(v1alpha1.ReasonClaimNotRetained, "The claim in `storage.existingClaims` would be deleted with its owner or its Helm release, "+
+			"so no new pod mounts it. The message names the owner and the remedy."),
+		isFalse(v1alpha1.ReasonClaimInUse, "Another server uses the claim, or another pod can write to a claim in `storage.existingClaims`. The message names the pod."),
 		isFalse(v1alpha1.ReasonDuplicateOrdinal, "Another Server has the same ordinal."),
 		isFalse(v1alpha1.ReasonNamespaceNotPrepared, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet."),
 		isFalse(v1alpha1.ReasonPodRefused, "The API server rejected the pod. The message contains its error."),

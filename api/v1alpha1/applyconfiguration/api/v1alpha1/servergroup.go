@@ -27,7 +27,8 @@ type ServerGroupApplyConfiguration struct {
 	// initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
 	// terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows the settings
 	// in update. A Persistent group drains and recreates one server at a time, and keeps each
-	// server's claim. All other fields apply to running servers.
+	// server's claim. An entry of storage.existingClaims replaces only the server of its ordinal.
+	// All other fields apply to running servers.
 	Spec *ServerGroupSpecApplyConfiguration `json:"spec,omitempty"`
 	// status is the observed state of the ServerGroup.
 	Status *ServerGroupStatusApplyConfiguration `json:"status,omitempty"`

@@ -17,9 +17,12 @@ type ServerSpecApplyConfiguration struct {
 	GroupRef *GroupReferenceApplyConfiguration `json:"groupRef,omitempty"`
 	// networkRef names the Network that this server belongs to. It is immutable.
 	NetworkRef *NetworkReferenceApplyConfiguration `json:"networkRef,omitempty"`
-	// ordinal is the number of the server in a Persistent group, starting at 0. The server mounts
-	// the claim <group>-<ordinal>-data. The field is unset in an Ephemeral group.
+	// ordinal is the number of the server in a Persistent group, starting at 0. The field is unset
+	// in an Ephemeral group.
 	Ordinal *int32 `json:"ordinal,omitempty"`
+	// claimName is the claim of the group's storage.existingClaims that the server's pod mounts. If
+	// it is unset, a server with an ordinal mounts the claim <group>-<ordinal>-data.
+	ClaimName *string `json:"claimName,omitempty"`
 	// groupGeneration is the generation of the group when this server was created. It is
 	// informational. Rollouts compare podHash instead.
 	GroupGeneration *int64 `json:"groupGeneration,omitempty"`
@@ -58,6 +61,14 @@ func (b *ServerSpecApplyConfiguration) WithNetworkRef(value *NetworkReferenceApp
 // If called multiple times, the Ordinal field is set to the value of the last call.
 func (b *ServerSpecApplyConfiguration) WithOrdinal(value int32) *ServerSpecApplyConfiguration {
 	b.Ordinal = &value
+	return b
+}
+
+// WithClaimName sets the ClaimName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ClaimName field is set to the value of the last call.
+func (b *ServerSpecApplyConfiguration) WithClaimName(value string) *ServerSpecApplyConfiguration {
+	b.ClaimName = &value
 	return b
 }
 

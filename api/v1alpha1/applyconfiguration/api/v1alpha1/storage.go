@@ -26,6 +26,12 @@ type StorageApplyConfiguration struct {
 	// annotations are added to each claim when it is created, for example for provisioners,
 	// autoresizers or backup tools. Changes do not affect existing claims.
 	Annotations map[string]string `json:"annotations,omitempty"`
+	// existingClaims gives ordinals an existing claim instead of <group>-<ordinal>-data. The
+	// operator never creates such a claim. It mounts the claim once the claim has the labels
+	// spawnery.cloud/managed-by=spawnery-operator and spawnery.cloud/world-of=<group>, has no owner,
+	// and no other pod can write to it. Only size applies to it. Adding, changing or removing an
+	// entry drains and recreates the server of that ordinal, and keeps its old claim.
+	ExistingClaims []ExistingClaimApplyConfiguration `json:"existingClaims,omitempty"`
 }
 
 // StorageApplyConfiguration constructs a declarative configuration of the Storage type for use with
@@ -70,6 +76,19 @@ func (b *StorageApplyConfiguration) WithAnnotations(entries map[string]string) *
 	}
 	for k, v := range entries {
 		b.Annotations[k] = v
+	}
+	return b
+}
+
+// WithExistingClaims adds the given value to the ExistingClaims field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the ExistingClaims field.
+func (b *StorageApplyConfiguration) WithExistingClaims(values ...*ExistingClaimApplyConfiguration) *StorageApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithExistingClaims")
+		}
+		b.ExistingClaims = append(b.ExistingClaims, *values[i])
 	}
 	return b
 }

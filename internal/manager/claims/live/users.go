@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package live
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/selection"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// pageSize limits the memory that a list of unrelated pods takes.
+const pageSize = 200
+
+// Claim returns a claim, or nil if it does not exist.
+func Claim(ctx context.Context, reader client.Reader, namespace, name string) (*corev1.PersistentVolumeClaim, error) {
+	var claim corev1.PersistentVolumeClaim
+	err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &claim)
+	if apierrors.IsNotFound(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read claim %s: %w", name, err)
+	}
+	return &claim, nil
+}
+
+// CheckUsers reports a pod that keeps a server from mounting its claim. The reader must not be a
+// cache. It does not read all server pods of the namespace, because there may be thousands. A server
+// pod on the claim either has podspec.LabelClaim, or the claim is named after it.
+func CheckUsers(ctx context.Context, reader client.Reader, mount claims.Mount) (claims.Problem, error) {
+	var labelled corev1.PodList
+	err := reader.List(ctx, &labelled, client.InNamespace(mount.Namespace),
+		client.MatchingLabels{podspec.LabelClaim: podspec.ClaimLabelValue(mount.Claim)})
+	if err != nil {
+		return claims.Problem{}, fmt.Errorf("list the server pods of claim %s: %w", mount.Claim, err)
+	}
+	pods := labelled.Items
+	if name, found := strings.CutSuffix(mount.Claim, podspec.DataClaimName("")); found && name != mount.Server {
+		var pod corev1.Pod
+		switch err := reader.Get(ctx, client.ObjectKey{Namespace: mount.Namespace, Name: name}, &pod); {
+		case err == nil:
+			pods = append(pods, pod)
+		case !apierrors.IsNotFound(err):
+			return claims.Problem{}, fmt.Errorf("read pod %s: %w", name, err)
+		}
+	}
+	if mount.Existing {
+		foreign, err := ForeignPods(ctx, reader, mount.Namespace)
+		if err != nil {
+			return claims.Problem{}, err
+		}
+		pods = append(pods, foreign...)
+	}
+	return mount.InUseBy(mount.FindUser(pods)), nil
+}
+
+// ForeignPods returns the pods of a namespace that mount a claim and are no servers or proxies. The
+// reader must not be the manager's cache, which lacks them.
+func ForeignPods(ctx context.Context, reader client.Reader, namespace string) ([]corev1.Pod, error) {
+	foreign, err := labels.NewRequirement(podspec.LabelRole, selection.NotIn, []string{string(podspec.RoleServer), string(podspec.RoleProxy)})
+	if err != nil {
+		return nil, fmt.Errorf("build the selector for other pods: %w", err)
+	}
+	var pods []corev1.Pod
+	for next := ""; ; {
+		var page corev1.PodList
+		err := reader.List(ctx, &page, client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: labels.NewSelector().Add(*foreign)},
+			client.Limit(pageSize), client.Continue(next))
+		if err != nil {
+			return nil, fmt.Errorf("list the other pods of namespace %s: %w", namespace, err)
+		}
+		for i := range page.Items {
+			if mountsClaim(&page.Items[i]) {
+				pods = append(pods, page.Items[i])
+			}
+		}
+		if next = page.Continue; next == "" {
+			return pods, nil
+		}
+	}
+}
+
+func mountsClaim(pod *corev1.Pod) bool {
+	for i := range pod.Spec.Volumes {
+		if pod.Spec.Volumes[i].PersistentVolumeClaim != nil {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package reconcilers
+
+import (
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+var _ = Describe("An existing claim", Label("server", "storage", "import"), func() {
+	It("is waited for until it exists, is safe, is handed over and is free", func() {
+		f.createNetwork()
+		group := newPersistentGroup(1)
+		group.Spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(0)), Name: "old", SubPath: "games/mc"}}
+		f.create(group)
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.expectWaitForClaim("survival-0", "ClaimNotFound: claim old does not exist")
+		Expect(f.claimStates()).To(BeEmpty(), "the operator creates no claim")
+
+		f.createExistingClaim("old", "")
+		edit("old", func(c *corev1.PersistentVolumeClaim) {
+			c.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: "mc", UID: "1"}}
+		})
+		f.expectWaitForClaim("survival-0", "ClaimNotRetained: claim old is owned by StatefulSet mc")
+		edit("old", func(c *corev1.PersistentVolumeClaim) { c.OwnerReferences = nil })
+		f.expectWaitForClaim("survival-0", "ClaimNotOurs: claim old has not been handed over")
+
+		pod := f.createPodOnClaim("mc-0", "old")
+		edit("old", func(c *corev1.PersistentVolumeClaim) { c.Labels = worldLabels("survival") })
+		f.expectWaitForClaim("survival-0", "ClaimInUse: claim old is mounted by pod mc-0, which can write")
+		f.delete(pod)
+		f.expectWaitForClaim("survival-0", "ClaimInUse: claim old is mounted by pod mc-0, which is still terminating")
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		Expect(f.groupCondition("survival", "StartBlocked")).To(ContainSubstring("claim old is mounted by pod mc-0"))
+
+		before := get[corev1.PersistentVolumeClaim]("old")
+		f.releasePod(pod)
+		f.startServer("survival-0", 0)
+		started := get[corev1.Pod]("survival-0")
+		Expect(podspec.WorldClaim(started)).To(Equal("old"))
+		for _, container := range []corev1.Container{started.Spec.InitContainers[0], started.Spec.Containers[0]} {
+			Expect(container.VolumeMounts).To(ContainElement(corev1.VolumeMount{Name: "data", MountPath: "/data", SubPath: "games/mc"}))
+		}
+		Expect(get[corev1.PersistentVolumeClaim]("old")).To(Equal(before), "the operator does not change the claim")
+		Expect(f.claimStates()).To(Equal(map[string]claims.State{"old": claims.InService}))
+	})
+
+	It("replaces the claim of one running ordinal, once it is usable", func() {
+		f.startOrdinals(2)
+		f.assignClaims("survival", map[int32]string{0: "restored"})
+		Expect(f.terminatingServers()).To(BeEmpty(), "a wrong name stops no server")
+		Expect(f.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is not recreated yet: claim restored does not exist"))
+		Expect(f.reconcile(serverGroupKind, "survival").RequeueAfter).To(Equal(5 * time.Second))
+
+		f.createExistingClaim("restored", "survival")
+		pod := f.createPodOnClaim("restore", "restored")
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		Expect(f.groupCondition("survival", "Progressing")).To(ContainSubstring("claim restored is mounted by pod restore"))
+		f.setPodStatus(pod.Name, func(p *corev1.Pod) { p.Status.Phase = corev1.PodSucceeded })
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		Expect(f.terminatingServers()).To(Equal([]string{"survival-0"}))
+		Expect(f.claimStates()).To(HaveEach(claims.InService))
+
+		f.finishDrain("survival-0")
+		f.startServer("survival-0", 0)
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		Expect(podspec.WorldClaim(get[corev1.Pod]("survival-0"))).To(Equal("restored"))
+		Expect(f.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
+		Expect(f.claimStates()).To(Equal(map[string]claims.State{
+			"restored": claims.InService, "survival-0-data": claims.Orphaned, "survival-1-data": claims.InService,
+		}))
+	})
+
+	It("replaces no server if it is the ordinal's default claim", func() {
+		f.startOrdinals(1)
+		f.assignClaims("survival", map[int32]string{0: "survival-0-data"})
+		Expect(f.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
+	})
+
+	It("can be swapped between two ordinals, also with a stale cache and a new manager", func() {
+		f.startOrdinals(2)
+		f.assignClaims("survival", map[int32]string{0: "survival-1-data", 1: "survival-0-data"})
+		Expect(f.terminatingServers()).To(Equal([]string{"survival-1"}))
+		f.finishDrain("survival-1")
+		f.reconcileUntilStable(serverKind, "survival-1")
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		Expect(f.terminatingServers()).To(Equal([]string{"survival-0"}))
+		f.expectWaitForClaim("survival-1", "ClaimInUse: claim survival-0-data is mounted by pod survival-0 of ServerGroup survival")
+		f.finishDrain("survival-0")
+		f.reconcileUntilStable(serverKind, "survival-1")
+		Expect(podspec.WorldClaim(get[corev1.Pod]("survival-1"))).To(Equal("survival-0-data"))
+
+		By("undoing the swap before survival-0 has a pod")
+		f.restartManager()
+		f.cache.hidePods = true
+		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Storage.ExistingClaims = nil })
+		f.expectWaitForClaim("survival-0", "ClaimInUse: claim survival-0-data is mounted by pod survival-1")
+	})
+
+	It("stops no ordinal for the claim of an ordinal that cannot leave it", func() {
+		f.startOrdinals(2)
+		f.assignClaims("survival", map[int32]string{0: "missing", 1: "survival-0-data"})
+		Expect(f.terminatingServers()).To(BeEmpty())
+		Expect(f.groupCondition("survival", "Progressing")).To(ContainSubstring("claim survival-0-data is mounted by pod survival-0"))
+	})
+
+	It("belongs to one group, and is not mounted twice when it changes the group", func() {
+		f.startOrdinals(1)
+		other := newPersistentGroup(1)
+		other.Name = "creative"
+		f.create(other)
+		f.assignClaims("creative", map[int32]string{0: "survival-0-data"})
+		f.expectWaitForClaim("creative-0", "ClaimNotOurs: claim survival-0-data belongs to ServerGroup survival")
+		edit(claimName, func(c *corev1.PersistentVolumeClaim) { c.Labels = worldLabels("creative") })
+		f.expectWaitForClaim("creative-0", "ClaimInUse: claim survival-0-data is mounted by pod survival-0")
+
+		f.removePod("survival-0")
+		f.reconcileUntilStable(serverKind, "survival-0")
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.expectWaitForClaim("survival-0", "ClaimNotOurs: claim survival-0-data belongs to ServerGroup creative")
+		f.reconcileUntilStable(serverKind, "creative-0")
+		Expect(podspec.WorldClaim(get[corev1.Pod]("creative-0"))).To(Equal(claimName))
+	})
+
+	It("is expanded, and is adopted with a restored pod", func() {
+		f.startOrdinals(1)
+		f.bindClaim("1Gi")
+		f.removePod("survival-0")
+		f.reconcileUntilStable(serverKind, "survival-0")
+		f.delete(get[v1alpha1.ServerGroup]("survival"))
+		edit(claimName, func(c *corev1.PersistentVolumeClaim) { c.Labels = worldLabels("creative") })
+		other := newPersistentGroup(1)
+		other.Name, other.Spec.Storage.Size = "creative", quantity("2Gi")
+		f.create(other)
+		f.assignClaims("creative", map[int32]string{0: claimName})
+		f.startServer("creative-0", 0)
+		Expect(f.serverStatus("creative-0").StorageResizeError).To(
+			ContainSubstring(`"survival-0-data" is forbidden`), "the claim has no class that allows the expansion")
+
+		By("replacing the Server with one that expects another claim")
+		edit("creative-0", func(p *corev1.Pod) { p.OwnerReferences = nil })
+		f.forceDelete(get[v1alpha1.Server]("creative-0"))
+		f.assignClaims("creative", map[int32]string{0: "missing"})
+		f.reconcileUntilStable(serverKind, "creative-0")
+		Expect(get[v1alpha1.Server]("creative-0").Spec.ClaimName).To(Equal(claimName))
+		Expect(f.claimStates()).To(Equal(map[string]claims.State{claimName: claims.InService}))
+	})
+})
+
+func worldLabels(group string) map[string]string {
+	return map[string]string{podspec.LabelManagedBy: podspec.ManagedBy, v1alpha1.LabelWorldOf: group}
+}
+
+// createExistingClaim creates a claim and hands it to a group, unless group is empty.
+func (f *fixture) createExistingClaim(name, group string) {
+	GinkgoHelper()
+	claim := podspec.BuildDataClaim(newPersistentGroup(1), 0)
+	claim.ObjectMeta = metav1.ObjectMeta{Name: name}
+	if group != "" {
+		claim.Labels = worldLabels(group)
+	}
+	f.create(claim)
+}
+
+// createPodOnClaim creates a foreign pod that mounts a claim. A finalizer keeps it until releasePod
+// is called.
+func (f *fixture) createPodOnClaim(name, claim string) *corev1.Pod {
+	GinkgoHelper()
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Finalizers: []string{"example.test/held"}}}
+	pod.Spec.Volumes = []corev1.Volume{{Name: "world"}}
+	pod.Spec.Volumes[0].PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim}
+	pod.Spec.Containers = []corev1.Container{{
+		Name: "game", Image: "example.test/other", VolumeMounts: []corev1.VolumeMount{{Name: "world", MountPath: "/data"}},
+	}}
+	f.create(pod)
+	return pod
+}
+
+// assignClaims sets a group's storage.existingClaims and reconciles the group.
+func (f *fixture) assignClaims(group string, names map[int32]string) {
+	GinkgoHelper()
+	edit(group, func(g *v1alpha1.ServerGroup) {
+		g.Spec.Storage.ExistingClaims = nil
+		for ordinal, name := range names {
+			g.Spec.Storage.ExistingClaims = append(g.Spec.Storage.ExistingClaims, v1alpha1.ExistingClaim{Ordinal: &ordinal, Name: name})
+		}
+	})
+	f.reconcileUntilStable(serverGroupKind, group)
+}
+
+// expectWaitForClaim checks that a Server reports a problem, and has no pod and no deadline.
+func (f *fixture) expectWaitForClaim(server, problem string) {
+	GinkgoHelper()
+	f.reconcileUntilStable(serverKind, server)
+	Expect(f.serverCondition(server, "Accepted")).To(HavePrefix("False " + problem))
+	Expect(f.serverStatus(server).StartedAt).To(BeNil(), "the startup deadline has not started")
+	Expect(f.isGone(&corev1.Pod{}, server)).To(BeTrue(), "the Server has no pod")
+}
+
+func (f *fixture) claimStates() map[string]claims.State {
+	GinkgoHelper()
+	inventory, err := live.Inventory(f.ctx, f.Client, f.namespace)
+	Expect(err).NotTo(HaveOccurred())
+	states := map[string]claims.State{}
+	for _, claim := range inventory.Claims {
+		states[claim.Name] = claim.State
+	}
+	return states
+}
