@@ -71,6 +71,12 @@ func existingClaimRows() map[string]admissionRow {
 		"subPath is relative": row(`{ordinal: 0, name: a, subPath: a/b}`, `{ordinal: 0, name: a, subPath: /a}`, fmt.Sprintf(badPath, "/a")),
 		"subPath stays on the volume": row(
 			`{ordinal: 0, name: a, subPath: .a/b..c}`, `{ordinal: 0, name: a, subPath: a/../b}`, fmt.Sprintf(badPath, "a/../b")),
+		"a volume is not an existing claim of the group": {
+			base:   "persistent",
+			accept: `spec: {storage: {existingClaims: [{ordinal: 0, name: a}]}, volumes: [{name: v, persistentVolumeClaim: {claimName: b}}]}`,
+			reject: `spec: {storage: {existingClaims: [{ordinal: 0, name: a}]}, volumes: [{name: v, persistentVolumeClaim: {claimName: a}}]}`,
+			want:   "spec: Invalid value: volumes must not use a claim of storage.existingClaims; mount the volume named data",
+		},
 		"a layer is not an existing claim of the group": {
 			base:   "persistent",
 			accept: `spec: {storage: {existingClaims: [{ordinal: 0, name: a}]}, server: {template: [{persistentVolumeClaim: {name: b}}]}}`,

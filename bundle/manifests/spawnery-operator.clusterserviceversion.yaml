@@ -261,7 +261,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-26T16:03:59Z"
+    createdAt: "2026-12-26T16:13:10Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -901,6 +901,13 @@ spec:
         version: v1
       specDescriptors:
       - description: |-
+          claimName is the claim of the group's storage.existingClaims that the server's pod mounts. If
+          it is unset, a server with an ordinal mounts the claim <group>-<ordinal>-data.
+        displayName: Existing claim
+        path: claimName
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:PersistentVolumeClaim
+      - description: |-
           groupGeneration is the generation of the group when this server was created. It is
           informational. Rollouts compare podHash instead.
         displayName: Group generation
@@ -917,8 +924,8 @@ spec:
         displayName: Network
         path: networkRef
       - description: |-
-          ordinal is the number of the server in a Persistent group, starting at 0. The server mounts
-          the claim <group>-<ordinal>-data. The field is unset in an Ephemeral group.
+          ordinal is the number of the server in a Persistent group, starting at 0. The field is unset
+          in an Ephemeral group.
         displayName: Ordinal
         path: ordinal
         x-descriptors:

@@ -64,6 +64,13 @@ spec:
             description: spec is the desired state of the Server. Only the operator
               writes it.
             properties:
+              claimName:
+                description: |-
+                  claimName is the claim of the group's storage.existingClaims that the server's pod mounts. If
+                  it is unset, a server with an ordinal mounts the claim <group>-<ordinal>-data.
+                maxLength: 253
+                minLength: 1
+                type: string
               groupGeneration:
                 description: |-
                   groupGeneration is the generation of the group when this server was created. It is
@@ -103,8 +110,8 @@ spec:
                   rule: self == oldSelf
               ordinal:
                 description: |-
-                  ordinal is the number of the server in a Persistent group, starting at 0. The server mounts
-                  the claim <group>-<ordinal>-data. The field is unset in an Ephemeral group.
+                  ordinal is the number of the server in a Persistent group, starting at 0. The field is unset
+                  in an Ephemeral group.
                 format: int32
                 maximum: 999
                 minimum: 0

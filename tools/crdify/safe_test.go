@@ -47,6 +47,9 @@ var safeChanges = []string{
 	"ServerGroup ^.spec: rule added: !has(self.storage) || !has(self.storage.existingClaims) || !has(self.server.template) || " +
 		"!self.server.template.exists(layer, has(layer.persistentVolumeClaim) && " +
 		"self.storage.existingClaims.exists(one, one.name == layer.persistentVolumeClaim.name))",
+	"ServerGroup ^.spec: rule added: !has(self.storage) || !has(self.storage.existingClaims) || !has(self.volumes) || " +
+		"!self.volumes.exists(volume, has(volume.persistentVolumeClaim) && " +
+		"self.storage.existingClaims.exists(one, one.name == volume.persistentVolumeClaim.claimName))",
 
 	// In 0.1.0, replicas has a minimum of 1.
 	"ScaleBoost ^.spec: rule added: self.mode != 'Add' || self.replicas >= 1",

@@ -83,7 +83,8 @@ spec:
               initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
               terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows the settings
               in update. A Persistent group drains and recreates one server at a time, and keeps each
-              server's claim. All other fields apply to running servers.
+              server's claim. An entry of storage.existingClaims replaces only the server of its ordinal.
+              All other fields apply to running servers.
             properties:
               agentResources:
                 description: |-
@@ -2367,6 +2368,60 @@ spec:
                     - message: annotations of kubernetes.io, k8s.io and spawnery.cloud
                         are not an owner's to set
                       rule: '!self.exists(key, key.matches(''^([^/]*[.])?(kubernetes[.]io|k8s[.]io|spawnery[.]cloud)/''))'
+                  existingClaims:
+                    description: |-
+                      existingClaims gives ordinals an existing claim instead of <group>-<ordinal>-data. The
+                      operator never creates such a claim. It mounts the claim once the claim has the labels
+                      spawnery.cloud/managed-by=spawnery-operator and spawnery.cloud/world-of=<group>, has no owner,
+                      and no other pod can write to it. Only size applies to it. Adding, changing or removing an
+                      entry drains and recreates the server of that ordinal, and keeps its old claim.
+                    items:
+                      description: ExistingClaim assigns an existing PersistentVolumeClaim
+                        to one ordinal of a Persistent group.
+                      properties:
+                        name:
+                          description: name is the name of a claim in the group's
+                            namespace.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 'name must be the name of a PersistentVolumeClaim:
+                              lower case letters, digits, dashes and dots'
+                            rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                        ordinal:
+                          description: |-
+                            ordinal is the number of the server that mounts the claim. An entry whose ordinal is not
+                            below replicas takes effect when replicas is raised.
+                          format: int32
+                          maximum: 999
+                          minimum: 0
+                          type: integer
+                        subPath:
+                          description: |-
+                            subPath is the directory on the volume that is mounted as server.dataDir. Kubernetes creates
+                            it if it is missing. Defaults to the root of the volume.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                          x-kubernetes-validations:
+                          - message: subPath must be a relative path such as servers/survival,
+                              without . or .. as a part and without a slash at either
+                              end
+                            rule: '!self.matches(''(^|/)[.]{0,2}(/|$)'')'
+                      required:
+                      - name
+                      - ordinal
+                      type: object
+                    maxItems: 128
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - ordinal
+                    x-kubernetes-list-type: map
+                    x-kubernetes-validations:
+                    - message: two ordinals cannot have the same claim; give each
+                        name once
+                      rule: self.all(one, self.exists_one(other, other.name == one.name))
                   size:
                     anyOf:
                     - type: integer
@@ -2706,6 +2761,15 @@ spec:
               rule: '!has(self.service) || self.service.type == ''ClusterIP'' || !has(self.ports)
                 || !self.ports.exists(one, one.from != ''Anywhere'' && self.service.ports.exists(other,
                 other.name == one.name))'
+            - message: a layer of server.template must not be a claim of storage.existingClaims
+              rule: '!has(self.storage) || !has(self.storage.existingClaims) || !has(self.server.template)
+                || !self.server.template.exists(layer, has(layer.persistentVolumeClaim)
+                && self.storage.existingClaims.exists(one, one.name == layer.persistentVolumeClaim.name))'
+            - message: volumes must not use a claim of storage.existingClaims; mount
+                the volume named data
+              rule: '!has(self.storage) || !has(self.storage.existingClaims) || !has(self.volumes)
+                || !self.volumes.exists(volume, has(volume.persistentVolumeClaim)
+                && self.storage.existingClaims.exists(one, one.name == volume.persistentVolumeClaim.claimName))'
           status:
             description: status is the observed state of the ServerGroup.
             minProperties: 1
@@ -2868,6 +2932,13 @@ spec:
             has(volume.persistentVolumeClaim) && volume.persistentVolumeClaim.claimName.startsWith(self.metadata.name
             + '-') && volume.persistentVolumeClaim.claimName.substring(self.metadata.name.size()
             + 1).matches('^[0-9]+-data$'))
+        - message: storage.existingClaims names the default claim of another ordinal;
+            give that ordinal an entry with another claim
+          rule: '!has(self.spec.storage) || !has(self.spec.storage.existingClaims)
+            || self.spec.storage.existingClaims.all(one, !one.name.startsWith(self.metadata.name
+            + ''-'') || !one.name.substring(self.metadata.name.size() + 1).matches(''^(0|[1-9][0-9]{0,2})-data$'')
+            || int(one.name.substring(self.metadata.name.size() + 1, one.name.size()
+            - 5)) in self.spec.storage.existingClaims.map(other, other.ordinal))'
     served: true
     storage: true
     subresources:

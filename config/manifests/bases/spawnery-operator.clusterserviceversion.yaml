@@ -644,6 +644,13 @@ spec:
         version: v1
       specDescriptors:
       - description: |-
+          claimName is the claim of the group's storage.existingClaims that the server's pod mounts. If
+          it is unset, a server with an ordinal mounts the claim <group>-<ordinal>-data.
+        displayName: Existing claim
+        path: claimName
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:PersistentVolumeClaim
+      - description: |-
           groupGeneration is the generation of the group when this server was created. It is
           informational. Rollouts compare podHash instead.
         displayName: Group generation
@@ -660,8 +667,8 @@ spec:
         displayName: Network
         path: networkRef
       - description: |-
-          ordinal is the number of the server in a Persistent group, starting at 0. The server mounts
-          the claim <group>-<ordinal>-data. The field is unset in an Ephemeral group.
+          ordinal is the number of the server in a Persistent group, starting at 0. The field is unset
+          in an Ephemeral group.
         displayName: Ordinal
         path: ordinal
         x-descriptors:

@@ -34,7 +34,7 @@ type State string
 
 const (
 	// InService means that a Server, in any phase, mounts the claim or is to mount it, or that a
-	// ServerGroup copies files from the claim.
+	// ServerGroup copies files from the claim or has it in volumes.
 	InService State = "InService"
 	// Waiting means that the group needs the claim's ordinal, but the ordinal has no Server. The
 	// Server has not been created yet, or it failed to start.
@@ -110,8 +110,8 @@ func (i *Inventory) InState(state State) []Claim {
 type index struct {
 	groups      map[objectKey]*v1alpha1.ServerGroup
 	serverNames map[Ordinal]string
-	// templateUsers maps a claim to a group that names it in server.template.
-	templateUsers map[objectKey]string
+	// otherUses maps a claim to a description of a group that names it in server.template or volumes.
+	otherUses map[objectKey]string
 	// namedBy maps a claim to the ordinals that name it in storage.existingClaims.
 	namedBy map[objectKey][]Ordinal
 	// mountedBy maps a claim to a Server whose pod mounts it, or will.
@@ -122,14 +122,17 @@ type objectKey struct{ namespace, name string }
 
 func newIndex(in Input) index {
 	idx := index{
-		groups: map[objectKey]*v1alpha1.ServerGroup{}, serverNames: map[Ordinal]string{}, templateUsers: map[objectKey]string{},
+		groups: map[objectKey]*v1alpha1.ServerGroup{}, serverNames: map[Ordinal]string{}, otherUses: map[objectKey]string{},
 		namedBy: map[objectKey][]Ordinal{}, mountedBy: map[objectKey]*v1alpha1.Server{},
 	}
 	for i := range in.Groups {
 		group := &in.Groups[i]
 		idx.groups[objectKey{group.Namespace, group.Name}] = group
 		for _, layer := range group.Spec.Server.Template {
-			idx.templateUsers[objectKey{group.Namespace, layer.PersistentVolumeClaim.Name}] = group.Name
+			idx.otherUses[objectKey{group.Namespace, layer.PersistentVolumeClaim.Name}] = "ServerGroup " + group.Name + " copies files from it"
+		}
+		for _, volume := range group.Spec.Volumes {
+			idx.otherUses[objectKey{group.Namespace, volume.PersistentVolumeClaim.ClaimName}] = "ServerGroup " + group.Name + " has it in volumes"
 		}
 		for _, entry := range group.Spec.Storage.ExistingClaims {
 			key := objectKey{group.Namespace, entry.Name}
@@ -194,11 +197,11 @@ func (idx *index) classifyClaim(object *corev1.PersistentVolumeClaim) Claim {
 		claim.Group, claim.Ordinal = server.Spec.GroupRef.Name, *server.Spec.Ordinal
 		claim.State, claim.Message = InService, "Server "+server.Name
 	}
-	switch group := idx.templateUsers[key]; {
+	switch use := idx.otherUses[key]; {
 	case object.DeletionTimestamp != nil:
 		claim.State, claim.Message = BeingDeleted, "the claim was deleted and remains until no pod uses it"
-	case group != "" && claim.State == Orphaned:
-		claim.State, claim.Message = InService, "ServerGroup "+group+" copies files from it, and "+claim.Message
+	case use != "" && claim.State == Orphaned:
+		claim.State, claim.Message = InService, use+", and "+claim.Message
 	}
 	return claim
 }

@@ -39,8 +39,10 @@ func TestCheckClaim(t *testing.T) {
 		"another ordinal's default claim":   {claim("survival-1-data"), true, "", ""},
 		"a claim taken from another group":  {claim("creative-0-data", ours), true, "", ""},
 		"a default claim may have an owner": {claim("survival-0-data", owned), false, "", ""},
-		"no labels": {claim("old", unlabelled), true, "ClaimNotOurs",
-			"kubectl label pvc old -n minecraft --overwrite spawnery.cloud/managed-by=spawnery-operator spawnery.cloud/world-of=survival"},
+		"no labels": {
+			claim("old", unlabelled), true, "ClaimNotOurs",
+			"kubectl label pvc old -n minecraft --overwrite spawnery.cloud/managed-by=spawnery-operator spawnery.cloud/world-of=survival",
+		},
 		"only the operator's label":        {claim("old"), true, "ClaimNotOurs", "has not been handed over to ServerGroup survival"},
 		"another group's default claim":    {claim("creative-0-data"), true, "ClaimNotOurs", "belongs to ServerGroup creative"},
 		"a default claim that was taken":   {claim("survival-0-data", worldOf("creative")), false, "ClaimNotOurs", "belongs to ServerGroup creative"},
@@ -110,6 +112,8 @@ func TestClassifyExistingClaim(t *testing.T) {
 		object.Spec.ClaimName = claim
 		return []v1alpha1.Server{object}
 	}
+	sharing := group("creative", 1)
+	sharing.Spec.Volumes = []v1alpha1.Volume{{PersistentVolumeClaim: v1alpha1.ClaimVolume{ClaimName: "old"}}}
 	old, first := claim("old", worldOf("survival")), claim("survival-0-data")
 	tests := map[string]struct {
 		claim   corev1.PersistentVolumeClaim
@@ -125,6 +129,7 @@ func TestClassifyExistingClaim(t *testing.T) {
 		"replaced, and still mounted":      {old, runningOn("old"), naming("survival", 1, 0, "new"), claims.InService, "Server survival-0"},
 		"replaced":                         {old, runningOn("new"), naming("survival", 1, 0, "new"), claims.Orphaned, "does not name it"},
 		"mounted while its group is gone":  {old, runningOn("old"), nil, claims.InService, "Server survival-0"},
+		"a volume of another group":        {old, nil, []v1alpha1.ServerGroup{sharing}, claims.InService, "creative has it in volumes"},
 		"its group is gone":                {old, nil, nil, claims.Orphaned, "there is no ServerGroup survival"},
 		"a default claim, still mounted":   {first, runningOn(""), naming("survival", 1, 0, "new"), claims.InService, "Server survival-0"},
 		"a replaced default claim":         {first, runningOn("new"), naming("survival", 1, 0, "new"), claims.Orphaned, "gives ordinal 0 the claim new"},

@@ -82,6 +82,7 @@ var _ = Describe("Moving in, as the manual describes it,", Ordered, Label("docs"
 	})
 
 	It("moves the ordinal to a claim that was filled with a directory", func() {
+		c.run("kubectl create serviceaccount default -n minecraft")
 		c.apply("copy.yaml", guide.block("kind: Pod"))
 		for line := range strings.Lines(guide.block("kubectl cp")) {
 			if !strings.HasPrefix(line, "kubectl cp") {

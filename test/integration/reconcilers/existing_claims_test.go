@@ -21,6 +21,7 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 		f.createNetwork()
 		group := newPersistentGroup(1)
 		group.Spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(0)), Name: "old", SubPath: "games/mc"}}
+		group.Spec.VolumeMounts = []v1alpha1.VolumeMount{{Name: "data", MountPath: "/logs", SubPathExpr: "logs/$(SPAWNERY_SERVER)"}}
 		f.create(group)
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		f.expectWaitForClaim("survival-0", "ClaimNotFound: claim old does not exist")
@@ -50,6 +51,7 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 		for _, container := range []corev1.Container{started.Spec.InitContainers[0], started.Spec.Containers[0]} {
 			Expect(container.VolumeMounts).To(ContainElement(corev1.VolumeMount{Name: "data", MountPath: "/data", SubPath: "games/mc"}))
 		}
+		Expect(started.Spec.Containers[0].VolumeMounts).To(ContainElement(HaveField("SubPathExpr", "games/mc/logs/$(SPAWNERY_SERVER)")))
 		Expect(get[corev1.PersistentVolumeClaim]("old")).To(Equal(before), "the operator does not change the claim")
 		Expect(f.claimStates()).To(Equal(map[string]claims.State{"old": claims.InService}))
 	})
