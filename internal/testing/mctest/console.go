@@ -8,8 +8,15 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
-// Console runs one console command.
+// Console runs one console command, and logs its answer.
 func (s *Server) Console(line string) {
+	if answer := s.runConsoleCommand(line); answer != "" {
+		s.logf("%s", answer)
+	}
+}
+
+// runConsoleCommand runs a command from the console or from RCON, and returns its answer.
+func (s *Server) runConsoleCommand(line string) string {
 	s.hang.waitForRecovery()
 	command, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
 	switch strings.TrimPrefix(command, "/") {
@@ -17,7 +24,7 @@ func (s *Server) Console(line string) {
 	case "stop":
 		s.Stop()
 	case "list":
-		s.logf("%s", s.formatPlayerList())
+		return s.formatPlayerList()
 	case "save-all":
 		// save has already logged the error.
 		_ = s.save()
@@ -25,18 +32,19 @@ func (s *Server) Console(line string) {
 		s.Broadcast("[Server] " + rest)
 	case "kick":
 		if err := s.Kick(rest, protocol.Text{Translate: "multiplayer.disconnect.kicked", Fallback: "Kicked by an operator"}); err != nil {
-			s.logf("%v", err)
+			return err.Error()
 		}
 	case "op":
 		if err := s.makeOperator(rest); err != nil {
-			s.logf("%v", err)
+			return err.Error()
 		}
 	case "hang":
 		// Real servers do not have this command. It simulates a hung main thread.
 		s.Hang()
 	case "help":
-		s.logf("stop, list, save-all, say, kick, op, hang")
+		return "stop, list, save-all, say, kick, op, hang"
 	default:
-		s.logf("Unknown or incomplete command, see below for error: %s", command)
+		return "Unknown or incomplete command, see below for error: " + command
 	}
+	return ""
 }

@@ -28,6 +28,7 @@ type Server struct {
 	world            *world
 	operators        *operators
 	managementServer *managementServer // nil without the management protocol
+	rconAddress      string
 	key              *rsa.PrivateKey
 	startTime        time.Time
 
@@ -82,6 +83,7 @@ func Start(ctx context.Context, settings Settings) (*Server, error) {
 		if s.world != nil {
 			s.world.close()
 		}
+		close(s.done)
 		return nil, err
 	}
 	go s.accept(ctx)
@@ -111,6 +113,11 @@ func (s *Server) open(ctx context.Context) error {
 		return fmt.Errorf("listening for players: %w", err)
 	}
 	s.logf("Starting Minecraft server on %s", s.listener.Addr())
+	if s.settings.RCON != nil {
+		if err := s.startRCON(ctx); err != nil {
+			return err
+		}
+	}
 	if s.settings.Management == nil {
 		return nil
 	}

@@ -59,6 +59,7 @@ type Settings struct {
 	Admission Admission
 
 	Management *ManagementSettings // nil turns the management protocol off
+	RCON       *RCONSettings       // nil turns the remote console off
 
 	ExtraVersions *protocol.Table // added to the built-in table; optional
 

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mctest
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"unicode/utf16"
+)
+
+// RCONSettings configures the remote console.
+type RCONSettings struct {
+	Address  string // host:port; a free port of the loopback interface if empty
+	Password string
+	// Commands returns the answer to a command, as a plugin does. It replaces the built-in commands.
+	// It is optional.
+	Commands func(line string) string
+}
+
+// RCONAddress returns the host:port of the remote console, or "" if it is off.
+func (s *Server) RCONAddress() string { return s.rconAddress }
+
+// startRCON serves the remote console until the server has stopped.
+func (s *Server) startRCON(ctx context.Context) error {
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", cmp.Or(s.settings.RCON.Address, loopback))
+	if err != nil {
+		return fmt.Errorf("listening for RCON: %w", err)
+	}
+	s.rconAddress = listener.Addr().String()
+	s.logf("RCON running on %s", s.rconAddress)
+	go func() {
+		<-s.done
+		listener.Close()
+	}()
+	go func() {
+		for {
+			conn, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			go s.serveRCON(conn)
+		}
+	}()
+	return nil
+}
+
+// serveRCON is as strict as the game's class RconClient: one read of at most 1,460 bytes must
+// return exactly one packet.
+func (s *Server) serveRCON(conn net.Conn) {
+	const answer, command, loggedIn, login, refused = 0, 2, 2, 3, ^uint32(0)
+	defer conn.Close()
+	host, _, _ := net.SplitHostPort(conn.RemoteAddr().String())
+	s.logf("Thread RCON Client /%s started", host)
+	defer s.logf("Thread RCON Client /%s shutting down", host)
+	buffer, authenticated := make([]byte, 1460), false
+	for {
+		n, err := conn.Read(buffer)
+		if err != nil || n < 12 || int(binary.LittleEndian.Uint32(buffer)) != n-4 {
+			return
+		}
+		id, kind := binary.LittleEndian.Uint32(buffer[4:]), binary.LittleEndian.Uint32(buffer[8:])
+		text, _, _ := strings.Cut(string(buffer[12:n]), "\x00")
+		if kind == login {
+			authenticated = text != "" && text == s.settings.RCON.Password
+		}
+		switch {
+		case kind != login && kind != command:
+			writeRCON(conn, id, answer, fmt.Sprintf("Unknown request %x", kind))
+		case !authenticated:
+			writeRCON(conn, refused, loggedIn, "")
+		case kind == login:
+			writeRCON(conn, id, loggedIn, "")
+		default:
+			for _, piece := range splitAnswer(s.answerRCON(text)) {
+				writeRCON(conn, id, answer, piece)
+			}
+		}
+	}
+}
+
+func (s *Server) answerRCON(line string) string {
+	if commands := s.settings.RCON.Commands; commands != nil {
+		return commands(line)
+	}
+	return s.runConsoleCommand(line)
+}
+
+// splitAnswer splits an answer into pieces of 4,096 Java characters. An empty answer has one piece.
+func splitAnswer(answer string) []string {
+	if answer == "" {
+		return []string{""}
+	}
+	var pieces []string
+	for piece := range slices.Chunk(utf16.Encode([]rune(answer)), 4096) {
+		pieces = append(pieces, string(utf16.Decode(piece)))
+	}
+	return pieces
+}
+
+// writeRCON ignores an error, because the next read fails too.
+func writeRCON(conn net.Conn, id, kind uint32, text string) {
+	var packet []byte
+	for _, number := range []uint32{uint32(len(text) + 10), id, kind} {
+		packet = binary.LittleEndian.AppendUint32(packet, number)
+	}
+	_, _ = conn.Write(append(packet, text+"\x00\x00"...))
+}
+
+// rcon returns the settings of the remote console, or nil. The game does not start it without a
+// password.
+func (p *serverProperties) rcon() *RCONSettings {
+	enabled, port, password := p.boolean("enable-rcon", false), p.get("rcon.port", "25575"), p.get("rcon.password", "")
+	if !enabled || password == "" {
+		return nil
+	}
+	return &RCONSettings{Address: net.JoinHostPort(p.get("server-ip", ""), port), Password: password}
+}
