@@ -26,18 +26,20 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
 	"github.com/spawnery/spawnery-operator/internal/agent/secret"
 	"github.com/spawnery/spawnery-operator/internal/channel"
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
 // version is set at link time.
 var version = "dev"
 
-const usage = `usage: agent <install|template|prepare|run|serve> [flags]
+const usage = `usage: agent <install|template|prepare|run|rcon|serve> [flags]
 
 install   copy this binary to --program-dir, for a container with another image
 template  copy the layers of server.template into the data directory
 prepare   write the game's configuration files into the data directory
 run       count players, grant seats and stop the game cleanly
+rcon      run one command in the game, and print its answer as JSON
 serve     with --local, serve the plugin API for a fake server
 `
 
@@ -53,8 +55,11 @@ func main() {
 		fmt.Fprint(os.Stderr, usage)
 		os.Exit(2)
 	}
-	if os.Args[1] == "serve" {
+	switch os.Args[1] {
+	case "serve":
 		os.Exit(serve(os.Args[2:]))
+	case admin.AgentCommand:
+		os.Exit(runGameCommand(os.Args[2:]))
 	}
 	command, opts := os.Args[1], options{}
 	flags := flag.NewFlagSet("agent "+command, flag.ExitOnError)

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/channel"
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/proxy"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
@@ -57,7 +59,15 @@ func main() {
 	flag.DurationVar(&opts.drainTimeout, "drain-timeout", time.Hour, "how long a terminating proxy waits for its players to leave, unless the manager sets it")
 	flag.DurationVar(&opts.linger, "linger", 5*time.Second, "minimum time that a terminating proxy keeps serving")
 	flag.IntVar(&opts.verbosity, "v", 0, "log verbosity")
+	request := flag.String(admin.ProxyFlag, "", "do not start a proxy, but send this JSON request to the one that runs with --state-dir, by default "+admin.ProxyStateDir)
 	flag.Parse()
+	if *request != "" {
+		if err := proxy.AskRunning(context.Background(), cmp.Or(opts.stateDir, admin.ProxyStateDir), *request, os.Stdout); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		return
+	}
 	// Frequent garbage collection saves most of the memory of a proxy with many players. It costs
 	// little CPU time, because relaying packets allocates no memory.
 	debug.SetGCPercent(gcPercent)

@@ -35,6 +35,7 @@ func TestFlagsPageMatchesHelpOutput(t *testing.T) {
 	}{
 		{heading: "manager", command: "."},
 		{heading: "agent", command: "./cmd/agent run"},
+		{heading: "agent rcon", command: "./cmd/agent rcon"},
 		{heading: "agent serve", command: "./cmd/agent serve"},
 		{heading: "proxy", command: "./cmd/proxy"},
 		{heading: "kubectl spawnery simulate", command: "./cmd/kubectl-spawnery simulate", unlisted: append(kubectlFlags(), "help")},

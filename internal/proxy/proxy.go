@@ -46,7 +46,7 @@ type Config struct {
 	// SecretFile is the file that Secrets was read from. The proxy follows its changes. It is optional.
 	SecretFile string
 	// StateDir is the path under which the proxy saves the last server list and its secrets,
-	// for use after a restart. It is optional.
+	// for use after a restart. It also holds the socket for the kubectl plugin. It is optional.
 	StateDir string
 	// ConfigDir is the path under which the user's ConfigMaps are mounted, in the subdirectories
 	// favicon, protocols and messages. It is optional.
@@ -211,6 +211,7 @@ func (p *Proxy) Run(ctx context.Context) error {
 	tasks.Go(func() error { return channel.RunProxy(serving, p.channelConfig(), p.peer()) })
 	if p.config.StateDir != "" {
 		tasks.Go(func() error { p.store.Persist(serving, p.config.StateDir, p.config.Clock); return nil })
+		tasks.Go(func() error { p.serveAdmin(serving); return nil })
 	}
 	tasks.Go(func() error {
 		select {

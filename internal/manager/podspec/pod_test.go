@@ -123,7 +123,7 @@ func TestVolumesAreMountedOnlyWhereNeeded(t *testing.T) {
 		serverspec.ForwardingDir:     {"agent", "prepare"},
 		serverspec.ChannelDir:        {"agent"},
 		"/var/run/secrets/spawnery":  {"agent"},
-		"/srv/world":                 {"prepare", "server"},
+		"/srv/world":                 {"agent", "prepare", "server"},
 		"/tmp":                       {"server"},
 		"/srv/world/plugins/Greeter": {"server"},
 		"/srv/keys/licence.txt":      {"server"},

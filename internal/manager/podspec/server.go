@@ -217,6 +217,8 @@ func (p serverPod) agentContainer() corev1.Container {
 			readOnly(volumeForwarding, serverspec.ForwardingDir),
 			readOnly(volumeChannel, serverspec.ChannelDir),
 			readOnly(volumeToken, path.Dir(serverspec.TokenFile)),
+			// "agent rcon" reads the RCON password from server.properties.
+			readOnly(volumeData, p.dataDir),
 		},
 	}
 }

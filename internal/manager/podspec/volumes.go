@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
@@ -30,7 +31,7 @@ const (
 
 	// stateDir is where a proxy saves the last list of servers that it received, so that the list
 	// survives a container restart.
-	stateDir = "/var/lib/spawnery"
+	stateDir = admin.ProxyStateDir
 	// stateSecretsDir is where a proxy saves its forwarding secrets. It must match keyringFile in
 	// internal/proxy.
 	stateSecretsDir = stateDir + "/secrets"

@@ -226,6 +226,9 @@ spec:
     - mountPath: /var/run/secrets/spawnery
       name: spawnery-token
       readOnly: true
+    - mountPath: /data
+      name: data
+      readOnly: true
   restartPolicy: Always
   securityContext:
     fsGroup: 1000

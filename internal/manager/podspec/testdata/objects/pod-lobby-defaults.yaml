@@ -157,6 +157,9 @@ spec:
     - mountPath: /var/run/secrets/spawnery
       name: spawnery-token
       readOnly: true
+    - mountPath: /data
+      name: data
+      readOnly: true
   nodeSelector:
     example.org/pool: games
   restartPolicy: Never

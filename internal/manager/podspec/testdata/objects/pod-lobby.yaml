@@ -152,6 +152,9 @@ spec:
     - mountPath: /var/run/secrets/spawnery
       name: spawnery-token
       readOnly: true
+    - mountPath: /data
+      name: data
+      readOnly: true
   restartPolicy: Never
   securityContext:
     fsGroup: 1000

@@ -193,6 +193,9 @@ spec:
     - mountPath: /var/run/secrets/spawnery
       name: spawnery-token
       readOnly: true
+    - mountPath: /srv/world
+      name: data
+      readOnly: true
   nodeSelector:
     example.org/disk: local
   priorityClassName: worlds

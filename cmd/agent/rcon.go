@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/agent"
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
+)
+
+// runGameCommand runs one command in the game, and prints an admin.Response. The kubectl plugin
+// starts it in the agent's container. It returns the exit code.
+func runGameCommand(args []string) int {
+	flags := flag.NewFlagSet("agent "+admin.AgentCommand, flag.ContinueOnError)
+	timeout := flags.Duration("timeout", 30*time.Second, "how long to wait for the game's answer")
+	switch err := flags.Parse(args); {
+	case errors.Is(err, flag.ErrHelp):
+		return 0
+	case err != nil:
+		return 2
+	case flags.NArg() != 1:
+		fmt.Fprintln(os.Stderr, "agent rcon: pass the game command as one argument")
+		return 2
+	}
+	// Kubernetes does not end this process when the plugin disconnects.
+	ctx, cancel := context.WithTimeoutCause(context.Background(), *timeout, fmt.Errorf("the game did not answer within %s", *timeout))
+	defer cancel()
+	var response admin.Response
+	spec, err := readSpec("")
+	if err == nil {
+		response.Answer, err = agent.RunCommand(ctx, spec.DataDir, flags.Arg(0))
+	}
+	if err != nil {
+		response.Error = err.Error()
+	}
+	if json.NewEncoder(os.Stdout).Encode(response) != nil || err != nil {
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package agent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"strconv"
+	"strings"
+	"syscall"
+	"unicode/utf8"
+
+	"github.com/magiconair/properties"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/rcon"
+)
+
+const (
+	defaultRCONPort    = 25575
+	maxPropertiesBytes = 1 << 20
+)
+
+var errNoRCON = errors.New(`RCON is off; with itzg's image, set ENABLE_RCON to "true" in the group's spec.env; ` +
+	`with another image, set enable-rcon to "true" and rcon.password in server.properties`)
+
+// RunCommand runs a command in the game over RCON on loopback, and returns the answer. It reads the
+// settings anew, because itzg's image chooses another password at each start
+// (itzg/docker-minecraft-server 00166d0, scripts/start-configuration).
+func RunCommand(ctx context.Context, dataDir, command string) (string, error) {
+	if err := rcon.ValidateCommand(command); err != nil {
+		return "", err
+	}
+	settings, err := readGameProperties(dataDir)
+	if err != nil {
+		return "", err
+	}
+	// The game does not start RCON without a password.
+	password := settings.GetString("rcon.password", "")
+	if !strings.EqualFold(settings.GetString("enable-rcon", ""), "true") || password == "" {
+		return "", errNoRCON
+	}
+	port := strconv.Itoa(settings.GetInt("rcon.port", defaultRCONPort))
+	client, err := rcon.Dial(ctx, net.JoinHostPort("127.0.0.1", port), password)
+	switch {
+	case errors.Is(err, syscall.ECONNREFUSED):
+		return "", fmt.Errorf("nothing listens for RCON on 127.0.0.1:%s; the game may be starting or stopping, or rcon.ip names another address", port)
+	case errors.Is(err, rcon.ErrPassword):
+		return "", errors.New("the game refused the RCON password in server.properties; if the file has changed, restart the server")
+	case err != nil:
+		return "", err
+	}
+	defer client.Close()
+	answer, err := client.Run(ctx, command)
+	if err != nil && !errors.Is(err, rcon.ErrAnswerTooLong) {
+		return "", fmt.Errorf("%w; the command may still have run", err)
+	}
+	return answer, err
+}
+
+// readGameProperties reads server.properties. The game controls that file, so a link must not lead
+// out of the data directory, and a pipe must not block.
+func readGameProperties(dataDir string) (*properties.Properties, error) {
+	root, err := os.OpenRoot(dataDir)
+	if err != nil {
+		return nil, fmt.Errorf("opening the data directory: %w", err)
+	}
+	defer func() { _ = root.Close() }()
+	file, err := root.OpenFile("server.properties", os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	if err != nil {
+		return nil, fmt.Errorf("reading the RCON settings: %w", err)
+	}
+	defer func() { _ = file.Close() }()
+	if info, err := file.Stat(); err != nil || !info.Mode().IsRegular() || info.Size() > maxPropertiesBytes {
+		return nil, errors.New("server.properties is not a regular file of at most 1 MiB")
+	}
+	content, err := io.ReadAll(io.LimitReader(file, maxPropertiesBytes))
+	if err != nil {
+		return nil, fmt.Errorf("reading the RCON settings: %w", err)
+	}
+	loader := properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}
+	if !utf8.Valid(content) {
+		loader.Encoding = properties.ISO_8859_1
+	}
+	settings, err := loader.LoadBytes(content)
+	if err != nil {
+		// The parser's message may quote the password.
+		return nil, errors.New("server.properties is not a valid properties file")
+	}
+	return settings, nil
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package admin defines what the kubectl plugin runs in a pod, and the JSON that it gets back. The
+// plugin and the pod may have different versions, so add fields and never change one.
+package admin
+
+import "encoding/json"
+
+const (
+	// AgentCommand is the agent's subcommand that runs a game command.
+	AgentCommand = "rcon"
+	// ProxyFlag makes the proxy's program a client of the running proxy. It is a flag, because an
+	// older program ignores arguments and would start a second proxy.
+	ProxyFlag = "admin"
+	// ProxyStateDir is the state directory of a proxy in a pod. It holds the proxy's socket.
+	ProxyStateDir = "/var/lib/spawnery"
+)
+
+// Verb is an action of a proxy.
+type Verb string
+
+const (
+	// ListPlayers returns the proxy's players.
+	ListPlayers Verb = "players"
+	// SendPlayer moves a player, and returns that player.
+	SendPlayer Verb = "send"
+)
+
+// Request is a request to a proxy.
+type Request struct {
+	Verb Verb `json:"verb"`
+	// Player is a name in any letter case, or a UUID. It is optional for ListPlayers.
+	Player string `json:"player,omitempty"`
+	// To is the server or the group that SendPlayer moves the player to.
+	To string `json:"to,omitempty"`
+	// Addresses asks for the players' IP addresses.
+	Addresses bool `json:"addresses,omitempty"`
+}
+
+// String returns the request as JSON, which is the value of ProxyFlag.
+func (r Request) String() string {
+	// A struct of strings can always be encoded.
+	encoded, _ := json.Marshal(r)
+	return string(encoded)
+}
+
+// Response is what an agent or a proxy prints.
+type Response struct {
+	// Error says why the request failed, and what to do.
+	Error string `json:"error,omitempty"`
+	// Answer is the game's answer to a command.
+	Answer string `json:"answer,omitempty"`
+	// Players is the result of a Request.
+	Players []Player `json:"players,omitempty"`
+}
+
+// Player says where a player is.
+type Player struct {
+	Name string `json:"name"`
+	UUID string `json:"uuid"`
+	// Server is the player's current server, if any, and Group is its group.
+	Server string `json:"server,omitempty"`
+	Group  string `json:"group,omitempty"`
+	// ConnectingTo is the server that the player is logging in to.
+	ConnectingTo string `json:"connectingTo,omitempty"`
+	// WaitingFor is the group in which the player waits for a seat.
+	WaitingFor string `json:"waitingFor,omitempty"`
+	// Spectator is set if the player takes no playable seat.
+	Spectator bool `json:"spectator,omitempty"`
+	// Stuck is set if the player must leave Server, but no other server has a free seat.
+	Stuck bool `json:"stuck,omitempty"`
+	// Address is the player's IP address, if it was requested.
+	Address string `json:"address,omitempty"`
+}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package proxy
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/google/uuid"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
+	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+)
+
+const (
+	// adminSocket is the Unix socket in the state directory on which the proxy serves the kubectl
+	// plugin. Only a process in the proxy's container can reach it.
+	adminSocket = "admin.sock"
+	// maxAdminRequest limits the bytes of a request.
+	maxAdminRequest = 4096
+)
+
+// AskRunning sends an admin.Request in JSON to the proxy that runs with the state directory, and
+// copies its admin.Response to out.
+func AskRunning(ctx context.Context, stateDir, request string, out io.Writer) error {
+	client := &http.Client{Timeout: httpTimeout, Transport: &http.Transport{
+		DisableKeepAlives: true,
+		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(stateDir, adminSocket))
+		},
+	}}
+	post, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://proxy", strings.NewReader(request))
+	if err != nil {
+		return fmt.Errorf("building the request: %w", err)
+	}
+	response, err := client.Do(post)
+	if err != nil {
+		return fmt.Errorf("the proxy does not answer on its socket; check its log: %w", errors.Unwrap(err))
+	}
+	defer response.Body.Close()
+	if _, err := io.Copy(out, response.Body); err != nil {
+		return fmt.Errorf("copying the proxy's response: %w", err)
+	}
+	return nil
+}
+
+// serveAdmin serves adminSocket until ctx ends. Players do not need it, so a failure is only logged.
+func (p *Proxy) serveAdmin(ctx context.Context) {
+	path := filepath.Join(p.config.StateDir, adminSocket)
+	// A killed process leaves its socket behind. If the removal fails, Listen reports it.
+	_ = os.Remove(path)
+	listener, err := new(net.ListenConfig).Listen(ctx, "unix", path)
+	if err == nil {
+		defer listener.Close()
+		err = os.Chmod(path, 0o600)
+	}
+	if err == nil {
+		server := &http.Server{Handler: http.HandlerFunc(p.handleAdmin), ReadTimeout: httpTimeout, WriteTimeout: httpTimeout}
+		defer context.AfterFunc(ctx, func() { _ = server.Close() })()
+		err = server.Serve(listener)
+	}
+	if ctx.Err() == nil {
+		p.log.Error(err, "cannot serve the socket for kubectl spawnery players and send")
+	}
+}
+
+func (p *Proxy) handleAdmin(w http.ResponseWriter, r *http.Request) {
+	var request admin.Request
+	var response admin.Response
+	err := json.NewDecoder(io.LimitReader(r.Body, maxAdminRequest)).Decode(&request)
+	switch {
+	case err != nil:
+		err = fmt.Errorf("reading the request: %w", err)
+	case request.Verb == admin.ListPlayers:
+		response.Players = p.listPlayers(request)
+	case request.Verb == admin.SendPlayer:
+		if err = p.sendPlayer(r.Context(), request); err == nil {
+			response.Players = p.listPlayers(request)
+		}
+	default:
+		err = fmt.Errorf("this proxy does not know the verb %q; restart its group to update it", request.Verb)
+	}
+	if err != nil {
+		response.Error = err.Error()
+	}
+	// A write error only means that the client has disconnected.
+	_ = json.NewEncoder(w).Encode(response)
+}
+
+// findPlayer returns the confirmed player with a name or a UUID, or nil.
+func (p *Proxy) findPlayer(nameOrID string) *session.Player {
+	profile := &agentv1alpha1.Player{Name: nameOrID}
+	if id, err := uuid.Parse(nameOrID); err == nil {
+		profile.Uuid = id[:]
+	}
+	return p.roster.findConfirmed(profile)
+}
+
+func (p *Proxy) listPlayers(request admin.Request) []admin.Player {
+	var players []*session.Player
+	if request.Player == "" {
+		players = p.roster.all()
+	} else if player := p.findPlayer(request.Player); player != nil {
+		players = append(players, player)
+	}
+	view := p.store.View()
+	list := make([]admin.Player, len(players))
+	for i, player := range players {
+		at := player.Location()
+		list[i] = admin.Player{
+			Name: player.Profile().Name, UUID: player.Profile().ID.String(),
+			Server: at.Server, Group: view.Server(at.Server).GetGroup(),
+			ConnectingTo: at.Destination, WaitingFor: at.WaitingFor, Spectator: at.Spectator, Stuck: at.Stuck,
+		}
+		if request.Addresses {
+			list[i].Address = player.Address().String()
+		}
+	}
+	return list
+}
+
+// sendPlayer moves a player as /cloud send does. It succeeds also if the player now waits for a
+// sleeping group.
+func (p *Proxy) sendPlayer(ctx context.Context, request admin.Request) error {
+	player := p.findPlayer(request.Player)
+	if player == nil {
+		return errors.New("the player has left this proxy")
+	}
+	switch player.Server() {
+	case "":
+		return errors.New("the player is not on a server yet; try again when they are")
+	case request.To:
+		return nil
+	}
+	p.log.Info("an administrator sends a player", "player", player.Profile().Name, "to", request.To)
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
+	defer cancel()
+	err := player.Switch(ctx, request.To)
+	if _, waiting := errors.AsType[*session.WaitingError](err); err == nil || waiting {
+		return nil
+	}
+	if _, refused := errors.AsType[*session.SwitchError](err); refused {
+		return fmt.Errorf("the move was refused: %w", err)
+	}
+	return fmt.Errorf("the switch did not finish, and the player may still be moved: %w", err)
+}

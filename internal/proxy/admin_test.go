@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package proxy
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
+)
+
+func (n *network) askAdmin(p *Proxy, request admin.Request) admin.Response {
+	n.t.Helper()
+	recorder := httptest.NewRecorder()
+	p.handleAdmin(recorder, httptest.NewRequestWithContext(n.ctx, http.MethodPost, "/", strings.NewReader(request.String())))
+	var response admin.Response
+	if err := json.Unmarshal(recorder.Body.Bytes(), &response); err != nil {
+		n.t.Fatal(err)
+	}
+	return response
+}
+
+func TestAdminListsAndSendsPlayers(t *testing.T) {
+	f := newWakeFixture(t)
+	f.addServer("survival-0", serverOptions{})
+	id := f.proxy.player("Ada").Profile().ID.String()
+	ada := func(player admin.Player) admin.Response {
+		player.Name, player.UUID = "Ada", id
+		return admin.Response{Players: []admin.Player{player}}
+	}
+	inLobby, inSurvival := ada(admin.Player{Server: "lobby-a", Group: "lobby"}), ada(admin.Player{Server: "survival-0", Group: "survival"})
+	for _, step := range []struct {
+		request admin.Request
+		want    admin.Response
+	}{
+		{admin.Request{Verb: admin.ListPlayers}, inLobby},
+		{admin.Request{Verb: admin.ListPlayers, Player: "Ben"}, admin.Response{}},
+		{admin.Request{Verb: admin.ListPlayers, Player: "aDA", Addresses: true}, ada(admin.Player{Server: "lobby-a", Group: "lobby", Address: "127.0.0.1"})},
+		{admin.Request{Verb: "ban"}, admin.Response{Error: `this proxy does not know the verb "ban"; restart its group to update it`}},
+		{admin.Request{Verb: admin.SendPlayer, Player: "Ben", To: "survival"}, admin.Response{Error: "the player has left this proxy"}},
+		{admin.Request{Verb: admin.SendPlayer, Player: id, To: "lobby-a"}, inLobby},
+		{admin.Request{Verb: admin.SendPlayer, Player: id, To: "duels"}, ada(admin.Player{Server: "lobby-a", Group: "lobby", WaitingFor: "duels"})},
+		{admin.Request{Verb: admin.SendPlayer, Player: id, To: "survival"}, inSurvival},
+	} {
+		if diff := cmp.Diff(step.want, f.askAdmin(f.proxy, step.request)); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", step.request, diff)
+		}
+	}
+	f.waitForServer(f.ada, "survival-0")
+	if got := f.askAdmin(f.proxy, admin.Request{Verb: admin.SendPlayer, Player: id, To: "nowhere"}); !strings.HasPrefix(got.Error, "the move was refused: ") {
+		t.Errorf("sending to an unknown server = %+v, want a refusal", got)
+	}
+	f.expectNoViolations()
+}
+
+func TestAdminListsButDoesNotSendHeldPlayer(t *testing.T) {
+	n := newNetwork(t)
+	n.addServer("lobby-a", serverOptions{playable: 1})
+	p := n.startProxy()
+	n.join(p, "Ada", "lobby-a")
+	n.connect(p, "Ben")
+	n.eventually("Ben is listed as waiting", func() bool {
+		listed := n.askAdmin(p, admin.Request{Verb: admin.ListPlayers, Player: "Ben"}).Players
+		return len(listed) == 1 && listed[0].WaitingFor == "lobby" && listed[0].Server == ""
+	})
+	if got := n.askAdmin(p, admin.Request{Verb: admin.SendPlayer, Player: "Ben", To: "lobby-a"}); !strings.Contains(got.Error, "not on a server yet") {
+		t.Errorf("sending a held player = %+v, want a refusal", got)
+	}
+}
