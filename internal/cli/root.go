@@ -11,7 +11,10 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/console"
+	"github.com/spawnery/spawnery-operator/internal/cli/logs"
 	"github.com/spawnery/spawnery-operator/internal/cli/orphans"
+	"github.com/spawnery/spawnery-operator/internal/cli/players"
 	"github.com/spawnery/spawnery-operator/internal/cli/scaffold"
 	"github.com/spawnery/spawnery-operator/internal/cli/simulate"
 	"github.com/spawnery/spawnery-operator/internal/cli/status"
@@ -51,6 +54,13 @@ func NewCommand() *cobra.Command {
 		status.NewCommand(connection),
 		why.NewCommand(connection),
 		orphans.NewCommand(connection),
+	)
+	addGroup(root, "Work with players and servers:",
+		players.NewCommand(connection),
+		players.NewSendCommand(connection),
+		console.NewExecCommand(connection),
+		console.NewCommand(connection),
+		logs.NewCommand(connection),
 	)
 	return root
 }

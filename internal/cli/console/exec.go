@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package console has the commands that run game commands: exec and console.
+package console
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/dustin/go-humanize/english"
+	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/rcon"
+)
+
+// games runs commands in the games of a namespace.
+type games struct {
+	run     podexec.Runner
+	timeout time.Duration
+}
+
+func (g *games) addFlag(cmd *cobra.Command) {
+	cmd.Flags().DurationVar(&g.timeout, "timeout", 30*time.Second, "how long to wait for a game's answer")
+}
+
+func (g *games) connect(connection *cluster.Connection) (*cluster.Client, error) {
+	if g.timeout <= 0 {
+		return nil, errors.New("--timeout must be a positive duration, such as 2m")
+	}
+	c, err := connection.Connect()
+	if err == nil {
+		g.run = podexec.NewRunner(c)
+	}
+	return c, err
+}
+
+// ask runs a command on a server. The answer and the error are safe to print.
+func (g *games) ask(ctx context.Context, server, command string) (string, error) {
+	answer, err := g.run.AskGame(ctx, server, command, g.timeout)
+	switch {
+	case err != nil && ctx.Err() != nil:
+		return "", errors.New("interrupted; the command may still have run")
+	case err != nil:
+		return "", errors.New(terminal.Clean(err.Error()))
+	}
+	return strings.TrimRight(terminal.Plain(answer), "\n"), nil
+}
+
+// parseCommand removes the slash that a command has in the chat, and checks the rest.
+func parseCommand(line string) (string, error) {
+	command := strings.TrimPrefix(strings.TrimSpace(line), "/")
+	return command, rcon.ValidateCommand(command)
+}
+
+// report is the output of the command exec.
+type report struct {
+	Servers []result `json:"servers"`
+	// Skipped names the servers whose game does not run.
+	Skipped []string `json:"skipped,omitempty"`
+}
+
+type result struct {
+	Server string `json:"server"`
+	Answer string `json:"answer"`
+	Error  string `json:"error,omitempty"`
+}
+
+type execOptions struct {
+	games
+
+	concurrency int
+	format      terminal.Format
+}
+
+// NewExecCommand returns the command exec.
+func NewExecCommand(connection *cluster.Connection) *cobra.Command {
+	var opts execOptions
+	cmd := &cobra.Command{
+		Use:   "exec SERVER|GROUP -- COMMAND",
+		Short: "Run one game command on a server or on a whole group",
+		Long: `Run one game command on a Server, or on every running server of a ServerGroup, and print
+the answers. The game needs RCON, which itzg's image turns on by default.
+
+The exit code is 1 if a server did not answer. RCON does not say whether a command
+succeeded, so an answer such as "Unknown command" counts as an answer.`,
+		Example: `  # Add a player to the whitelist of one server.
+  kubectl spawnery exec survival-0 -- whitelist add Ada
+
+  # Send a message to every server of the group hub.
+  kubectl spawnery exec hub -- say The event starts in five minutes`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if cmd.ArgsLenAtDash() > 1 {
+				return fmt.Errorf("unexpected argument %q; name one server or group before --", args[1])
+			}
+			return cluster.Arguments("SERVER|GROUP", "COMMAND")(cmd, args[:min(len(args), 2)])
+		},
+		DisableFlagsInUseLine: true,
+		ValidArgsFunction:     connection.CompleteNames(0, cluster.Server, cluster.ServerGroup),
+		RunE:                  func(cmd *cobra.Command, args []string) error { return opts.exec(cmd, connection, args) },
+	}
+	cmd.Flags().IntVar(&opts.concurrency, "concurrency", 8, "number of servers that run the command at once")
+	opts.addFlag(cmd)
+	opts.format.AddFlag(cmd)
+	return cmd
+}
+
+func (o *execOptions) exec(cmd *cobra.Command, connection *cluster.Connection, args []string) error {
+	command, err := parseCommand(strings.Join(args[1:], " "))
+	if err != nil {
+		return err
+	}
+	if o.concurrency < 1 {
+		return errors.New("--concurrency must be at least 1")
+	}
+	c, err := o.connect(connection)
+	if err != nil {
+		return err
+	}
+	target, err := c.Find(cmd.Context(), args[0], cluster.Server, cluster.ServerGroup)
+	if err != nil {
+		return err
+	}
+	found, err := findGames(cmd.Context(), c, target)
+	if err != nil {
+		return err
+	}
+	text := func() string { return line(found.Servers[0].Answer) }
+	if _, isGroup := target.(*v1alpha1.ServerGroup); isGroup {
+		text = func() string { return found.text(terminal.ColoursFor(cmd.OutOrStdout())) }
+		cmd.PrintErrf("Running the command on %s.\n", english.Plural(len(found.Servers), "server", ""))
+	}
+	for _, name := range found.Skipped {
+		cmd.PrintErrf("Skipping %s, because its game is not running.\n", name)
+	}
+	o.askAll(cmd.Context(), found.Servers, command)
+	return errors.Join(o.format.Print(cmd.OutOrStdout(), found, text), found.failure())
+}
+
+// findGames returns a report without answers for the pods of a Server or a ServerGroup.
+func findGames(ctx context.Context, c *cluster.Client, target client.Object) (report, error) {
+	pods, err := podexec.Pods(ctx, c, podexec.Selector(target))
+	if err != nil {
+		return report{}, err
+	}
+	var found report
+	for i := range pods {
+		if podexec.IsRunning(&pods[i], podspec.ContainerServer) {
+			found.Servers = append(found.Servers, result{Server: pods[i].Name})
+		} else {
+			found.Skipped = append(found.Skipped, pods[i].Name)
+		}
+	}
+	if len(found.Servers) == 0 {
+		return report{}, fmt.Errorf("%s has no running game; kubectl spawnery why %[1]s gives the reason", target.GetName())
+	}
+	return found, nil
+}
+
+// askAll fills in the results. A server that fails does not stop the others.
+func (o *execOptions) askAll(ctx context.Context, results []result, command string) {
+	var requests errgroup.Group
+	requests.SetLimit(o.concurrency)
+	for i := range results {
+		requests.Go(func() error {
+			err := errors.New("interrupted before the command was sent")
+			if ctx.Err() == nil {
+				results[i].Answer, err = o.ask(ctx, results[i].Server, command)
+			}
+			if err != nil {
+				results[i].Error = err.Error()
+			}
+			return nil
+		})
+	}
+	_ = requests.Wait() // The errors are in the results.
+}
+
+// text puts each answer under its server's name. The indentation keeps an answer from posing as a name.
+func (r report) text(colours terminal.Colours) string {
+	var text strings.Builder
+	for _, server := range r.Servers {
+		text.WriteString(colours.Bold(server.Server+":") + "\n")
+		answer := strings.ReplaceAll(server.Answer, "\n", "\n  ")
+		switch {
+		case server.Error != "":
+			answer = colours.Red("failed: " + server.Error)
+		case answer == "":
+			answer = "(no output)"
+		}
+		text.WriteString("  " + answer + "\n")
+	}
+	return text.String()
+}
+
+// failure returns an error if any server did not answer.
+func (r report) failure() error {
+	var failed []result
+	for _, server := range r.Servers {
+		if server.Error != "" {
+			failed = append(failed, server)
+		}
+	}
+	switch {
+	case len(failed) == 0:
+		return nil
+	case len(r.Servers) == 1:
+		return fmt.Errorf("%s: %s", failed[0].Server, failed[0].Error)
+	}
+	return fmt.Errorf("the command failed on %d of %d servers", len(failed), len(r.Servers))
+}
+
+// line ends a text with a line break, unless it is empty.
+func line(text string) string {
+	if text == "" {
+		return ""
+	}
+	return text + "\n"
+}

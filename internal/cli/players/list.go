@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package players
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"golang.org/x/sync/errgroup"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// concurrency limits the proxies that are asked at once.
+const concurrency = 16
+
+// player is a player and the proxy that they are connected to.
+type player struct {
+	admin.Player
+
+	Proxy string `json:"proxy"`
+}
+
+// list is the output of the command players.
+type list struct {
+	Players []player `json:"players"`
+	// Unreachable names the proxies whose players are missing.
+	Unreachable []failure `json:"unreachable,omitempty"`
+}
+
+type failure struct {
+	Proxy string `json:"proxy"`
+	Error string `json:"error"`
+}
+
+// proxies are the pods to ask.
+type proxies struct {
+	names []string
+	run   podexec.Runner
+}
+
+// findProxies returns the running proxies: those of a ProxyGroup, or all for any other scope.
+func findProxies(ctx context.Context, c *cluster.Client, scope client.Object) (proxies, error) {
+	selector := client.MatchingLabels{podspec.LabelManagedBy: podspec.ManagedBy, podspec.LabelRole: string(podspec.RoleProxy)}
+	if _, ok := scope.(*v1alpha1.ProxyGroup); ok {
+		selector = podexec.Selector(scope)
+	}
+	pods, err := podexec.Pods(ctx, c, selector)
+	if err != nil {
+		return proxies{}, err
+	}
+	found := proxies{run: podexec.NewRunner(c)}
+	for i := range pods {
+		if podexec.IsRunning(&pods[i], podspec.ContainerProxy) {
+			found.names = append(found.names, pods[i].Name)
+		}
+	}
+	if len(found.names) == 0 {
+		return proxies{}, fmt.Errorf("found no running proxy in namespace %s; check kubectl spawnery status, or select another namespace with -n", c.Namespace)
+	}
+	return found, nil
+}
+
+// list asks every proxy for its players, and sorts them by server and name.
+func (p proxies) list(ctx context.Context, request admin.Request) list {
+	request.Verb = admin.ListPlayers
+	answers, errs := make([][]admin.Player, len(p.names)), make([]error, len(p.names))
+	var requests errgroup.Group
+	requests.SetLimit(concurrency)
+	for i, name := range p.names {
+		requests.Go(func() error {
+			answers[i], errs[i] = p.run.AskProxy(ctx, name, request)
+			return nil
+		})
+	}
+	_ = requests.Wait() // The errors are in errs.
+	result := list{Players: []player{}}
+	for i, name := range p.names {
+		if errs[i] != nil {
+			result.Unreachable = append(result.Unreachable, failure{Proxy: name, Error: errs[i].Error()})
+		}
+		for _, found := range answers[i] {
+			result.Players = append(result.Players, player{Player: found, Proxy: name})
+		}
+	}
+	slices.SortStableFunc(result.Players, func(a, b player) int {
+		return cmp.Or(strings.Compare(a.Server, b.Server), strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)))
+	})
+	return result
+}
+
+// keep removes the players who are neither in a ServerGroup or on a Server, nor on their way there.
+// Any other scope removes nobody.
+func (l *list) keep(scope client.Object) {
+	l.Players = slices.DeleteFunc(l.Players, func(p player) bool {
+		switch scope := scope.(type) {
+		case *v1alpha1.ServerGroup:
+			return p.Group != scope.Name && p.WaitingFor != scope.Name
+		case *v1alpha1.Server:
+			return p.Server != scope.Name && p.ConnectingTo != scope.Name
+		}
+		return false
+	})
+}
+
+// check returns an error if the list may be incomplete, or lacks the player who was asked for.
+func (l *list) check(name string) error {
+	var lines []string
+	for _, failed := range l.Unreachable {
+		lines = append(lines, terminal.Clean(fmt.Sprintf("proxy %s: %s", failed.Proxy, failed.Error)))
+	}
+	switch {
+	case name != "" && len(l.Players) > 0:
+		return nil
+	case name != "" && len(lines) > 0:
+		return fmt.Errorf("player %q was not found, but may be on a proxy that did not answer\n%s", name, strings.Join(lines, "\n"))
+	case name != "":
+		return fmt.Errorf("player %q was not found; kubectl spawnery players lists who is online", name)
+	case len(lines) > 0:
+		return errors.New("the list is incomplete, because not every proxy answered\n" + strings.Join(lines, "\n"))
+	}
+	return nil
+}
+
+// table returns the players as text. It has a column for addresses only if they were requested.
+func (l *list) table() string {
+	if len(l.Players) == 0 {
+		return ""
+	}
+	rows := [][]string{{"NAME", "SERVER", "GROUP", "PROXY", "STATE", "ADDRESS"}}
+	for _, p := range l.Players {
+		rows = append(rows, []string{p.Name, p.Server, p.Group, p.Proxy, p.state(), p.Address})
+	}
+	columns := len(rows[0])
+	if !slices.ContainsFunc(l.Players, func(p player) bool { return p.Address != "" }) {
+		columns--
+	}
+	var text strings.Builder
+	table := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
+	for _, row := range rows {
+		for i, cell := range row {
+			row[i] = terminal.Clean(cmp.Or(cell, "-"))
+		}
+		// A strings.Builder does not fail.
+		_, _ = fmt.Fprintln(table, strings.Join(row[:columns], "\t"))
+	}
+	_ = table.Flush()
+	return text.String()
+}
+
+func (p player) state() string {
+	switch {
+	case p.ConnectingTo != "":
+		return "connecting to " + p.ConnectingTo
+	case p.Stuck:
+		return "must leave, but no seat is free"
+	case p.WaitingFor != "":
+		return "waiting for " + p.WaitingFor
+	case p.Server == "":
+		return "joining"
+	case p.Spectator:
+		return "spectating"
+	}
+	return "playing"
+}

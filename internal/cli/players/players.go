@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package players has the commands that list and move players. They ask the proxies, so they also
+// work while the manager is down.
+package players
+
+import (
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+)
+
+// NewCommand returns the command players.
+func NewCommand(connection *cluster.Connection) *cobra.Command {
+	var request admin.Request
+	var format terminal.Format
+	kinds := []cluster.Kind{cluster.ServerGroup, cluster.Server, cluster.ProxyGroup}
+	cmd := &cobra.Command{
+		Use:   "players [GROUP|SERVER]",
+		Short: "List who is on which server, and who is waiting",
+		Long: `List the players of the network, of a ServerGroup, a Server or a ProxyGroup.
+The list of a ServerGroup includes the players who wait for a seat in it.
+
+The command asks every running proxy through pods/exec. If a proxy does not answer,
+it prints the players of the others, names that proxy, and exits with code 1.`,
+		Example: `  # List everybody.
+  kubectl spawnery players
+
+  # List who is in the group hub or waits for it.
+  kubectl spawnery players hub
+
+  # Find one player.
+  kubectl spawnery players --name Ada`,
+		Args:              cobra.MaximumNArgs(1),
+		ValidArgsFunction: connection.CompleteNames(0, kinds...),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := connection.Connect()
+			if err != nil {
+				return err
+			}
+			var scope client.Object
+			if len(args) > 0 {
+				if scope, err = c.Find(cmd.Context(), args[0], kinds...); err != nil {
+					return err
+				}
+			}
+			found, err := findProxies(cmd.Context(), c, scope)
+			if err != nil {
+				return err
+			}
+			result := found.list(cmd.Context(), request)
+			result.keep(scope)
+			if err := format.Print(cmd.OutOrStdout(), result, result.table); err != nil {
+				return err
+			}
+			if err = result.check(request.Player); err == nil && len(result.Players) == 0 {
+				cmd.PrintErrln("No players found.")
+			}
+			return err
+		},
+	}
+	cmd.Flags().StringVar(&request.Player, "name", "", "find the player with this name or UUID; exit with code 1 if there is none")
+	cmd.Flags().BoolVar(&request.Addresses, "show-addresses", false, "also print the players' IP addresses")
+	cobra.CheckErr(cmd.RegisterFlagCompletionFunc("name", completePlayers(connection)))
+	format.AddFlag(cmd)
+	return cmd
+}

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package players
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+)
+
+// completionTimeout keeps an unreachable proxy from blocking the shell.
+const completionTimeout = 3 * time.Second
+
+// NewSendCommand returns the command send.
+func NewSendCommand(connection *cluster.Connection) *cobra.Command {
+	var format terminal.Format
+	cmd := &cobra.Command{
+		Use:   "send PLAYER SERVER|GROUP",
+		Short: "Move a player to a server or a group",
+		Long: `Move a player to a Server, or to a server of a ServerGroup. PLAYER is a name or a UUID.
+
+The rules of /cloud send apply: the player needs a free seat and the permission to join.
+A refused player stays on their server, and the command exits with code 1. If the group
+sleeps, the player keeps playing and is moved when a server is ready.`,
+		Example: `  # Move Ada to one server.
+  kubectl spawnery send Ada survival-0
+
+  # Move her to any server of the group hub.
+  kubectl spawnery send Ada hub`,
+		Args: cluster.Arguments("PLAYER", "SERVER|GROUP"),
+		ValidArgsFunction: func(cmd *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
+			if len(args) == 0 {
+				return completePlayers(connection)(cmd, args, prefix)
+			}
+			return connection.CompleteNames(1, cluster.Server, cluster.ServerGroup)(cmd, args, prefix)
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := connection.Connect()
+			if err != nil {
+				return err
+			}
+			to, err := findDestination(cmd.Context(), c, args[1])
+			if err != nil {
+				return err
+			}
+			found, err := findProxies(cmd.Context(), c, nil)
+			if err != nil {
+				return err
+			}
+			moved, err := found.send(cmd.Context(), args[0], to)
+			if err != nil {
+				return err
+			}
+			return format.Print(cmd.OutOrStdout(), moved, func() string { return moved.outcome(to) })
+		},
+	}
+	format.AddFlag(cmd)
+	return cmd
+}
+
+// findDestination returns the name that a proxy knows the argument by.
+func findDestination(ctx context.Context, c *cluster.Client, argument string) (string, error) {
+	target, err := c.Find(ctx, argument, cluster.Server, cluster.ServerGroup)
+	if err != nil {
+		return "", err
+	}
+	if _, isGroup := target.(*v1alpha1.ServerGroup); isGroup {
+		// A proxy would choose the Server.
+		if _, err := c.Find(ctx, target.GetName(), cluster.Server); err == nil {
+			return "", fmt.Errorf("a Server has the same name as the group %s; name one of the group's servers instead", target.GetName())
+		}
+	}
+	return target.GetName(), nil
+}
+
+// send finds a player's proxy and lets it move the player. It returns where the player is then.
+func (p proxies) send(ctx context.Context, name, to string) (player, error) {
+	if name == "" {
+		return player{}, errors.New("PLAYER is empty; use a name or a UUID")
+	}
+	found := p.list(ctx, admin.Request{Player: name})
+	if err := found.check(name); err != nil {
+		return player{}, err
+	}
+	// During a transfer, two proxies know the player. The session without a server sorts first.
+	before := found.Players[len(found.Players)-1]
+	after, err := p.run.AskProxy(ctx, before.Proxy, admin.Request{Verb: admin.SendPlayer, Player: before.UUID, To: to})
+	if err != nil {
+		return player{}, errors.New(terminal.Clean(terminal.Plain(fmt.Sprintf("sending %s to %s: %v", before.Name, to, err))))
+	}
+	if len(after) == 0 {
+		return player{}, fmt.Errorf("player %q left during the move", name)
+	}
+	return player{Player: after[0], Proxy: before.Proxy}, nil
+}
+
+// outcome describes where a player is after a move to a server or a group.
+func (p player) outcome(to string) string {
+	sentence := fmt.Sprintf("%s is on %s.", p.Name, p.Server)
+	switch {
+	case p.Server == "":
+		sentence = fmt.Sprintf("%s is %s.", p.Name, p.state())
+	case p.WaitingFor == to:
+		sentence = fmt.Sprintf("%s stays on %s until a server of %s is ready.", p.Name, p.Server, to)
+	}
+	return terminal.Clean(sentence) + "\n"
+}
+
+// completePlayers completes the names of the players who are online. It offers none after an error.
+func completePlayers(connection *cluster.Connection) cobra.CompletionFunc {
+	return func(cmd *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
+		ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)
+		defer cancel()
+		// Discovery does not use the context.
+		_ = cmd.Flags().Set("request-timeout", completionTimeout.String())
+		var found proxies
+		if c, err := connection.Connect(); err == nil {
+			found, _ = findProxies(ctx, c, nil)
+		}
+		var names []string
+		for _, online := range found.list(ctx, admin.Request{}).Players {
+			if strings.HasPrefix(online.Name, prefix) {
+				names = append(names, terminal.Clean(online.Name))
+			}
+		}
+		return names, cobra.ShellCompDirectiveNoFileComp
+	}
+}
