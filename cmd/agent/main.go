@@ -61,21 +61,8 @@ func main() {
 	case admin.AgentCommand:
 		os.Exit(runGameCommand(os.Args[2:]))
 	}
-	command, opts := os.Args[1], options{}
-	flags := flag.NewFlagSet("agent "+command, flag.ExitOnError)
-	flags.StringVar(&opts.specFile, "spec-file", "", "file with the server's spec; defaults to the content of the environment variable "+serverspec.Variable)
-	flags.StringVar(&opts.runDir, "run-dir", serverspec.RunDir, "directory that prepare and run share")
-	flags.StringVar(&opts.forwardingDir, "forwarding-dir", serverspec.ForwardingDir, "directory with the forwarding secret")
-	flags.StringVar(&opts.overlayDir, "overlay-dir", serverspec.OverlayDir, "directory with the ConfigMaps of configOverlay")
-	flags.StringVar(&opts.channelDir, "channel-dir", serverspec.ChannelDir, "directory with the manager's address and CA")
-	flags.StringVar(&opts.tokenFile, "token-file", serverspec.TokenFile, "file with the pod's token")
-	flags.StringVar(&opts.terminationLog, "termination-log", serverspec.TerminationLog, "file that receives the reason for a failure")
-	flags.StringVar(&opts.programDir, "program-dir", serverspec.ProgramDir, "directory that install copies the binary to")
-	flags.StringVar(&opts.layersDataDir, "layers-data-dir", serverspec.LayersDataDir, "data directory that template copies the layers to")
-	flags.StringVar(&opts.listen, "listen", ":"+strconv.Itoa(serverspec.Port), "address for proxies and the kubelet")
-	flags.StringVar(&opts.listenLocal, "listen-local", pluginapi.Address(), "loopback address of the plugin API")
-	flags.IntVar(&opts.verbosity, "v", 0, "log verbosity")
-	_ = flags.Parse(os.Args[2:]) // exits on error
+	command := os.Args[1]
+	opts := parseFlags(command, os.Args[2:])
 
 	log := funcr.NewJSON(func(line string) { fmt.Fprintln(os.Stderr, line) },
 		funcr.Options{LogTimestamp: true, Verbosity: opts.verbosity}).WithName(command)
@@ -100,6 +87,25 @@ func main() {
 		log.Error(err, "command failed")
 		os.Exit(1)
 	}
+}
+
+func parseFlags(command string, args []string) options {
+	var opts options
+	flags := flag.NewFlagSet("agent "+command, flag.ExitOnError)
+	flags.StringVar(&opts.specFile, "spec-file", "", "file with the server's spec; defaults to the content of the environment variable "+serverspec.Variable)
+	flags.StringVar(&opts.runDir, "run-dir", serverspec.RunDir, "directory that prepare and run share")
+	flags.StringVar(&opts.forwardingDir, "forwarding-dir", serverspec.ForwardingDir, "directory with the forwarding secret")
+	flags.StringVar(&opts.overlayDir, "overlay-dir", serverspec.OverlayDir, "directory with the ConfigMaps of configOverlay")
+	flags.StringVar(&opts.channelDir, "channel-dir", serverspec.ChannelDir, "directory with the manager's address and CA")
+	flags.StringVar(&opts.tokenFile, "token-file", serverspec.TokenFile, "file with the pod's token")
+	flags.StringVar(&opts.terminationLog, "termination-log", serverspec.TerminationLog, "file that receives the reason for a failure")
+	flags.StringVar(&opts.programDir, "program-dir", serverspec.ProgramDir, "directory that install copies the binary to")
+	flags.StringVar(&opts.layersDataDir, "layers-data-dir", serverspec.LayersDataDir, "data directory that template copies the layers to")
+	flags.StringVar(&opts.listen, "listen", ":"+strconv.Itoa(serverspec.Port), "address for proxies and the kubelet")
+	flags.StringVar(&opts.listenLocal, "listen-local", pluginapi.Address(), "loopback address of the plugin API")
+	flags.IntVar(&opts.verbosity, "v", 0, "log verbosity")
+	_ = flags.Parse(args) // exits on error
+	return opts
 }
 
 func prepareData(ctx context.Context, opts options) error {

@@ -20,8 +20,8 @@ import (
 
 const (
 	// recentLines is the number of old log lines that a new console shows.
-	recentLines int64 = 20
-	ctrlC             = 3
+	recentLines = 20
+	ctrlC       = 3
 )
 
 // connectionNotice matches the two lines that the game logs for each RCON connection from loopback.
@@ -91,7 +91,7 @@ func (c *console) interact(ctx context.Context, screen device, source logs.Sourc
 func followLog(ctx context.Context, source logs.Source, show, warn func(string)) {
 	reader := logs.Reader{
 		Source: source, MaxPods: 1, Note: warn,
-		Options: corev1.PodLogOptions{Container: podspec.ContainerServer, Follow: true, TailLines: new(recentLines)},
+		Options: corev1.PodLogOptions{Container: podspec.ContainerServer, Follow: true, TailLines: new(int64(recentLines))},
 		Print: func(logged logs.Line) {
 			if !connectionNotice.MatchString(logged.Text) {
 				show(logged.Text)

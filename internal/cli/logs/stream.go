@@ -72,12 +72,12 @@ func (s *stream) next() (*Line, error) {
 			return nil, fmt.Errorf("reading the log of %s: %w", s.pod, err)
 		}
 		stamp, text, _ := strings.Cut(raw, " ")
-		at, err := time.Parse(time.RFC3339Nano, stamp)
-		if err != nil {
+		at, _ := time.Parse(time.RFC3339Nano, stamp)
+		if at.IsZero() {
 			// The kubelet's own messages have no time.
-			at, text = s.read.time, raw
+			return &Line{Pod: s.pod, Time: s.read.time, Text: terminal.Plain(raw)}, nil
 		}
-		if err != nil || s.advance(at) {
+		if s.advance(at) {
 			return &Line{Pod: s.pod, Time: at, Text: terminal.Plain(text)}, nil
 		}
 	}

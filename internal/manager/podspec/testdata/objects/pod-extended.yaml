@@ -267,6 +267,9 @@ spec:
     - mountPath: /var/run/secrets/spawnery
       name: spawnery-token
       readOnly: true
+    - mountPath: /data
+      name: data
+      readOnly: true
   - args:
     - upload
     - $(SPAWNERY_SERVER)
