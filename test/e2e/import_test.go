@@ -45,7 +45,7 @@ spec:
       resources: {requests: {storage: 16Mi}}
 `
 
-var _ = Describe("A StatefulSet's claim", Label("persistent", "import"), orderPersistent, func() {
+var _ = Describe("A StatefulSet's claim", Label("import", slowLabel), orderPersistent, func() {
 	const group, server, claimName = "moved-in", "moved-in-0", "datadir-former-0"
 	waitForReason := func(ctx context.Context, want string) {
 		GinkgoHelper()
