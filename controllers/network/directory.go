@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"net"
 	"strconv"
+	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -110,6 +111,7 @@ func buildServerEntry(server observedServer, group *v1alpha1.ServerGroup) *agent
 		Phase:       string(server.Status.Phase),
 		Forwarding:  true,
 	}
+	entry.DrainDeadline = drainDeadline(&server.Status)
 	figures := model.SeatLimits{Slots: int(ptr.Deref(server.Status.Slots, 0))}
 	if group != nil {
 		figures.Group = int(group.Spec.PlayableSlots)
@@ -123,6 +125,14 @@ func buildServerEntry(server observedServer, group *v1alpha1.ServerGroup) *agent
 		entry.Players = new(int32(observe.Players(server.agent, server.presence)))
 	}
 	return entry
+}
+
+// drainDeadline returns the deadline of a server whose players are being moved, or nil.
+func drainDeadline(status *v1alpha1.ServerStatus) *timestamppb.Timestamp {
+	if observe.DoorOf(status) != agentv1alpha1.DoorState_DOOR_STATE_MOVING || status.DrainTimeoutSeconds == 0 {
+		return nil
+	}
+	return timestamppb.New(status.DrainStartedAt.Add(time.Duration(status.DrainTimeoutSeconds) * time.Second))
 }
 
 // seatAddress returns the address at which proxies ask a server's agent to reserve a seat. It has

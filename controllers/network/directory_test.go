@@ -84,3 +84,15 @@ func TestGroupProblemIsTruncated(t *testing.T) {
 		t.Errorf("trouble = %q, want %q", got, want)
 	}
 }
+
+func TestOnlyDrainingServersHaveDeadline(t *testing.T) {
+	status := v1alpha1.ServerStatus{Phase: v1alpha1.ServerRetiring, DrainTimeoutSeconds: 60}
+	if got := drainDeadline(&status); got != nil {
+		t.Errorf("deadline of a retiring server = %v, want none", got)
+	}
+	status.Phase, status.DrainStartedAt = v1alpha1.ServerDraining, new(metav1.NewTime(now))
+	entry := buildServerEntry(observedServer{Server: &v1alpha1.Server{Status: status}}, nil)
+	if got, want := entry.GetDrainDeadline().AsTime(), now.Add(time.Minute); !got.Equal(want) {
+		t.Errorf("deadline of a draining server = %v, want %v", got, want)
+	}
+}

@@ -20,13 +20,16 @@ const (
 	drainPollInterval = 250 * time.Millisecond
 )
 
-// runMoves moves players off draining servers until ctx ends.
+// runMoves moves players off draining servers until ctx ends. It also warns the players who are
+// still there before a drain's deadline.
 func (p *Proxy) runMoves(ctx context.Context) {
 	ticker := p.config.Clock.NewTicker(moveRetryInterval)
 	defer ticker.Stop()
+	var warnings countdowns
 	for {
 		changed := p.store.Changed()
 		p.orderMoves()
+		warnings = p.warnPlayers(warnings, p.config.Clock.Now())
 		select {
 		case <-ctx.Done():
 			return

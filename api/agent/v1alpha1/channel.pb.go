@@ -5851,7 +5851,10 @@ type DirectoryServer struct {
 	// False if the game does not use forwarding.
 	Forwarding bool `protobuf:"varint,9,opt,name=forwarding,proto3" json:"forwarding,omitempty"`
 	// The phase of the Server. For display only.
-	Phase         string `protobuf:"bytes,10,opt,name=phase,proto3" json:"phase,omitempty"`
+	Phase string `protobuf:"bytes,10,opt,name=phase,proto3" json:"phase,omitempty"`
+	// The time at which the server stops, even if it still has players. It is set only while the door
+	// is DOOR_STATE_MOVING. An older proxy that ignores this field does not warn the players.
+	DrainDeadline *timestamppb.Timestamp `protobuf:"bytes,11,opt,name=drain_deadline,json=drainDeadline,proto3" json:"drain_deadline,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5954,6 +5957,13 @@ func (x *DirectoryServer) GetPhase() string {
 		return x.Phase
 	}
 	return ""
+}
+
+func (x *DirectoryServer) GetDrainDeadline() *timestamppb.Timestamp {
+	if x != nil {
+		return x.DrainDeadline
+	}
+	return nil
 }
 
 var File_api_agent_v1alpha1_channel_proto protoreflect.FileDescriptor
@@ -6330,7 +6340,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\a_pinned\"[\n" +
 	"\x0eJoinPermission\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x125\n" +
-	"\x04mode\x18\x02 \x01(\x0e2!.spawnery.agent.v1alpha1.JoinModeR\x04mode\"\xce\x02\n" +
+	"\x04mode\x18\x02 \x01(\x0e2!.spawnery.agent.v1alpha1.JoinModeR\x04mode\"\x91\x03\n" +
 	"\x0fDirectoryServer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x18\n" +
@@ -6344,7 +6354,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"forwarding\x18\t \x01(\bR\n" +
 	"forwarding\x12\x14\n" +
 	"\x05phase\x18\n" +
-	" \x01(\tR\x05phaseB\n" +
+	" \x01(\tR\x05phase\x12A\n" +
+	"\x0edrain_deadline\x18\v \x01(\v2\x1a.google.protobuf.TimestampR\rdrainDeadlineB\n" +
 	"\n" +
 	"\b_players*\xa2\x01\n" +
 	"\aVerdict\x12\x17\n" +
@@ -6613,15 +6624,16 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	76,  // 107: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
 	8,   // 108: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
 	9,   // 109: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
-	13,  // 110: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	28,  // 111: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	24,  // 112: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	61,  // 113: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	112, // [112:114] is the sub-list for method output_type
-	110, // [110:112] is the sub-list for method input_type
-	110, // [110:110] is the sub-list for extension type_name
-	110, // [110:110] is the sub-list for extension extendee
-	0,   // [0:110] is the sub-list for field type_name
+	76,  // 110: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
+	13,  // 111: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	28,  // 112: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	24,  // 113: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	61,  // 114: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	113, // [113:115] is the sub-list for method output_type
+	111, // [111:113] is the sub-list for method input_type
+	111, // [111:111] is the sub-list for extension type_name
+	111, // [111:111] is the sub-list for extension extendee
+	0,   // [0:111] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }

@@ -59,6 +59,11 @@ const (
 	Lost            Key = "spawnery.lost"
 	Shutdown        Key = "spawnery.shutdown"
 
+	DrainServer Key = "spawnery.drain.server"
+	DrainProxy  Key = "spawnery.drain.proxy"
+	TimeSeconds Key = "spawnery.time.seconds"
+	TimeMinutes Key = "spawnery.time.minutes"
+
 	LimitLogins   Key = "spawnery.limit.logins"
 	LimitPackets  Key = "spawnery.limit.packets"
 	LimitJoining  Key = "spawnery.limit.joining"
