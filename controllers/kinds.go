@@ -104,16 +104,16 @@ func (s *setup) addProxyGroup() error {
 
 // +kubebuilder:scaffold:controllers
 
-// addRequestHandler adds the handler for requests from plugins and from /cloud.
+// addRequestHandler adds the handler for requests from plugins, from /cloud and in annotations.
 func (s *setup) addRequestHandler() error {
-	err := s.mgr.Add(&requests.Handler{
+	handler := &requests.Handler{
 		Client: s.mgr.GetClient(), Live: s.mgr.GetAPIReader(), Sessions: s.store, Players: s.store,
 		Events: s.mgr.GetEventRecorder("spawnery-asks"), Clock: s.Clock,
-	})
-	if err != nil {
+	}
+	if err := s.mgr.Add(handler); err != nil {
 		return fmt.Errorf("add the request handler: %w", err)
 	}
-	return nil
+	return handler.SetupWithManager(s.mgr)
 }
 
 // addSweeps adds the cleanups that run once a minute.

@@ -16,6 +16,15 @@ const (
 	// the pod digest, so changing it starts a rollout of all servers or proxies of the group.
 	AnnotationRestartedAt = GroupName + "/restartedAt"
 
+	// AnnotationRetire on a Server requests its retirement with "true", and cancels a requested
+	// retirement with "false". The operator removes the annotation when it has handled the request.
+	AnnotationRetire = GroupName + "/retire"
+
+	// AnnotationKeepRetired on a Server records that its retirement was requested while its group
+	// had already retired it. The server stays retired when the group's reason ends. Only the
+	// operator writes it.
+	AnnotationKeepRetired = GroupName + "/keep-retired"
+
 	// FinalizerDrain keeps a Server until its players have left and its pod is deleted.
 	FinalizerDrain = GroupName + "/drain"
 )

@@ -16,6 +16,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/manager/retirement"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
@@ -73,11 +74,11 @@ func (h *Handler) dispatchStaffRequest(ctx context.Context, sender staffRequest)
 		return h.endBoostsForStaff(ctx, sender, body.StopBoosts.GetGroup(), "")
 	case *agentv1alpha1.CloudAsk_RetireServer:
 		return retryOnConflict(func() (*agentv1alpha1.CloudAnswer, error) {
-			return h.retireForStaff(ctx, sender, body.RetireServer.GetServer())
+			return h.retireForStaff(ctx, sender, body.RetireServer.GetServer(), retirement.Retire)
 		})
 	case *agentv1alpha1.CloudAsk_UnretireServer:
 		return retryOnConflict(func() (*agentv1alpha1.CloudAnswer, error) {
-			return h.unretireForStaff(ctx, sender, body.UnretireServer.GetServer())
+			return h.retireForStaff(ctx, sender, body.UnretireServer.GetServer(), retirement.Unretire)
 		})
 	case *agentv1alpha1.CloudAsk_NamePlayers:
 		return h.Players.ListPlayers(sender.Request), nil

@@ -10,6 +10,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/limits"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/retirement"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
@@ -22,6 +23,13 @@ var (
 	playerSentEvent = status.Event{Reason: v1alpha1.EventPlayerSent, Action: v1alpha1.EventActionSend}
 	refusedEvent    = status.Event{Reason: v1alpha1.EventAskRefused, Action: v1alpha1.EventActionRefuse}
 )
+
+func eventFor(request retirement.Request) status.Event {
+	if request == retirement.Unretire {
+		return unretiredEvent
+	}
+	return retiredEvent
+}
 
 // playerSentRef returns the related object of a PlayerSent event. Each combination of player and
 // target gets a separate event. Repeating the same move increases the count of that event.

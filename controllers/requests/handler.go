@@ -2,7 +2,8 @@
 
 // Package requests handles the requests that plugins and staff send to the manager. Staff are the
 // players who run /cloud commands. The sender of a request is identified only by its session.
-// Requests are checked against limits, and changes are recorded as events.
+// Users request a retirement with an annotation. Requests are checked against limits, and changes
+// are recorded as events.
 package requests
 
 import (

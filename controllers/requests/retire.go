@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/limits"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/retirement"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
@@ -31,26 +32,35 @@ func (h *Handler) retire(ctx context.Context, request sessions.Request) (*agentv
 	if denial := subject.AdmitRetire(h.Clock.Now()); denial != nil {
 		return h.deny(ctx, sender, "its retirement", denial), nil
 	}
-	if leavesForGood(&sender.server, &sender.group) {
+	next := retirement.Decide(retirement.Retire, &sender.server, &sender.group).Next
+	if next == retirement.StateOf(&sender.server) {
 		return newResponse(agentv1alpha1.Verdict_VERDICT_DONE, ""), nil
 	}
-	if err := h.setRetireReason(ctx, &sender.server, v1alpha1.RetireRequested); err != nil {
+	if err := h.setRetirement(ctx, &sender.server, next); err != nil {
 		return nil, err
 	}
 	retiredEvent.Record(ctx, h.Events, &sender.group, &sender.server, "a plugin of this server requested its retirement")
 	return newResponse(agentv1alpha1.Verdict_VERDICT_DONE, ""), nil
 }
 
-// setRetireReason sets or removes spec.retireReason. The patch fails if the Server has changed
-// since it was read.
-func (h *Handler) setRetireReason(ctx context.Context, server *v1alpha1.Server, reason v1alpha1.RetireReason) error {
-	var value any // null removes the field
-	if reason != v1alpha1.RetireNone {
-		value = reason
+// setRetirement writes a Server's retirement, and removes the annotations with the given keys. The
+// patch fails if the Server has changed since it was read.
+func (h *Handler) setRetirement(ctx context.Context, server *v1alpha1.Server, next retirement.State, remove ...string) error {
+	// In a merge patch, null removes a field.
+	var reason any
+	if next.Reason != v1alpha1.RetireNone {
+		reason = next.Reason
+	}
+	annotations := map[string]any{v1alpha1.AnnotationKeepRetired: nil}
+	if next.Kept {
+		annotations[v1alpha1.AnnotationKeepRetired] = "true"
+	}
+	for _, key := range remove {
+		annotations[key] = nil
 	}
 	patch, err := json.Marshal(map[string]any{
-		"metadata": map[string]any{"uid": server.UID, "resourceVersion": server.ResourceVersion},
-		"spec":     map[string]any{"retireReason": value},
+		"metadata": map[string]any{"uid": server.UID, "resourceVersion": server.ResourceVersion, "annotations": annotations},
+		"spec":     map[string]any{"retireReason": reason},
 	})
 	if err != nil {
 		return fmt.Errorf("encode the retireReason of server %s: %w", server.Name, err)
@@ -59,14 +69,6 @@ func (h *Handler) setRetireReason(ctx context.Context, server *v1alpha1.Server, 
 		return fmt.Errorf("patch the retireReason of server %s: %w", server.Name, err)
 	}
 	return nil
-}
-
-// leavesForGood reports whether a request to retire the server has nothing left to do. A reversible
-// consolidation does not count, because the group can unretire the server.
-func leavesForGood(server *v1alpha1.Server, group *v1alpha1.ServerGroup) bool {
-	reversible := group.Spec.Scaling.Consolidation == v1alpha1.ConsolidationReversible &&
-		server.Spec.RetireReason == v1alpha1.RetireConsolidation && server.DeletionTimestamp == nil
-	return phaseOf(server) == limits.Leaving && !reversible
 }
 
 // phaseOf returns the Server's phase in the form that package limits uses. A retired or deleted

@@ -28,7 +28,7 @@ func TestRetireRequestIsRetriedAfterConflict(t *testing.T) {
 			func(s *v1alpha1.Server) { s.Status.Slots = new(int32(20)) }, agentv1alpha1.Verdict_VERDICT_DONE, v1alpha1.RetireRequested, 1,
 		},
 		"the group retired the server": {
-			func(s *v1alpha1.Server) { s.Spec.RetireReason = v1alpha1.RetirePin }, agentv1alpha1.Verdict_VERDICT_DONE, v1alpha1.RetirePin, 0,
+			func(s *v1alpha1.Server) { s.Spec.RetireReason = v1alpha1.RetirePin }, agentv1alpha1.Verdict_VERDICT_DONE, v1alpha1.RetirePin, 1,
 		},
 		"the group consolidated the server, and could unretire it": {
 			func(s *v1alpha1.Server) { s.Spec.RetireReason = v1alpha1.RetireConsolidation }, agentv1alpha1.Verdict_VERDICT_DONE, v1alpha1.RetireRequested, 1,
@@ -73,6 +73,9 @@ func TestRetireRequestIsRetriedAfterConflict(t *testing.T) {
 			}
 			if server.Spec.RetireReason != tt.wantReason || len(recorder.Events) != tt.wantEvents {
 				t.Errorf("retire reason, events = %q, %d, want %q, %d", server.Spec.RetireReason, len(recorder.Events), tt.wantReason, tt.wantEvents)
+			}
+			if kept := server.Annotations[v1alpha1.AnnotationKeepRetired] != ""; kept != (tt.wantReason == v1alpha1.RetirePin) {
+				t.Errorf("annotations = %v, want the request to be kept only during the group's retirement", server.Annotations)
 			}
 		})
 	}

@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -17,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/gitops"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -52,7 +52,7 @@ func (s *Sweeper) Sweep(ctx context.Context) error {
 // when they expire. Boosts that users created are deleted userBoostRetention later. Boosts that a
 // GitOps tool manages are never deleted.
 func shouldDelete(boost *v1alpha1.ScaleBoost, now time.Time) bool {
-	if boost.Spec.ExpiresAt == nil || boost.DeletionTimestamp != nil || managedByTool(boost) {
+	if boost.Spec.ExpiresAt == nil || boost.DeletionTimestamp != nil || gitops.Tracks(boost) {
 		return false
 	}
 	deleteAt := boost.Spec.ExpiresAt.Time
@@ -75,24 +75,4 @@ func (s *Sweeper) remove(ctx context.Context, boost *v1alpha1.ScaleBoost) error 
 	ctrl.LoggerFrom(ctx).Info("Deleted an expired boost", "namespace", boost.Namespace, "name", boost.Name,
 		"expired", boost.Spec.ExpiresAt.Time)
 	return nil
-}
-
-// managedByTool reports whether a GitOps tool or Helm manages the boost. Such a tool would see a deletion
-// as drift and create the boost again.
-func managedByTool(boost *v1alpha1.ScaleBoost) bool {
-	// By default, Argo CD sets the instance label and Helm sets the managed-by label.
-	for _, key := range []string{"app.kubernetes.io/instance", "app.kubernetes.io/managed-by"} {
-		if _, ok := boost.Labels[key]; ok {
-			return true
-		}
-	}
-	for _, keys := range []map[string]string{boost.Labels, boost.Annotations} {
-		for key := range keys {
-			domain, _, _ := strings.Cut(key, "/")
-			if domain == "argocd.argoproj.io" || domain == "meta.helm.sh" || strings.HasSuffix(domain, ".toolkit.fluxcd.io") {
-				return true
-			}
-		}
-	}
-	return false
 }

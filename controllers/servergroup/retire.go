@@ -15,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/retirement"
 )
 
 // retire sets the retire reason of each server. An error for one server does not stop the others.
@@ -29,13 +30,19 @@ func (r *Reconciler) retire(ctx context.Context, group *v1alpha1.ServerGroup, ob
 }
 
 // unretire removes the retire reason of each server. The Server controller then decides whether the
-// server can accept players again.
+// server can accept players again. A server whose retirement was also requested stays retired.
 func (r *Reconciler) unretire(ctx context.Context, group *v1alpha1.ServerGroup, observed observation, actions []model.Action) result.Outcome {
 	outcomes := make([]result.Outcome, 0, len(actions))
 	for _, action := range actions {
-		if server := observed.findServer(action.Name); server != nil {
-			outcomes = append(outcomes, r.setRetireReason(ctx, group, observed, server, v1alpha1.RetireNone, action.Note))
+		server := observed.findServer(action.Name)
+		if server == nil {
+			continue
 		}
+		reason, note := v1alpha1.RetireNone, action.Note
+		if retirement.StateOf(server).Kept {
+			reason, note = v1alpha1.RetireRequested, server.Name+" stays retired, because its retirement was also requested"
+		}
+		outcomes = append(outcomes, r.setRetireReason(ctx, group, observed, server, reason, note))
 	}
 	return result.Join(outcomes...)
 }

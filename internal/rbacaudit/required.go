@@ -37,7 +37,7 @@ func apiPermissions() []Permission {
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "servers",
 			Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "The manager creates and deletes the servers of each group. It patches them to set a finalizer and " +
-				"to retire them, also for plugins and in-game commands.",
+				"to retire them, also for users, plugins and in-game commands.",
 		},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "networks/status", Verbs: []string{"get", "patch"}, Reason: status},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "proxygroups/status", Verbs: []string{"get", "patch"}, Reason: status},

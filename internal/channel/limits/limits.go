@@ -8,6 +8,8 @@ package limits
 import (
 	"cmp"
 	"fmt"
+	"strconv"
+	"strings"
 	"time"
 )
 
@@ -26,6 +28,16 @@ const (
 	// server that retires at startup would be replaced in an endless loop.
 	MinReadyBeforeRetire = time.Minute
 )
+
+// ParseDuration parses a Go duration of at least one second, or whole days such as 2d.
+func ParseDuration(text string) (time.Duration, bool) {
+	if days, found := strings.CutSuffix(text, "d"); found {
+		n, err := strconv.ParseUint(days, 10, 16)
+		return time.Duration(n) * 24 * time.Hour, err == nil && n > 0
+	}
+	length, err := time.ParseDuration(text)
+	return length, err == nil && length >= time.Second
+}
 
 // Cause classifies a Denial.
 type Cause int

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/limits"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
@@ -82,23 +83,13 @@ func parseScaleArguments(arguments []string) (*agentv1alpha1.ScaleGroup, bool) {
 	}
 	spec := &agentv1alpha1.ScaleGroup{Group: arguments[0], Replicas: int32(replicas)}
 	if len(arguments) == 4 {
-		length, ok := parseDuration(arguments[3])
+		length, ok := limits.ParseDuration(arguments[3])
 		if !ok {
 			return nil, false
 		}
 		spec.Seconds = int64(length / time.Second)
 	}
 	return spec, true
-}
-
-// parseDuration parses a Go duration of at least one second, or whole days such as 2d.
-func parseDuration(text string) (time.Duration, bool) {
-	if days, found := strings.CutSuffix(text, "d"); found {
-		n, err := strconv.ParseUint(days, 10, 16)
-		return time.Duration(n) * 24 * time.Hour, err == nil && n > 0
-	}
-	length, err := time.ParseDuration(text)
-	return length, err == nil && length >= time.Second
 }
 
 // formatCreatedBoost describes a new boost: its effect, its expiry and the command that ends it.

@@ -135,6 +135,17 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 		Expect(f.retireReason(names[0])).To(Equal(v1alpha1.RetirePin))
 	})
 
+	It("keeps a server retired after a pin if its retirement was also requested", func() {
+		names := f.startHub(newEphemeralGroup(), 7, 5)
+		f.boostHub("pause", v1alpha1.BoostExact, 0, time.Hour)
+		f.reconcileUntilStable(serverGroupKind, "hub")
+		edit(names[0], func(s *v1alpha1.Server) { s.Annotations = map[string]string{v1alpha1.AnnotationKeepRetired: "true"} })
+		f.delete(get[v1alpha1.ScaleBoost]("pause"))
+		f.reconcileUntilStable(serverGroupKind, "hub")
+		Expect(f.retireReason(names[0])).To(Equal(v1alpha1.RetireRequested))
+		Expect(f.retireReason(names[1])).To(BeEmpty())
+	})
+
 	It("drains a server that a pin retired after maxStaleSeconds", func() {
 		group := newEphemeralGroup()
 		group.Spec.Update.MaxStaleSeconds = new(int32(600))
