@@ -10,8 +10,10 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
+	"github.com/spawnery/spawnery-operator/internal/cli/boost"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/console"
+	"github.com/spawnery/spawnery-operator/internal/cli/lifecycle"
 	"github.com/spawnery/spawnery-operator/internal/cli/logs"
 	"github.com/spawnery/spawnery-operator/internal/cli/orphans"
 	"github.com/spawnery/spawnery-operator/internal/cli/players"
@@ -54,6 +56,15 @@ func NewCommand() *cobra.Command {
 		status.NewCommand(connection),
 		why.NewCommand(connection),
 		orphans.NewCommand(connection),
+	)
+	addGroup(root, "Change a network:",
+		boost.NewBoostCommand(connection),
+		boost.NewPinCommand(connection),
+		boost.NewUnboostCommand(connection),
+		lifecycle.NewRetireCommand(connection),
+		lifecycle.NewUnretireCommand(connection),
+		lifecycle.NewDrainCommand(connection),
+		lifecycle.NewRestartCommand(connection),
 	)
 	addGroup(root, "Work with players and servers:",
 		players.NewCommand(connection),

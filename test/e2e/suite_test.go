@@ -68,6 +68,7 @@ const slowLabel = "slow"
 // The removal of the operator and the audit checks must stay last.
 const (
 	orderContent SpecPriority = -1 - iota
+	orderActions
 	orderDrains
 	orderProxyRollout
 	orderGames

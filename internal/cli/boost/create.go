@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package boost has the commands that create and end ScaleBoosts: boost, pin and unboost.
+package boost
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+)
+
+// createOptions holds the flags of boost and pin.
+type createOptions struct {
+	mode     v1alpha1.BoostMode
+	duration string
+	dryRun   bool
+	format   terminal.Format
+}
+
+// NewBoostCommand returns the boost command.
+func NewBoostCommand(connection *cluster.Connection) *cobra.Command {
+	return newCreateCommand(connection, v1alpha1.BoostAdd, &cobra.Command{
+		Use:   "boost GROUP SERVERS [--for DURATION]",
+		Short: "Add servers to a group for a while",
+		Long: "Raises the minimum size of an Ephemeral group with a ScaleBoost. Boosts add up, and\n" +
+			"cannot exceed maxReplicas. The group's spec is not changed.",
+		Example: "  kubectl spawnery boost hub 2 --for 3h",
+	})
+}
+
+// NewPinCommand returns the pin command.
+func NewPinCommand(connection *cluster.Connection) *cobra.Command {
+	return newCreateCommand(connection, v1alpha1.BoostExact, &cobra.Command{
+		Use:   "pin GROUP SERVERS [--for DURATION]",
+		Short: "Hold a group at an exact size for a while",
+		Long: "Holds an Ephemeral group at a size with a ScaleBoost of mode Exact. Empty servers above\n" +
+			"that size are deleted, and occupied ones are retired. A pin to 0 closes the group to\n" +
+			"new players. The newest pin applies, and boosts pause meanwhile.",
+		Example: "  kubectl spawnery pin hub 3 --for 2d\n  kubectl spawnery pin duels 0 --for 30m",
+	})
+}
+
+func newCreateCommand(connection *cluster.Connection, mode v1alpha1.BoostMode, cmd *cobra.Command) *cobra.Command {
+	o := createOptions{mode: mode}
+	cmd.Args = cluster.Arguments("GROUP", "SERVERS")
+	cmd.ValidArgsFunction = connection.CompleteNames(0, cluster.ServerGroup)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args) }
+	cmd.Flags().StringVar(&o.duration, "for", "1h", "how long it lasts, such as 90m, 3h or 2d; at most 7d")
+	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "check the request and show its effect, but create nothing")
+	o.format.AddFlag(cmd)
+	return cmd
+}
+
+func (o *createOptions) parse(servers string) (request, error) {
+	replicas, err := strconv.ParseInt(servers, 10, 32)
+	if err != nil {
+		return request{}, fmt.Errorf("SERVERS is %q; use a whole number, such as 2", servers)
+	}
+	duration, ok := limits.ParseDuration(o.duration)
+	if !ok {
+		return request{}, fmt.Errorf("--for is %q; use a duration such as 90m, 3h or 2d", o.duration)
+	}
+	return request{mode: o.mode, replicas: int(replicas), duration: duration, now: clock.RealClock{}.Now()}, nil
+}
+
+func (o *createOptions) run(cmd *cobra.Command, connection *cluster.Connection, args []string) error {
+	ctx := cmd.Context()
+	wanted, err := o.parse(args[1])
+	if err != nil {
+		return err
+	}
+	c, err := connection.Connect()
+	if err != nil {
+		return err
+	}
+	object, err := c.Find(ctx, args[0], cluster.ServerGroup)
+	if err != nil {
+		return err
+	}
+	wanted.group, _ = object.(*v1alpha1.ServerGroup)
+	if wanted.active, err = listActive(ctx, c, object.GetName(), wanted.now); err != nil {
+		return err
+	}
+	boost, err := wanted.build()
+	if err != nil {
+		return err
+	}
+	if err := c.Create(ctx, boost, &client.CreateOptions{DryRun: o.dryRunValue()}); err != nil {
+		return fmt.Errorf("creating the boost: %w", err)
+	}
+	boost.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(string(cluster.ScaleBoost)))
+	boost.ManagedFields = nil
+	return o.format.Print(cmd.OutOrStdout(), boost, func() string {
+		if o.dryRun {
+			return wanted.describe(boost) + "This was a dry run. No boost was created.\n"
+		}
+		return fmt.Sprintf("%sCreated boost %s. To undo: %s\n", wanted.describe(boost), boost.Name, cluster.Hint(cmd, "unboost", boost.Name))
+	})
+}
+
+func (o *createOptions) dryRunValue() []string {
+	if o.dryRun {
+		return []string{metav1.DryRunAll}
+	}
+	return nil
+}
+
+// listActive returns the boosts of a group that have not expired, starting with the oldest.
+func listActive(ctx context.Context, c *cluster.Client, group string, now time.Time) ([]v1alpha1.ScaleBoost, error) {
+	var list v1alpha1.ScaleBoostList
+	if err := c.List(ctx, &list, client.InNamespace(c.Namespace)); err != nil {
+		return nil, fmt.Errorf("listing the boosts: %w", err)
+	}
+	active := slices.DeleteFunc(list.Items, func(boost v1alpha1.ScaleBoost) bool {
+		return boost.Spec.GroupRef.Name != group || boost.DeletionTimestamp != nil || !toModel(&boost).Live(now)
+	})
+	slices.SortFunc(active, func(a, b v1alpha1.ScaleBoost) int {
+		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	})
+	return active, nil
+}

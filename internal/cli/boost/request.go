@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package boost
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/dustin/go-humanize/english"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// request is a requested boost or pin, with the state that it is checked against.
+type request struct {
+	mode     v1alpha1.BoostMode
+	replicas int
+	duration time.Duration
+
+	now    time.Time
+	group  *v1alpha1.ServerGroup
+	active []v1alpha1.ScaleBoost
+}
+
+// facts returns what the limits of /cloud need to know about the group.
+func (r request) facts() limits.Group {
+	scaling := r.group.Spec.Scaling
+	facts := limits.Group{Name: r.group.Name, Min: int(ptr.Deref(scaling.MinReplicas, 0)), Max: int(scaling.MaxReplicas)}
+	if !r.group.IsEphemeral() {
+		facts.Size = limits.Fixed
+	}
+	for i := range r.active {
+		if boost := toModel(&r.active[i]); boost.Mode != v1alpha1.BoostExact {
+			facts.Boosted += boost.Replicas
+		}
+	}
+	return facts
+}
+
+// build returns the ScaleBoost, or the reason why the request is refused.
+func (r request) build() (*v1alpha1.ScaleBoost, error) {
+	admit := limits.Boost{Replicas: r.replicas, Duration: r.duration}.Admit
+	if r.mode == v1alpha1.BoostExact {
+		admit = limits.Pin{Replicas: r.replicas, Duration: r.duration}.Admit
+	}
+	until, denial := admit(r.facts(), r.now)
+	if denial != nil {
+		return nil, errors.New(denial.Message)
+	}
+	return &v1alpha1.ScaleBoost{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: r.group.Namespace,
+			// Of two pins from the same second, the greater name applies. So names grow with time.
+			Name:   r.group.Name + "-" + strconv.FormatInt(r.now.UnixMicro(), 36),
+			Labels: map[string]string{podspec.LabelGroup: r.group.Name},
+			OwnerReferences: []metav1.OwnerReference{{
+				APIVersion: v1alpha1.GroupVersion.String(), Kind: string(cluster.ServerGroup), Name: r.group.Name, UID: r.group.UID,
+			}},
+		},
+		Spec: v1alpha1.ScaleBoostSpec{
+			GroupRef: v1alpha1.GroupReference{Name: r.group.Name}, Mode: r.mode,
+			Replicas: new(int32(r.replicas)), ExpiresAt: new(metav1.NewTime(until)),
+		},
+	}, nil
+}
+
+// describe returns the effect of the boost, in lines.
+func (r request) describe(boost *v1alpha1.ScaleBoost) string {
+	facts, until := r.facts(), formatTime(boost.Spec.ExpiresAt.Time)
+	pin := effectOf(r.active, r.now).Pin
+	if r.mode == v1alpha1.BoostAdd {
+		floor := facts.Min + facts.Boosted
+		text := fmt.Sprintf("The minimum size of %s rises from %d to %d until %s.\n", facts.Name, floor, floor+r.replicas, until)
+		if pin.Active() {
+			text += fmt.Sprintf("This has no effect while boost %s pins the group to %s.\n", pin.Name, servers(pin.Replicas))
+		}
+		return text
+	}
+	text := fmt.Sprintf("%s is pinned to %s until %s.\n", facts.Name, servers(r.replicas), until)
+	if int(ptr.Deref(r.group.Status.Replicas, 0)) > r.replicas {
+		text += "Empty servers above that size are deleted, and occupied ones are retired.\n"
+	}
+	if r.replicas == 0 {
+		text += "No new player can join the group.\n"
+	}
+	if len(r.active) > 0 {
+		text += "The group's other boosts and pins pause meanwhile.\n"
+	}
+	return text
+}
+
+func toModel(boost *v1alpha1.ScaleBoost) boosts.Boost {
+	return boosts.Boost{
+		Name: boost.Name, Mode: boost.Spec.Mode, Replicas: int(ptr.Deref(boost.Spec.Replicas, 0)),
+		CreatedAt: boost.CreationTimestamp.Time, ExpiresAt: ptr.Deref(boost.Spec.ExpiresAt, metav1.Time{}).Time,
+	}
+}
+
+// effectOf returns the combined effect of boosts on an Ephemeral group.
+func effectOf(list []v1alpha1.ScaleBoost, now time.Time) boosts.Effect {
+	converted := make([]boosts.Boost, len(list))
+	for i := range list {
+		converted[i] = toModel(&list[i])
+	}
+	return boosts.EffectAt(now, v1alpha1.GroupEphemeral, converted)
+}
+
+func servers(n int) string { return english.Plural(n, "server", "") }
+
+func formatTime(t time.Time) string { return t.Local().Format("2006-01-02 15:04 MST") }

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package boost
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/manager/gitops"
+)
+
+// unboostOptions holds the flags of unboost.
+type unboostOptions struct {
+	force, dryRun bool
+	format        terminal.Format
+}
+
+// unboosted is the result of unboost.
+type unboosted struct {
+	Group string   `json:"group"`
+	Ended []string `json:"ended"`
+	// Kept are the boosts that were not deleted, because a GitOps tool tracks them.
+	Kept   []string `json:"kept"`
+	DryRun bool     `json:"dryRun,omitempty"`
+
+	remaining []v1alpha1.ScaleBoost
+}
+
+// NewUnboostCommand returns the unboost command.
+func NewUnboostCommand(connection *cluster.Connection) *cobra.Command {
+	var o unboostOptions
+	cmd := &cobra.Command{
+		Use:   "unboost GROUP|BOOST",
+		Short: "End one boost, or all boosts and pins of a group",
+		Long: "Deletes one ScaleBoost, or all active ones of a group, whoever created them. The group\n" +
+			"then scales down as usual. A boost that Flux, Argo CD or Helm tracks is kept, and the\n" +
+			"command fails, because that tool would create it again.",
+		Example:           "  kubectl spawnery unboost hub\n  kubectl spawnery unboost hub-friday",
+		Args:              cluster.Arguments("GROUP or BOOST"),
+		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.ScaleBoost),
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args[0]) },
+	}
+	cmd.Flags().BoolVar(&o.force, "force", false, "also delete boosts that a GitOps tool tracks")
+	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "show the effect, but delete nothing")
+	o.format.AddFlag(cmd)
+	return cmd
+}
+
+func (o *unboostOptions) run(cmd *cobra.Command, connection *cluster.Connection, argument string) error {
+	ctx, now := cmd.Context(), clock.RealClock{}.Now()
+	c, err := connection.Connect()
+	if err != nil {
+		return err
+	}
+	object, err := c.Find(ctx, argument, cluster.ServerGroup, cluster.ScaleBoost)
+	if err != nil {
+		return err
+	}
+	result := unboosted{Group: object.GetName(), Ended: []string{}, Kept: []string{}, DryRun: o.dryRun}
+	single, isBoost := object.(*v1alpha1.ScaleBoost)
+	if isBoost {
+		result.Group = single.Spec.GroupRef.Name
+	}
+	if result.remaining, err = listActive(ctx, c, result.Group, now); err != nil {
+		return err
+	}
+	// The oldest is deleted first, because an older pin would apply as soon as a newer one is gone.
+	selected := slices.Clone(result.remaining)
+	if isBoost {
+		selected = []v1alpha1.ScaleBoost{*single}
+	}
+	err = o.end(ctx, c, selected, &result)
+	if err != nil && len(result.Ended) == 0 {
+		return err
+	}
+	return errors.Join(err, o.format.Print(cmd.OutOrStdout(), result, func() string { return result.describe(now) }))
+}
+
+// end deletes the selected boosts and records them in the result.
+func (o *unboostOptions) end(ctx context.Context, c *cluster.Client, selected []v1alpha1.ScaleBoost, result *unboosted) error {
+	var writer client.Writer = c
+	if o.dryRun {
+		writer = client.NewDryRunClient(c)
+	}
+	for i := range selected {
+		boost := &selected[i]
+		if gitops.Tracks(boost) && !o.force {
+			result.Kept = append(result.Kept, boost.Name)
+			continue
+		}
+		if err := writer.Delete(ctx, boost, client.Preconditions{UID: &boost.UID}); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("deleting boost %s: %w", boost.Name, err)
+		}
+		result.Ended = append(result.Ended, boost.Name)
+		result.remaining = slices.DeleteFunc(result.remaining, func(other v1alpha1.ScaleBoost) bool { return other.Name == boost.Name })
+	}
+	if len(result.Kept) > 0 {
+		return fmt.Errorf("kept %s, which a GitOps tool tracks and would create again; remove it at its source, or use --force",
+			strings.Join(result.Kept, ", "))
+	}
+	return nil
+}
+
+func (u unboosted) describe(now time.Time) string {
+	group := terminal.Clean(u.Group)
+	var text strings.Builder
+	for _, name := range u.Ended {
+		fmt.Fprintf(&text, "Ended boost %s.\n", name)
+	}
+	switch effect := effectOf(u.remaining, now); {
+	case effect.Pin.Active():
+		fmt.Fprintf(&text, "%s is still pinned to %s by boost %s.\n", group, servers(effect.Pin.Replicas), effect.Pin.Name)
+	case effect.Added > 0:
+		fmt.Fprintf(&text, "%s is still boosted by %s.\n", group, servers(effect.Added))
+	default:
+		fmt.Fprintf(&text, "%s has no active boost, so its spec determines its size.\n", group)
+	}
+	if u.DryRun {
+		text.WriteString("This was a dry run. No boost was deleted.\n")
+	}
+	return text.String()
+}

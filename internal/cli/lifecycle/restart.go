@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// restartOwner is the field manager of the restart annotation. Flux removes the fields of every
+// manager whose name starts with "kubectl", which would start a second rollout (fluxcd/pkg at
+// 126e8592, ssa/patch.go, and the cleanup options of fluxcd/kustomize-controller).
+const restartOwner = client.FieldOwner("spawnery-restart")
+
+// NewRestartCommand returns the restart command.
+func NewRestartCommand(connection *cluster.Connection) *cobra.Command {
+	var o operation
+	cmd := &cobra.Command{
+		Use:   "restart SERVER|GROUP",
+		Short: "Replace a server, or all servers or proxies of a group",
+		Long: "For a server, drains it and waits for its replacement. For a ServerGroup or a ProxyGroup,\n" +
+			"sets the annotation spawnery.cloud/restartedAt, which starts the group's normal rollout.\n" +
+			"The command asks first if players would have nowhere to go. Ctrl-C stops only the waiting.",
+		Example: "  kubectl spawnery restart survival-0\n  kubectl spawnery restart hub --timeout 30m\n  kubectl spawnery restart proxygroup/edge",
+		Args:    cluster.Arguments("SERVER or GROUP"),
+	}
+	o.addYesFlag(cmd)
+	return o.bind(cmd, connection, (*operation).restart, cluster.Server, cluster.ServerGroup, cluster.ProxyGroup)
+}
+
+// member is a server or a proxy of a group.
+type member struct {
+	podHash string
+	ready   bool
+}
+
+// groupState is what a restart needs to know about a ServerGroup or a ProxyGroup.
+type groupState struct {
+	object metav1.Object
+	// noun is "servers" or "proxies".
+	noun       string
+	members    []member
+	minimum    int
+	conditions []metav1.Condition
+}
+
+func (o *operation) restart(ctx context.Context, object client.Object) error {
+	switch typed := object.(type) {
+	case *v1alpha1.Server:
+		return o.restartServer(ctx, typed)
+	case *v1alpha1.ProxyGroup:
+		if err := o.confirm(ctx, proxyRisk(typed)); err != nil {
+			return err
+		}
+		return o.restartGroup(ctx, typed, o.readProxies)
+	case *v1alpha1.ServerGroup:
+		if err := o.confirmWorlds(ctx, typed); err != nil {
+			return err
+		}
+	}
+	return o.restartGroup(ctx, object, o.readServers)
+}
+
+// confirmWorlds checks the drains of a Persistent group's rollout. An Ephemeral group starts its
+// new servers first.
+func (o *operation) confirmWorlds(ctx context.Context, group *v1alpha1.ServerGroup) error {
+	if group.IsEphemeral() {
+		return nil
+	}
+	servers, err := o.listServers(ctx, group.Name)
+	if err != nil {
+		return err
+	}
+	return o.confirmDrains(ctx, servers...)
+}
+
+func (o *operation) restartGroup(ctx context.Context, group client.Object, read func(context.Context, string) (groupState, error)) error {
+	name := group.GetName()
+	before, err := read(ctx, name)
+	if err != nil {
+		return err
+	}
+	// With the fraction of the second, every restart has a new value.
+	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:%q}}}`,
+		group.GetUID(), v1alpha1.AnnotationRestartedAt, o.clock.Now().UTC().Format(time.RFC3339Nano))
+	if err := o.client.Patch(ctx, group, client.RawPatch(types.MergePatchType, patch), restartOwner); err != nil {
+		return fmt.Errorf("annotating group %s: %w", name, err)
+	}
+	o.say("Restarting the %s of %s.", before.noun, name)
+	return o.followAccepted(ctx, "the restart of "+name, func(ctx context.Context) (progress, error) {
+		current, err := read(ctx, name)
+		if apierrors.IsNotFound(err) {
+			return progress{undone, "group " + name + " was deleted"}, nil
+		} else if err != nil {
+			return progress{}, err
+		}
+		return rolloutProgress(before, current, group.GetResourceVersion()), nil
+	})
+}
+
+// rolloutProgress compares a group with its state before the restart. An annotation does not change
+// the group's generation, so the status alone cannot show that the restart is over. version is the
+// group's resource version right after the annotation was set.
+func rolloutProgress(before, current groupState, version string) progress {
+	name, key := current.object.GetName(), v1alpha1.AnnotationRestartedAt
+	if current.object.GetAnnotations()[key] == before.object.GetAnnotations()[key] {
+		return progress{undone, fmt.Sprintf("the annotation %s of %s was reverted; if a GitOps tool sets it, change it at the source", key, name)}
+	}
+	old, ready := current.count(before)
+	if old == 0 && ready >= current.minimum {
+		return progress{done, fmt.Sprintf("Restarted %s. Ready %s: %d.", name, current.noun, ready)}
+	}
+	text := fmt.Sprintf("old %s: %d, new and ready: %d", current.noun, old, ready)
+	rollout := apimeta.FindStatusCondition(current.conditions, v1alpha1.ConditionProgressing)
+	if rollout != nil && (rollout.Reason == v1alpha1.ReasonRollingOut || rollout.Reason == v1alpha1.ReasonNoNodeToSurge) {
+		text = rollout.Message
+	} else if current.object.GetResourceVersion() == version {
+		return progress{stage: requested}
+	}
+	return progress{running, text + obstacles(current.conditions)}
+}
+
+// count returns the number of members with a pod hash from before, and of the others that are ready.
+func (g groupState) count(before groupState) (int, int) {
+	hashes := map[string]bool{}
+	for _, m := range before.members {
+		hashes[m.podHash] = true
+	}
+	var old, ready int
+	for _, m := range g.members {
+		if hashes[m.podHash] {
+			old++
+		} else if m.ready {
+			ready++
+		}
+	}
+	return old, ready
+}
+
+func (o *operation) readServers(ctx context.Context, name string) (groupState, error) {
+	group, err := o.readGroup(ctx, name)
+	if err != nil {
+		return groupState{}, err
+	}
+	servers, err := o.listServers(ctx, name)
+	state := groupState{object: group, noun: "servers", minimum: floorOf(group), conditions: group.Status.Conditions}
+	for i := range servers {
+		// A failed server is only kept for diagnosis.
+		if server := &servers[i]; server.Status.Phase != v1alpha1.ServerFailed {
+			state.members = append(state.members, member{server.Spec.PodHash, isReady(server)})
+		}
+	}
+	return state, err
+}
+
+func (o *operation) readProxies(ctx context.Context, name string) (groupState, error) {
+	group := &v1alpha1.ProxyGroup{}
+	if err := o.client.Get(ctx, client.ObjectKey{Namespace: o.client.Namespace, Name: name}, group); err != nil {
+		return groupState{}, fmt.Errorf("reading group %s: %w", name, err)
+	}
+	var pods corev1.PodList
+	selector := client.MatchingLabels{podspec.LabelRole: string(podspec.RoleProxy), podspec.LabelGroup: name}
+	if err := o.client.List(ctx, &pods, client.InNamespace(o.client.Namespace), selector); err != nil {
+		return groupState{}, fmt.Errorf("listing the proxies of %s: %w", name, err)
+	}
+	state := groupState{object: group, noun: "proxies", minimum: int(group.Spec.Replicas), conditions: group.Status.Conditions}
+	for i := range pods.Items {
+		pod := &pods.Items[i]
+		ready := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+		})
+		state.members = append(state.members, member{pod.Annotations[podspec.AnnotationPodHash], ready})
+	}
+	return state, nil
+}
