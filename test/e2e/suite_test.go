@@ -83,6 +83,7 @@ const (
 	orderRollout
 	orderScaling
 	orderSizing
+	orderConsole
 	orderCommands
 	orderTransfers
 	orderUninstall
