@@ -22,6 +22,7 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers/scaleboost"
 	"github.com/spawnery/spawnery-operator/controllers/server"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup"
+	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/auth"
@@ -37,6 +38,7 @@ type setup struct {
 	authority  *certs.Authority
 	wakeups    *wakeSources
 	leadership *leadership
+	recorder   metrics.Recorder
 	// channelChanges signals a new CA bundle to the Network controller.
 	channelChanges network.ChannelChanges
 }
@@ -69,6 +71,7 @@ func (s *setup) addServerGroup() error {
 		Manager:           s.managerAddress(),
 		KubernetesVersion: (&versionCache{clock: s.Clock, fetch: s.Kube.Discovery().ServerVersion}).get,
 		Random:            mathrand.IntN,
+		Metrics:           &s.recorder,
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.ServerGroup))
 }
 
@@ -84,6 +87,7 @@ func (s *setup) addServer(ctx context.Context) error {
 		LeaderSince:     s.leadership.since,
 		DrainTaints:     s.DrainTaints,
 		NewStopToken:    uuid.NewString,
+		Metrics:         &s.recorder,
 	}).SetupWithManager(ctx, s.mgr, s.wakeups.sourceFor(sessions.Server))
 }
 
@@ -99,6 +103,7 @@ func (s *setup) addProxyGroup() error {
 		SessionServer: s.SessionServer,
 		DrainTaints:   s.DrainTaints,
 		Random:        mathrand.IntN,
+		Metrics:       &s.recorder,
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.ProxyGroup))
 }
 
@@ -120,21 +125,27 @@ func (s *setup) addRequestHandler() error {
 func (s *setup) addSweeps() error {
 	ownerless := &gc.Sweeper{Client: s.mgr.GetClient(), Live: s.mgr.GetAPIReader(), Sessions: s.store, Clock: s.Clock}
 	expired := &scaleboost.Sweeper{Client: s.mgr.GetClient(), Clock: s.Clock}
-	err := s.mgr.Add(&sweepRunner{clock: s.Clock, byName: map[string]sweep{"ownerless objects": ownerless.Sweep, "expired boosts": expired.Sweep}})
+	err := s.mgr.Add(&sweepRunner{clock: s.Clock, byName: map[string]sweep{
+		"ownerless objects": ownerless.Sweep, "expired boosts": expired.Sweep,
+		"metrics of deleted groups": func(ctx context.Context) error { return s.recorder.Prune(ctx, s.mgr.GetClient()) },
+	}})
 	if err != nil {
 		return fmt.Errorf("add the sweeps: %w", err)
 	}
 	return nil
 }
 
-// addMetrics registers the ServerGroup metrics.
+// addMetrics registers the operator's metrics.
 func (s *setup) addMetrics(ctx context.Context) error {
 	if s.Metrics == nil {
 		return nil
 	}
-	err := s.Metrics.Register(&servergroup.Collector{Context: ctx, Reader: s.mgr.GetClient(), Elected: s.mgr.Elected()})
+	err := s.Metrics.Register(&metrics.Collector{
+		Context: ctx, Reader: s.mgr.GetClient(), Sessions: s.store, Recorder: &s.recorder, Expiry: s.authority.Expiry,
+		Elected: s.mgr.Elected(), Clock: s.Clock, Version: s.Version,
+	})
 	if err != nil {
-		return fmt.Errorf("register the ServerGroup metrics: %w", err)
+		return fmt.Errorf("register the metrics: %w", err)
 	}
 	return nil
 }

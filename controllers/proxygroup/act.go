@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
@@ -224,10 +225,28 @@ func (r *Reconciler) remove(ctx context.Context, group *v1alpha1.ProxyGroup, obs
 		}
 		if err == nil {
 			deletedEvent.Record(ctx, r.Events, group, pod, target.note)
+			r.countDrain(group, observed, target.name)
 		}
 		errs = append(errs, err)
 	}
 	return errors.Join(errs...)
+}
+
+// countDrain counts the outcome of a deleted proxy's drain, if the proxy was cordoned. The proxy
+// cannot do this, because it exits before the next scrape.
+func (r *Reconciler) countDrain(group *v1alpha1.ProxyGroup, observed observation, name string) {
+	for _, pod := range observed.pods {
+		if pod.Name != name || pod.Annotations[podspec.AnnotationWithdrawnAt] == "" {
+			continue
+		}
+		outcome := phase.DrainCompleted
+		if member := observed.proxyOf(pod); member.state == stateStopped {
+			outcome = phase.DrainInterrupted
+		} else if member.players != 0 {
+			outcome = phase.DrainTimedOut
+		}
+		r.Metrics.RecordProxyDrain(client.ObjectKeyFromObject(group), outcome)
+	}
 }
 
 // pod returns the observed pod with the given name. The pod always exists, because a plan names

@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/spacing"
+	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -57,6 +58,8 @@ type Reconciler struct {
 	Version string
 	// Random generates the suffixes of pod names.
 	Random podspec.IntN
+	// Metrics may be nil.
+	Metrics *metrics.Recorder
 
 	writes    expectations.Tracker
 	pacer     status.Pacer

@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -76,6 +77,8 @@ type Reconciler struct {
 	DrainTaints []string
 	// NewStopToken generates the token with which a pod's preStop hook calls the agent.
 	NewStopToken func() string
+	// Metrics may be nil.
+	Metrics *metrics.Recorder
 
 	digests  observe.Digests
 	versions expectations.Versions

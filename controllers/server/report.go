@@ -50,7 +50,7 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	if wait, postponed := r.writes.postpone(rs.server.UID, previous, status, rs.observed.now); postponed {
 		return wait, outcome.Err
 	}
-	version := rs.server.ResourceVersion
+	version, input := rs.server.ResourceVersion, rs.lifecycle.Input(rs.server)
 	err := kube.ApplyStatus(ctx, r.Client, fieldOwner, rs.server, &previous, &status)
 	switch {
 	case apierrors.IsConflict(err):
@@ -60,6 +60,7 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	}
 	r.versions.RecordWrite(rs.server, version)
 	r.writes.record(rs.server.UID, previous, status, rs.observed.now)
+	r.Metrics.RecordPhase(rs.server, input, rs.decision)
 	conditions.RecordEvents(r.Events, rs.server, r.writes.omittedEvents(previous, status, rs.observed.now)...)
 	return 0, outcome.Err
 }

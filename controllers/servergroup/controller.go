@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
@@ -62,6 +63,8 @@ type Reconciler struct {
 	Version string
 	// Random generates the suffixes of Server names.
 	Random podspec.IntN
+	// Metrics may be nil.
+	Metrics *metrics.Recorder
 
 	writes        expectations.Tracker
 	budgets       pdb.Reconciler
@@ -102,6 +105,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 		return ctrl.Result{}, err
 	}
 	decided := r.decide(group, observed)
+	r.Metrics.RecordPlan(key, metrics.Plan{Floor: decided.Floor, Limit: decided.Limit, Waiting: observed.waiting})
 	// The NetworkPolicy is written before any Server is created. Its outcome is merged after the
 	// outcome of act, so that a problem with the Servers takes precedence in the status.
 	policyOutcome := r.reconcilePolicy(ctx, group, observed)

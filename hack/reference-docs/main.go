@@ -13,7 +13,7 @@ import (
 )
 
 func main() {
-	metrics, err := metricsPage()
+	metricsText, err := metricsPage()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "reference-docs:", err)
 		os.Exit(1)
@@ -22,7 +22,7 @@ func main() {
 		"permissions.md": permissionsPage(),
 		"user-roles.md":  userRolesPage(),
 		"conditions.md":  conditionsPage(),
-		"metrics.md":     metrics,
+		"metrics.md":     metricsText,
 		"events.md":      eventsPage(),
 		"messages.md":    messagesPage(),
 	} {

@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/spawnery/spawnery-operator/controllers/servergroup"
+	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/proxy"
 )
 
-const metricsHead = `<!-- Generated from controllers/servergroup/metrics.go and internal/proxy/metrics.go by make docs. -->
+const metricsHead = `<!-- Generated from internal/manager/metrics/catalogue.go and internal/proxy/metrics.go by make docs. -->
 # Metrics
 
 ## Manager metrics
@@ -20,19 +20,24 @@ The manager serves metrics at ` + "`/metrics`" + ` on the address in ` + "`--met
 They are off by default. [Monitoring](../operations/monitoring.md) explains how to turn them on, as plain
 HTTP or as HTTPS with authentication.
 
-The metrics below are gauges that are read from the manager's caches at each scrape. A series
-disappears when its object is deleted. Only the leader serves them. The manager also serves the
-metrics of controller-runtime (` + "`controller_runtime_…`, `workqueue_…`" + `) and the Go runtime.
+Only the leader serves the metrics below. A standby serves just ` + "`spawnery_manager_leader`" + `. A namespace has
+one Network, so the label ` + "`namespace`" + ` selects a network. Counts of players and free seats come from the
+objects' statuses, and can lag by 15 seconds.
+
+Counters and histograms start at 0 when a group is created or a manager becomes the leader. The series of a
+group disappear when it is deleted, so the drains that its deletion causes are not counted.
+
+Each manager also serves the metrics of controller-runtime (` + "`controller_runtime_…`, `workqueue_…`" + `) and the Go runtime.
 A reconcile that a busy manager postpones counts in ` + "`workqueue_retries_total`" + `, although nothing failed.
 
-| metric | labels | meaning |
-|---|---|---|
+| metric | type | labels | meaning |
+|---|---|---|---|
 `
 
 const proxyMetricsHead = `
-There are at most two series for each ServerGroup, three more for each Persistent group, and two
-for each deleted group that left claims behind. No label identifies a server, a claim or a player,
-so the number of series does not grow with them.
+No label identifies a server, a pod, a claim or a player, so the number of series does not grow with them.
+There are 52 series for each Ephemeral group, 55 for each Persistent group, nine for each ProxyGroup, two for
+each Network, and two for each deleted group that left claims behind.
 
 ## Proxy metrics
 
@@ -46,8 +51,8 @@ The table lists all possible label values.
 func metricsPage() (string, error) {
 	var page strings.Builder
 	page.WriteString(metricsHead)
-	for _, metric := range servergroup.Metrics() {
-		fmt.Fprintf(&page, "| `%s` | `%s` | %s |\n", metric.Name, strings.Join(metric.Labels, "`, `"), metric.Help)
+	for _, metric := range metrics.All() {
+		fmt.Fprintf(&page, "| `%s` | %s | %s | %s |\n", metric.Name, metric.Type, formatLabels(metric.Labels), metric.Help)
 	}
 	page.WriteString(proxyMetricsHead)
 	registry, err := proxy.ReferenceMetrics()
@@ -69,4 +74,18 @@ func metricsPage() (string, error) {
 			cmp.Or(strings.Join(labels, ", "), "none"), family.GetHelp())
 	}
 	return page.String(), nil
+}
+
+// formatLabels lists each label's possible values, or its name if the values come from objects.
+func formatLabels(labels []metrics.Label) string {
+	var parts []string
+	for _, label := range labels {
+		if len(label.Values) == 0 {
+			parts = append(parts, "`"+label.Name+"`")
+		}
+		for _, value := range label.Values {
+			parts = append(parts, fmt.Sprintf("`%s=%q`", label.Name, value))
+		}
+	}
+	return strings.Join(parts, ", ")
 }

@@ -12,7 +12,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/spawnery/spawnery-operator/controllers/servergroup"
+	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/proxy"
 )
 
@@ -60,8 +60,8 @@ var (
 func labelsByMetric(t *testing.T) map[string][]string {
 	t.Helper()
 	labels := map[string][]string{}
-	for _, metric := range servergroup.Metrics() {
-		labels[metric.Name] = metric.Labels
+	for _, metric := range metrics.All() {
+		labels[metric.Name] = metric.LabelNames()
 	}
 	registry, err := proxy.ReferenceMetrics()
 	if err != nil {

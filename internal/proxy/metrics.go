@@ -4,9 +4,12 @@ package proxy
 
 import (
 	"errors"
+	"io"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -27,6 +30,7 @@ type metrics struct {
 	logins      *prometheus.CounterVec
 	refusals    *prometheus.CounterVec
 	disconnects *prometheus.CounterVec
+	sessionEnds *prometheus.CounterVec
 	status      prometheus.Counter
 	switches    *prometheus.HistogramVec
 	seats       *prometheus.HistogramVec
@@ -113,6 +117,40 @@ const (
 	keyPrefix     = "spawnery." // the prefix of all message keys
 )
 
+// These are the values of the cause label of spawnery_proxy_disconnects_total.
+const (
+	causeLeft        = "left"        // the client closed the connection
+	causeTransferred = "transferred" // the proxy sent the client to another proxy
+	causeKicked      = "kicked"      // the proxy disconnected the player with a message
+	causeTimedOut    = "timed_out"   // the client stopped sending
+	causeBroken      = "broken"      // any other error
+)
+
+// leaver is the part of a session that shows whether the proxy has ended it.
+type leaver interface {
+	Disconnecting() <-chan struct{}
+	Leaving() bool
+}
+
+// disconnectCause returns why a session has ended with the given error.
+func disconnectCause(player leaver, err error) string {
+	select {
+	case <-player.Disconnecting():
+		return causeKicked
+	default:
+	}
+	switch {
+	case player.Leaving():
+		return causeTransferred
+	case errors.Is(err, os.ErrDeadlineExceeded):
+		return causeTimedOut
+	// A client that closes its connection with unread data causes a reset.
+	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET):
+		return causeLeft
+	}
+	return causeBroken
+}
+
 // disconnectMessages returns the disconnect messages that have their own reason label.
 func disconnectMessages() []messages.Key {
 	return []messages.Key{
@@ -133,6 +171,10 @@ func newMetrics(p *Proxy) *metrics {
 		disconnects: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "spawnery_proxy_refusals_total", Help: "Logged-in players that this proxy disconnected, by the message that they were shown.",
 		}, []string{"reason"}),
+		sessionEnds: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "spawnery_proxy_disconnects_total",
+			Help: "Sessions of players that have ended, by cause. spawnery_proxy_refusals_total has the reasons of the kicks.",
+		}, []string{"cause"}),
 		plugins: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "spawnery_proxy_plugin_messages_total",
 			Help: "Plugin messages from servers on bungeecord:main, by subchannel and outcome.",
@@ -149,7 +191,7 @@ func newMetrics(p *Proxy) *metrics {
 			Buckets: []float64{0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 3},
 		}, []string{"outcome"}),
 	}
-	m.registry.MustRegister(m.logins, m.refusals, m.disconnects, m.status, m.plugins, m.switches, m.seats, sessionsByProtocol{p},
+	m.registry.MustRegister(m.logins, m.refusals, m.disconnects, m.sessionEnds, m.status, m.plugins, m.switches, m.seats, sessionsByProtocol{p},
 		traffic("from_clients", &p.clientTraffic.In), traffic("to_clients", &p.clientTraffic.Out),
 		traffic("from_servers", &p.serverTraffic.In), traffic("to_servers", &p.serverTraffic.Out),
 		gauge("spawnery_proxy_players", "Players who are authenticated on this proxy.", func() float64 { return float64(p.roster.size()) }),
@@ -179,6 +221,9 @@ func (m *metrics) initSeries() {
 	}
 	for _, outcome := range pluginOutcomes {
 		m.plugins.WithLabelValues(bungee.Unknown.String(), string(outcome))
+	}
+	for _, cause := range []string{causeLeft, causeTransferred, causeKicked, causeTimedOut, causeBroken} {
+		m.sessionEnds.WithLabelValues(cause)
 	}
 	m.disconnects.WithLabelValues(reasonOther)
 	for _, key := range disconnectMessages() {
@@ -215,6 +260,10 @@ func traffic(direction string, counted interface{ Load() uint64 }) prometheus.Co
 func (m *metrics) countRefusal(limit string) { m.refusals.WithLabelValues(limit).Inc() }
 
 func (m *metrics) countLogin(err error) { m.logins.WithLabelValues(outcomeOf(err)).Inc() }
+
+func (m *metrics) countDisconnect(player leaver, err error) {
+	m.sessionEnds.WithLabelValues(disconnectCause(player, err)).Inc()
+}
 
 // Switched implements session.Metrics.
 func (m *metrics) Switched(took time.Duration, err error) {

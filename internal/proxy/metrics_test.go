@@ -5,8 +5,12 @@ package proxy
 import (
 	"errors"
 	"fmt"
+	"io"
+	"net"
+	"os"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -82,6 +86,51 @@ func TestDisconnectsAreCountedByReason(t *testing.T) {
 		t.Fatalf("disconnect reason = %q, want the message join.none", got)
 	}
 	p.expectMetric(t, `spawnery_proxy_refusals_total{reason="join.none"} 1`)
+	n.eventually("the kick is counted", func() bool { return p.metricValue(t, `spawnery_proxy_disconnects_total{cause="kicked"}`) == 1 })
+}
+
+func TestLeavingPlayerIsCounted(t *testing.T) {
+	n := newNetwork(t)
+	n.addServer("lobby-a", serverOptions{})
+	p := n.startProxy()
+	b := n.connect(p, "Ada")
+	n.waitForServer(b, "lobby-a")
+	p.expectMetric(t, `spawnery_proxy_disconnects_total{cause="left"} 0`)
+	b.Leave()
+	// A write to the closed connection can end the session before the read sees its end.
+	n.eventually("the disconnect is counted", func() bool {
+		return p.metricValue(t, `spawnery_proxy_disconnects_total{cause="left"}`)+
+			p.metricValue(t, `spawnery_proxy_disconnects_total{cause="broken"}`) == 1
+	})
+}
+
+type endedSession struct {
+	disconnecting chan struct{}
+	leaving       bool
+}
+
+func (s endedSession) Disconnecting() <-chan struct{} { return s.disconnecting }
+func (s endedSession) Leaving() bool                  { return s.leaving }
+
+func TestDisconnectCause(t *testing.T) {
+	closed := make(chan struct{})
+	close(closed)
+	for want, test := range map[string]struct {
+		session endedSession
+		errs    []error
+	}{
+		"kicked":      {endedSession{closed, true}, []error{io.EOF, os.ErrDeadlineExceeded}},
+		"transferred": {endedSession{leaving: true}, []error{io.EOF, os.ErrDeadlineExceeded}},
+		"left":        {errs: []error{io.EOF, &net.OpError{Op: "read", Err: syscall.ECONNRESET}}},
+		"timed_out":   {errs: []error{os.ErrDeadlineExceeded}},
+		"broken":      {errs: []error{net.ErrClosed, io.ErrUnexpectedEOF}},
+	} {
+		for _, err := range test.errs {
+			if got := disconnectCause(test.session, fmt.Errorf("reading from the client: %w", err)); got != want {
+				t.Errorf("cause after %q = %s, want %s", err, got, want)
+			}
+		}
+	}
 }
 
 func TestOnlyKnownMessagesBecomeLabels(t *testing.T) {

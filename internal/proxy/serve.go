@@ -163,6 +163,7 @@ func (p *Proxy) runSession(ctx context.Context, player *session.Player) {
 	defer p.roster.remove(player)
 	defer p.console.Unsubscribe(player.Identity())
 	err := player.Run(ctx)
+	p.metrics.countDisconnect(player, err)
 	p.log.Info("player disconnected", "player", player.Profile().Name, "cause", err.Error())
 }
 

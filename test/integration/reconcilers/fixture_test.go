@@ -31,6 +31,7 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers/server"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
@@ -69,6 +70,7 @@ type fixture struct {
 	leaderSince time.Time
 	store       *sessions.Store
 	events      *events.FakeRecorder
+	recorder    *metrics.Recorder
 	agents      map[types.UID]*sessions.ServerSession
 	proxies     map[types.UID]*sessions.ProxySession
 	reconcilers map[reflect.Type]reconcile.Reconciler
@@ -106,7 +108,7 @@ func (f *fixture) restartManager() {
 	GinkgoHelper()
 	f.leaderSince = f.clock.Now()
 	f.store = sessions.New(sessions.Config{Version: f.release, Clock: f.clock})
-	f.events = events.NewFakeRecorder(1000)
+	f.events, f.recorder = events.NewFakeRecorder(1000), &metrics.Recorder{}
 	f.agents, f.proxies = map[types.UID]*sessions.ServerSession{}, map[types.UID]*sessions.ProxySession{}
 	f.reconcilers = map[reflect.Type]reconcile.Reconciler{}
 	clientset, err := kubernetes.NewForConfig(f.Config)
@@ -121,14 +123,16 @@ func (f *fixture) restartManager() {
 	f.register(reconcile.AsReconciler(f.cache, &servergroup.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock, LeaderSince: since, Random: f.nextRandom, Version: f.release,
 		KubernetesVersion: f.getKubernetesVersion, Manager: podspec.ManagerAddress{Namespace: "spawnery-system", Ports: []int32{9443}},
+		Metrics: f.recorder,
 	}), &v1alpha1.ServerGroup{})
 	f.register(reconcile.AsReconciler(f.cache, &server.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock, LeaderSince: since,
 		Image: "spawnery.test/operator:dev", StartupDeadline: 5 * time.Minute, NewStopToken: func() string { return "hook" },
+		Metrics: f.recorder,
 	}), &v1alpha1.Server{})
 	f.register(reconcile.AsReconciler(f.cache, &proxygroup.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock,
-		Image: "spawnery.test/operator:dev", Random: f.nextRandom, Version: f.release,
+		Image: "spawnery.test/operator:dev", Random: f.nextRandom, Version: f.release, Metrics: f.recorder,
 	}), &v1alpha1.ProxyGroup{})
 }
 

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package metrics exports the manager's Prometheus metrics. A Collector reads the caches on each
+// scrape. A Recorder holds what the caches do not show: plans and past transitions.
+//
+// No label identifies a server, a pod, a claim or a player, so the number of series depends only on
+// the number of groups.
+package metrics
+
+import (
+	"slices"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/phase"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// Type is the type of a metric.
+type Type string
+
+// These are the types of the manager's metrics.
+const (
+	Gauge     Type = "gauge"
+	Counter   Type = "counter"
+	Histogram Type = "histogram"
+)
+
+// Label describes a label of a metric.
+type Label struct {
+	Name string
+	// Values lists all possible values. It is empty if the values come from objects.
+	Values []string
+}
+
+// Metric describes one of the manager's metrics.
+type Metric struct {
+	Name   string
+	Type   Type
+	Help   string
+	Labels []Label
+
+	desc *prometheus.Desc
+}
+
+// These are the values of the cause label.
+const (
+	causeDemand  = "demand"
+	causeBoost   = "boost"
+	causeRollout = "rollout"
+	causePin     = "pin"
+)
+
+// These are the values of the state label.
+const (
+	stateReporting    = "reporting"
+	stateSilent       = "silent"
+	stateDisconnected = "disconnected"
+)
+
+// These are the values of the certificate label.
+const (
+	certificateCA      = "ca"
+	certificateServing = "serving"
+)
+
+var (
+	namespaceLabel = Label{Name: "namespace"}
+	groupLabel     = Label{Name: "group"}
+	networkLabel   = Label{Name: "network"}
+	typeLabel      = Label{Name: "type"}
+	roleLabel      = enum("role", podspec.RoleServer, podspec.RoleProxy)
+	causeLabel     = enum("cause", causeDemand, causeBoost, causeRollout, causePin)
+	stateLabel     = enum("state", stateReporting, stateSilent, stateDisconnected)
+	outcomeLabel   = enum("outcome", phase.DrainCompleted, phase.DrainTimedOut, phase.DrainInterrupted)
+	reasonLabel    = enum("reason", failureReasons()...)
+	phaseLabel     = enum("phase", v1alpha1.ServerPending, v1alpha1.ServerStarting, v1alpha1.ServerReady,
+		v1alpha1.ServerRetiring, v1alpha1.ServerDraining, v1alpha1.ServerTerminating, v1alpha1.ServerFailed)
+)
+
+var (
+	leaderMetric = define(Gauge, "spawnery_manager_leader",
+		"1 if this manager is the leader, and 0 if it is a standby.", Label{Name: "version"})
+	certificateMetric = define(Gauge, "spawnery_certificate_expiration_timestamp_seconds",
+		"Unix time at which a certificate of the channel expires. The manager replaces it 30 days earlier.",
+		enum("certificate", certificateCA, certificateServing))
+
+	networkPlayersMetric = define(Gauge, "spawnery_network_players",
+		"Players on all servers of the Network.", namespaceLabel, networkLabel)
+	channelDegradedMetric = define(Gauge, "spawnery_network_channel_degraded",
+		"1 while the manager cannot reach most agents and therefore does not scale, otherwise 0.", namespaceLabel, networkLabel)
+	peersMetric = perGroup(Gauge, "spawnery_channel_peers",
+		"Agents of Ready, Retiring and Draining servers, and running proxies. A silent peer is connected, "+
+			"but its player count is more than ten seconds old.", roleLabel, stateLabel)
+	drainsMetric = perGroup(Counter, "spawnery_drains_total",
+		"Finished drains of servers and proxies, including empty ones. A drain has timed out if players may have "+
+			"remained at its deadline, and is interrupted if the pod stopped first.", roleLabel, outcomeLabel)
+
+	proxyPlayersMetric = perGroup(Gauge, "spawnery_proxygroup_players", "Players who are connected to the group's proxies.")
+	proxiesMetric      = perGroup(Gauge, "spawnery_proxygroup_desired_proxies", "The group's spec.replicas.")
+	readyProxiesMetric = perGroup(Gauge, "spawnery_proxygroup_ready_proxies", "Proxies that accept players.")
+
+	playersMetric        = perGroup(Gauge, "spawnery_servergroup_players", "Players on the group's servers.")
+	waitingPlayersMetric = perGroup(Gauge, "spawnery_servergroup_waiting_players", "Players who wait at the proxies for a seat in the group.")
+	freeSeatsMetric      = perGroup(Gauge, "spawnery_servergroup_free_seats", "Seats that the proxies can send players to.")
+	playableSeatsMetric  = perGroup(Gauge, "spawnery_servergroup_playable_seats", "Playable seats of the Ready servers, free or taken.")
+	spareSeatsMetric     = perGroup(Gauge, "spawnery_servergroup_spare_seats",
+		"Seats that the group keeps free: scaling.spareSlots, or 0 for a Persistent group.")
+	serversMetric = perGroup(Gauge, "spawnery_servergroup_servers", "Servers, by phase.", phaseLabel)
+	floorMetric   = perGroup(Gauge, "spawnery_servergroup_floor_servers",
+		"Minimum number of servers: minReplicas plus boosts up to the ceiling, a pin, or the replicas of a Persistent group.")
+	ceilingMetric = perGroup(Gauge, "spawnery_servergroup_ceiling_servers",
+		"Maximum number of servers: maxReplicas, a lower pin, or the replicas of a Persistent group.")
+	withheldMetric = perGroup(Gauge, "spawnery_servergroup_withheld_servers",
+		"Servers that the group needs above its ceiling. The cause is pin if a pin is the ceiling, "+
+			"and otherwise says what needs the servers.", causeLabel)
+	boostedMetric = perGroup(Gauge, "spawnery_servergroup_boosted_servers", "Servers that the active Add boosts request. It is 0 during a pin.")
+	pinnedMetric  = perGroup(Gauge, "spawnery_servergroup_pinned", "1 while an Exact boost pins the group, otherwise 0.")
+	overdueMetric = perGroup(Gauge, "spawnery_servergroup_overdue_drains", "Servers that are still Draining although their deadline has passed.")
+	readyMetric   = perGroup(Histogram, "spawnery_servergroup_time_to_ready_seconds",
+		"Time from the creation of a Server until it is Ready for the first time.")
+	failedServersMetric = perGroup(Counter, "spawnery_servergroup_server_failures_total",
+		"Servers that have entered the phase Failed, by the reason of their Ready condition.", reasonLabel)
+	failuresMetric = perGroup(Gauge, "spawnery_servergroup_consecutive_failures",
+		"Number of failed starts since the group's last successful start, from its status.", typeLabel)
+	degradedMetric = perGroup(Gauge, "spawnery_servergroup_degraded",
+		"1 if the group has stopped retrying failed starts and needs a user's action, otherwise 0.", typeLabel)
+
+	waitingOrdinalsMetric = perGroup(Gauge, "spawnery_waiting_ordinals",
+		"Number of ordinals that a Persistent group requires but that have no Server.")
+	orphansMetric = perGroup(Gauge, "spawnery_orphaned_claims",
+		"Number of managed claims that have no Server and whose ordinal no group requires. The group label "+
+			"comes from the claim's name and may name a deleted group.")
+	orphanBytesMetric = perGroup(Gauge, "spawnery_orphaned_claims_capacity_bytes",
+		"Total capacity of the orphaned claims. An unbound claim counts as 0.")
+)
+
+// All returns the metrics that a Collector exports, in the order of the manual.
+func All() []*Metric {
+	return []*Metric{
+		leaderMetric, certificateMetric, networkPlayersMetric, channelDegradedMetric, peersMetric, drainsMetric,
+		proxyPlayersMetric, proxiesMetric, readyProxiesMetric,
+		playersMetric, waitingPlayersMetric, freeSeatsMetric, playableSeatsMetric, spareSeatsMetric,
+		serversMetric, floorMetric, ceilingMetric, withheldMetric, boostedMetric, pinnedMetric,
+		overdueMetric, readyMetric, failedServersMetric, failuresMetric, degradedMetric,
+		waitingOrdinalsMetric, orphansMetric, orphanBytesMetric,
+	}
+}
+
+// LabelNames returns the names of the metric's labels.
+func (m *Metric) LabelNames() []string {
+	names := make([]string, len(m.Labels))
+	for i, label := range m.Labels {
+		names[i] = label.Name
+	}
+	return names
+}
+
+func define(kind Type, name, help string, labels ...Label) *Metric {
+	metric := &Metric{Name: name, Type: kind, Help: help, Labels: labels}
+	metric.desc = prometheus.NewDesc(name, help, metric.LabelNames(), nil)
+	return metric
+}
+
+// perGroup defines a metric whose first labels are namespace and group.
+func perGroup(kind Type, name, help string, labels ...Label) *Metric {
+	return define(kind, name, help, append([]Label{namespaceLabel, groupLabel}, labels...)...)
+}
+
+func enum[T ~string](name string, values ...T) Label {
+	label := Label{Name: name}
+	for _, value := range values {
+		label.Values = append(label.Values, string(value))
+	}
+	return label
+}
+
+// failureReasons returns the reasons with which a server can enter the phase Failed.
+func failureReasons() []string {
+	var reasons []string
+	for _, rule := range phase.Rules() {
+		if rule.Next == v1alpha1.ServerFailed && rule.Reason != "" {
+			reasons = append(reasons, rule.Reason)
+		}
+	}
+	slices.Sort(reasons)
+	return slices.Compact(reasons)
+}

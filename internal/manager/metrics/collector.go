@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package metrics
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+)
+
+// scrapeTimeout limits the time to read the cache. Reading is slow only until the cache has synced.
+const scrapeTimeout = 5 * time.Second
+
+// Sessions is the part of the session store that a Collector uses.
+type Sessions interface {
+	// Server returns the state of the agent in a pod.
+	Server(pod types.UID) sessions.ServerState
+	// Proxy returns the state of the proxy in a pod.
+	Proxy(pod types.UID) sessions.ProxyState
+}
+
+// Collector computes the metrics on each scrape, so a series disappears with its object. A standby
+// exports only that it is not the leader, because a sum over all managers would otherwise count each
+// object twice. If the cache cannot be read, the scrape fails instead of reporting zeros.
+type Collector struct {
+	// Context is canceled when the manager stops.
+	Context context.Context
+	// Reader reads from the cache. Its objects are not copied and must not be modified.
+	Reader   client.Reader
+	Sessions Sessions
+	Recorder *Recorder
+	// Expiry returns when the channel's certificates expire, or false until they are loaded.
+	Expiry func() (certs.Expiry, bool)
+	// Elected is closed when this manager becomes the leader.
+	Elected <-chan struct{}
+	Clock   clock.PassiveClock
+	// Version is the version of the manager.
+	Version string
+}
+
+// Describe implements prometheus.Collector.
+func (*Collector) Describe(ch chan<- *prometheus.Desc) {
+	for _, metric := range All() {
+		ch <- metric.desc
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (c *Collector) Collect(ch chan<- prometheus.Metric) {
+	out := output{to: ch}
+	select {
+	case <-c.Elected:
+	default:
+		out.set(leaderMetric, 0, c.Version)
+		return
+	}
+	ctx, cancel := context.WithTimeout(c.Context, scrapeTimeout)
+	defer cancel()
+	for _, collect := range []func(context.Context, output) error{c.collectServerGroups, c.collectProxyGroups, c.collectNetworks} {
+		if err := collect(ctx, out); err != nil {
+			ch <- prometheus.NewInvalidMetric(leaderMetric.desc, err)
+			return
+		}
+	}
+	out.set(leaderMetric, 1, c.Version)
+	if expiry, loaded := c.Expiry(); loaded {
+		out.set(certificateMetric, expiry.CA.Unix(), certificateCA)
+		out.set(certificateMetric, expiry.Serving.Unix(), certificateServing)
+	}
+}
+
+func (c *Collector) collectServerGroups(ctx context.Context, out output) error {
+	in, err := live.List(ctx, c.Reader, "", client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return err
+	}
+	collectClaims(out, in)
+	groups, now := make(map[types.NamespacedName]*serverTotals, len(in.Groups)), c.Clock.Now()
+	for i := range in.Groups {
+		groups[client.ObjectKeyFromObject(&in.Groups[i])] = newServerTotals(&in.Groups[i])
+	}
+	for i := range in.Servers {
+		server := &in.Servers[i]
+		if totals := groups[types.NamespacedName{Namespace: server.Namespace, Name: server.Spec.GroupRef.Name}]; totals != nil {
+			totals.add(server, c.Sessions, now)
+		}
+	}
+	for name, totals := range groups {
+		totals.collect(out.forObject(name), c.Recorder.snapshot(groupKey{podspec.RoleServer, name}))
+	}
+	return nil
+}
+
+func (c *Collector) collectProxyGroups(ctx context.Context, out output) error {
+	var groups v1alpha1.ProxyGroupList
+	if err := c.Reader.List(ctx, &groups, client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("listing proxy groups: %w", err)
+	}
+	for i := range groups.Items {
+		group := &groups.Items[i]
+		pods, err := kube.ListGroupPods(ctx, c.Reader, group.Namespace, podspec.RoleProxy, group.Name)
+		if err != nil {
+			return err
+		}
+		peers := map[string]int{}
+		for i := range pods {
+			if pod := &pods[i]; pod.Status.Phase == corev1.PodRunning && pod.DeletionTimestamp == nil {
+				proxy := c.Sessions.Proxy(pod.UID)
+				peers[peerState(peer{proxy.Connected, proxy.Freshness})]++
+			}
+		}
+		name := client.ObjectKeyFromObject(group)
+		out := out.forObject(name)
+		out.set(proxyPlayersMetric, valueOf(group.Status.ConnectedPlayers))
+		out.set(proxiesMetric, int64(group.Spec.Replicas))
+		out.set(readyProxiesMetric, valueOf(group.Status.ReadyReplicas))
+		out.setEach(peersMetric, peers, string(podspec.RoleProxy))
+		out.setEach(drainsMetric, c.Recorder.snapshot(groupKey{podspec.RoleProxy, name}).drains, string(podspec.RoleProxy))
+	}
+	return nil
+}
+
+func (c *Collector) collectNetworks(ctx context.Context, out output) error {
+	var networks v1alpha1.NetworkList
+	if err := c.Reader.List(ctx, &networks, client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("listing networks: %w", err)
+	}
+	for i := range networks.Items {
+		network := &networks.Items[i]
+		out := out.forObject(client.ObjectKeyFromObject(network))
+		out.set(networkPlayersMetric, valueOf(network.Status.OnlinePlayers))
+		out.set(channelDegradedMetric, oneIf(apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionChannelDegraded)))
+	}
+	return nil
+}
+
+// peer is the state of an agent's or a proxy's session.
+type peer struct {
+	connected bool
+	freshness sessions.Freshness
+}
+
+func peerState(p peer) string {
+	switch {
+	case !p.connected:
+		return stateDisconnected
+	case p.freshness != sessions.Fresh:
+		return stateSilent
+	}
+	return stateReporting
+}
+
+func valueOf(count *int32) int64 { return int64(ptr.Deref(count, 0)) }
+
+func oneIf(condition bool) int64 {
+	if condition {
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package metrics
+
+import (
+	"time"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// serverTotals holds the sums over the Servers of a group.
+type serverTotals struct {
+	group             *v1alpha1.ServerGroup
+	phases, peers     map[string]int
+	playable, overdue int64
+}
+
+func newServerTotals(group *v1alpha1.ServerGroup) *serverTotals {
+	return &serverTotals{group: group, phases: map[string]int{}, peers: map[string]int{}}
+}
+
+func (t *serverTotals) add(object *v1alpha1.Server, reports Sessions, now time.Time) {
+	spec := &t.group.Spec
+	server := observe.ServerOf(object, observe.Group{PlayableSlots: spec.PlayableSlots, MaxPlayers: spec.MaxPlayers}, model.PodObserved, model.Presence{})
+	t.phases[string(server.Phase)]++
+	switch server.Phase {
+	case v1alpha1.ServerPending, v1alpha1.ServerStarting, v1alpha1.ServerTerminating, v1alpha1.ServerFailed:
+		return
+	case v1alpha1.ServerReady:
+		t.playable += int64(server.Playable)
+	case v1alpha1.ServerDraining:
+		deadline := server.DrainStartedAt.Add(time.Duration(spec.Drain.TimeoutSeconds) * time.Second)
+		t.overdue += oneIf(!server.DrainStartedAt.IsZero() && now.After(deadline))
+	case v1alpha1.ServerRetiring:
+	}
+	agent := reports.Server(types.UID(object.Status.PodUID))
+	t.peers[peerState(peer{agent.Connected, agent.Freshness})]++
+}
+
+// collect sends the series of a ServerGroup.
+func (t *serverTotals) collect(out output, past record) {
+	spec, status := &t.group.Spec, &t.group.Status
+	out.set(playersMetric, valueOf(status.OnlinePlayers))
+	out.set(freeSeatsMetric, valueOf(status.FreeSlots))
+	out.set(playableSeatsMetric, t.playable)
+	out.set(spareSeatsMetric, valueOf(spec.Scaling.SpareSlots))
+	out.set(boostedMetric, valueOf(status.BoostedReplicas))
+	out.set(pinnedMetric, oneIf(status.PinnedReplicas != nil))
+	out.set(overdueMetric, t.overdue)
+	out.set(failuresMetric, valueOf(status.ConsecutiveFailures), string(spec.Type))
+	out.set(degradedMetric, oneIf(apimeta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionDegraded)), string(spec.Type))
+	out.setEach(serversMetric, t.phases)
+	out.setEach(peersMetric, t.peers, string(podspec.RoleServer))
+	out.setEach(drainsMetric, past.drains, string(podspec.RoleServer))
+	out.setEach(failedServersMetric, past.failures)
+	out.setStartTimes(past.starts)
+	if !past.planned {
+		// A new leader has not reconciled the group yet. A gap is more truthful than zeros.
+		return
+	}
+	floor, ceiling := int64(past.plan.Floor), int64(past.plan.Floor)
+	if t.group.IsEphemeral() {
+		ceiling = int64(past.plan.Limit.Allowed)
+	}
+	out.set(floorMetric, floor)
+	out.set(ceilingMetric, ceiling)
+	out.set(waitingPlayersMetric, int64(past.plan.Waiting))
+	out.setEach(withheldMetric, withheld(past.plan.Limit))
+}
+
+// withheld returns the number of servers that the ceiling does not allow, by cause.
+func withheld(limit scaling.Limit) map[string]int {
+	var cause string
+	switch limit.Cause {
+	case scaling.NotLimited:
+		return nil
+	case scaling.Demand:
+		cause = causeDemand
+	case scaling.Boost:
+		cause = causeBoost
+	case scaling.Rollout:
+		cause = causeRollout
+	}
+	if limit.By == scaling.ByPin {
+		cause = causePin
+	}
+	return map[string]int{cause: limit.Wanted - limit.Allowed}
+}
