@@ -139,7 +139,7 @@ generate: tools protoc ## Generate deep copies, apply configurations, the channe
 	@hack/generate.sh code java
 
 .PHONY: manifests
-manifests: tools ## Generate CRDs and roles.
+manifests: tools ## Generate CRDs, roles and Grafana dashboards.
 	@hack/generate.sh manifests
 
 .PHONY: docs

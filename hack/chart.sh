@@ -19,7 +19,7 @@ cp LICENSE "$chart/"
 mkdir "$chart/files"
 hack/installer.sh "$image" "$scratch" >/dev/null
 mv "$scratch/install.yaml" "$chart/files/default.yaml"
-cp -r config/standby config/metrics config/prometheus config/prometheus-secure "$chart/files/"
+cp -r config/standby config/metrics config/prometheus config/prometheus-secure config/grafana "$chart/files/"
 cp config/namespaced/cluster/roles.yaml "$chart/files/namespaced-roles.yaml"
 
 "$helm" package "$chart" --version "$version" --app-version "$version" --destination "$folder" >/dev/null

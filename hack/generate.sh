@@ -4,7 +4,7 @@
 # Generates what is generated.
 #
 #   hack/generate.sh code       deep copies, apply configurations, the channel
-#   hack/generate.sh manifests  CRDs and roles
+#   hack/generate.sh manifests  CRDs, roles and dashboards
 #   hack/generate.sh docs       docs/reference
 #   hack/generate.sh java       the version of the Java API in pom.xml files
 #   hack/generate.sh bundle     bundle, with make's BUNDLE_SETTINGS
@@ -30,6 +30,7 @@ manifests() {
 	go run ./hack/trim-crds config/crd/bases/*.yaml
 	"$bin/controller-gen" rbac:roleName=spawnery-manager-role paths=./controllers/... output:rbac:dir=config/rbac
 	go run ./hack/split-roles config/rbac/role.yaml config/namespaced/cluster/roles.yaml
+	go run ./hack/dashboards config/grafana
 }
 
 docs() {

@@ -56,6 +56,16 @@ metrics:
     # The tlsConfig of the ServiceMonitor for secure metrics. If it is empty,
     # Prometheus does not verify the certificate.
     tlsConfig: {}
+  dashboards:
+    # Adds the ConfigMap spawnery-dashboards for Grafana's sidecar. It needs
+    # metrics.enabled.
+    enabled: false
+    # Its namespace, which must exist. The default is the release's namespace.
+    namespace: ""
+    # The labels that the sidecar looks for. The default is grafana_dashboard: "1".
+    labels: {}
+    # Its annotations, for example the one that names a Grafana folder.
+    annotations: {}
 
 # More flags for the manager, such as --startup-deadline=10m.
 extraArgs: []

@@ -79,3 +79,63 @@ spec:
           {{ $value }} players at the proxies of {{ $labels.group }} in namespace {{ $labels.namespace }} are waiting for a seat.
           There have been waiting players for ten minutes.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryplayerswait
+    # The first part finds one of several installations. The second part keeps firing if no manager is known at all.
+    - alert: SpawneryManagerMissing
+      expr: |
+        group by (namespace) (max_over_time(spawnery_manager_leader[1d]))
+          unless on (namespace) spawnery_manager_leader == 1
+        or absent_over_time(spawnery_manager_leader[1d])
+      for: 5m
+      labels:
+        severity: critical
+      annotations:
+        summary: No Spawnery manager is the leader{{ with $labels.namespace }} in {{ . }}{{ end }}
+        description: >-
+          Prometheus has not scraped a leading manager for five minutes. Without one, players can still join,
+          but no server or proxy is created, replaced or drained.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerymanagermissing
+    # A pin is deliberate and does not alert. A boost above the ceiling alerts only while seats are short too.
+    - alert: SpawneryCeilingHoldsDemandBack
+      expr: |
+        max by (namespace, group) (
+          spawnery_servergroup_withheld_servers{cause="demand"} > 0
+            or
+          spawnery_servergroup_withheld_servers{cause="boost"} > 0
+            and on (namespace, group)
+          spawnery_servergroup_free_seats < spawnery_servergroup_spare_seats + spawnery_servergroup_waiting_players
+        )
+      for: 10m
+      labels:
+        severity: warning
+      annotations:
+        summary: '{{ $labels.group }} in {{ $labels.namespace }} needs more servers than maxReplicas allows'
+        description: >-
+          The group {{ $labels.group }} in namespace {{ $labels.namespace }} has been short of free seats for ten minutes.
+          It would have {{ $value }} more servers without scaling.maxReplicas.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryceilingholdsdemandback
+    - alert: SpawneryDrainPastDeadline
+      expr: |
+        sum by (namespace, group) (increase(spawnery_drains_total{outcome="timed_out"}[15m])) > 0
+          or
+        max by (namespace, group) (spawnery_servergroup_overdue_drains) > 0
+      for: 2m
+      labels:
+        severity: warning
+      annotations:
+        summary: A drain of {{ $labels.group }} in {{ $labels.namespace }} has passed its deadline
+        description: >-
+          A server or proxy of {{ $labels.group }} in namespace {{ $labels.namespace }} was not known to be empty after
+          drain.timeoutSeconds. Its remaining players are disconnected when its pod stops.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerydrainpastdeadline
+    # The manager replaces a certificate 30 days before it expires, so this fires after two days of failures.
+    - alert: SpawneryCertificateExpires
+      expr: min by (namespace, certificate) (spawnery_certificate_expiration_timestamp_seconds) - time() < 28 * 86400
+      for: 15m
+      labels:
+        severity: warning
+      annotations:
+        summary: The manager in {{ $labels.namespace }} has not renewed its {{ $labels.certificate }} certificate
+        description: >-
+          The {{ $labels.certificate }} certificate of the manager in namespace {{ $labels.namespace }} has less than 28 days left.
+          After it has expired, agents and proxies cannot connect to the manager.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerycertificateexpires

@@ -173,3 +173,142 @@ tests:
           There have been waiting players for ten minutes.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryplayerswait
   - {eval_time: 36m, alertname: SpawneryPlayersWait}
+
+- name: a missing leader alerts, but a change of leader does not
+  interval: 1m
+  input_series:
+  - series: spawnery_manager_leader{namespace="spawnery-system",pod="a"}
+    values: 1x9 stale
+  - series: spawnery_manager_leader{namespace="spawnery-system",pod="b"}
+    values: 0x11 1x18 0x20
+  - series: spawnery_manager_leader{namespace="team",pod="c"}
+    values: 1x39 stale
+  alert_rule_test:
+  - {eval_time: 9m, alertname: SpawneryManagerMissing}
+  - {eval_time: 11m, alertname: SpawneryManagerMissing}
+  - {eval_time: 20m, alertname: SpawneryManagerMissing}
+  - eval_time: 38m
+    alertname: SpawneryManagerMissing
+    exp_alerts:
+    - &missing
+      exp_labels: {severity: critical, namespace: spawnery-system}
+      exp_annotations:
+        summary: No Spawnery manager is the leader in spawnery-system
+        description: &missingText >-
+          Prometheus has not scraped a leading manager for five minutes. Without one, players can still join,
+          but no server or proxy is created, replaced or drained.
+        runbook_url: &missingRunbook https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerymanagermissing
+  - eval_time: 46m
+    alertname: SpawneryManagerMissing
+    exp_alerts:
+    - *missing
+    - exp_labels: {severity: critical, namespace: team}
+      exp_annotations: {summary: No Spawnery manager is the leader in team, description: *missingText, runbook_url: *missingRunbook}
+
+- name: a manager that was never scraped is missing
+  interval: 1m
+  alert_rule_test:
+  - {eval_time: 4m, alertname: SpawneryManagerMissing}
+  - eval_time: 6m
+    alertname: SpawneryManagerMissing
+    exp_alerts:
+    - exp_labels: {severity: critical}
+      exp_annotations: {summary: No Spawnery manager is the leader, description: *missingText, runbook_url: *missingRunbook}
+
+- name: demand above maxReplicas alerts across a change of leader, but a pin, a rollout or a short peak does not
+  interval: 1m
+  input_series:
+  - series: spawnery_servergroup_withheld_servers{namespace="minecraft",group="hub",cause="demand",pod="a"}
+    values: 2x5 stale
+  - series: spawnery_servergroup_withheld_servers{namespace="minecraft",group="hub",cause="demand",pod="b"}
+    values: _x6 2x8 0x10
+  - series: spawnery_servergroup_withheld_servers{namespace="minecraft",group="peak",cause="demand"}
+    values: 0x4 1x7 0x10
+  - series: spawnery_servergroup_withheld_servers{namespace="minecraft",group="closed",cause="pin"}
+    values: 1x30
+  - series: spawnery_servergroup_withheld_servers{namespace="minecraft",group="updating",cause="rollout"}
+    values: 1x30
+  alert_rule_test:
+  - {eval_time: 9m, alertname: SpawneryCeilingHoldsDemandBack}
+  - eval_time: 11m
+    alertname: SpawneryCeilingHoldsDemandBack
+    exp_alerts: &ceiling
+    - exp_labels: {severity: warning, namespace: minecraft, group: hub}
+      exp_annotations:
+        summary: hub in minecraft needs more servers than maxReplicas allows
+        description: >-
+          The group hub in namespace minecraft has been short of free seats for ten minutes.
+          It would have 2 more servers without scaling.maxReplicas.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryceilingholdsdemandback
+  - {eval_time: 16m, alertname: SpawneryCeilingHoldsDemandBack}
+
+- name: a boost above maxReplicas alerts only while seats are short
+  interval: 1m
+  input_series:
+  - series: spawnery_servergroup_withheld_servers{namespace="minecraft",group="hub",cause="boost"}
+    values: 2x40
+  - series: spawnery_servergroup_free_seats{namespace="minecraft",group="hub"}
+    values: 10x19 9x20
+  - series: spawnery_servergroup_spare_seats{namespace="minecraft",group="hub"}
+    values: 10x40
+  - series: spawnery_servergroup_waiting_players{namespace="minecraft",group="hub"}
+    values: 0x40
+  alert_rule_test:
+  - {eval_time: 19m, alertname: SpawneryCeilingHoldsDemandBack}
+  - {eval_time: 31m, alertname: SpawneryCeilingHoldsDemandBack, exp_alerts: *ceiling}
+
+- name: the first drain that times out alerts, but other outcomes and a restart of the manager do not
+  interval: 1m
+  input_series:
+  - series: spawnery_drains_total{namespace="minecraft",group="hub",role="server",outcome="timed_out"}
+    values: 0x9 1x29 0x20
+  - series: spawnery_drains_total{namespace="minecraft",group="hub",role="server",outcome="completed"}
+    values: 0+1x60
+  - series: spawnery_drains_total{namespace="minecraft",group="edge",role="proxy",outcome="interrupted"}
+    values: 0+1x60
+  alert_rule_test:
+  - {eval_time: 9m, alertname: SpawneryDrainPastDeadline}
+  - eval_time: 13m
+    alertname: SpawneryDrainPastDeadline
+    exp_alerts: &drain
+    - exp_labels: {severity: warning, namespace: minecraft, group: hub}
+      exp_annotations:
+        summary: A drain of hub in minecraft has passed its deadline
+        description: >-
+          A server or proxy of hub in namespace minecraft was not known to be empty after
+          drain.timeoutSeconds. Its remaining players are disconnected when its pod stops.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerydrainpastdeadline
+  - {eval_time: 27m, alertname: SpawneryDrainPastDeadline}
+  - {eval_time: 45m, alertname: SpawneryDrainPastDeadline}
+
+- name: a drain that stays overdue alerts, but one late reconcile does not
+  interval: 1m
+  input_series:
+  - series: spawnery_servergroup_overdue_drains{namespace="minecraft",group="hub"}
+    values: 0 1 0x7 1x40
+  alert_rule_test:
+  - {eval_time: 1m, alertname: SpawneryDrainPastDeadline}
+  - {eval_time: 4m, alertname: SpawneryDrainPastDeadline}
+  - {eval_time: 45m, alertname: SpawneryDrainPastDeadline, exp_alerts: *drain}
+
+# The test starts at the Unix time 0. The serving certificate has 28 days left after 30 minutes.
+- name: a certificate that is not renewed alerts, but one that is due for renewal does not
+  interval: 1m
+  input_series:
+  - series: spawnery_certificate_expiration_timestamp_seconds{namespace="spawnery-system",certificate="serving"}
+    values: 2421000x59 7776000x10
+  - series: spawnery_certificate_expiration_timestamp_seconds{namespace="spawnery-system",certificate="ca"}
+    values: 2592000x70
+  alert_rule_test:
+  - {eval_time: 40m, alertname: SpawneryCertificateExpires}
+  - eval_time: 50m
+    alertname: SpawneryCertificateExpires
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: spawnery-system, certificate: serving}
+      exp_annotations:
+        summary: The manager in spawnery-system has not renewed its serving certificate
+        description: >-
+          The serving certificate of the manager in namespace spawnery-system has less than 28 days left.
+          After it has expired, agents and proxies cannot connect to the manager.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerycertificateexpires
+  - {eval_time: 62m, alertname: SpawneryCertificateExpires}

@@ -7,6 +7,9 @@
   {{- if and .Values.metrics.prometheusOperator.enabled (not .Values.metrics.enabled) }}
     {{- fail "metrics.prometheusOperator.enabled needs the manager's metrics. Set metrics.enabled to true." }}
   {{- end }}
+  {{- if and (dig "dashboards" "enabled" false .Values.metrics) (not .Values.metrics.enabled) }}
+    {{- fail "metrics.dashboards.enabled needs the manager's metrics. Set metrics.enabled to true." }}
+  {{- end }}
   {{- if and .Values.metrics.certSecret (not .Values.metrics.secure) }}
     {{- fail "metrics.certSecret needs HTTPS. Set metrics.secure to true." }}
   {{- end }}

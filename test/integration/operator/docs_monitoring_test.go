@@ -49,6 +49,7 @@ var _ = Describe(alertsPage, Label("docs"), func() {
 		Expect(parseTable(c.run(page.block("get servergroups")))).To(ContainElement(HaveKeyWithValue("NAME", "survival")))
 		Expect(c.run(page.block("lastDecision"))).To(MatchRegexp(`\S`))
 		Expect(c.run(page.block("describe servergroup"))).To(ContainSubstring("MinimumReplicas"))
+		c.diagnoseOperator(page)
 		page.expectAllUsedInOrder()
 	})
 })
@@ -62,7 +63,26 @@ func (c *cluster) diagnoseFailedServer(page *page) {
 	Expect(c.run(page.block("get server survival-1"))).To(MatchRegexp(`(?m)^Ready=False GameExited: `))
 	Expect(c.run(page.block("describe pod/"))).To(
 		And(ContainSubstring("survival-1-data"), MatchRegexp(`Status:\s+Failed`)))
-	c.expectKnownFlags(page.block("kubectl logs"))
+	c.expectKnownFlags(page.block("kubectl logs survival-1"))
+}
+
+// diagnoseOperator runs the page's commands for the manager, the ceiling, drains and certificates.
+func (c *cluster) diagnoseOperator(page *page) {
+	GinkgoHelper()
+	c.run(page.block("get pods,lease"))
+	c.expectKnownFlags(page.block("component=manager"))
+
+	c.applySamples("servergroup_hub.yaml")
+	c.patchGroup("hub", func(hub *v1alpha1.ServerGroup) {
+		hub.Spec.Scaling.MinReplicas, hub.Spec.Scaling.MaxReplicas, hub.Spec.Scaling.SpareSlots = new(int32(1)), 1, new(int32(10000))
+	})
+	Eventually(c.run).WithArguments(page.block("ScalingLimited")).Should(ContainSubstring("maxReplicas"))
+	Eventually(c.gaugeSeries).WithArguments("spawnery_servergroup_withheld_servers").Should(MatchRegexp(`"demand",group="hub".* [1-9]`))
+
+	Expect(c.run(page.block("get events"))).To(ContainSubstring("ServerCreated"))
+	Expect(c.run(page.block("drainStartedAt"))).To(MatchRegexp(`^(\S+ since \S+\n)*$`))
+	Expect(c.run(page.block("auth can-i"))).To(Equal("yes\n"))
+	Expect(c.gaugeSeries("spawnery_certificate_expiration_timestamp_seconds")).To(MatchRegexp(`"ca"} \d{10}\n.*"serving"} \d{10}$`))
 }
 
 // expectKnownFlags runs a command that needs the logs or metrics of a pod. No kubelet serves them

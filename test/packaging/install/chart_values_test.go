@@ -82,6 +82,7 @@ var _ = Describe("The chart", func() {
 		Expect(cmp.Diff(withoutHelm(kustomize(overlay)), withoutHelm(rendered))).To(BeEmpty())
 	},
 		Entry("with plain metrics", "config/standby, config/prometheus", allComponents),
+		Entry("with dashboards", "config/metrics, config/grafana", secureMetrics+",metrics.dashboards.enabled=true"),
 		Entry("with secure metrics", "config/metrics", secureMetrics),
 		Entry("with secure metrics and monitors", "config/standby, config/prometheus-secure", allComponents+","+secureMetrics),
 	)
@@ -104,6 +105,18 @@ var _ = Describe("The chart", func() {
 			}
 		}
 		Expect(labelled).To(ConsistOf("PodMonitor", "PodMonitor", "PrometheusRule"))
+	})
+
+	It("puts the dashboards where Grafana's sidecar looks for them", func() {
+		rendered := render("--set", "metrics.enabled=true", "--set-json",
+			`metrics.dashboards={"enabled":true,"namespace":"grafana","labels":{"dashboard":"yes"},"annotations":{"folder":"Games"}}`)
+		Expect(ofKind[corev1.ConfigMap](rendered, "ConfigMap")).To(ConsistOf(And(
+			HaveField("Namespace", "grafana"), HaveField("Annotations", HaveKeyWithValue("folder", "Games")), HaveField("Data", HaveLen(3)),
+			HaveField("Labels", And(HaveKeyWithValue("dashboard", "yes"), Not(HaveKey("grafana_dashboard")))))))
+	})
+
+	It("renders with the values of a release that had no dashboards", func() {
+		Expect(render("--set", "metrics.dashboards=null")).To(HaveLen(len(render())))
 	})
 
 	DescribeTable("gives the manager, agents and proxies one image", func(values, want string) {
@@ -142,6 +155,7 @@ var _ = Describe("The chart", func() {
 		Entry("namespaces without their bindings", "extraArgs={--watch-namespaces=games}", "Use the value watchNamespaces instead"),
 		Entry("a label of the selector", `podLabels.app\.kubernetes\.io/name=other`, "podLabels must not set app.kubernetes.io/name"),
 		Entry("monitors without metrics", "metrics.prometheusOperator.enabled=true", "Set metrics.enabled to true"),
+		Entry("dashboards without metrics", "metrics.dashboards.enabled=true", "metrics.dashboards.enabled needs"),
 		Entry("a certificate without HTTPS", "metrics.certSecret=metrics-tls", "metrics.certSecret needs HTTPS"),
 		Entry("a TLS configuration without HTTPS", "metrics.prometheusOperator.tlsConfig.serverName=a", "tlsConfig needs HTTPS"),
 		Entry("HTTPS without its port and monitor", "extraArgs={--metrics-secure}", "Use the value metrics.secure instead"),

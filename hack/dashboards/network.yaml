@@ -1,0 +1,77 @@
+title: Spawnery / Network
+description: Players, seats and servers of one network, by group.
+variables:
+- {name: namespace, label: Namespace, from: spawnery_network_players}
+macros:
+  SCOPE: namespace="$namespace"
+rows:
+- title: Now
+  stats:
+  - title: Players
+    description: Players on all servers.
+    queries: [{expr: 'sum(spawnery_servergroup_players{SCOPE})'}]
+  - title: Waiting
+    description: Players who wait at the proxies for a seat.
+    warnFrom: 1
+    queries: [{expr: 'sum(spawnery_servergroup_waiting_players{SCOPE})'}]
+  - title: Free seats
+    description: Seats that the proxies can send players to, in all groups.
+    queries: [{expr: 'sum(spawnery_servergroup_free_seats{SCOPE})'}]
+  - title: Ready servers
+    description: Servers in the phase Ready.
+    queries: [{expr: 'sum(spawnery_servergroup_servers{SCOPE, phase="Ready"})'}]
+  - title: Degraded groups
+    description: Groups that have stopped retrying failed starts.
+    warnFrom: 1
+    queries: [{expr: 'sum(spawnery_servergroup_degraded{SCOPE})'}]
+  - title: Channel degraded
+    description: 1 while the manager cannot reach most agents. It does not scale meanwhile.
+    warnFrom: 1
+    queries: [{expr: 'max(spawnery_network_channel_degraded{SCOPE})'}]
+- title: Players and seats
+  graphs:
+  - title: Players
+    description: Players on the servers of each group.
+    stacked: true
+    queries: [{legend: '{{group}}', expr: 'sum by (group) (spawnery_servergroup_players{SCOPE})'}]
+  - title: Free seats
+    description: Seats that the proxies can send players to.
+    queries: [{legend: '{{group}}', expr: 'sum by (group) (spawnery_servergroup_free_seats{SCOPE})'}]
+  - title: Waiting players
+    description: Players who wait at the proxies for a seat in each group.
+    stacked: true
+    queries: [{legend: '{{group}}', expr: 'sum by (group) (spawnery_servergroup_waiting_players{SCOPE})'}]
+- title: Servers
+  graphs:
+  - title: Servers by phase
+    description: Servers of all groups.
+    stacked: true
+    queries: [{legend: '{{phase}}', expr: 'sum by (phase) (spawnery_servergroup_servers{SCOPE})'}]
+  - title: Ready servers
+    description: Servers in the phase Ready.
+    stacked: true
+    queries: [{legend: '{{group}}', expr: 'sum by (group) (spawnery_servergroup_servers{SCOPE, phase="Ready"})'}]
+  - title: Servers withheld by the ceiling
+    description: Servers that a group needs, but that maxReplicas or a pin does not allow.
+    queries: [{legend: '{{group}}', expr: 'sum by (group) (spawnery_servergroup_withheld_servers{SCOPE})'}]
+- title: Problems
+  graphs:
+  - title: Server failures
+    description: Servers that enter the phase Failed.
+    unit: cpm
+    stacked: true
+    queries:
+    - legend: '{{group}}'
+      expr: 60 * sum by (group) (rate(spawnery_servergroup_server_failures_total{SCOPE}[$__rate_interval]))
+  - title: Drains
+    description: Finished drains of servers and proxies. A drain that times out disconnects its remaining players.
+    unit: cpm
+    stacked: true
+    queries:
+    - legend: '{{outcome}}'
+      expr: 60 * sum by (outcome) (rate(spawnery_drains_total{SCOPE}[$__rate_interval]))
+  - title: Orphaned claims
+    description: Capacity of the claims that no server or group needs. Only networks with Persistent groups have data.
+    unit: bytes
+    stacked: true
+    queries: [{legend: '{{group}}', expr: 'sum by (group) (spawnery_orphaned_claims_capacity_bytes{SCOPE})'}]
