@@ -3,8 +3,6 @@
 package protocol
 
 import (
-	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -27,7 +25,7 @@ const (
 // Only the reading goroutine may call SetCompression and EnableEncryption.
 type Conn struct {
 	nc            net.Conn
-	br            *bufio.Reader
+	in            readBuffer
 	maxFrame      int
 	readThreshold int
 	check         ThresholdCheck
@@ -38,27 +36,23 @@ type Conn struct {
 	scratch        []byte
 }
 
-const (
-	bufferSize = 4096
-	// clientBufferSize is the read buffer size for client connections. Clients send small packets,
-	// and a proxy has thousands of clients.
-	clientBufferSize = 512
-	// maxRetainedBuffer is the size of the largest buffer that is kept between packets. It prevents one
-	// large packet from permanently increasing a connection's memory.
-	maxRetainedBuffer = 64 << 10
-)
+// maxRetainedBuffer is the size of the largest buffer that is kept between packets. It prevents one
+// large packet from permanently increasing a connection's memory.
+const maxRetainedBuffer = 64 << 10
 
 // NewConn wraps nc. Compression and encryption are initially off.
-func NewConn(nc net.Conn) *Conn { return newConn(nc, bufferSize) }
+func NewConn(nc net.Conn) *Conn {
+	c := NewClientConn(nc)
+	c.in.mayBorrow = true
+	return c
+}
 
-// NewClientConn is like NewConn with a smaller read buffer. Use it for connections from Minecraft
-// clients.
-func NewClientConn(nc net.Conn) *Conn { return newConn(nc, clientBufferSize) }
-
-func newConn(nc net.Conn, readBufferSize int) *Conn {
+// NewClientConn is like NewConn, but never uses a large read buffer. Use it for connections from
+// Minecraft clients, which send small packets.
+func NewClientConn(nc net.Conn) *Conn {
 	return &Conn{
 		nc:             nc,
-		br:             bufio.NewReaderSize(nc, readBufferSize),
+		in:             readBuffer{src: nc, small: make([]byte, smallReadSize)},
 		out:            writeBuffer{dst: nc},
 		maxFrame:       MaxFrame,
 		readThreshold:  NoCompression,
@@ -97,12 +91,8 @@ func (c *Conn) EnableEncryption(secret []byte) error {
 	if err != nil {
 		return fmt.Errorf("setting up encryption: %w", err)
 	}
-	buffered, _ := c.br.Peek(c.br.Buffered())
-	var src io.Reader = c.nc
-	if len(buffered) > 0 {
-		src = io.MultiReader(bytes.NewReader(bytes.Clone(buffered)), c.nc)
-	}
-	c.br = bufio.NewReaderSize(&cfb8Reader{src: src, stream: decrypt}, c.br.Size())
+	decrypt.xor(c.in.unread)
+	c.in.src = &cfb8Reader{src: c.nc, stream: decrypt}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err := c.out.Flush(); err != nil {
@@ -114,7 +104,7 @@ func (c *Conn) EnableEncryption(secret []byte) error {
 
 // Buffered returns the number of bytes that were received but not yet read. If it returns 0, the
 // next ReadFrame may block, so a caller that relays packets should flush its output first.
-func (c *Conn) Buffered() int { return c.br.Buffered() }
+func (c *Conn) Buffered() int { return c.in.Buffered() }
 
 // ReadFrame reads the next packet into f, reusing its memory. Errors caused by invalid data wrap
 // ErrMalformed. Other errors come from the connection.
@@ -134,7 +124,7 @@ func (c *Conn) ReadFrame(f *Frame) error {
 	for rest := length; rest > 0; {
 		step, from := min(rest, growStep), len(f.raw)
 		f.raw = grow(f.raw, step)
-		if _, err := io.ReadFull(c.br, f.raw[from:]); err != nil {
+		if _, err := io.ReadFull(&c.in, f.raw[from:]); err != nil {
 			return unexpectedEOF(err)
 		}
 		rest -= step
@@ -145,7 +135,7 @@ func (c *Conn) ReadFrame(f *Frame) error {
 func (c *Conn) readLength(f *Frame) (int, error) {
 	length := 0
 	for i := range maxLengthPrefix {
-		b, err := c.br.ReadByte()
+		b, err := c.in.ReadByte()
 		if err != nil {
 			if i > 0 {
 				err = unexpectedEOF(err)
