@@ -85,6 +85,7 @@ func main() {
 }
 
 func run(ctx context.Context, opts options) error {
+	memorylimit.CollectOften()
 	memorylimit.Follow(ctx)
 	config, err := ctrl.GetConfig()
 	if err != nil {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package memorylimit tells Go's garbage collector how much memory the container has. Without a
-// limit, the heap grows to twice its live size before it is collected.
+// Package memorylimit tells Go's garbage collector how much memory it may use. By default, the heap
+// grows to twice its live size before it is collected, whatever the container's limit is.
 package memorylimit
 
 import (
 	"context"
 	"math"
+	"os"
+	"runtime/debug"
 	"time"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
@@ -19,12 +21,21 @@ const (
 	runtimeShare = 0.8
 	// refreshInterval is how often the limit is read again, because a pod can be resized in place.
 	refreshInterval = time.Minute
+	// gcPercent is the default of GOGC. It halves the room for garbage, and doubles the collections.
+	gcPercent = 50
 )
 
 // Follow keeps Go's memory limit at a share of the cgroup's limit until ctx ends. It changes nothing
 // if GOMEMLIMIT is set, or if the cgroup has no limit or cannot be read.
 func Follow(ctx context.Context) {
 	follow(ctx, memlimit.FromCgroup)
+}
+
+// CollectOften lowers the garbage collection target, unless GOGC is set.
+func CollectOften() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(gcPercent)
+	}
 }
 
 // ForContainer returns the limit that Follow sets in a container with the given limit, in bytes.

@@ -37,3 +37,14 @@ func TestFollow(t *testing.T) {
 		})
 	}
 }
+
+func TestCollectOftenYieldsToGOGC(t *testing.T) {
+	for variable, want := range map[string]int{"": gcPercent, "200": 200} {
+		t.Setenv("GOGC", variable)
+		original := debug.SetGCPercent(200)
+		CollectOften()
+		if got := debug.SetGCPercent(original); got != want {
+			t.Errorf("with GOGC=%q, the target = %d, want %d", variable, got, want)
+		}
+	}
+}
