@@ -81,6 +81,7 @@ type Reconciler struct {
 	Metrics *metrics.Recorder
 
 	digests  observe.Digests
+	proxies  proxyPods
 	versions expectations.Versions
 	writes   writeLimits
 	// resizeRetries limits how often a rejected claim resize is retried.

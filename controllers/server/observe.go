@@ -92,15 +92,15 @@ func (r *Reconciler) observe(ctx context.Context, server *v1alpha1.Server) (obse
 	if err := r.observeOutage(ctx, server, &observed); err != nil {
 		return observed, err
 	}
-	proxyPods, err := kube.ListProxyPods(ctx, r.Client, server.Namespace, server.Spec.NetworkRef.Name)
+	pods, err := r.proxies.list(ctx, r.Client, client.ObjectKey{Namespace: server.Namespace, Name: server.Spec.NetworkRef.Name})
 	if err != nil {
 		return observed, err
 	}
-	proxies := observe.UIDsOf(proxyPods)
+	proxies := observe.UIDsOf(pods)
 	observed.counts = r.Sessions.CompareCounts(types.UID(server.Status.PodUID), proxies)
 	observed.presence = observe.PresenceOf(server, r.Sessions, proxies)
 	assumeRegistered(server, &observed)
-	r.observeProxySecrets(proxyPods, &observed)
+	r.observeProxySecrets(pods, &observed)
 	return observed, nil
 }
 

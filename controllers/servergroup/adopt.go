@@ -21,17 +21,13 @@ import (
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=delete
 
 // adopt takes back the group's Servers, budget, policy and Service if they have lost their owner references.
-func (r *Reconciler) adopt(ctx context.Context, group *v1alpha1.ServerGroup) result.Outcome {
+func (r *Reconciler) adopt(ctx context.Context, group *v1alpha1.ServerGroup, servers []v1alpha1.Server) result.Outcome {
 	adopter := kube.Adopter{Client: r.Client, Live: r.Live, FieldOwner: fieldOwner, Kind: podspec.KindServerGroup, Owner: group}
 	children, err := adopter.FindFormerChildren(ctx, map[client.Object]string{
 		&policyv1.PodDisruptionBudget{}: podspec.BudgetName(podspec.RoleServer, group.Name),
 		&networkingv1.NetworkPolicy{}:   podspec.PolicyName(group.Name),
 		&corev1.Service{}:               podspec.ServerServiceName(group.Name),
 	})
-	if err != nil {
-		return result.Retry(err)
-	}
-	servers, err := kube.ListGroupServers(ctx, r.Client, group.Namespace, group.Name)
 	if err != nil {
 		return result.Retry(err)
 	}

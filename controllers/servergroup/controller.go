@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
@@ -88,19 +89,18 @@ type Reconciler struct {
 // Reconcile reads the state of one ServerGroup, computes and applies the changes, and writes the
 // status. The status is written even if an action fails.
 func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup) (ctrl.Result, error) {
-	key := client.ObjectKeyFromObject(group)
 	if group.DeletionTimestamp != nil {
-		r.writes.Forget(group.UID)
-		r.budgets.Forget(group.UID)
-		r.limits.forget(group.UID)
-		r.resyncs.forget(key)
-		r.consolidation.store(group.UID, nil)
+		r.forget(group)
 		return ctrl.Result{}, nil
 	}
-	if adoption := r.adopt(ctx, group); adoption.Stops() {
+	servers, err := kube.ListGroupServers(ctx, r.Client, group.Namespace, group.Name)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	if adoption := r.adopt(ctx, group, servers); adoption.Stops() {
 		return adoption.Result(0), adoption.Err
 	}
-	observed, err := r.observe(ctx, group)
+	observed, err := r.observe(ctx, group, servers)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
@@ -115,6 +115,16 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 		return ctrl.Result{}, err
 	}
 	return outcome.Result(result.Soonest(due, r.recheck(group, observed, decided))), nil
+}
+
+// forget drops what the controller remembers about a deleted group.
+func (r *Reconciler) forget(group client.Object) {
+	r.writes.Forget(group.GetUID())
+	r.budgets.Forget(group.GetUID())
+	r.versions.Forget(group.GetUID())
+	r.limits.forget(group.GetUID())
+	r.resyncs.forget(client.ObjectKeyFromObject(group))
+	r.consolidation.store(group.GetUID(), nil)
 }
 
 // recheck returns the delay until the next timed reconcile: the plan's recheck time, or the next

@@ -5,6 +5,7 @@ package servergroup
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -34,7 +35,8 @@ type leavingServer struct {
 
 // observeNodes finds the servers whose nodes are leaving.
 func (r *Reconciler) observeNodes(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation) error {
-	if leaving, err := r.anyNodeLeaving(ctx, observed.pods); !leaving {
+	// The view of all nodes is expensive in a large cluster.
+	if leaving, err := observe.AnyOnLeavingNode(ctx, r.Client, maps.Values(observed.pods), r.DrainTaints); !leaving {
 		return err
 	}
 	view, err := observe.Nodes(ctx, r.Client, r.DrainTaints)
@@ -57,17 +59,6 @@ func (r *Reconciler) observeNodes(ctx context.Context, group *v1alpha1.ServerGro
 		}
 	}
 	return nil
-}
-
-// anyNodeLeaving reports whether one of the pods is on a leaving node. Only then does the group need
-// a view of all nodes.
-func (r *Reconciler) anyNodeLeaving(ctx context.Context, pods map[types.UID]*corev1.Pod) (bool, error) {
-	for _, pod := range pods {
-		if leaving, err := observe.NodeLeaving(ctx, r.Client, pod.Spec.NodeName, r.DrainTaints); leaving || err != nil {
-			return leaving, err
-		}
-	}
-	return false, nil
 }
 
 // standbyServers returns the names of the servers that have AnnotationStandby and have not been

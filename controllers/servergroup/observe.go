@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -60,9 +61,10 @@ type observation struct {
 	isResync bool
 }
 
-func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ServerGroup) (observation, error) {
+// observe takes over servers, the list of Servers that name the group.
+func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ServerGroup, servers []v1alpha1.Server) (observation, error) {
 	key := client.ObjectKeyFromObject(group)
-	observed := observation{now: r.Clock.Now()}
+	observed := observation{now: r.Clock.Now(), objects: ownedServers(group, servers)}
 	observed.isResync = r.resyncs.startIfDue(key, observed.now)
 	observed.invalidSpec = r.validateSpec(ctx, group)
 	if err := r.observeNetwork(ctx, group, &observed); err != nil {
@@ -125,20 +127,24 @@ func (r *Reconciler) observeNetwork(ctx context.Context, group *v1alpha1.ServerG
 	return nil
 }
 
-func (r *Reconciler) observeServers(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation) error {
-	servers, err := kube.ListGroupServers(ctx, r.Client, group.Namespace, group.Name)
-	if err != nil {
-		return err
-	}
-	// The cache returns Servers in random order. Sort them so that messages are stable.
-	slices.SortFunc(servers, func(a, b v1alpha1.Server) int { return strings.Compare(a.Name, b.Name) })
-	cached := make([]expectations.CachedObject, 0, len(servers))
-	observed.objects, observed.servers = make([]v1alpha1.Server, 0, len(servers)), make([]model.Server, 0, len(servers))
+// ownedServers removes the Servers that the group does not own. It sorts the others so that messages
+// are stable, because the cache returns them in random order.
+func ownedServers(group *v1alpha1.ServerGroup, servers []v1alpha1.Server) []v1alpha1.Server {
+	owned := servers[:0]
 	for i := range servers {
-		if !kube.OwnedBy(&servers[i], group.UID) {
-			continue
+		if kube.OwnedBy(&servers[i], group.UID) {
+			owned = append(owned, servers[i])
 		}
-		observed.objects = append(observed.objects, servers[i])
+	}
+	slices.SortFunc(owned, func(a, b v1alpha1.Server) int { return strings.Compare(a.Name, b.Name) })
+	return owned
+}
+
+func (r *Reconciler) observeServers(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation) error {
+	servers := observed.objects
+	cached := make([]expectations.CachedObject, 0, len(servers))
+	observed.servers = make([]model.Server, 0, len(servers))
+	for i := range servers {
 		cached = append(cached, expectations.CachedObject{
 			Name: servers[i].Name, UID: servers[i].UID, Deleting: servers[i].DeletionTimestamp != nil,
 			Retire: servers[i].Spec.RetireReason,
@@ -148,16 +154,18 @@ func (r *Reconciler) observeServers(ctx context.Context, group *v1alpha1.ServerG
 	if err := r.observePods(ctx, group, observed); err != nil {
 		return err
 	}
-	proxyPods, err := kube.ListProxyPods(ctx, r.Client, group.Namespace, group.Spec.NetworkRef.Name)
-	if err != nil {
-		return err
-	}
-	proxies := observe.UIDsOf(proxyPods)
+	proxies := sync.OnceValues(func() ([]types.UID, error) {
+		pods, err := kube.ListProxyPods(ctx, r.Client, group.Namespace, group.Spec.NetworkRef.Name)
+		return observe.UIDsOf(pods), err
+	})
 	groupInfo := observe.Group{PlayableSlots: group.Spec.PlayableSlots, MaxPlayers: group.Spec.MaxPlayers}
 	for i := range observed.objects {
 		object := &observed.objects[i]
 		groupInfo.PodHash = podspec.ServerDigest(observed.podHash, group, object)
-		presence := observe.PresenceOf(object, r.Sessions, proxies)
+		presence, err := r.presenceOf(object, proxies)
+		if err != nil {
+			return err
+		}
 		server := observe.ServerOf(object, groupInfo, observed.podView(object), presence)
 		server.Readiness = observed.readinessOf(object)
 		if observed.podHash == "" {
@@ -169,6 +177,17 @@ func (r *Reconciler) observeServers(ctx context.Context, group *v1alpha1.ServerG
 	observed.outdated = observe.OutdatedPeers(r.Version, r.agentVersions(observed.objects))
 	r.countPlayers(client.ObjectKeyFromObject(group), observed)
 	return r.observeNodes(ctx, group, observed)
+}
+
+// presenceOf asks for the Network's proxies only if they can change a decision, because listing
+// them is a large part of a reconcile. Without them, no roster counts as empty.
+func (r *Reconciler) presenceOf(server *v1alpha1.Server, proxies func() ([]types.UID, error)) (model.Presence, error) {
+	presence := observe.PresenceOf(server, r.Sessions, nil)
+	if !presence.DependsOnEmptyRoster() {
+		return presence, nil
+	}
+	all, err := proxies()
+	return observe.PresenceOf(server, r.Sessions, all), err
 }
 
 // agentVersions returns the agent versions of the Servers that are not being deleted.

@@ -10,11 +10,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -38,7 +42,8 @@ const (
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ServerGroup{}, builder.WithPredicates(kube.SpecChanged())).
-		Owns(&v1alpha1.Server{}).
+		Watches(&v1alpha1.ServerGroup{}, r.forgetOnDelete()).
+		Owns(&v1alpha1.Server{}, builder.WithPredicates(moreThanPlayersChanged())).
 		Owns(&policyv1.PodDisruptionBudget{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Owns(&networkingv1.NetworkPolicy{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Owns(&corev1.Service{}).
@@ -63,6 +68,28 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		return fmt.Errorf("set up the servergroup controller: %w", err)
 	}
 	return nil
+}
+
+// forgetOnDelete is needed because a group without a finalizer is not reconciled after its deletion.
+func (r *Reconciler) forgetOnDelete() handler.EventHandler {
+	return handler.Funcs{DeleteFunc: func(_ context.Context, e event.DeleteEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+		r.forget(e.Object)
+	}}
+}
+
+// moreThanPlayersChanged rejects the updates of a Server that change only status.players. That count
+// repeats a report, which has already woken the group.
+func moreThanPlayersChanged() predicate.Predicate {
+	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		before, okBefore := e.ObjectOld.(*v1alpha1.Server)
+		after, okAfter := e.ObjectNew.(*v1alpha1.Server)
+		if !okBefore || !okAfter || ptr.Equal(before.Status.Players, after.Status.Players) {
+			return true
+		}
+		expected := *before
+		expected.ResourceVersion, expected.Status.Players = after.ResourceVersion, after.Status.Players
+		return !equality.Semantic.DeepEqual(&expected, after)
+	}}
 }
 
 func groupForBoost(_ context.Context, object client.Object) []reconcile.Request {

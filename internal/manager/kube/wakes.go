@@ -4,9 +4,9 @@ package kube
 
 import (
 	"context"
+	"sync"
 	"time"
 
-	"golang.org/x/time/rate"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -18,7 +18,7 @@ const (
 	promptWakeRate  = 20
 	promptWakeBurst = 200
 	// wakeDelay is long enough to merge most of the reports that one player's move causes.
-	wakeDelay = 400 * time.Millisecond
+	wakeDelay = 500 * time.Millisecond
 )
 
 type requestQueue = workqueue.TypedRateLimitingInterface[reconcile.Request]
@@ -28,22 +28,36 @@ type requestQueue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 // the wakes of one object. It drops none.
 func MergeWakes(wakes source.Source, clk clock.PassiveClock, canWait func(reconcile.Request) bool) source.Source {
 	return source.Func(func(ctx context.Context, queue requestQueue) error {
-		return wakes.Start(ctx, mergingQueue{queue, clk, rate.NewLimiter(promptWakeRate, promptWakeBurst), canWait})
+		return wakes.Start(ctx, &mergingQueue{requestQueue: queue, clock: clk, canWait: canWait})
 	})
 }
 
 type mergingQueue struct {
 	requestQueue
 	clock   clock.PassiveClock
-	prompt  *rate.Limiter
 	canWait func(reconcile.Request) bool
+
+	mu       sync.Mutex
+	tokens   float64
+	lastWake time.Time
 }
 
 // Add enqueues the request now, or after wakeDelay. The queue keeps the earliest time of a request.
-func (q mergingQueue) Add(request reconcile.Request) {
-	if q.prompt.AllowN(q.clock.Now(), 1) || !q.canWait(request) {
+func (q *mergingQueue) Add(request reconcile.Request) {
+	if q.takeToken() || !q.canWait(request) {
 		q.requestQueue.Add(request)
 		return
 	}
 	q.AddAfter(request, wakeDelay)
+}
+
+// takeToken implements a token bucket in which a refused wake also empties the bucket. A flood
+// therefore gets no prompt wakes, each of which would cost a reconcile that merges nothing.
+func (q *mergingQueue) takeToken() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	now := q.clock.Now()
+	available := min(q.tokens+now.Sub(q.lastWake).Seconds()*promptWakeRate, promptWakeBurst)
+	q.tokens, q.lastWake = max(available-1, 0), now
+	return available >= 1
 }

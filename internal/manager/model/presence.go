@@ -136,6 +136,11 @@ func (p Presence) Occupied(now time.Time) bool {
 	return p.Counts.state != CountsFresh && !p.Roster.confirmsEmpty(now)
 }
 
+// DependsOnEmptyRoster reports whether it matters if the roster is RosterEmpty or RosterUnknown.
+func (p Presence) DependsOnEmptyRoster() bool {
+	return p.Counts.state != CountsFresh && p.Roster.state != RosterOccupied
+}
+
 // ClearsAt returns the time at which Occupied becomes false if no new report arrives. It returns
 // the zero time if the server is not occupied, or if only a new report can change the result.
 func (p Presence) ClearsAt(now time.Time) time.Time {

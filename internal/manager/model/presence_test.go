@@ -135,3 +135,19 @@ func TestSeatedCountDoesNotAffectOccupancy(t *testing.T) {
 		t.Errorf("Seated() = %d, and %d after setting -1; want 3 and 0", got.Seated(), got.WithSeated(-1).Seated())
 	}
 }
+
+func TestAnEmptyRosterMattersOnlyWhereDependsOnEmptyRosterSaysSo(t *testing.T) {
+	for _, registration := range []model.Registration{model.NeverRegistered, model.Registered, model.Deregistered} {
+		for _, counts := range []model.Counts{{}, model.Fresh(0, now), model.Fresh(1, now), model.Stale(0, now), model.Stale(1, now)} {
+			for _, since := range []time.Time{now, ago(model.RosterConfirmDelay)} {
+				unknown := model.Presence{Registration: registration, Counts: counts}
+				empty := model.Presence{Registration: registration, Counts: counts, Roster: model.EmptyRosterSince(since)}
+				same := unknown.Occupied(now) == empty.Occupied(now) && unknown.ClearsAt(now).Equal(empty.ClearsAt(now)) &&
+					unknown.EmptySince(time.Time{}, now).Equal(empty.EmptySince(time.Time{}, now))
+				if !same && !unknown.DependsOnEmptyRoster() {
+					t.Errorf("an empty roster changes a result for %+v, but DependsOnEmptyRoster() = false", unknown)
+				}
+			}
+		}
+	}
+}

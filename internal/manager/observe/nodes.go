@@ -5,6 +5,7 @@ package observe
 import (
 	"context"
 	"fmt"
+	"iter"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -23,15 +24,24 @@ func Nodes(ctx context.Context, reader client.Reader, drainTaints []string) (nod
 	return nodes.NewView(list.Items, drainTaints), nil
 }
 
-// NodeLeaving reports whether one node is leaving. It is false for a node that does not exist. Unlike
+// AnyOnLeavingNode reports whether one of the pods is on a node that exists and is leaving. Unlike
 // Nodes, its cost does not depend on the size of the cluster. The reader must be a cache.
-func NodeLeaving(ctx context.Context, reader client.Reader, name string, drainTaints []string) (bool, error) {
-	if name == "" {
-		return false, nil
-	}
+func AnyOnLeavingNode(ctx context.Context, reader client.Reader, pods iter.Seq[*corev1.Pod], drainTaints []string) (bool, error) {
+	// One variable serves all reads, because a Node is large.
 	var node corev1.Node
-	if err := reader.Get(ctx, client.ObjectKey{Name: name}, &node, client.UnsafeDisableDeepCopy); client.IgnoreNotFound(err) != nil {
-		return false, fmt.Errorf("read node %s: %w", name, err)
+	for pod := range pods {
+		name := pod.Spec.NodeName
+		if name == "" || name == node.Name {
+			continue
+		}
+		node = corev1.Node{}
+		err := reader.Get(ctx, client.ObjectKey{Name: name}, &node, client.UnsafeDisableDeepCopy)
+		if client.IgnoreNotFound(err) != nil {
+			return false, fmt.Errorf("read node %s: %w", name, err)
+		}
+		if nodes.Leaving(&node, drainTaints) {
+			return true, nil
+		}
 	}
-	return nodes.Leaving(&node, drainTaints), nil
+	return false, nil
 }

@@ -35,9 +35,16 @@ func OutdatedPeers(manager string, peers []Peer) string {
 	}
 	oldest := version.MajorMinor(managerVersion.Major(), max(managerVersion.Minor(), maxMinorSkew)-maxMinorSkew)
 	var outdated []string
+	// Parsing is slow, and most peers have the same version.
+	accepted := manager
 	for _, peer := range peers {
+		if peer.Version == accepted {
+			continue
+		}
 		if peerVersion, err := version.ParseGeneric(peer.Version); err == nil && peerVersion.LessThan(oldest) {
 			outdated = append(outdated, fmt.Sprintf("%s (%d.%d)", peer.Pod, peerVersion.Major(), peerVersion.Minor()))
+		} else {
+			accepted = peer.Version
 		}
 	}
 	if len(outdated) == 0 {

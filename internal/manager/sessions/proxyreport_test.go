@@ -188,3 +188,42 @@ func TestProxyThatReconnectsWithTheDirectoryTriggersItsGroup(t *testing.T) {
 		t.Errorf("triggers = %s, HasDirectory = %v, want the ProxyGroup and true", got, f.Proxy("1").HasDirectory)
 	}
 }
+
+func TestConnectingPlayersWakeAServerOnlyWhileNoRosterHasAPlayerOnIt(t *testing.T) {
+	f := newFixture(t)
+	f.setServers(lobbyServer("lobby-a", 0))
+	agent, proxy := f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+	seats := func(pending int32) func() {
+		return func() { f.report(agent, &agentv1alpha1.ServerReport{SeatsPending: pending}, 0, 0) }
+	}
+	lists := func(entries ...*agentv1alpha1.RosterEntry) func() {
+		return func() { f.proxyReport(proxy, roster(entries...)) }
+	}
+	ada, ben := playerOn("Ada", "lobby-a", ""), playerOn("Ben", "", "lobby-a")
+	seats(0)()
+	lists(ada)()
+	for _, step := range []struct {
+		name       string
+		run        func()
+		wantServer bool
+	}{
+		{"Ben gets a seat", seats(1), false},
+		{"Ben connects", lists(ada, ben), false},
+		{"Ben gives up", lists(ada), false},
+		{"Ben connects again", lists(ada, ben), false},
+		{"Ada leaves", lists(ben), true},
+		{"Ben gives up on the empty server", lists(), true},
+		{"Ben's seat expires", seats(0), true},
+		{"Ben gets a seat on the empty server", seats(1), true},
+		{"Ben connects to the empty server", lists(ben), true},
+	} {
+		f.takeTriggers()
+		step.run()
+		triggers := f.takeTriggers()
+		_, server := triggers[Trigger{Server, objectKey("lobby-a")}]
+		_, group := triggers[Trigger{ServerGroup, objectKey("lobby")}]
+		if server != step.wantServer || !group {
+			t.Errorf("%s: woke the Server: %t, the group: %t, want %t and true", step.name, server, group, step.wantServer)
+		}
+	}
+}

@@ -133,11 +133,12 @@ func (u *rosterUpdate) count(entry *rosterEntry, step int) {
 func (s *Store) triggerForPlace(p *proxy, at *place, change placeChange) {
 	namespace, presence := p.pod.Pod.Namespace, at.presence()
 	s.triggers.add(ServerGroup, namespace, s.directories[p.network()].entry(at.name).GetGroup())
-	if presence != change.before {
+	switch {
+	case presence.Online != change.before.Online:
 		s.triggers.add(Server, namespace, at.name)
-	}
-	if presence.Online != change.before.Online {
 		s.triggers.add(Network, namespace, p.pod.Network)
+	case presence.Incoming != change.before.Incoming:
+		s.triggerForArrivals(namespace, at)
 	}
 	for _, srv := range at.pods {
 		if presence != change.before {
@@ -146,5 +147,14 @@ func (s *Store) triggerForPlace(p *proxy, at *place, change placeChange) {
 		if change.spectators {
 			srv.notify()
 		}
+	}
+}
+
+// triggerForArrivals wakes a Server whose connecting players have changed. They only decide whether it
+// is occupied, so they do not matter while a roster has a player on it. That player's departure
+// wakes the Server.
+func (s *Store) triggerForArrivals(namespace string, at *place) {
+	if at.presence().Online == 0 {
+		s.triggers.add(Server, namespace, at.name)
 	}
 }

@@ -235,6 +235,9 @@ func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerRepor
 	case decisionFieldsOf(before) != decisionFieldsOf(srv.report):
 		s.triggers.add(Server, srv.pod.Server.Namespace, srv.pod.Server.Name)
 		s.triggers.add(ServerGroup, srv.pod.Server.Namespace, srv.pod.Group)
+	case (before.GetSeatsPending() > 0) != (srv.report.GetSeatsPending() > 0):
+		s.triggerForArrivals(srv.pod.Server.Namespace, srv.place)
+		s.triggers.add(ServerGroup, srv.pod.Server.Namespace, srv.pod.Group)
 	}
 	if before.GetSeatsPending() != srv.report.GetSeatsPending() {
 		s.checkSoon(srv)
@@ -250,8 +253,6 @@ type decisionFields struct {
 	playable   int32
 	joinsOpen  bool
 	roundEnded bool
-	// seatReserved is true while a seat is reserved for a connecting player.
-	seatReserved bool
 	// secret and mountedSecret are digests.
 	secret, mountedSecret string
 }
@@ -264,9 +265,8 @@ func decisionFieldsOf(report *agentv1alpha1.ServerReport) decisionFields {
 	return decisionFields{
 		state: report.GetGameState(), forwarding: report.GetForwarding(), detail: report.GetDetail(),
 		slots: report.GetSlots(), playable: playable, joinsOpen: report.GetJoinsOpen(),
-		roundEnded:   report.GetRoundEnded(),
-		seatReserved: report.GetSeatsPending() > 0,
-		secret:       report.GetSecretDigest(), mountedSecret: report.GetMountedSecretDigest(),
+		roundEnded: report.GetRoundEnded(),
+		secret:     report.GetSecretDigest(), mountedSecret: report.GetMountedSecretDigest(),
 	}
 }
 

@@ -24,7 +24,7 @@ type Conditions struct {
 
 // NewConditions returns an empty set for an object whose status has the conditions in previous.
 func NewConditions(previous []metav1.Condition, generation int64, now time.Time) *Conditions {
-	return &Conditions{previous: previous, generation: generation, now: now}
+	return &Conditions{previous: previous, generation: generation, now: now, current: make([]metav1.Condition, 0, len(previous))}
 }
 
 // True sets a condition to True.
@@ -100,9 +100,14 @@ func (s *Conditions) Transitions() []Transition {
 	return transitions
 }
 
-// List returns the conditions sorted by type, ready to be written to the status.
+// List returns the conditions sorted by type, ready to be written to the status. If nothing has
+// changed, it returns the previous slice, which makes comparing the two statuses cheap. Callers must
+// not modify the result.
 func (s *Conditions) List() []metav1.Condition {
 	list := slices.Clone(s.current)
 	slices.SortFunc(list, func(a, b metav1.Condition) int { return strings.Compare(a.Type, b.Type) })
+	if slices.Equal(list, s.previous) {
+		return slices.Clip(s.previous)
+	}
 	return list
 }

@@ -78,3 +78,17 @@ func TestListIsSortedAndHasLatestValues(t *testing.T) {
 		t.Errorf("list (-want +got):\n%s", diff)
 	}
 }
+
+func TestListSharesThePreviousSliceOnlyIfNothingChanged(t *testing.T) {
+	old := previous()
+	set := NewConditions(old, 0, now)
+	set.False("Available", "TooFew", "1 of 2")
+	set.Keep("Accepted")
+	if list := set.List(); &list[0] != &old[0] {
+		t.Error("List() copied unchanged conditions")
+	}
+	set.False("Available", "TooFew", "0 of 2")
+	if list := set.List(); list[1].Message != "0 of 2" || old[1].Message != "1 of 2" {
+		t.Errorf("new message = %q and previous message = %q, want 0 of 2 and 1 of 2", list[1].Message, old[1].Message)
+	}
+}

@@ -42,3 +42,10 @@ func (v *Versions) Outdated(cached metav1.Object) bool {
 	delete(v.replaced, cached.GetUID())
 	return false
 }
+
+// Forget drops the entry of a deleted object.
+func (v *Versions) Forget(object types.UID) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	delete(v.replaced, object)
+}

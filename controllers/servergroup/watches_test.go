@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servergroup
+
+import (
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+func TestOnlyAServersPlayerCountDoesNotWakeItsGroup(t *testing.T) {
+	for name, test := range map[string]struct {
+		change func(*v1alpha1.Server)
+		want   bool
+	}{
+		"only the count":     {func(*v1alpha1.Server) {}, false},
+		"not even the count": {func(s *v1alpha1.Server) { s.Status.Players = new(int32(1)) }, true},
+		"also emptySince":    {func(s *v1alpha1.Server) { s.Status.EmptySince = &metav1.Time{Time: now} }, true},
+		"also the phase":     {func(s *v1alpha1.Server) { s.Status.Phase = v1alpha1.ServerFailed }, true},
+		"also the spec":      {func(s *v1alpha1.Server) { s.Spec.RetireReason = v1alpha1.RetireNodeDraining }, true},
+		"also a deletion":    {func(s *v1alpha1.Server) { s.DeletionTimestamp = &metav1.Time{Time: now} }, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			before := &v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{ResourceVersion: "1"}, Status: v1alpha1.ServerStatus{Players: new(int32(1))}}
+			after := before.DeepCopy()
+			after.ResourceVersion, after.Status.Players = "2", new(int32(0))
+			test.change(after)
+			if got := moreThanPlayersChanged().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after}); got != test.want {
+				t.Errorf("wakes the group = %t, want %t", got, test.want)
+			}
+		})
+	}
+}
+
+func TestADeletedGroupIsForgotten(t *testing.T) {
+	var r Reconciler
+	group := &v1alpha1.ServerGroup{ObjectMeta: metav1.ObjectMeta{Name: "hub", UID: "hub", ResourceVersion: "2"}}
+	r.versions.RecordWrite(group, "1")
+	r.resyncs.startIfDue(client.ObjectKeyFromObject(group), now)
+
+	r.forgetOnDelete().Delete(t.Context(), event.DeleteEvent{Object: group}, nil)
+
+	group.ResourceVersion = "1"
+	if r.versions.Outdated(group) || len(r.resyncs.last) > 0 {
+		t.Error("the controller still remembers the group's last write or its last resync")
+	}
+}
