@@ -136,7 +136,7 @@ bench-relay: ## Compare the proxy with haproxy (four minutes on an idle machine;
 
 .PHONY: generate
 generate: tools protoc ## Generate deep copies, apply configurations, the channel's code and the Java API's version.
-	@hack/generate.sh code java
+	@hack/generate.sh code java plugin
 
 .PHONY: manifests
 manifests: tools ## Generate CRDs, roles and Grafana dashboards.

@@ -25,12 +25,10 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderfence"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
 	"github.com/spawnery/spawnery-operator/internal/manager/memorylimit"
 	"github.com/spawnery/spawnery-operator/internal/manager/metricsserver"
 )
-
-// leaseName is the name of the leader election Lease.
-const leaseName = "spawnery-manager"
 
 // A standby reads the Lease every 1 to 2.2 retry periods, and counts the lease duration from the
 // last change that it saw (k8s.io/client-go v0.37.2, tools/leaderelection). It therefore takes over
@@ -101,6 +99,8 @@ func run(ctx context.Context, opts options) error {
 			return fmt.Errorf("building the scheme: %w", err)
 		}
 	}
+	// Leader election fails with its own error if there is no host name.
+	hostname, _ := os.Hostname()
 	workConfig, electionConfig := config, config
 	fence := leaderfence.New(clock.RealClock{}, renewDeadline)
 	if opts.leaderElect {
@@ -113,7 +113,8 @@ func run(ctx context.Context, opts options) error {
 		HealthProbeBindAddress:        opts.healthAddress,
 		PprofBindAddress:              opts.pprofAddress,
 		LeaderElection:                opts.leaderElect,
-		LeaderElectionID:              leaseName,
+		LeaderElectionID:              leaderversion.LeaseName,
+		LeaderElectionLabels:          leaderversion.Labels(version, hostname),
 		LeaderElectionNamespace:       opts.Namespace,
 		LeaderElectionConfig:          electionConfig,
 		LeaseDuration:                 new(leaseDuration),

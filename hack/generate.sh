@@ -7,6 +7,7 @@
 #   hack/generate.sh manifests  CRDs, roles and dashboards
 #   hack/generate.sh docs       docs/reference
 #   hack/generate.sh java       the version of the Java API in pom.xml files
+#   hack/generate.sh plugin     the version of the kubectl plugin
 #   hack/generate.sh bundle     bundle, with make's BUNDLE_SETTINGS
 #   hack/generate.sh catalog    the catalog of the stored bundles
 set -euo pipefail
@@ -48,6 +49,8 @@ java() {
 	sed -i -E "/<artifactId>spawnery-api</{n;s|<version>.*<|<version>$(<VERSION)<|}" sdk/java/pom.xml
 	sed -i -E "s|<spawnery.version>.*</|<spawnery.version>$(<VERSION)</|" examples/minestom/pom.xml
 }
+
+plugin() { sed -i -E "s|^(const source = ).*|\1\"$(<VERSION)\"|" internal/cli/version/client.go; }
 
 bundle() { env $BUNDLE_SETTINGS hack/bundle.sh; }
 

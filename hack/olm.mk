@@ -99,7 +99,7 @@ release-bundle: tools olm-tools ## Store the bundle of the release at COMMIT (de
 next-version: tools protoc olm-tools ## Start work on VERSION=x.y.z. It commits nothing.
 	@$(named_version)
 	@go run ./hack/release open $(VERSION)
-	@hack/generate.sh java bundle docs
+	@hack/generate.sh java plugin bundle docs
 
 .PHONY: released
 released: ## Rebuild the last stored version, or RELEASED=x.y.z, in bin/released (IMAGE_PLATFORMS=all: not only for this machine).

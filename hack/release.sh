@@ -11,7 +11,7 @@ version=$1
 
 go run ./hack/release check "$version"
 go run ./hack/release cut "$version" "$(date -u +%F)"
-hack/generate.sh manifests code java bundle docs
+hack/generate.sh manifests code java plugin bundle docs
 go run ./hack/release channel "$version"
 go run ./hack/release baseline "$version" .
 cat <<END

@@ -5,7 +5,7 @@
 # when a file comes out differently. What is not committed yet does not matter:
 # the tree is compared with itself, and stays as it is.
 #
-#   hack/verify.sh [code|java|manifests|docs|bundle|catalog]...
+#   hack/verify.sh [code|java|plugin|manifests|docs|bundle|catalog]...
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$PWD/${BIN:-bin}
@@ -20,7 +20,7 @@ git ls-files -co --exclude-standard | sort -u |
 tar cf - -T "$scratch/files" | tar xf - -C "$copy"
 ln -s "$bin"/* "$copy/bin/"
 
-(($#)) && parts=("$@") || parts=(code java manifests docs bundle catalog)
+(($#)) && parts=("$@") || parts=(code java plugin manifests docs bundle catalog)
 BIN=bin "$copy/hack/generate.sh" "${parts[@]}"
 rm -rf "$copy/bin"
 

@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/scaffold"
 	"github.com/spawnery/spawnery-operator/internal/cli/simulate"
 	"github.com/spawnery/spawnery-operator/internal/cli/status"
+	"github.com/spawnery/spawnery-operator/internal/cli/version"
 	"github.com/spawnery/spawnery-operator/internal/cli/why"
 )
 
@@ -72,6 +73,9 @@ func NewCommand() *cobra.Command {
 		console.NewExecCommand(connection),
 		console.NewCommand(connection),
 		logs.NewCommand(connection),
+	)
+	addGroup(root, "Troubleshoot:",
+		version.NewCommand(connection),
 	)
 	return root
 }
