@@ -13,13 +13,16 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/boost"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/console"
+	"github.com/spawnery/spawnery-operator/internal/cli/doctor"
 	"github.com/spawnery/spawnery-operator/internal/cli/lifecycle"
 	"github.com/spawnery/spawnery-operator/internal/cli/logs"
 	"github.com/spawnery/spawnery-operator/internal/cli/orphans"
 	"github.com/spawnery/spawnery-operator/internal/cli/players"
+	"github.com/spawnery/spawnery-operator/internal/cli/report"
 	"github.com/spawnery/spawnery-operator/internal/cli/scaffold"
 	"github.com/spawnery/spawnery-operator/internal/cli/simulate"
 	"github.com/spawnery/spawnery-operator/internal/cli/status"
+	"github.com/spawnery/spawnery-operator/internal/cli/uninstall"
 	"github.com/spawnery/spawnery-operator/internal/cli/version"
 	"github.com/spawnery/spawnery-operator/internal/cli/why"
 )
@@ -52,6 +55,7 @@ func NewCommand() *cobra.Command {
 	addGroup(root, "Set up:",
 		scaffold.NewCommand(),
 		simulate.NewCommand(),
+		uninstall.NewCommand(connection),
 	)
 	addGroup(root, "Look at a network:",
 		status.NewCommand(connection),
@@ -75,6 +79,8 @@ func NewCommand() *cobra.Command {
 		logs.NewCommand(connection),
 	)
 	addGroup(root, "Troubleshoot:",
+		doctor.NewCommand(connection),
+		report.NewCommand(connection),
 		version.NewCommand(connection),
 	)
 	return root

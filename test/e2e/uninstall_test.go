@@ -3,10 +3,13 @@
 package e2e
 
 import (
+	"strings"
+
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
 var _ = Describe("Uninstalling the operator", Label("persistent"), orderUninstall, func() {
@@ -21,19 +24,11 @@ var _ = Describe("Uninstalling the operator", Label("persistent"), orderUninstal
 			}
 		})
 
-		By("deleting the network")
-		kubectl(ctx, "delete", "servergroups,proxygroups,networks", "--all", inNetwork)
-		// Wait for the Servers too before deleting the manager. A Server outlives its pod, and only
-		// the manager removes its finalizer.
-		kubectl(ctx, "wait", "--for=delete", "pods,servers", "--all", inNetwork, timeoutArg)
-
-		By("deleting the manager")
-		// The manager must stop before its role is deleted. Otherwise its calls would be denied.
-		kubectl(ctx, "delete", managerDeployment, inSystem)
-		kubectl(ctx, "wait", "--for=delete", "pod", "--all", inSystem, timeoutArg)
-
-		By("deleting the CRDs and roles")
-		kubectl(ctx, "delete", "--ignore-not-found", "-k", operatorOverlay, timeoutArg)
+		By("running kubectl spawnery uninstall")
+		Expect(spawnery(ctx, "uninstall", inSystem, "--yes", timeoutArg)).To(MatchRegexp(`(?s)Stays:.*PersistentVolumeClaim minecraft/` + claim.Name))
+		left := kubectl(ctx, "get", "--ignore-not-found", "-k", operatorOverlay, "-o", "name")
+		Expect(strings.Fields(left)).To(ConsistOf("namespace/" + framework.SystemNamespace))
+		Expect(kubectl(ctx, "get", "pods", inNetwork, "-l", podspec.LabelRole, "-o", "name")).To(BeEmpty())
 		expectSameClaim(ctx, claim)
 
 		By("installing the operator again")

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/installation"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// trialPod is the name of the pods of dry runs.
+const trialPod = "spawnery-doctor"
+
+// trial is the API server's answer to a dry run of a group's next pod. It shows a refusal before
+// the manager meets it, and needs no copy of the rules of quotas and Pod Security.
+type trial struct {
+	group   string
+	refusal string
+	gap     installation.Gap
+}
+
+// Refusals differ only in their text (k8s.io/apiserver and k8s.io/pod-security-admission v0.37.2).
+func quotaIsFull(refusal string) bool     { return strings.Contains(refusal, "exceeded quota") }
+func quotaRefusesAll(refusal string) bool { return strings.Contains(refusal, "failed quota") }
+func violatesPodSecurity(refusal string) bool {
+	return strings.Contains(refusal, "violates PodSecurity")
+}
+
+func tryPods(ctx context.Context, c *cluster.Client, namespace *Namespace, managers []*installation.Manager) []trial {
+	image := "spawnery-operator"
+	if len(managers) > 0 {
+		image = cmp.Or(managers[0].AgentImage, image)
+	}
+	var trials []trial
+	try := func(object, networkName string, create func(*v1alpha1.Network) error) {
+		i := slices.IndexFunc(namespace.Networks, func(network v1alpha1.Network) bool { return network.Name == networkName })
+		if i < 0 {
+			trials = append(trials, trial{gap: installation.Gap("the Network of " + object + " does not exist")})
+			return
+		}
+		trials = append(trials, trialOf(object, namespace.Name, create(namespace.Networks[i].DeepCopy())))
+	}
+	for i := range namespace.ServerGroups {
+		group := namespace.ServerGroups[i].DeepCopy()
+		try(describe("ServerGroup", group), group.Spec.NetworkRef.Name, func(network *v1alpha1.Network) error {
+			return tryServer(ctx, c, podspec.ResolveServer(network, group), trialRuntime(group, image))
+		})
+	}
+	for i := range namespace.ProxyGroups {
+		group := namespace.ProxyGroups[i].DeepCopy()
+		try(describe("ProxyGroup", group), group.Spec.NetworkRef.Name, func(network *v1alpha1.Network) error {
+			runtime := podspec.ProxyRuntime{Group: group, Name: trialPod, OperatorImage: image}
+			return dryRun(ctx, c, podspec.BuildProxyPod(podspec.ResolveProxy(network, group), runtime))
+		})
+	}
+	return trials
+}
+
+func trialRuntime(group *v1alpha1.ServerGroup, image string) podspec.Runtime {
+	server := &v1alpha1.Server{
+		ObjectMeta: metav1.ObjectMeta{Namespace: group.Namespace, Name: trialPod},
+		Spec:       v1alpha1.ServerSpec{GroupRef: v1alpha1.GroupReference{Name: group.Name}, NetworkRef: group.Spec.NetworkRef},
+	}
+	if group.Spec.Type == v1alpha1.GroupPersistent {
+		server.Spec.Ordinal = new(int32(0))
+	}
+	return podspec.Runtime{Server: server, OperatorImage: image, StopToken: "the-token-of-a-pod-that-never-runs"}
+}
+
+// tryServer tries again without user IDs if OpenShift refuses them, as the manager does.
+func tryServer(ctx context.Context, c *cluster.Client, inputs podspec.Inputs, runtime podspec.Runtime) error {
+	pod, err := podspec.BuildServerPod(inputs, runtime)
+	if err != nil {
+		return err
+	}
+	err = dryRun(ctx, c, pod)
+	if err != nil && strings.Contains(err.Error(), "security context constraint") {
+		if withoutIDs, ok := podspec.WithoutDefaultIDs(inputs, pod); ok {
+			return dryRun(ctx, c, withoutIDs)
+		}
+	}
+	return err
+}
+
+func dryRun(ctx context.Context, c *cluster.Client, pod *corev1.Pod) error {
+	pod.OwnerReferences = nil
+	return c.Kube.CoreV1().RESTClient().Post().Namespace(pod.Namespace).Resource("pods").Param("dryRun", metav1.DryRunAll).
+		Body(pod).WarningHandlerWithContext(rest.NoWarnings{}).Do(ctx).Error()
+}
+
+func trialOf(group, namespace string, err error) trial {
+	switch {
+	case err == nil, apierrors.IsAlreadyExists(err):
+		return trial{group: group}
+	case strings.Contains(err.Error(), "error looking up service account"):
+		return trial{gap: installation.Gap("the manager has not created the ServiceAccounts in namespace " + namespace)}
+	case strings.Contains(err.Error(), `cannot create resource "pods"`):
+	case apierrors.IsForbidden(err), apierrors.IsInvalid(err), apierrors.IsBadRequest(err):
+		return trial{group: group, refusal: sentence(strings.TrimPrefix(err.Error(), `pods "`+trialPod+`" is forbidden: `))}
+	}
+	return trial{gap: installation.GapOf(err, "create pods (as a dry run)", namespace)}
+}
+
+func checkQuotas(_ *Facts, namespace *Namespace, found *findings) {
+	const raise = "Raise the ResourceQuota, or lower what the groups request."
+	if namespace.Quotas.Gap == "" && len(namespace.Quotas.Items) == 0 {
+		return
+	}
+	blocked := map[string]bool{}
+	for _, group := range namespace.groups() {
+		if message := group.reported(v1alpha1.ReasonQuotaExceeded); quotaIsFull(message) {
+			blocked[group.object] = true
+			found.fail(group.object, "The manager reports that "+sentence(message), raise)
+		}
+	}
+	for _, trial := range namespace.Trials {
+		switch {
+		case found.skip(trial.gap), trial.refusal == "", blocked[trial.group]:
+		case quotaRefusesAll(trial.refusal):
+			found.fail(trial.group, "A quota refuses all of its pods: "+trial.refusal,
+				"Set those values in the group's resources and agentResources, or add a LimitRange with defaults.")
+		case quotaIsFull(trial.refusal):
+			found.warn(trial.group, "It cannot add a pod: "+trial.refusal, raise)
+		default:
+			found.skip(installation.Gap("another rule refuses the pods of " + trial.group + " first"))
+		}
+	}
+}
+
+func checkAdmission(_ *Facts, namespace *Namespace, found *findings) {
+	for _, trial := range namespace.Trials {
+		switch {
+		case found.skip(trial.gap), trial.refusal == "", quotaIsFull(trial.refusal), quotaRefusesAll(trial.refusal):
+		case violatesPodSecurity(trial.refusal):
+			found.fail(trial.group, "Its next pod "+trial.refusal,
+				"Change the group, or the label pod-security.kubernetes.io/enforce of namespace "+namespace.Name+".")
+		default:
+			// Such a rule may treat the manager differently from the caller.
+			found.warn(trial.group, "An admission rule refuses its pod when you create it: "+trial.refusal, "Change the group or the rule that the message names.")
+		}
+	}
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package doctor is the command that checks an installation. Gather reads the cluster once, and the
+// checks are pure functions of what it read.
+package doctor
+
+import (
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+)
+
+// checks lists the checks in the order of the output, with what each says if it finds nothing.
+var checks = []struct {
+	name   string
+	run    func(*Facts, *findings)
+	passed string
+}{
+	{"crds", checkCRDs, "The CRDs are established and have every field that the plugin knows."},
+	{"roles", checkRoles, "The manager has the permissions that it needs, and cannot delete claims."},
+	{"manager", checkManagers, "The manager runs."},
+	{"certificates", perNamespace(checkCertificates), "The pods have a valid CA certificate for the manager."},
+	{"images", perNamespace(checkImages), "No server or proxy has a failed image pull."},
+	{"storage", perNamespace(checkStorage), "No world lacks a storage class or a volume."},
+	{"quotas", perNamespace(checkQuotas), "No quota refuses the next pod of a group."},
+	{"pod-security", perNamespace(checkAdmission), "The API server admits the pods of every group."},
+	{"addresses", perNamespace(checkAddresses), "Every ProxyGroup has a Service and an address."},
+	{"versions", checkVersions, "Kubernetes, the manager, the plugin, agents and proxies are compatible."},
+}
+
+// Diagnose runs all checks. A check passes only if it found nothing and skipped nothing.
+func Diagnose(facts *Facts) Diagnosis {
+	var diagnosis Diagnosis
+	for _, check := range checks {
+		var found findings
+		check.run(facts, &found)
+		if len(found) == 0 {
+			found = findings{{Result: Passed, Message: check.passed}}
+		}
+		for _, finding := range found {
+			finding.Check = check.name
+			diagnosis.Findings = append(diagnosis.Findings, finding)
+		}
+	}
+	return diagnosis
+}
+
+func perNamespace(check func(*Facts, *Namespace, *findings)) func(*Facts, *findings) {
+	return func(facts *Facts, found *findings) {
+		found.skip(facts.NamespacesGap)
+		for _, namespace := range facts.Namespaces {
+			check(facts, namespace, found)
+		}
+	}
+}
+
+// NewCommand returns the doctor command.
+func NewCommand(connection *cluster.Connection) *cobra.Command {
+	var scope Scope
+	var format terminal.Format
+	cmd := &cobra.Command{
+		Use:   "doctor [-n NAMESPACE | -A]",
+		Short: "Check the installation and say what to do about each problem",
+		Long: "Checks the CRDs, the manager and its roles, certificates, images, storage classes, quotas,\n" +
+			"Pod Security, Service addresses and versions. It changes nothing and reads no Secret.\n" +
+			"A check that you may not run is shown as skipped. The exit code is 1 if a check fails.",
+		Example:           "  kubectl spawnery doctor -n minecraft\n  kubectl spawnery doctor -A -o json",
+		Args:              cluster.Arguments(),
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			client, err := connection.Connect()
+			if err != nil {
+				return err
+			}
+			facts, err := Gather(cmd.Context(), client, scope)
+			if err != nil {
+				return err
+			}
+			diagnosis, out := Diagnose(facts), cmd.OutOrStdout()
+			err = format.Print(out, diagnosis, func() string { return diagnosis.Text(terminal.ColoursFor(out)) })
+			if err == nil && diagnosis.count(Failed) > 0 {
+				return errors.New("a check failed")
+			}
+			return err
+		},
+	}
+	cmd.Flags().BoolVarP(&scope.AllNamespaces, "all-namespaces", "A", false, "check the networks of all namespaces")
+	format.AddFlag(cmd)
+	return cmd
+}

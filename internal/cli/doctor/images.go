@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// checkImages reports each image once per group.
+func checkImages(facts *Facts, namespace *Namespace, found *findings) {
+	found.skip(namespace.Pods.Gap)
+	seen := map[[2]string]bool{}
+	for i := range namespace.Pods.Items {
+		pod := &namespace.Pods.Items[i]
+		kind := "ServerGroup"
+		if pod.Labels[podspec.LabelRole] == string(podspec.RoleProxy) {
+			kind = "ProxyGroup"
+		}
+		object := named(kind, pod.Namespace, pod.Labels[podspec.LabelGroup])
+		for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+			key := [2]string{object, container.Image}
+			if !podstatus.PullFailed(container.State.Waiting) || pod.DeletionTimestamp != nil || seen[key] {
+				continue
+			}
+			seen[key] = true
+			source := "the image in the group's spec"
+			if slices.ContainsFunc(facts.Selected, func(manager *Manager) bool { return manager.AgentImage == container.Image }) {
+				source = "OPERATOR_IMAGE in the manager's Deployment"
+			}
+			found.fail(object,
+				fmt.Sprintf("Pod %s cannot pull image %s: %s", pod.Name, container.Image, sentence(container.State.Waiting.Reason+" "+container.State.Waiting.Message)),
+				"Correct "+source+", or add a pull secret to the Network's defaults.imagePullSecrets.")
+		}
+	}
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/installation"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+)
+
+const unknownNamespaces installation.Gap = "the manager takes --watch-namespaces from a ConfigMap or a Secret"
+
+// managersGap says why there is no manager to check, or "".
+func (f *Facts) managersGap() installation.Gap {
+	if len(f.Selected) > 0 {
+		return ""
+	}
+	return cmp.Or(f.Gap, "no manager is installed")
+}
+
+func checkManagers(facts *Facts, found *findings) {
+	if len(facts.Selected) == 0 {
+		if !found.skip(facts.Gap) {
+			found.fail(named("Deployment", installation.DefaultNamespace, "spawnery-manager"),
+				"No namespace has a manager, so no group scales and no server is replaced.",
+				"Install the operator as docs/getting-started/install.md describes.")
+		}
+		return
+	}
+	for _, manager := range facts.Selected {
+		if checkReplicas(manager, found) {
+			checkLease(facts, manager, found)
+		}
+		checkChannelService(manager, found)
+	}
+	for _, namespace := range facts.Namespaces {
+		checkWatchers(facts, namespace, found)
+	}
+}
+
+// checkReplicas reports whether a pod is ready.
+func checkReplicas(manager *Manager, found *findings) bool {
+	object, wanted := describe("Deployment", manager), ptr.Deref(manager.Spec.Replicas, 1)
+	cause, remedy := podProblem(manager)
+	switch ready := manager.Status.ReadyReplicas; {
+	case wanted == 0:
+		found.fail(object, "It is scaled to zero, so no group scales and no server is replaced.",
+			fmt.Sprintf("Start it: kubectl scale deployment %s -n %s --replicas=1", manager.Name, manager.Namespace))
+		return false
+	case ready == 0:
+		found.fail(object, "No pod is ready."+cause, remedy)
+		return false
+	case ready < wanted, cause != "":
+		found.warn(object, fmt.Sprintf("%d of %d pods are ready.%s", ready, max(wanted, manager.Status.Replicas), cause), remedy)
+	default:
+		found.skip(manager.Pods.Gap)
+	}
+	if wanted > 1 && !manager.ElectsLeader {
+		found.fail(object, "It has several replicas without leader election, so they work against each other.", "Add the argument --leader-elect.")
+	}
+	return true
+}
+
+// podProblem returns a sentence on why a pod is not ready, after a space, and a remedy.
+func podProblem(manager *Manager) (string, string) {
+	for _, condition := range manager.Status.Conditions {
+		if condition.Type == appsv1.DeploymentReplicaFailure && condition.Status == corev1.ConditionTrue {
+			return " The API server refuses a pod: " + sentence(condition.Message), "Correct the quota, the policy or the account that the message names."
+		}
+	}
+	for i := range manager.Pods.Items {
+		if pod := &manager.Pods.Items[i]; pod.DeletionTimestamp == nil && pod.Status.Phase != corev1.PodFailed {
+			if cause, remedy := problemOf(pod); cause != "" {
+				return " Pod " + pod.Name + " " + cause, remedy
+			}
+		}
+	}
+	return "", "The events of its pods name the cause: kubectl describe pods -n " + manager.Namespace
+}
+
+func problemOf(pod *corev1.Pod) (string, string) {
+	if scheduled := podstatus.Condition(pod, corev1.PodScheduled); scheduled.Status == corev1.ConditionFalse {
+		return "has no node: " + sentence(scheduled.Message), "Add a node that fits, or change the Deployment's requests, affinity or replicas."
+	}
+	container := podstatus.Container(pod.Status.ContainerStatuses, installation.ManagerContainer)
+	if container == nil || container.Ready {
+		return "", ""
+	}
+	switch exit := cmp.Or(container.State.Terminated, container.LastTerminationState.Terminated); {
+	case podstatus.PullFailed(container.State.Waiting):
+		return fmt.Sprintf("cannot pull image %s (%s).", container.Image, container.State.Waiting.Reason), "Correct the image, or add a pull secret."
+	case exit == nil:
+		return "", ""
+	case podstatus.OutOfMemory(exit):
+		return "ran out of memory.", "Raise the memory limit as docs/operations/sizing.md describes."
+	default:
+		return fmt.Sprintf("exited with code %d.", exit.ExitCode), fmt.Sprintf("Read its log: kubectl logs %s -n %s --previous", pod.Name, pod.Namespace)
+	}
+}
+
+func checkLease(facts *Facts, manager *Manager, found *findings) {
+	if !manager.ElectsLeader || found.skip(manager.Lease.Gap) {
+		return
+	}
+	if problem := manager.LeaseProblem(facts.Now); problem != "" {
+		found.fail(named("Lease", manager.Namespace, leaderversion.LeaseName), "No manager works, because "+problem+".",
+			fmt.Sprintf("Read the manager's log: kubectl logs deployment/%s -n %s", manager.Name, manager.Namespace))
+	}
+}
+
+func checkChannelService(manager *Manager, found *findings) {
+	object := named("Service", manager.Namespace, installation.ChannelService)
+	switch service := manager.Service.Object; {
+	case !manager.UsesService, found.skip(manager.Service.Gap):
+	case service == nil:
+		found.fail(object, "It is missing, so agents and proxies cannot reach the manager.", applyAgain)
+	case !labels.SelectorFromSet(service.Spec.Selector).Matches(labels.Set(manager.Spec.Template.Labels)):
+		found.fail(object, "It does not select the manager's pods, so agents and proxies cannot reach them.", "Correct its selector.")
+	}
+}
+
+func checkWatchers(facts *Facts, namespace *Namespace, found *findings) {
+	var watchers []string
+	for _, manager := range facts.Watching(namespace.Name) {
+		if manager.WatchedUnknown {
+			found.skip(unknownNamespaces)
+			return
+		}
+		watchers = append(watchers, manager.Namespace+"/"+manager.Name)
+	}
+	switch object := named("Namespace", "", namespace.Name); {
+	case len(watchers) > 1:
+		found.fail(object, "Several managers watch it and scale the same groups: "+some(watchers)+".",
+			"Remove all but one, or give them separate lists in --watch-namespaces.")
+	case len(watchers) == 0 && !found.skip(facts.Gap):
+		found.fail(object, "No manager watches it.", "Bind a manager's role there, and add the namespace to its --watch-namespaces.")
+	}
+	for i := range namespace.Networks {
+		network := &namespace.Networks[i]
+		degraded := apimeta.FindStatusCondition(network.Status.Conditions, v1alpha1.ConditionChannelDegraded)
+		if degraded != nil && degraded.Status == metav1.ConditionTrue {
+			found.fail(describe("Network", network), "Most agents cannot reach the manager: "+sentence(degraded.Message),
+				"Check that pods can resolve the Service spawnery-agent and connect to its port 9443.")
+		}
+	}
+}

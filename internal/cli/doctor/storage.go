@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// provisioningTime is how long a claim may wait for its volume without a warning.
+const provisioningTime = 5 * time.Minute
+
+// checkStorage starts from the claims. A bound claim needs no StorageClass, because an
+// administrator may have created its volume.
+func checkStorage(facts *Facts, namespace *Namespace, found *findings) {
+	if found.skip(namespace.Claims.Gap) {
+		return
+	}
+	hasClaim := map[string]bool{}
+	for i := range namespace.Claims.Items {
+		claim := &namespace.Claims.Items[i]
+		hasClaim[claim.Labels[podspec.LabelGroup]] = true
+		switch claim.Status.Phase {
+		case corev1.ClaimBound:
+		case corev1.ClaimLost:
+			found.fail(describe("PersistentVolumeClaim", claim), "Its volume "+claim.Spec.VolumeName+" no longer exists.",
+				"Create the PersistentVolume again, or restore the world as docs/operations/backup.md describes.")
+		case corev1.ClaimPending:
+			checkPendingClaim(facts, claim, found)
+		}
+	}
+	for i := range namespace.ServerGroups {
+		group := &namespace.ServerGroups[i]
+		if !mayNeedClass(group) || hasClaim[group.Name] || found.skip(facts.StorageClasses.Gap) {
+			continue
+		}
+		if problem := facts.classProblem(group.Spec.Storage.StorageClassName); problem != "" {
+			found.warn(describe("ServerGroup", group), "Its claims would get no volume, because "+problem+".", facts.classRemedy(group.Spec.Storage.StorageClassName))
+		}
+	}
+}
+
+func mayNeedClass(group *v1alpha1.ServerGroup) bool {
+	return group.Spec.Type == v1alpha1.GroupPersistent && len(group.Spec.Storage.ExistingClaims) == 0
+}
+
+func checkPendingClaim(facts *Facts, claim *corev1.PersistentVolumeClaim, found *findings) {
+	if found.skip(facts.StorageClasses.Gap) {
+		return
+	}
+	object := describe("PersistentVolumeClaim", claim)
+	if problem := facts.classProblem(claim.Spec.StorageClassName); problem != "" {
+		found.fail(object, "It gets no volume, because "+problem+".", facts.classRemedy(claim.Spec.StorageClassName))
+	} else if facts.Now.Sub(claim.CreationTimestamp.Time) > provisioningTime {
+		found.warn(object, "It has had no volume for more than five minutes.",
+			fmt.Sprintf("Its events name the cause: kubectl describe pvc %s -n %s", claim.Name, claim.Namespace))
+	}
+}
+
+// classProblem says why a claim with this class is not provisioned, or "".
+func (f *Facts) classProblem(class *string) string {
+	switch {
+	case class == nil && !slices.ContainsFunc(f.StorageClasses.Items, isDefaultClass):
+		return "the cluster has no default StorageClass"
+	case ptr.Deref(class, "") != "" && !slices.Contains(f.classNames(), *class):
+		return "StorageClass " + *class + " does not exist"
+	}
+	return ""
+}
+
+func (f *Facts) classRemedy(class *string) string {
+	switch {
+	case len(f.StorageClasses.Items) == 0:
+		return "Install a storage driver with a StorageClass."
+	case class == nil:
+		return "Annotate one of " + some(f.classNames()) + " with storageclass.kubernetes.io/is-default-class=true."
+	}
+	return "Create that class, or recreate the group and its unbound claims with one of: " + some(f.classNames()) + "."
+}
+
+func (f *Facts) classNames() []string {
+	names := make([]string, len(f.StorageClasses.Items))
+	for i := range names {
+		names[i] = f.StorageClasses.Items[i].Name
+	}
+	return names
+}
+
+// isDefaultClass follows kubernetes/kubernetes v1.37.2, pkg/volume/util/storageclass.go.
+func isDefaultClass(class storagev1.StorageClass) bool {
+	return class.Annotations["storageclass.kubernetes.io/is-default-class"] == "true" ||
+		class.Annotations["storageclass.beta.kubernetes.io/is-default-class"] == "true"
+}

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package report
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/installation"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+const (
+	maxLogBytes  = 1 << 20
+	logTimeout   = 20 * time.Second
+	parallelLogs = 8
+)
+
+// containerLog is the log of one run of a container.
+type containerLog struct {
+	pod     *corev1.Pod
+	options corev1.PodLogOptions
+	text    string
+	err     error
+}
+
+func (l *containerLog) path() string {
+	name := l.options.Container
+	if l.options.Previous {
+		name += ".previous"
+	}
+	return path.Join(l.pod.Namespace, "logs", l.pod.Name, name+".log")
+}
+
+// urgency puts the pods first whose logs most likely show a problem.
+func urgency(pod *corev1.Pod) int {
+	switch role := podspec.Role(pod.Labels[podspec.LabelRole]); {
+	case role == "":
+		return 0
+	case !podstatus.Available(pod):
+		return 1
+	case role == podspec.RoleProxy:
+		return 2
+	}
+	return 3
+}
+
+// chooseLogs returns the logs to read, and notes those that it leaves out.
+func (c *collection) chooseLogs(pods []corev1.Pod) []*containerLog {
+	slices.SortStableFunc(pods, func(a, b corev1.Pod) int { return cmp.Compare(urgency(&a), urgency(&b)) })
+	if len(pods) > c.maxPods {
+		c.leaveOut(fmt.Sprintf("the logs of %d pods", len(pods)-c.maxPods), "--max-pods limits them")
+		pods = pods[:c.maxPods]
+	}
+	containers := []string{installation.ManagerContainer, podspec.ContainerProxy, podspec.ContainerAgent}
+	if c.gameLogs {
+		containers = slices.Concat(containers, podspec.PreparingContainers(), []string{podspec.ContainerServer})
+	} else {
+		c.leaveOut("the logs of games and of the containers that prepare their files", "they can hold chat and configuration; --game-logs adds them")
+	}
+	var logs []*containerLog
+	for i := range pods {
+		for _, status := range slices.Concat(pods[i].Status.InitContainerStatuses, pods[i].Status.ContainerStatuses) {
+			// A user's sidecar in a server pod can have any name that the pod does not use.
+			if !slices.Contains(containers, status.Name) || !belongsTo(&pods[i], status.Name) {
+				continue
+			}
+			options := corev1.PodLogOptions{Container: status.Name, TailLines: &c.tail}
+			logs = append(logs, &containerLog{pod: &pods[i], options: options})
+			if options.Previous = true; status.RestartCount > 0 {
+				logs = append(logs, &containerLog{pod: &pods[i], options: options})
+			}
+		}
+	}
+	return logs
+}
+
+func belongsTo(pod *corev1.Pod, container string) bool {
+	role := podspec.RoleServer
+	switch container {
+	case installation.ManagerContainer:
+		role = ""
+	case podspec.ContainerProxy:
+		role = podspec.RoleProxy
+	}
+	return pod.Labels[podspec.LabelRole] == string(role)
+}
+
+func (c *collection) readLogs(ctx context.Context, pods []corev1.Pod) {
+	logs := c.chooseLogs(pods)
+	var reads errgroup.Group
+	reads.SetLimit(parallelLogs)
+	for _, log := range logs {
+		reads.Go(func() error {
+			log.text, log.err = c.readLog(ctx, log)
+			return nil
+		})
+	}
+	_ = reads.Wait()
+	for _, log := range logs {
+		if log.err != nil {
+			c.leaveOut(log.path(), string(cmp.Or(installation.GapOf(log.err, "get pods/log", log.pod.Namespace), "the pod is gone")))
+			continue
+		}
+		if len(log.text) >= maxLogBytes {
+			// A part of a line could hold a part of a secret, which the scrubber would not recognize.
+			log.text = log.text[:strings.LastIndex(log.text, "\n")+1]
+			c.leaveOut("the end of "+log.path(), "a log may have 1 MiB; lower --tail")
+		}
+		c.logs[log.path()] = log.text
+	}
+}
+
+func (c *collection) readLog(ctx context.Context, log *containerLog) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, logTimeout)
+	defer cancel()
+	stream, err := c.client.Kube.CoreV1().Pods(log.pod.Namespace).GetLogs(log.pod.Name, &log.options).Stream(ctx)
+	if err != nil {
+		return "", err
+	}
+	defer stream.Close()
+	content, err := io.ReadAll(io.LimitReader(stream, maxLogBytes))
+	return string(content), err
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package uninstall
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// object is the metadata of an object of any kind.
+type object = *metav1.PartialObjectMetadata
+
+func core(kind string) schema.GroupVersionKind { return builtin("", kind) }
+
+func builtin(group, kind string) schema.GroupVersionKind {
+	return schema.GroupVersionKind{Group: group, Version: "v1", Kind: kind}
+}
+
+func ours(kinds ...string) []schema.GroupVersionKind {
+	all := make([]schema.GroupVersionKind, len(kinds))
+	for i, kind := range kinds {
+		all[i] = v1alpha1.GroupVersion.WithKind(kind)
+	}
+	return all
+}
+
+func reference(kind schema.GroupVersionKind, namespace, name string) object {
+	o := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	o.SetGroupVersionKind(kind)
+	return o
+}
+
+func describe(o object) string {
+	return o.Kind + " " + strings.TrimPrefix(o.Namespace+"/"+o.Name, "/")
+}
+
+func describeAll(objects []object) []string {
+	names := make([]string, len(objects))
+	for i, o := range objects {
+		names[i] = describe(o)
+	}
+	return names
+}
+
+func where(objects []object, keep func(object) bool) []object {
+	return slices.DeleteFunc(slices.Clone(objects), func(o object) bool { return !keep(o) })
+}
+
+func ofKind(objects []object, kinds ...string) []object {
+	return where(objects, func(o object) bool { return slices.Contains(kinds, o.Kind) })
+}
+
+// list returns the objects in some namespaces, or in all if none is named. A kind whose CRD is
+// already removed has no objects.
+func list(ctx context.Context, c client.Reader, namespaces []string, kinds []schema.GroupVersionKind, options ...client.ListOption) ([]object, error) {
+	if len(namespaces) == 0 {
+		namespaces = []string{""}
+	}
+	var objects []object
+	for _, kind := range kinds {
+		for _, namespace := range namespaces {
+			found := &metav1.PartialObjectMetadataList{}
+			found.SetGroupVersionKind(kind)
+			err := c.List(ctx, found, append(options, client.InNamespace(namespace))...)
+			if ignoreAbsent(err) != nil {
+				return nil, fmt.Errorf("listing objects of kind %s: %w", kind.Kind, err)
+			}
+			for i := range found.Items {
+				found.Items[i].SetGroupVersionKind(kind)
+				objects = append(objects, &found.Items[i])
+			}
+		}
+	}
+	return objects, nil
+}
+
+func ignoreAbsent(err error) error {
+	if apimeta.IsNoMatchError(err) {
+		return nil
+	}
+	return client.IgnoreNotFound(err)
+}
+
+// listNetworks returns Spawnery's objects and the pods of servers and proxies.
+func listNetworks(ctx context.Context, c client.Reader, namespaces []string) ([]object, error) {
+	objects, err := list(ctx, c, namespaces, ours("ServerGroup", "ProxyGroup", "Server", "ScaleBoost", "Network"))
+	if err != nil {
+		return nil, err
+	}
+	pods, err := list(ctx, c, namespaces, []schema.GroupVersionKind{core("Pod")}, client.MatchingLabels(podspec.ManagedLabels()))
+	// The label alone does not prove that the operator created a pod.
+	return append(objects, where(pods, func(pod object) bool {
+		return podspec.IsAnchored(pod) || slices.ContainsFunc(pod.OwnerReferences, isSpawnery)
+	})...), err
+}
+
+func isSpawnery(owner metav1.OwnerReference) bool {
+	return strings.HasPrefix(owner.APIVersion, v1alpha1.GroupName+"/")
+}
+
+// remove deletes exactly the object that was read. A foreground deletion could skip a drain.
+func remove(ctx context.Context, c client.Writer, o object, options ...client.DeleteOption) error {
+	options = append(options, client.Preconditions{UID: &o.UID}, client.PropagationPolicy(metav1.DeletePropagationBackground))
+	if err := c.Delete(ctx, o, options...); ignoreAbsent(err) != nil {
+		return fmt.Errorf("deleting %s: %w", describe(o), err)
+	}
+	return nil
+}

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package uninstall
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/installation"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// survey is what the plan is made from.
+type survey struct {
+	*installation.Installation
+	// manager is nil if it is already removed. The namespace is then where it ran.
+	manager   *installation.Manager
+	namespace string
+	// watched is empty for all namespaces.
+	watched []string
+
+	// networks holds Spawnery's objects and pods in the watched namespaces.
+	networks []object
+	// own holds the manager's objects, with its Deployment last. All managers use the shared ones.
+	own, shared []object
+	// sharedWith says why the shared objects are still needed, or "".
+	sharedWith string
+	// kept holds the claims, Secrets and other objects that the operator created and leaves.
+	kept []object
+	// protected holds the objects that the caller may not delete.
+	protected map[types.UID]bool
+	// unseen holds the kinds that the caller may not read.
+	unseen []string
+}
+
+// takeSurvey reads what belongs to the manager in a namespace, or to the only manager if the
+// namespace is "".
+func takeSurvey(ctx context.Context, c *cluster.Client, namespace string) (*survey, error) {
+	found, err := installation.Find(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	s := &survey{Installation: found, namespace: cmp.Or(namespace, installation.DefaultNamespace), protected: map[types.UID]bool{}}
+	if s.manager, err = chooseManager(found, namespace); err != nil {
+		return nil, err
+	}
+	if s.manager != nil {
+		s.namespace, s.watched = s.manager.Namespace, s.manager.Watched
+	}
+	if s.networks, err = listNetworks(ctx, c, s.watched); err != nil {
+		return nil, err
+	}
+	for _, read := range []func(context.Context, *cluster.Client) error{s.readOwn, s.readShared, s.readKept, s.tryDeletions} {
+		if err := read(ctx, c); err != nil {
+			return nil, err
+		}
+	}
+	return s, nil
+}
+
+// chooseManager requires -n for a tenant's manager. A repeated command could otherwise go on to
+// remove the next tenant.
+func chooseManager(found *installation.Installation, namespace string) (*installation.Manager, error) {
+	var matches []*installation.Manager
+	var choices []string
+	for _, manager := range found.Managers {
+		choices = append(choices, "-n "+manager.Namespace)
+		if manager.Namespace == namespace || namespace == "" && len(manager.Watched) == 0 {
+			matches = append(matches, manager)
+		}
+	}
+	switch {
+	case len(matches) == 1:
+		return matches[0], nil
+	case len(choices) > 0:
+		return nil, fmt.Errorf("this command removes a manager and the networks of all namespaces that it watches; "+
+			"name the manager's namespace with %s", strings.Join(choices, " or "))
+	case found.Gap != "":
+		return nil, fmt.Errorf("no manager was found, and %s; name the manager's namespace with -n", found.Gap)
+	}
+	return nil, nil
+}
+
+// optional notes a forbidden read, and returns any other error.
+func (s *survey) optional(err error, kind string) error {
+	if !apierrors.IsForbidden(err) {
+		return ignoreAbsent(err)
+	}
+	if !slices.Contains(s.unseen, kind) {
+		s.unseen = append(s.unseen, kind)
+	}
+	return nil
+}
+
+func (s *survey) readKept(ctx context.Context, c *cluster.Client) error {
+	namespaces := s.watched
+	if len(namespaces) > 0 && !slices.Contains(namespaces, s.namespace) {
+		namespaces = append([]string{s.namespace}, namespaces...)
+	}
+	for _, kind := range []string{"PersistentVolumeClaim", "Secret", "ConfigMap", "ServiceAccount"} {
+		objects, err := list(ctx, c, namespaces, []schema.GroupVersionKind{core(kind)}, client.MatchingLabels(podspec.ManagedLabels()))
+		if err := s.optional(err, kind); err != nil {
+			return err
+		}
+		s.kept = append(s.kept, objects...)
+	}
+	return nil
+}
+
+// tryDeletions finds out with dry runs what the caller may not delete, so that a removal does not
+// stop halfway. One Server or pod stands for all in its namespace.
+func (s *survey) tryDeletions(ctx context.Context, c *cluster.Client) error {
+	tried := map[string]bool{}
+	for _, o := range slices.Concat(s.networks, s.own, s.shared) {
+		if key := o.Kind + "/" + o.Namespace; isWorkload(o) {
+			if tried[key] {
+				continue
+			}
+			tried[key] = true
+		}
+		err := remove(ctx, c, o, client.DryRunAll)
+		s.protected[o.UID] = apierrors.IsForbidden(err)
+		if err != nil && !s.protected[o.UID] && !apierrors.IsConflict(err) {
+			return err
+		}
+	}
+	return nil
+}
+
+func isWorkload(o object) bool { return o.Kind == "Server" || o.Kind == "Pod" }
+
+// managerProblem says why no manager would drain a server, or "".
+func managerProblem(found *installation.Installation, manager *installation.Manager) string {
+	switch {
+	case manager == nil:
+		return "no manager is installed"
+	case ptr.Deref(manager.Spec.Replicas, 1) == 0 || manager.Status.ReadyReplicas == 0:
+		return "Deployment " + manager.Namespace + "/" + manager.Name + " has no ready pod"
+	}
+	return manager.LeaseProblem(found.Now)
+}
+
+func deploymentOf(manager *installation.Manager) object {
+	o := reference(appsv1.SchemeGroupVersion.WithKind("Deployment"), "", "")
+	o.ObjectMeta = *manager.ObjectMeta.DeepCopy()
+	return o
+}
+
+var errUnknownNamespaces = errors.New("the manager takes --watch-namespaces from a ConfigMap or a Secret, so its networks are unknown; " +
+	"write the list into its Deployment first")
