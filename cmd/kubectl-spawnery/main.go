@@ -12,12 +12,16 @@ import (
 	"syscall"
 
 	"k8s.io/cli-runtime/pkg/genericiooptions"
+	"k8s.io/klog/v2"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/spawnery/spawnery-operator/internal/cli"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
 
 func main() {
+	// The client logs the API server's warnings, which klog writes to stderr.
+	log.SetLogger(klog.Background())
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// A second signal ends a command that does not watch its context.
 	context.AfterFunc(ctx, stop)

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 	"sigs.k8s.io/yaml"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
@@ -62,7 +61,7 @@ func (o *options) run(cmd *cobra.Command, connection *cluster.Connection) error 
 	if err != nil {
 		return err
 	}
-	text, err := o.render(&inventory, live.DescribeScope(namespace), clusterFlags(cmd.Flags()), time.Now())
+	text, err := o.render(&inventory, live.DescribeScope(namespace), cluster.RepeatFlags(cmd.Flags()), time.Now())
 	if err != nil {
 		return err
 	}
@@ -83,27 +82,6 @@ func (o *options) validate() error {
 		return fmt.Errorf("-o %s is unknown; use json, yaml or name", o.format)
 	}
 	return nil
-}
-
-// clusterFlags returns the user's connection flags, such as --context. They are added to the
-// kubectl commands that --commands prints, so that those commands use the same cluster.
-func clusterFlags(flags *pflag.FlagSet) string {
-	var text string
-	flags.Visit(func(flag *pflag.Flag) {
-		switch flag.Name {
-		case "kubeconfig", "context", "cluster", "user", "server":
-			text += " --" + flag.Name + "=" + shellQuote(flag.Value.String())
-		}
-	})
-	return text
-}
-
-// shellQuote quotes a word for a POSIX shell, if necessary.
-func shellQuote(word string) string {
-	if !strings.ContainsFunc(word, func(r rune) bool { return strings.ContainsRune(" \t\n'\"\\$`&|;<>()*?[]#~!{}", r) }) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
 func (o *options) render(inventory *claims.Inventory, where, flags string, now time.Time) (string, error) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package orphans
+package cluster
 
 import (
 	"testing"
@@ -15,7 +15,7 @@ func TestPrintedCommandsTargetSameCluster(t *testing.T) {
 	if err := flags.Parse([]string{"-n", "minecraft", "--context", "the old one", "--token", "hidden", "--kubeconfig", "/a/it's"}); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := clusterFlags(flags), ` --context='the old one' --kubeconfig='/a/it'\''s'`; got != want {
-		t.Errorf("clusterFlags() = %s, want %s", got, want)
+	if got, want := RepeatFlags(flags), ` --context='the old one' --kubeconfig='/a/it'\''s'`; got != want {
+		t.Errorf("RepeatFlags() = %s, want %s", got, want)
 	}
 }
