@@ -13,8 +13,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/spf13/pflag"
-	"k8s.io/cli-runtime/pkg/genericclioptions"
 )
 
 const root = "../.."
@@ -29,22 +27,15 @@ func TestFlagsPageMatchesHelpOutput(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, program := range []struct {
-		heading, command string
-		unlisted         []string
-	}{
+	for _, program := range []struct{ heading, command string }{
 		{heading: "manager", command: "."},
 		{heading: "agent", command: "./cmd/agent run"},
 		{heading: "agent rcon", command: "./cmd/agent rcon"},
 		{heading: "agent serve", command: "./cmd/agent serve"},
 		{heading: "proxy", command: "./cmd/proxy"},
-		{heading: "kubectl spawnery simulate", command: "./cmd/kubectl-spawnery simulate", unlisted: append(kubectlFlags(), "help")},
-		{heading: "kubectl spawnery orphans", command: "./cmd/kubectl-spawnery orphans", unlisted: append(kubectlFlags(), "help")},
 	} {
 		t.Run(program.heading, func(t *testing.T) {
-			want := slices.DeleteFunc(flagNames(flagInHelp, helpOutput(t, program.command)), func(name string) bool {
-				return slices.Contains(program.unlisted, name)
-			})
+			want := flagNames(flagInHelp, helpOutput(t, program.command))
 			if len(want) == 0 {
 				t.Fatal("the help output has no flags")
 			}
@@ -74,14 +65,5 @@ func flagNames(pattern *regexp.Regexp, text string) []string {
 		found = append(found, match[1])
 	}
 	slices.Sort(found)
-	return found
-}
-
-// kubectlFlags returns the connection flags that every kubectl plugin has.
-func kubectlFlags() []string {
-	flags := pflag.NewFlagSet("kubectl", pflag.ContinueOnError)
-	genericclioptions.NewConfigFlags(true).AddFlags(flags)
-	var found []string
-	flags.VisitAll(func(flag *pflag.Flag) { found = append(found, flag.Name) })
 	return found
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Command reference-docs generates the pages in docs/reference for permissions, conditions, events,
-// metrics and player messages.
+// metrics, player messages and the kubectl plugin.
 //
 //	reference-docs docs/reference
 package main
@@ -23,6 +23,7 @@ func main() {
 		"user-roles.md":  userRolesPage(),
 		"conditions.md":  conditionsPage(),
 		"metrics.md":     metricsText,
+		"cli.md":         cliPage(),
 		"events.md":      eventsPage(),
 		"messages.md":    messagesPage(),
 	} {

@@ -51,6 +51,28 @@ var safeChanges = []string{
 		"!self.volumes.exists(volume, has(volume.persistentVolumeClaim) && " +
 		"self.storage.existingClaims.exists(one, one.name == volume.persistentVolumeClaim.claimName))",
 
+	// These rules apply only if a field is set that extends the pod. 0.2.0 has no such field.
+	"ServerGroup ^.spec: rule added: !has(self.initContainers) || !has(self.sidecars) || !self.sidecars.exists(one, " +
+		"self.initContainers.exists(other, other.name == one.name))",
+	"ServerGroup ^.spec: rule added: !has(self.initContainers) || self.initContainers.all(one, !has(one.volumeMounts) || " +
+		"one.volumeMounts.all(mount, mount.name == 'data' || has(self.volumes) && self.volumes.exists(volume, volume.name == " +
+		"mount.name)))",
+	"ServerGroup ^.spec: rule added: !has(self.service) || self.service.ports.all(one, has(self.ports) && self.ports.exists(other," +
+		" other.name == one.name))",
+	"ServerGroup ^.spec: rule added: !has(self.service) || self.service.type == 'ClusterIP' || !has(self.ports) || " +
+		"!self.ports.exists(one, one.from != 'Anywhere' && self.service.ports.exists(other, other.name == one.name))",
+	"ServerGroup ^.spec: rule added: !has(self.sidecars) || self.sidecars.all(one, !has(one.volumeMounts) || " +
+		"one.volumeMounts.all(mount, mount.name == 'data' || has(self.volumes) && self.volumes.exists(volume, volume.name == " +
+		"mount.name)))",
+	"ServerGroup ^.spec: rule added: !has(self.volumeMounts) || self.volumeMounts.all(mount, mount.name == 'data' || " +
+		"has(self.volumes) && self.volumes.exists(volume, volume.name == mount.name))",
+	"ServerGroup ^.spec: rule added: !has(self.volumes) || !has(self.server.template) || !self.volumes.exists(volume, " +
+		"has(volume.persistentVolumeClaim) && self.server.template.exists(layer, has(layer.persistentVolumeClaim) && " +
+		"layer.persistentVolumeClaim.name == volume.persistentVolumeClaim.claimName))",
+	"ServerGroup ^: rule added: self.spec.type != 'Persistent' || !has(self.spec.volumes) || !self.spec.volumes.exists(volume, " +
+		"has(volume.persistentVolumeClaim) && volume.persistentVolumeClaim.claimName.startsWith(self.metadata.name + '-') && " +
+		"volume.persistentVolumeClaim.claimName.substring(self.metadata.name.size() + 1).matches('^[0-9]+-data$'))",
+
 	// In 0.1.0, replicas has a minimum of 1.
 	"ScaleBoost ^.spec: rule added: self.mode != 'Add' || self.replicas >= 1",
 }

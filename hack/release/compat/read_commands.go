@@ -13,8 +13,11 @@ import (
 
 // subcommands lists the subcommands of each program. Add new subcommands here.
 var subcommands = map[string][]string{
-	"agent":            {"install", "template", "prepare", "run", "serve"},
-	"kubectl-spawnery": {"simulate", "orphans"},
+	"agent": {"install", "template", "prepare", "run", "serve", "rcon"},
+	"kubectl-spawnery": {
+		"init", "simulate", "status", "why", "orphans", "boost", "pin", "unboost", "retire", "drain", "restart",
+		"players", "send", "exec", "console", "logs", "doctor", "report", "uninstall", "version",
+	},
 }
 
 var (

@@ -30,11 +30,11 @@ var _ = Describe("A server with the user's containers", Label("server", "sidecar
 	It("stays Ready while a sidecar crashes, and names the sidecar", func() {
 		f.startServer(server, 3)
 		for range 4 {
-			f.stopContainers(server, "backup")
+			f.stopContainers("backup")
 			Expect(f.serverCondition(server, "SidecarsRunning")).To(Equal(
 				"False SidecarNotRunning: sidecar backup exited with code 7; read its log: kubectl logs survival-0 -c backup -n " + f.namespace))
 			Expect(f.serverStatus(server).Phase).To(Equal(v1alpha1.ServerReady))
-			f.stopContainers(server)
+			f.stopContainers()
 			Expect(f.serverCondition(server, "SidecarsRunning")).To(HavePrefix("True"))
 		}
 		Expect(f.serverStatus(server).Phase).To(Equal(v1alpha1.ServerReady))
@@ -43,13 +43,13 @@ var _ = Describe("A server with the user's containers", Label("server", "sidecar
 
 	It("loses readiness if the agent stops beside a crashed sidecar", func() {
 		f.startServer(server, 3)
-		f.stopContainers(server, "backup", podspec.ContainerAgent)
+		f.stopContainers("backup", podspec.ContainerAgent)
 		Expect(f.serverStatus(server).Phase).To(Equal(v1alpha1.ServerStarting))
 	})
 
 	It("loses readiness if its node goes down while a sidecar is crashed", func() {
 		f.startServer(server, 3)
-		f.stopContainers(server, "backup")
+		f.stopContainers("backup")
 		f.stopNode1()
 		f.reconcileUntilStable(serverKind, server)
 		Expect(f.serverCondition(server, "Ready")).To(HavePrefix("False NodeNotReady"))
@@ -59,7 +59,7 @@ var _ = Describe("A server with the user's containers", Label("server", "sidecar
 		f.terminateContainer(server, initContainers, "backup", corev1.ContainerStateTerminated{StartedAt: metav1.NewTime(f.clock.Now())})
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		Expect(f.groupCondition("survival", "StartBlocked")).To(HavePrefix("True CrashLoopBackoff: container backup of pod survival-0 exited with code 0"))
-		f.stopContainers(server, "backup")
+		f.stopContainers("backup")
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		Expect(f.groupCondition("survival", "StartBlocked")).To(HavePrefix("False"))
 	})
@@ -78,9 +78,10 @@ var _ = Describe("A server with the user's containers", Label("server", "sidecar
 })
 
 // stopContainers simulates a kubelet that runs a pod in which only the named sidecars have crashed,
-// and reconciles the Server.
-func (f *fixture) stopContainers(name string, crashed ...string) {
+// and reconciles the Server survival-0.
+func (f *fixture) stopContainers(crashed ...string) {
 	GinkgoHelper()
+	const name = "survival-0"
 	f.runPod(name)
 	f.setPodStatus(name, func(pod *corev1.Pod) {
 		states := map[string]corev1.ContainerStatus{}
