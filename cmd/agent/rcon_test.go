@@ -52,7 +52,7 @@ func TestRCONRunsCommandOrExplainsWhyNot(t *testing.T) {
 		"no password":       {create: write(settings + "rcon.password="), wantError: "RCON is off"},
 		"a wrong password":  {create: write(settings + "rcon.password=hunter3"), wantError: "refused the RCON password"},
 		"an invalid port":   {create: write(settings + "rcon.port=70000"), wantError: "invalid port"},
-		"a hung game":       {create: write(settings), args: []string{"--timeout=300ms", "hang"}, wantError: "did not answer within 300ms"},
+		"a hung game":       {create: write(settings), args: []string{"--timeout=1s", "hang"}, wantError: "did not answer within 1s"},
 		"a broken file":     {create: write(settings + `rcon.password=hunter\uZ`), wantError: "not a valid properties file"},
 		"no file":           {create: func(string) error { return nil }, wantError: "no such file"},
 		"a pipe":            {create: func(path string) error { return syscall.Mkfifo(path, 0o600) }, wantError: "not a regular file"},

@@ -88,7 +88,7 @@ func (p proxies) list(ctx context.Context, request admin.Request) list {
 	result := list{Players: []player{}}
 	for i, name := range p.names {
 		if errs[i] != nil {
-			result.Unreachable = append(result.Unreachable, failure{Proxy: name, Error: errs[i].Error()})
+			result.Unreachable = append(result.Unreachable, failure{Proxy: name, Error: terminal.Clean(errs[i].Error())})
 		}
 		for _, found := range answers[i] {
 			result.Players = append(result.Players, player{Player: found, Proxy: name})

@@ -115,3 +115,13 @@ func TestSendReportsOutcome(t *testing.T) {
 		}
 	}
 }
+
+func TestCompletionOffersOnlyNamesThatAreSafeInAShell(t *testing.T) {
+	var online []player
+	for _, name := range []string{"Ada_1", ".Steve", "$(reboot)", "`id`", "a;b", "--all", "a b"} {
+		online = append(online, player{Player: admin.Player{Name: name}})
+	}
+	if diff := cmp.Diff([]string{"Ada_1", ".Steve"}, completions(online, "")); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -126,12 +127,20 @@ func completePlayers(connection *cluster.Connection) cobra.CompletionFunc {
 		if c, err := connection.Connect(); err == nil {
 			found, _ = findProxies(ctx, c, nil)
 		}
-		var names []string
-		for _, online := range found.list(ctx, admin.Request{}).Players {
-			if strings.HasPrefix(online.Name, prefix) {
-				names = append(names, terminal.Clean(online.Name))
-			}
-		}
-		return names, cobra.ShellCompDirectiveNoFileComp
+		return completions(found.list(ctx, admin.Request{}).Players, prefix), cobra.ShellCompDirectiveNoFileComp
 	}
+}
+
+// plainName matches the names that a shell cannot take for a command or a flag. In offline mode, a
+// player chooses any name.
+var plainName = regexp.MustCompile(`^[\w.][\w.-]*$`)
+
+func completions(players []player, prefix string) []string {
+	var names []string
+	for _, online := range players {
+		if strings.HasPrefix(online.Name, prefix) && plainName.MatchString(online.Name) {
+			names = append(names, online.Name)
+		}
+	}
+	return names
 }

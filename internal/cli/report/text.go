@@ -45,7 +45,10 @@ func newScrubber() *scrubber {
 	return &scrubber{secrets: sets.New[string](), harmless: sets.New[string](), players: sets.New[string](), aliases: map[string]string{}}
 }
 
-func (s *scrubber) learnPlayer(name string) { s.players.Insert(strings.ToLower(name)) }
+// learnPlayer learns each word of a name such as ".Steve" or "max-m", because scrub replaces words.
+func (s *scrubber) learnPlayer(name string) {
+	s.players.Insert(word.FindAllString(strings.ToLower(name), -1)...)
+}
 
 func (s *scrubber) learnSecret(text string) {
 	_, value, _ := strings.Cut(text, "=")

@@ -56,7 +56,7 @@ func Dial(ctx context.Context, address, password string) (*Client, error) {
 	}
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 	if err != nil {
-		return nil, fmt.Errorf("connecting to RCON: %w", err)
+		return nil, fmt.Errorf("connecting to RCON: %w", cmp.Or(context.Cause(ctx), err))
 	}
 	client := &Client{conn: conn}
 	defer context.AfterFunc(ctx, client.Close)()

@@ -79,6 +79,7 @@ func writeLog(out io.Writer, container string) {
 	case "agent":
 		log := funcr.NewJSON(func(line string) { _, _ = fmt.Fprintln(out, line) }, funcr.Options{})
 		log.Info("could not move player", "cause", "CanaryPlayer was kicked; read tcp [2001:db8::77]:4000: password=canary-password", "newKey", "canary-new-key")
+		log.Info("player connected", "player", ".CanaryA-CanaryB")
 		log.Info("player connected", "player", "CanaryPlayer", "uuid", playerUUID, "from", playerAddress+":50000")
 		_, _ = fmt.Fprintln(out, "panic: canary-env\x1b[2J")
 	default:
