@@ -88,6 +88,7 @@ const (
 	ReasonClaimTerminating     = "ClaimTerminating"
 	ReasonClaimNotFound        = "ClaimNotFound"
 	ReasonClaimNotRetained     = "ClaimNotRetained"
+	ReasonClaimNotUsable       = "ClaimNotUsable"
 	ReasonClaimInUse           = "ClaimInUse"
 	ReasonDuplicateOrdinal     = "DuplicateOrdinal"
 )

@@ -3,6 +3,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -57,6 +58,9 @@ func (r *Reconciler) observeClaim(ctx context.Context, server *v1alpha1.Server, 
 		return err
 	}
 	observed.claimProblem = observed.mount.Check(claim)
+	if observed.mount.Existing {
+		observed.claimProblem = cmp.Or(observed.claimProblem, claims.CheckVolume(claim))
+	}
 	if !observed.claimProblem.Found() && wasBlocked {
 		if observed.claimProblem, err = live.CheckUsers(ctx, r.Live, observed.mount); err != nil {
 			return err

@@ -3,6 +3,7 @@
 package servergroup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -78,17 +79,17 @@ func (r *Reconciler) checkClaim(ctx context.Context, mount claims.Mount) (claims
 	if claim == nil && err == nil {
 		claim, err = live.Claim(ctx, r.Live, mount.Namespace, mount.Claim)
 	}
-	return mount.Check(claim), err
+	return cmp.Or(mount.Check(claim), claims.CheckVolume(claim)), err
 }
 
 // observeClaimUsers adds a problem for each next pod whose claim another pod uses. A server that is
-// about to be recreated itself is no obstacle, so two ordinals can swap their claims.
+// about to change its own claim is no obstacle, so two ordinals can swap their claims.
 func (r *Reconciler) observeClaimUsers(ctx context.Context, mounts []claims.Mount, state *ordinals.Claims) error {
 	mounts = slices.DeleteFunc(mounts, func(mount claims.Mount) bool { return state.Problems[mount.Server] != "" })
 	if len(mounts) == 0 {
 		return nil
 	}
-	pods, err := r.listClaimUsers(ctx, mounts[0].Namespace)
+	pods, err := r.listClaimUsers(ctx, mounts)
 	if err != nil {
 		return err
 	}
@@ -96,7 +97,8 @@ func (r *Reconciler) observeClaimUsers(ctx context.Context, mounts []claims.Moun
 	for before := 0; before != len(mounts); {
 		before = len(mounts)
 		staying := slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool {
-			return slices.ContainsFunc(mounts, func(mount claims.Mount) bool { return mount.Server == pod.Name })
+			return slices.Contains(state.Changed, pod.Name) &&
+				slices.ContainsFunc(mounts, func(mount claims.Mount) bool { return mount.Server == pod.Name })
 		})
 		mounts = slices.DeleteFunc(mounts, func(mount claims.Mount) bool {
 			problem := mount.InUseBy(mount.FindUser(staying))
@@ -107,8 +109,11 @@ func (r *Reconciler) observeClaimUsers(ctx context.Context, mounts []claims.Moun
 	return nil
 }
 
-// listClaimUsers returns the persistent server pods and the foreign pods of a namespace.
-func (r *Reconciler) listClaimUsers(ctx context.Context, namespace string) ([]corev1.Pod, error) {
+// listClaimUsers returns the persistent server pods and the foreign pods of the mounts' namespace,
+// and the server pods that have one of the claims in their volumes. It asks the API server for the
+// latter only if the cache shows one.
+func (r *Reconciler) listClaimUsers(ctx context.Context, mounts []claims.Mount) ([]corev1.Pod, error) {
+	namespace := mounts[0].Namespace
 	var servers corev1.PodList
 	err := r.Client.List(ctx, &servers, client.InNamespace(namespace),
 		client.MatchingLabels{podspec.LabelRole: string(podspec.RoleServer)}, client.UnsafeDisableDeepCopy)
@@ -116,10 +121,24 @@ func (r *Reconciler) listClaimUsers(ctx context.Context, namespace string) ([]co
 		return nil, fmt.Errorf("list the server pods of namespace %s: %w", namespace, err)
 	}
 	pods, err := live.ForeignPods(ctx, r.Live, namespace)
+	if err != nil {
+		return nil, err
+	}
+	for _, mount := range mounts {
+		label := podspec.WriterLabel(mount.Claim)
+		if !mount.Existing || !slices.ContainsFunc(servers.Items, func(pod corev1.Pod) bool { return pod.Labels[label] != "" }) {
+			continue
+		}
+		writers, err := live.Writers(ctx, r.Live, mount)
+		if err != nil {
+			return nil, err
+		}
+		pods = append(pods, writers...)
+	}
 	for i := range servers.Items {
 		if podspec.WorldClaim(&servers.Items[i]) != "" {
 			pods = append(pods, servers.Items[i])
 		}
 	}
-	return pods, err
+	return pods, nil
 }

@@ -78,6 +78,26 @@ func (m Mount) Check(claim *corev1.PersistentVolumeClaim) Problem {
 		claim.Name, strings.Join(claim.Finalizers, ", "))}
 }
 
+// CheckVolume finds out whether a new pod would wait in vain for the volume of a claim, which may be
+// nil. A Pending claim that names no volume is no problem, because it may bind only for its first pod.
+func CheckVolume(claim *corev1.PersistentVolumeClaim) Problem {
+	var detail string
+	switch {
+	case claim == nil:
+		return Problem{}
+	case claim.Spec.VolumeMode != nil && *claim.Spec.VolumeMode == corev1.PersistentVolumeBlock:
+		detail = "has volumeMode Block, and a world needs a file system. Name a claim with volumeMode Filesystem"
+	case claim.Status.Phase == corev1.ClaimLost:
+		detail = fmt.Sprintf("has lost its volume %q. Restore that PersistentVolume, or name another claim", claim.Spec.VolumeName)
+	case claim.Status.Phase == corev1.ClaimPending && claim.Spec.VolumeName != "":
+		detail = fmt.Sprintf("is not bound to its volume %q yet. Check that the PersistentVolume exists, matches the claim and "+
+			"has no claimRef to another claim, or name another claim", claim.Spec.VolumeName)
+	default:
+		return Problem{}
+	}
+	return Problem{v1alpha1.ReasonClaimNotUsable, fmt.Sprintf("claim %s %s in storage.existingClaims", claim.Name, detail)}
+}
+
 // checkRetention finds out whether an existing claim is deleted, now or with its former workload.
 func (m Mount) checkRetention(claim *corev1.PersistentVolumeClaim) Problem {
 	release := claim.Annotations[helmRelease]
@@ -141,13 +161,18 @@ func (m Mount) FindUser(pods []corev1.Pod) *corev1.Pod {
 // conflictsWith reports whether a pod is another server on the claim, or can write to the world on
 // an existing claim. Other pods may share a claim that the operator created.
 func (m Mount) conflictsWith(pod *corev1.Pod) bool {
-	if isServer(pod) {
-		return podspec.WorldClaim(pod) == m.Claim
+	if m.isWorldOf(pod) {
+		return true
 	}
 	return m.Existing && slices.ContainsFunc(pod.Spec.Volumes, func(volume corev1.Volume) bool {
 		source := volume.PersistentVolumeClaim
 		return source != nil && source.ClaimName == m.Claim && !source.ReadOnly && m.writesWorld(pod, volume.Name)
 	})
+}
+
+// isWorldOf reports whether a pod is a server that keeps its world on the claim.
+func (m Mount) isWorldOf(pod *corev1.Pod) bool {
+	return isServer(pod) && podspec.WorldClaim(pod) == m.Claim
 }
 
 func isServer(pod *corev1.Pod) bool {
@@ -176,9 +201,12 @@ func (m Mount) InUseBy(pod *corev1.Pod) Problem {
 	case pod.DeletionTimestamp != nil:
 		detail = fmt.Sprintf(", which is still terminating on node %q. Wait until it is gone. Force its deletion only "+
 			"if that node is permanently off, because it may still be writing to the world", pod.Spec.NodeName)
-	case isServer(pod):
+	case m.isWorldOf(pod):
 		detail = fmt.Sprintf(" of ServerGroup %s, and only one server can use a world. Give that ordinal another claim and wait "+
 			"until it has stopped, or delete its Server", pod.Labels[podspec.LabelGroup])
+	case isServer(pod):
+		detail = fmt.Sprintf(" of ServerGroup %s, which can write to the world. Remove the claim from that group's volumes, or make it "+
+			"read-only there. Then wait until that server is replaced, or delete its Server", pod.Labels[podspec.LabelGroup])
 	case len(pod.OwnerReferences) > 0:
 		detail = fmt.Sprintf(" of %s %s, which can write to the world. Stop that workload, or make its mount read-only",
 			pod.OwnerReferences[0].Kind, pod.OwnerReferences[0].Name)

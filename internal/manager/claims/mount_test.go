@@ -65,6 +65,10 @@ func TestFindUser(t *testing.T) {
 		return func(p *corev1.Pod) { p.Spec.Containers[0].VolumeMounts[0].SubPath = subPath }
 	}
 	asServer := func(p *corev1.Pod) { p.Labels = map[string]string{podspec.LabelRole: string(podspec.RoleServer)} }
+	sharing := func(p *corev1.Pod) {
+		asServer(p)
+		p.Spec.Volumes[0].Name, p.Spec.Containers[0].VolumeMounts[0].Name = "shared", "shared"
+	}
 	existing := claims.Mount{Server: "survival-0", Claim: "old", SubPath: "games/mc", Existing: true}
 	created := claims.Mount{Server: "survival-0", Claim: "old"}
 	tests := map[string]struct {
@@ -84,6 +88,9 @@ func TestFindUser(t *testing.T) {
 		"another claim":                  {existing, func(p *corev1.Pod) { p.Spec.Volumes[0].PersistentVolumeClaim.ClaimName = "new" }, false},
 		"the server's own pod":           {existing, func(p *corev1.Pod) { p.Name = "survival-0" }, false},
 		"a server in another directory":  {existing, func(p *corev1.Pod) { asServer(p); mountAt("other")(p) }, true},
+		"a server's further volume":      {existing, sharing, true},
+		"that volume beside the world":   {existing, func(p *corev1.Pod) { sharing(p); mountAt("other")(p) }, false},
+		"that volume on a created claim": {created, sharing, false},
 		"a server on a created claim":    {created, asServer, true},
 		"another pod on a created claim": {created, mountAt(""), false},
 	}

@@ -121,6 +121,7 @@ func (p serverPod) render() *corev1.Pod {
 	meta := ownedMeta(KindServer, server, server.Name)
 	meta.Labels = groupLabels(RoleServer, server.Spec.NetworkRef.Name, server.Spec.GroupRef.Name)
 	meta.Labels[LabelServer] = server.Name
+	p.extension.addWriterLabels(meta.Labels)
 	meta.Annotations = OccupancyAnnotations(Vacant)
 	listContainers(meta.Annotations, annotationInitContainers, p.extension.InitContainers)
 	listContainers(meta.Annotations, annotationSidecars, p.extension.Sidecars)

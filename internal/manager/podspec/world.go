@@ -20,6 +20,19 @@ const LabelClaim = prefix + "claim"
 // ClaimLabelValue returns a hash of a claim's name, because the name may be too long for a label.
 func ClaimLabelValue(claim string) string { return shortHash(claim) }
 
+// WriterLabel returns the key of the label that a server pod has if its group's volumes contain the
+// claim, and the volume is not read-only. It lets the API server find these pods.
+func WriterLabel(claim string) string { return prefix + "writes-" + shortHash(claim) }
+
+// addWriterLabels sets WriterLabel for each writable claim in the group's volumes.
+func (e extension) addWriterLabels(labels map[string]string) {
+	for i := range e.Volumes {
+		if source := e.Volumes[i].PersistentVolumeClaim; source != nil && !source.ReadOnly {
+			labels[WriterLabel(source.ClaimName)] = "true"
+		}
+	}
+}
+
 func shortHash(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return hex.EncodeToString(sum[:])[:digestLength]

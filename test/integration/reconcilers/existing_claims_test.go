@@ -133,6 +133,78 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 		Expect(podspec.WorldClaim(get[corev1.Pod]("creative-0"))).To(Equal(claimName))
 	})
 
+	It("is waited for while a server of another group can write to it", func() {
+		f.createNetwork()
+		f.createExistingClaim("shared", "survival")
+		other := newPersistentGroup(1)
+		other.Name = "creative"
+		shareClaim(other, "shared")
+		f.create(other)
+		f.reconcileUntilStable(serverGroupKind, "creative")
+		f.startServer("creative-0", 0)
+
+		f.create(newPersistentGroup(1))
+		f.assignClaims("survival", map[int32]string{0: "shared"})
+		f.expectWaitForClaim("survival-0", "ClaimInUse: claim shared is mounted by pod creative-0 of ServerGroup creative, which can write")
+		f.restartManager()
+		f.cache.hidePods = true
+		f.expectWaitForClaim("survival-0", "ClaimInUse: claim shared is mounted by pod creative-0")
+		f.cache.hidePods = false
+		f.removePod("creative-0")
+		f.reconcileUntilStable(serverKind, "survival-0")
+		Expect(podspec.WorldClaim(get[corev1.Pod]("survival-0"))).To(Equal("shared"))
+	})
+
+	DescribeTable("moves out of the group's volumes after the other ordinals have let go of it", func(before, after map[int32]string, order []string) {
+		f.createNetwork()
+		f.createExistingClaim("shared", "survival")
+		f.createExistingClaim("own", "survival")
+		group := newPersistentGroup(2)
+		shareClaim(group, "shared")
+		f.create(group)
+		f.assignClaims("survival", before)
+		f.startServer("survival-0", 1)
+		f.startServer("survival-1", 1)
+
+		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Volumes, g.Spec.VolumeMounts = nil, nil })
+		f.assignClaims("survival", after)
+		for _, name := range order {
+			Expect(f.terminatingServers()).To(Equal([]string{name}))
+			f.finishDrain(name)
+			f.startServer(name, 0)
+			f.reconcileUntilStable(serverGroupKind, "survival")
+		}
+		Expect(podspec.WorldClaim(get[corev1.Pod](order[1]))).To(Equal("shared"))
+		Expect(f.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
+	},
+		Entry("to the lowest ordinal", nil, map[int32]string{0: "shared"}, []string{"survival-1", "survival-0"}),
+		Entry("to the highest ordinal", nil, map[int32]string{1: "shared"}, []string{"survival-0", "survival-1"}),
+		Entry("beside an ordinal that keeps its existing claim",
+			map[int32]string{1: "own"}, map[int32]string{0: "shared", 1: "own"}, []string{"survival-1", "survival-0"}),
+	)
+
+	DescribeTable("stops no server and starts none if no pod could mount it", func(spec corev1.PersistentVolumeClaimSpec, phase corev1.PersistentVolumeClaimPhase, cause string) {
+		f.startOrdinals(1)
+		claim := podspec.BuildDataClaim(newPersistentGroup(1), 0)
+		claim.ObjectMeta = metav1.ObjectMeta{Name: "broken", Labels: worldLabels("survival")}
+		claim.Spec.VolumeName, claim.Spec.VolumeMode = spec.VolumeName, spec.VolumeMode
+		f.create(claim)
+		claim.Status.Phase = phase
+		Expect(f.Client.Status().Update(f.ctx, claim)).To(Succeed())
+
+		f.assignClaims("survival", map[int32]string{0: "broken"})
+		Expect(f.terminatingServers()).To(BeEmpty())
+		Expect(f.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is not recreated yet: claim broken " + cause))
+
+		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Replicas = new(int32(2)) })
+		f.assignClaims("survival", map[int32]string{1: "broken"})
+		f.expectWaitForClaim("survival-1", "ClaimNotUsable: claim broken "+cause)
+	},
+		Entry("Lost", corev1.PersistentVolumeClaimSpec{VolumeName: "pv"}, corev1.ClaimLost, "has lost its volume"),
+		Entry("Pending for a named volume", corev1.PersistentVolumeClaimSpec{VolumeName: "pv"}, corev1.ClaimPending, "is not bound"),
+		Entry("Block", corev1.PersistentVolumeClaimSpec{VolumeName: "pv", VolumeMode: new(corev1.PersistentVolumeBlock)}, corev1.ClaimBound, "has volumeMode Block"),
+	)
+
 	It("is expanded, and is adopted with a restored pod", func() {
 		f.startOrdinals(1)
 		f.bindClaim("1Gi")
@@ -160,6 +232,12 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 
 func worldLabels(group string) map[string]string {
 	return map[string]string{podspec.LabelManagedBy: podspec.ManagedBy, v1alpha1.LabelWorldOf: group}
+}
+
+// shareClaim gives all servers of a group a writable mount of a claim.
+func shareClaim(group *v1alpha1.ServerGroup, claim string) {
+	group.Spec.Volumes = []v1alpha1.Volume{{Name: "shared", PersistentVolumeClaim: v1alpha1.ClaimVolume{ClaimName: claim}}}
+	group.Spec.VolumeMounts = []v1alpha1.VolumeMount{{Name: "shared", MountPath: "/shared"}}
 }
 
 // createExistingClaim creates a claim and hands it to a group, unless group is empty.

@@ -5,6 +5,7 @@ package live
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -35,7 +36,7 @@ func Claim(ctx context.Context, reader client.Reader, namespace, name string) (*
 
 // CheckUsers reports a pod that keeps a server from mounting its claim. The reader must not be a
 // cache. It does not read all server pods of the namespace, because there may be thousands. A server
-// pod on the claim either has podspec.LabelClaim, or the claim is named after it.
+// pod on the claim has podspec.LabelClaim or podspec.WriterLabel, or the claim is named after it.
 func CheckUsers(ctx context.Context, reader client.Reader, mount claims.Mount) (claims.Problem, error) {
 	var labelled corev1.PodList
 	err := reader.List(ctx, &labelled, client.InNamespace(mount.Namespace),
@@ -58,9 +59,23 @@ func CheckUsers(ctx context.Context, reader client.Reader, mount claims.Mount) (
 		if err != nil {
 			return claims.Problem{}, err
 		}
-		pods = append(pods, foreign...)
+		writers, err := Writers(ctx, reader, mount)
+		if err != nil {
+			return claims.Problem{}, err
+		}
+		pods = slices.Concat(pods, foreign, writers)
 	}
 	return mount.InUseBy(mount.FindUser(pods)), nil
+}
+
+// Writers returns the server pods that have a mount's claim as a writable volume of their group. The
+// reader must not be the manager's cache, whose pods lack their volume mounts.
+func Writers(ctx context.Context, reader client.Reader, mount claims.Mount) ([]corev1.Pod, error) {
+	var pods corev1.PodList
+	if err := reader.List(ctx, &pods, client.InNamespace(mount.Namespace), client.HasLabels{podspec.WriterLabel(mount.Claim)}); err != nil {
+		return nil, fmt.Errorf("list the server pods that can write to claim %s: %w", mount.Claim, err)
+	}
+	return pods.Items, nil
 }
 
 // ForeignPods returns the pods of a namespace that mount a claim and are no servers or proxies. The

@@ -200,6 +200,7 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonClaimNotFound, "The claim in `storage.existingClaims` does not exist. The operator waits for it and never creates it."),
 		isFalse(v1alpha1.ReasonClaimNotRetained, "The claim in `storage.existingClaims` would be deleted with its owner or its Helm release, "+
 			"so no new pod mounts it. The message names the owner and the remedy."),
+		isFalse(v1alpha1.ReasonClaimNotUsable, "The claim in `storage.existingClaims` is Lost, has `volumeMode: Block`, or is not bound to the volume that it names."),
 		isFalse(v1alpha1.ReasonClaimInUse, "Another server uses the claim, or another pod can write to a claim in `storage.existingClaims`. The message names the pod."),
 		isFalse(v1alpha1.ReasonDuplicateOrdinal, "Another Server has the same ordinal."),
 		isFalse(v1alpha1.ReasonNamespaceNotPrepared, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet."),

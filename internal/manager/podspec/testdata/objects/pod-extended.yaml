@@ -11,6 +11,7 @@ metadata:
     spawnery.cloud/network: production
     spawnery.cloud/role: server
     spawnery.cloud/server: extended-bbbb
+    spawnery.cloud/writes-9fb01f36a0018f5d: "true"
   name: extended-bbbb
   namespace: minecraft
   ownerReferences:
