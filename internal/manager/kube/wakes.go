@@ -18,7 +18,7 @@ const (
 	promptWakeRate  = 20
 	promptWakeBurst = 200
 	// wakeDelay is long enough to merge most of the reports that one player's move causes.
-	wakeDelay = 500 * time.Millisecond
+	wakeDelay = 400 * time.Millisecond
 )
 
 type requestQueue = workqueue.TypedRateLimitingInterface[reconcile.Request]

@@ -47,7 +47,7 @@ func TestOnlyAFloodOfWakesIsDelayed(t *testing.T) {
 	if err := MergeWakes(wakes, clk, canWait).Start(t.Context(), queue); err != nil {
 		t.Fatal(err)
 	}
-	want := map[string]int{"count after 0s": promptWakeBurst, "count after 500ms": 5, "flood after 500ms": 100, "drain after 0s": 1, "later after 0s": 1}
+	want := map[string]int{"count after 0s": promptWakeBurst, "count after 400ms": 5, "flood after 400ms": 100, "drain after 0s": 1, "later after 0s": 1}
 	if diff := cmp.Diff(want, queue.added); diff != "" {
 		t.Errorf("requests (-want +got):\n%s", diff)
 	}
