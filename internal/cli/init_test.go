@@ -19,6 +19,7 @@ func TestInitWritesWhatTheFlagsSelect(t *testing.T) {
 		"Folia has no management server":  {"--type folia", []string{"value: FOLIA", "managementServer: Disabled"}},
 		"vanilla has no forwarding":       {"--type vanilla", []string{"forwarding: None", "warning: vanilla has no forwarding"}},
 		"a load balancer":                 {"--load-balancer", []string{"type: LoadBalancer"}},
+		"an unusual node port":            {"--node-port 25565", []string{"port: 25565", "warning: most clusters allow only"}},
 		"offline mode":                    {"--offline", []string{"onlineMode: false"}},
 		"names that YAML would misread":   {"--name no -n 2026", []string{`name: "no"`, `namespace: "2026"`}},
 		"an image and sizes of one's own": {"--image example.com/paper:1 --memory 2Gi --world-size 1Ti", []string{"image: example.com/paper:1", "memory: 2Gi", "size: 1Ti"}},

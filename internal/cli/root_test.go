@@ -26,6 +26,9 @@ var update = flag.Bool("update", false, "write the commands' output into "+guide
 func runCommand(t *testing.T, line, input string) (string, error) {
 	t.Helper()
 	t.Setenv("COLUMNS", "80")
+	// In a pod, the library would otherwise use the pod's own cluster.
+	t.Setenv("KUBERNETES_SERVICE_HOST", "")
+	t.Setenv("KUBERNETES_MASTER", "")
 	out := &bytes.Buffer{}
 	err := Run(t.Context(), strings.Fields(line), genericiooptions.IOStreams{In: strings.NewReader(input), Out: out, ErrOut: out})
 	return out.String(), err
@@ -65,7 +68,9 @@ func TestInvalidCommandLines(t *testing.T) {
 	t.Chdir("../..")
 	const manifest = "simulate -f config/samples/lobby.yaml "
 	for name, row := range map[string]struct{ line, want string }{
-		"no such command":         {"simulat", `unknown command "simulat"; kubectl spawnery --help lists the commands`},
+		"no such command":         {"frobnicate", `unknown command "frobnicate"; kubectl spawnery --help lists the commands`},
+		"a misspelled command":    {"stauts", `unknown command "stauts"; did you mean status?`},
+		"no kubeconfig":           {"status --kubeconfig=/dev/null", "no cluster is configured; set KUBECONFIG, or use --kubeconfig"},
 		"no manifest":             {"simulate --shape friday", "-f is required; set it to the manifest of the ServerGroup"},
 		"a missing manifest":      {"simulate -f no.yaml --shape friday", "reading the manifest: open no.yaml: no such file or directory"},
 		"a missing trace":         {manifest + "--trace no.csv", "reading the trace: open no.csv: no such file or directory"},

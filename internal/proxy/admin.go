@@ -129,16 +129,17 @@ func (p *Proxy) listPlayers(request admin.Request) []admin.Player {
 }
 
 // sendPlayer moves a player as /cloud send does. It succeeds also if the player now waits for a
-// sleeping group.
+// sleeping group, or is already on the server or in the group.
 func (p *Proxy) sendPlayer(ctx context.Context, request admin.Request) error {
 	player := p.findPlayer(request.Player)
 	if player == nil {
 		return errors.New("the player has left this proxy")
 	}
-	switch player.Server() {
-	case "":
+	current := player.Server()
+	if current == "" {
 		return errors.New("the player is not on a server yet; try again when they are")
-	case request.To:
+	}
+	if request.To == current || request.To == p.store.View().Server(current).GetGroup() {
 		return nil
 	}
 	p.log.Info("an administrator sends a player", "player", player.Profile().Name, "to", request.To)

@@ -44,6 +44,7 @@ func TestAdminListsAndSendsPlayers(t *testing.T) {
 		{admin.Request{Verb: "ban"}, admin.Response{Error: `this proxy does not know the verb "ban"; restart its group to update it`}},
 		{admin.Request{Verb: admin.SendPlayer, Player: "Ben", To: "survival"}, admin.Response{Error: "the player has left this proxy"}},
 		{admin.Request{Verb: admin.SendPlayer, Player: id, To: "lobby-a"}, inLobby},
+		{admin.Request{Verb: admin.SendPlayer, Player: id, To: "lobby"}, inLobby},
 		{admin.Request{Verb: admin.SendPlayer, Player: id, To: "duels"}, ada(admin.Player{Server: "lobby-a", Group: "lobby", WaitingFor: "duels"})},
 		{admin.Request{Verb: admin.SendPlayer, Player: id, To: "survival"}, inSurvival},
 	} {

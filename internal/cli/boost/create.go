@@ -99,7 +99,7 @@ func (o *createOptions) run(cmd *cobra.Command, connection *cluster.Connection, 
 		return err
 	}
 	if err := c.Create(ctx, boost, &client.CreateOptions{DryRun: o.dryRunValue()}); err != nil {
-		return fmt.Errorf("creating the boost: %w", err)
+		return fmt.Errorf("creating the boost: %w", cluster.NameRole(err, "spawnery-booster"))
 	}
 	boost.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(string(cluster.ScaleBoost)))
 	boost.ManagedFields = nil

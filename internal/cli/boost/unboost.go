@@ -100,7 +100,7 @@ func (o *unboostOptions) end(ctx context.Context, c *cluster.Client, selected []
 			continue
 		}
 		if err := writer.Delete(ctx, boost, client.Preconditions{UID: &boost.UID}); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("deleting boost %s: %w", boost.Name, err)
+			return fmt.Errorf("deleting boost %s: %w", boost.Name, cluster.NameRole(err, "spawnery-booster"))
 		}
 		result.Ended = append(result.Ended, boost.Name)
 		result.remaining = slices.DeleteFunc(result.remaining, func(other v1alpha1.ScaleBoost) bool { return other.Name == boost.Name })

@@ -4,6 +4,7 @@
 package cluster
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -62,6 +63,10 @@ func (c *Connection) Connect() (*Client, error) {
 	config, err := c.flags.ToRESTConfig()
 	if err != nil {
 		return nil, fmt.Errorf("finding the cluster: %w", err)
+	}
+	// Without a kubeconfig, the library falls back to this address.
+	if raw, _ := c.flags.ToRawKubeConfigLoader().RawConfig(); config.Host == "http://localhost:8080" && *c.flags.APIServer == "" && len(raw.Clusters) == 0 {
+		return nil, errors.New("no cluster is configured; set KUBECONFIG, or use --kubeconfig")
 	}
 	// The API server's priority and fairness limits the requests instead.
 	config.QPS = -1

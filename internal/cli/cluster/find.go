@@ -48,12 +48,21 @@ func (c *Client) Find(ctx context.Context, argument string, kinds ...Kind) (clie
 	}
 	switch len(choices) {
 	case 0:
-		return nil, fmt.Errorf("namespace %s has no %s named %q; kubectl spawnery status lists the names, and -n selects another namespace",
-			c.Namespace, anyOf(kinds), name)
+		return nil, fmt.Errorf("namespace %s has no %s named %q; %s", c.Namespace, anyOf(kinds), name, c.adviceFor(ctx, name))
 	case 1:
 		return found, nil
 	}
 	return nil, fmt.Errorf("the name %q is ambiguous; use %s", name, strings.Join(choices, " or "))
+}
+
+// adviceFor says what to do about a name that no object of the expected kinds has.
+func (c *Client) adviceFor(ctx context.Context, name string) string {
+	for _, kind := range []Kind{ServerGroup, ProxyGroup, Server} {
+		if _, err := c.get(ctx, kind, name); err == nil {
+			return fmt.Sprintf("that is a %s, and kubectl spawnery status lists each group with its servers", kind)
+		}
+	}
+	return "kubectl spawnery status lists the names, and -n selects another namespace"
 }
 
 // parseArgument returns the name in an argument, and the kinds that it may belong to.
@@ -104,6 +113,14 @@ func anyOf(kinds []Kind) string {
 func Explain(err error) error {
 	if apimeta.IsNoMatchError(err) {
 		return fmt.Errorf("%w; Spawnery's CRDs are not installed in this cluster, so check --context or run kubectl spawnery doctor", err)
+	}
+	return err
+}
+
+// NameRole adds the ClusterRole that has a permission to an error that says that it is missing.
+func NameRole(err error, role string) error {
+	if apierrors.IsForbidden(err) && strings.Contains(err.Error(), " cannot ") {
+		return fmt.Errorf("%w; the ClusterRole %s has this permission", err, role)
 	}
 	return err
 }

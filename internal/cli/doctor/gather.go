@@ -5,11 +5,13 @@ package doctor
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -67,8 +69,8 @@ type Namespace struct {
 	Trials       []trial
 }
 
-// Gather reads the cluster. It fails only if the cluster cannot be reached, and notes what else it
-// could not read.
+// Gather reads the cluster. It fails only if the cluster cannot be reached or the namespace does
+// not exist, and notes what else it could not read.
 func Gather(ctx context.Context, c *cluster.Client, scope Scope) (*Facts, error) {
 	found, err := installation.Find(ctx, c)
 	if err != nil {
@@ -89,6 +91,9 @@ func Gather(ctx context.Context, c *cluster.Client, scope Scope) (*Facts, error)
 		selected = ""
 	}
 	facts.gatherNamespaces(ctx, c, selected)
+	if selected != "" && len(facts.Namespaces) == 0 && apierrors.IsNotFound(c.Get(ctx, client.ObjectKey{Name: selected}, &corev1.Namespace{})) {
+		return nil, fmt.Errorf("namespace %s does not exist; correct -n, or use -A", selected)
+	}
 	for _, manager := range selectManagers(found.Managers, selected) {
 		facts.Selected = append(facts.Selected, &Manager{
 			Manager: manager,
@@ -146,7 +151,7 @@ func (f *Facts) gatherNamespaces(ctx context.Context, c *cluster.Client, selecte
 	case selected == "":
 		f.NamespacesGap = "the cluster has no Network"
 	default:
-		f.NamespacesGap = installation.Gap("namespace " + selected + " has no Network; use -n or -A")
+		f.NamespacesGap = installation.Gap("namespace " + selected + " has no Network; select another with -n, or all with -A")
 	}
 }
 

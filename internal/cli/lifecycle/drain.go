@@ -48,7 +48,7 @@ func (o *operation) startDrain(ctx context.Context, server *v1alpha1.Server) err
 		return err
 	}
 	if err := o.client.Delete(ctx, server, client.Preconditions{UID: &server.UID}); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("deleting server %s: %w", server.Name, err)
+		return fmt.Errorf("deleting server %s: %w", server.Name, cluster.NameRole(err, "spawnery-admin"))
 	}
 	o.say("Draining %s. Its players are moved to the fallback groups, and then it stops.", server.Name)
 	return nil

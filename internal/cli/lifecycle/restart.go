@@ -14,6 +14,7 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -98,9 +99,12 @@ func (o *operation) restartGroup(ctx context.Context, group client.Object, read 
 	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:%q}}}`,
 		group.GetUID(), v1alpha1.AnnotationRestartedAt, o.clock.Now().UTC().Format(time.RFC3339Nano))
 	if err := o.client.Patch(ctx, group, client.RawPatch(types.MergePatchType, patch), restartOwner); err != nil {
-		return fmt.Errorf("annotating group %s: %w", name, err)
+		return fmt.Errorf("annotating group %s: %w", name, cluster.NameRole(err, "spawnery-admin"))
 	}
 	o.say("Restarting the %s of %s.", before.noun, name)
+	if servers, ok := group.(*v1alpha1.ServerGroup); ok && servers.IsEphemeral() && ptr.Deref(servers.Status.OnlinePlayers, 0) > 0 {
+		o.say("An old server stays until its players leave. To move them now: %s", cluster.Hint(o.cmd, "drain", "SERVER"))
+	}
 	return o.followAccepted(ctx, "the restart of "+name, func(ctx context.Context) (progress, error) {
 		current, err := read(ctx, name)
 		if apierrors.IsNotFound(err) {

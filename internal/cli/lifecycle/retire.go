@@ -8,7 +8,6 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -74,10 +73,8 @@ func (r *retirementChange) run(ctx context.Context) error {
 	}
 	r.note = decision.Note
 	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:%q}}}`, r.server.UID, v1alpha1.AnnotationRetire, r.request)
-	if err := r.client.Patch(ctx, r.server, client.RawPatch(types.MergePatchType, patch)); apierrors.IsForbidden(err) {
-		return fmt.Errorf("%w; the ClusterRole spawnery-admin has this permission", err)
-	} else if err != nil {
-		return fmt.Errorf("annotating server %s: %w", r.server.Name, err)
+	if err := r.client.Patch(ctx, r.server, client.RawPatch(types.MergePatchType, patch)); err != nil {
+		return fmt.Errorf("annotating server %s: %w", r.server.Name, cluster.NameRole(err, "spawnery-admin"))
 	}
 	err = r.follow(ctx, "the request to "+r.cmd.Name()+" "+r.server.Name, r.check)
 	if errors.Is(err, errNoManager) {

@@ -89,7 +89,7 @@ func (r *Reader) Run(ctx context.Context) error {
 
 func (r *Reader) describe() string {
 	if r.Options.Previous {
-		return "log of a previous container " + r.Options.Container
+		return fmt.Sprintf("log of container %q from before a restart", r.Options.Container)
 	}
 	return "log of the container " + r.Options.Container
 }

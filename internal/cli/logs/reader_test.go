@@ -135,9 +135,9 @@ func TestFailedLogDoesNotHideOthers(t *testing.T) {
 
 func TestImpossibleRequestsAreExplained(t *testing.T) {
 	for want, change := range map[string]func(*Reader, *fakeKubelet){
-		`no pod has a container "game"; -c takes server`: func(r *Reader, _ *fakeKubelet) { r.Options.Container = "game" },
-		"--max-log-requests allows 0":                    func(r *Reader, _ *fakeKubelet) { r.MaxPods = 0 },
-		"found no log of a previous container server":    func(r *Reader, _ *fakeKubelet) { r.Options.Previous = true },
+		`no pod has a container "game"; -c takes server`:           func(r *Reader, _ *fakeKubelet) { r.Options.Container = "game" },
+		"--max-log-requests allows 0":                              func(r *Reader, _ *fakeKubelet) { r.MaxPods = 0 },
+		`found no log of container "server" from before a restart`: func(r *Reader, _ *fakeKubelet) { r.Options.Previous = true },
 		"is forbidden": func(r *Reader, k *fakeKubelet) {
 			r.Options.Follow, k.failures["a"] = true, apierrors.NewForbidden(corev1.Resource("pods"), "a", errors.New("no role"))
 		},

@@ -43,7 +43,7 @@ func Build(objects *Objects, now time.Time, flags string) Overview {
 	b.addBoosts(objects.Boosts.Items, now)
 	// Servers come last, because they add the groups that no longer exist.
 	for i := range objects.Servers.Items {
-		b.addServer(&objects.Servers.Items[i])
+		b.addServer(&objects.Servers.Items[i], now)
 	}
 	networks := slices.AppendSeq([]*Network{}, maps.Values(b.networks))
 	slices.SortFunc(networks, func(a, b *Network) int {
@@ -145,14 +145,14 @@ func (b *builder) addBoosts(objects []v1alpha1.ScaleBoost, now time.Time) {
 	}
 }
 
-func (b *builder) addServer(object *v1alpha1.Server) {
+func (b *builder) addServer(object *v1alpha1.Server, now time.Time) {
 	status := &object.Status
 	server := Server{
 		Name: object.Name, Ordinal: object.Spec.Ordinal, Phase: cmp.Or(status.Phase, v1alpha1.ServerPending),
 		Players: status.Players, Slots: status.Slots, Uncounted: status.Players == nil && mayHavePlayers(status),
 		JoinsOpen: status.JoinsOpen, RetireReason: object.Spec.RetireReason,
 	}
-	problems := ofServer(status)
+	problems := append(ofDeletion(object, now), ofServer(status)...)
 	if len(problems) > 0 {
 		server.Problem = problems[0].Reason
 	}

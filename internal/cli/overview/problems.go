@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -45,7 +46,12 @@ const (
 	ReasonNoStatus       = "NoStatus"
 	reasonStatusOutdated = "StatusOutdated"
 	reasonNoAddress      = "NoAddress"
+	// ReasonDeletionPending means that a Server is deleted, but the manager has not started its drain.
+	ReasonDeletionPending = "DeletionPending"
 )
+
+// reactionTime is the time within which a running manager starts the drain of a deleted Server.
+const reactionTime = 15 * time.Second
 
 // warnings are the types of conditions whose problems do not stop an object from working.
 var warnings = []string{
@@ -76,7 +82,7 @@ func (b *builder) report(kind string, object metav1.Object, group string, proble
 func commandFor(problem *Problem) string {
 	resource := strings.ToLower(problem.Kind)
 	switch {
-	case problem.Reason == ReasonNoStatus || problem.Reason == reasonStatusOutdated:
+	case slices.Contains([]string{ReasonNoStatus, reasonStatusOutdated, ReasonDeletionPending}, problem.Reason):
 		return "kubectl spawnery doctor"
 	case problem.Kind == KindNetwork || problem.Kind == KindScaleBoost:
 		return "kubectl describe " + resource + "." + v1alpha1.GroupName + "/" + problem.Name
@@ -126,6 +132,17 @@ func ofGroup(conditions []metav1.Condition) []Problem {
 		problems = append(problems, ofCondition(apimeta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable)))
 	}
 	return problems
+}
+
+func ofDeletion(server *v1alpha1.Server, now time.Time) []Problem {
+	serving := server.Status.Phase == v1alpha1.ServerReady || server.Status.Phase == v1alpha1.ServerRetiring
+	if !serving || server.DeletionTimestamp == nil || now.Sub(server.DeletionTimestamp.Time) < reactionTime {
+		return nil
+	}
+	return []Problem{{
+		Severity: Warning, Reason: ReasonDeletionPending,
+		Message: "The Server is deleted, but no manager has reacted. It is drained and stopped as soon as a manager runs.",
+	}}
 }
 
 // ofServer leaves out a server that is Terminating, because it keeps the conditions of its last phase.

@@ -15,6 +15,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -86,7 +87,7 @@ func (o *options) run(cmd *cobra.Command, connection *cluster.Connection) error 
 	}
 	text := "Wrote " + name + ". Look through it before you share it.\n"
 	if leftOut != "\n" {
-		text += "It does not have:\n" + leftOut
+		text += "It does not have:\n  " + strings.ReplaceAll(strings.TrimSpace(leftOut), "\n", "\n  ") + "\n"
 	}
 	if o.gameLogs {
 		text += "The games' logs can still hold chat, names and secrets.\n"

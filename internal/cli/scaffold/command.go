@@ -87,8 +87,8 @@ func (o *options) run(cmd *cobra.Command) error {
 	if !o.acceptEULA {
 		return errors.New("a server starts only if you accept the Minecraft EULA; read https://aka.ms/MinecraftEULA, then add --accept-eula")
 	}
-	if o.Software.warning != "" {
-		cmd.PrintErrln("warning:", o.Software.warning)
+	for _, warning := range o.warnings() {
+		cmd.PrintErrln("warning:", warning)
 	}
 	if o.file == "" || o.file == "-" {
 		_, err = io.WriteString(cmd.OutOrStdout(), manifest)

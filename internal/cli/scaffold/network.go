@@ -59,6 +59,18 @@ func (n network) render(ctx context.Context) (string, error) {
 	return manifest.String(), validate(ctx, manifest.String())
 }
 
+// warnings returns what the user must know before they apply the manifest.
+func (n network) warnings() []string {
+	var warnings []string
+	if n.Software.warning != "" {
+		warnings = append(warnings, n.Software.warning)
+	}
+	if n.NodePort < 30000 || n.NodePort > 32767 {
+		warnings = append(warnings, "most clusters allow only node ports from 30000 to 32767; --load-balancer gives players the port 25565")
+	}
+	return warnings
+}
+
 func validate(ctx context.Context, manifest string) error {
 	for document := range strings.SplitSeq(manifest, "\n---\n") {
 		var object map[string]any

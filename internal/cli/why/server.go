@@ -57,6 +57,11 @@ func (e *explainer) explainServer(object *v1alpha1.Server) {
 		e.suggest("If this lasts, check the manager.", "spawnery doctor")
 		return
 	}
+	if server.Problem == overview.ReasonDeletionPending {
+		e.reason("Its status is from before it was deleted.")
+		e.suggest("The deletion cannot be undone. Check the manager.", "spawnery doctor")
+		return
+	}
 	s.explainState(server)
 	s.explainPhase()
 	if e.Deadline != nil && e.now.After(e.Deadline.Add(overdueAfter)) {
@@ -179,6 +184,9 @@ func (s serverExplainer) explainRetiring() {
 	}
 	if s.in.Retire == v1alpha1.RetirePin {
 		s.change("If the pin ends first, it accepts players again.")
+	}
+	if s.in.Retire == v1alpha1.RetireRequested {
+		s.suggest("You can cancel the retirement.", "spawnery unretire "+s.Name)
 	}
 	s.suggestDrain()
 }

@@ -117,6 +117,9 @@ func (g groupExplainer) mayCreate() bool {
 }
 
 func (g groupExplainer) suggestRetry() {
+	if apimeta.IsStatusConditionTrue(g.object.Status.Conditions, v1alpha1.ConditionStartBlocked) {
+		g.suggest("Its servers cannot start until the cause above is fixed. Check the images, quotas and storage classes.", "spawnery doctor")
+	}
 	if !g.mayCreate() {
 		g.suggest("Failed starts hold back new servers. Fix the cause. A change of the spec then ends the wait, and so does this command.",
 			fmt.Sprintf(`annotate servergroup/%s --overwrite %s="$(date +%%s)"`, g.Name, v1alpha1.AnnotationRetry))

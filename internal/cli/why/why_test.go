@@ -119,6 +119,10 @@ func TestServerGroup(t *testing.T) {
 			want:    []string{"6 attempts to start a server have failed", "(5m ago)", `annotate servergroup/hub --overwrite spawnery.cloud/retry="$(date +%s)"`, "why server/hub-a"},
 			wantNot: []string{grows, boost},
 		},
+		"its servers cannot start": {
+			group: `status: {conditions: [{type: StartBlocked, status: "True", reason: ImagePullFailed, message: no such image}]}`,
+			want:  []string{"no such image", "cannot start until the cause above is fixed"},
+		},
 		"a rollout": {
 			group: `status: {conditions: [{type: Progressing, status: "True", reason: RollingOut, message: "1 of 3 servers are up to date; waiting"}]}`,
 			want:  []string{"rolling out", "in progress: 1 of 3 servers are up to date.", "Set spec.update.maxStaleSeconds", "up to 1 server at a time"},
@@ -191,7 +195,15 @@ func TestServer(t *testing.T) {
 			others: `serverGroups: {items: []}`,
 			want:   []string{"group hub does not exist", "7 players are still to be moved", "At 2026-10-09T18:00:20Z (in 20s)"}, wantNot: []string{"doctor", "Raise"},
 		},
-		"its drain is overdue": {server: `status: {phase: Draining, drainStartedAt: "2026-10-09T17:00:00Z"}`, want: []string{"The deadline has passed"}},
+		"a user has retired it": {
+			server: `spec: {retireReason: Requested}, status: {phase: Retiring}`, want: []string{"spawnery unretire hub-a"},
+		},
+		"it was deleted while no manager runs": {
+			server: `metadata: {deletionTimestamp: "2026-10-09T17:59:00Z"}`,
+			want:   []string{"DeletionPending", "spawnery doctor"}, wantNot: []string{"spawnery drain"},
+		},
+		"it was deleted a moment ago": {server: `metadata: {deletionTimestamp: "2026-10-09T17:59:58Z"}`, wantNot: []string{"doctor"}},
+		"its drain is overdue":        {server: `status: {phase: Draining, drainStartedAt: "2026-10-09T17:00:00Z"}`, want: []string{"The deadline has passed"}},
 		"an ordinal missed its deadline": {
 			server: `spec: {ordinal: 0}, status: {phase: Failed, failedAt: "2026-10-09T17:30:00Z",
 				conditions: [{type: Ready, status: "False", reason: StartupTimeout, message: too slow}]}`,

@@ -145,11 +145,12 @@ var _ = Describe("boost, pin and unboost", func() {
 			`--for is "soon"`:       {"boost", "hub", "1", "--for", "soon"},
 			`SERVERS is "two"`:      {"pin", "hub", "two"},
 			"cannot pin at 9":       {"pin", "hub", "9"},
-			"no ServerGroup named ": {"pin", "edge", "1"},
+			"no ServerGroup named ": {"pin", "absent", "1"},
+			"that is a ProxyGroup":  {"pin", "edge", "1"},
 		} {
 			Expect(n.refusal(ctx, "booster", args...)).To(ContainSubstring(want))
 		}
-		Expect(n.refusal(ctx, "viewer", "boost", "hub", "1")).To(ContainSubstring("cannot create"))
+		Expect(n.refusal(ctx, "viewer", "boost", "hub", "1")).To(MatchRegexp("cannot create.*ClusterRole spawnery-booster"))
 		Expect(n.boosts(ctx)).To(BeEmpty())
 	})
 

@@ -191,6 +191,10 @@ var _ = Describe("doctor", func() {
 		}
 	})
 
+	It("refuses a namespace that does not exist", func(ctx SpecContext) {
+		Expect(errorOf(spawnery(ctx, "doctor", "-n", "minecarft"))).To(MatchError(ContainSubstring("namespace minecarft does not exist")))
+	})
+
 	It("finds the manager without a list of all namespaces", func(ctx SpecContext) {
 		add(ctx, `{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: reader}, rules: [{apiGroups: ["*"], resources: ["*"], verbs: [get, list]}]}`)
 		grant(ctx, "owner", "reader", minecraft)
