@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/limits"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 )
 
 // createOptions holds the flags of boost and pin.
@@ -125,7 +126,9 @@ func listActive(ctx context.Context, c *cluster.Client, group string, now time.T
 		return nil, fmt.Errorf("listing the boosts: %w", err)
 	}
 	active := slices.DeleteFunc(list.Items, func(boost v1alpha1.ScaleBoost) bool {
-		return boost.Spec.GroupRef.Name != group || boost.DeletionTimestamp != nil || !toModel(&boost).Live(now)
+		// BoostsOf skips a boost that is being deleted.
+		converted := observe.BoostsOf([]v1alpha1.ScaleBoost{boost})
+		return boost.Spec.GroupRef.Name != group || len(converted) == 0 || !converted[0].Live(now)
 	})
 	slices.SortFunc(active, func(a, b v1alpha1.ScaleBoost) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))

@@ -15,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/limits"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -37,8 +38,8 @@ func (r request) facts() limits.Group {
 	if !r.group.IsEphemeral() {
 		facts.Size = limits.Fixed
 	}
-	for i := range r.active {
-		if boost := toModel(&r.active[i]); boost.Mode != v1alpha1.BoostExact {
+	for _, boost := range observe.BoostsOf(r.active) {
+		if boost.Mode != v1alpha1.BoostExact {
 			facts.Boosted += boost.Replicas
 		}
 	}
@@ -97,20 +98,9 @@ func (r request) describe(boost *v1alpha1.ScaleBoost) string {
 	return text
 }
 
-func toModel(boost *v1alpha1.ScaleBoost) boosts.Boost {
-	return boosts.Boost{
-		Name: boost.Name, Mode: boost.Spec.Mode, Replicas: int(ptr.Deref(boost.Spec.Replicas, 0)),
-		CreatedAt: boost.CreationTimestamp.Time, ExpiresAt: ptr.Deref(boost.Spec.ExpiresAt, metav1.Time{}).Time,
-	}
-}
-
 // effectOf returns the combined effect of boosts on an Ephemeral group.
 func effectOf(list []v1alpha1.ScaleBoost, now time.Time) boosts.Effect {
-	converted := make([]boosts.Boost, len(list))
-	for i := range list {
-		converted[i] = toModel(&list[i])
-	}
-	return boosts.EffectAt(now, v1alpha1.GroupEphemeral, converted)
+	return boosts.EffectAt(now, v1alpha1.GroupEphemeral, observe.BoostsOf(list))
 }
 
 func servers(n int) string { return english.Plural(n, "server", "") }

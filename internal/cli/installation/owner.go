@@ -25,8 +25,8 @@ const (
 	OLMv1  Tool = "OLM v1"
 )
 
-// Owner is a tool that would restore or miss an object that somebody else deletes. It is zero for
-// an object that was applied with kubectl.
+// Owner is the tool that manages an object, such as Helm. Such an object must be removed with that
+// tool. Owner is zero for an object that was applied with kubectl.
 type Owner struct {
 	Tool Tool
 	// Name is a phrase such as "the Helm release spawnery".

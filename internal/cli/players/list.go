@@ -100,8 +100,8 @@ func (p proxies) list(ctx context.Context, request admin.Request) list {
 	return result
 }
 
-// keep removes the players who are neither in a ServerGroup or on a Server, nor on their way there.
-// Any other scope removes nobody.
+// keep limits the list to the players of one ServerGroup or Server, including those who wait for it
+// or are connecting to it. For any other object, the list stays complete.
 func (l *list) keep(scope client.Object) {
 	l.Players = slices.DeleteFunc(l.Players, func(p player) bool {
 		switch scope := scope.(type) {
