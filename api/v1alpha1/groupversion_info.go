@@ -39,6 +39,9 @@ func addKnownTypes(scheme *runtime.Scheme) error {
 		&ServerGroup{}, &ServerGroupList{},
 		&Server{}, &ServerList{},
 		&ScaleBoost{}, &ScaleBoostList{},
+		&Backup{}, &BackupList{},
+		&Restore{}, &RestoreList{},
+		&JoinRule{}, &JoinRuleList{},
 		// +kubebuilder:scaffold:scheme
 	)
 	metav1.AddToGroupVersion(scheme, GroupVersion)

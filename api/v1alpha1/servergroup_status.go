@@ -121,6 +121,12 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="First registered"
 	FirstRegisteredAt *metav1.Time `json:"firstRegisteredAt,omitempty"`
 
+	// backup summarizes the backups. It is unset unless spec.backup is set.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Backups"
+	Backup BackupPolicyStatus `json:"backup,omitzero"`
+
 	// lastDecision describes the latest scaling decision, with its reason and the numbers that it
 	// is based on. It is updated when the decision changes.
 	//

@@ -164,6 +164,129 @@ spec:
                 maxItems: 64
                 type: array
                 x-kubernetes-list-type: atomic
+              backup:
+                description: |-
+                  backup defines the backups of the worlds. It is only allowed for a Persistent group. A change
+                  restarts no pods.
+                properties:
+                  beforeImageChange:
+                    description: |-
+                      beforeImageChange backs up each world before a server starts on it with another image. Defaults
+                      to false.
+                    type: boolean
+                  exclude:
+                    description: |-
+                      exclude lists restic's patterns for files that are not backed up, such as logs or *.jar. A
+                      pattern that starts with a slash is relative to server.dataDir.
+                    items:
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  keep:
+                    default: 7
+                    description: |-
+                      keep is the number of snapshots to keep for each world. Older snapshots are removed from the
+                      repository after each successful backup. Defaults to 7.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
+                  repository:
+                    description: |-
+                      repository is the restic repository. The first backup initializes it. Several groups can share
+                      one repository.
+                    properties:
+                      claimName:
+                        description: claimName names a PersistentVolumeClaim that
+                          holds the repository.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: 'claimName must be the name of a PersistentVolumeClaim:
+                            lower case letters, digits, dashes and dots'
+                          rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                      image:
+                        description: |-
+                          image is a container image that has restic 0.14 or newer in its PATH. Defaults to a fixed
+                          version of restic/restic.
+                        maxLength: 512
+                        minLength: 1
+                        type: string
+                      resources:
+                        description: resources are the compute resources of restic.
+                          Defaults to small requests and no limits.
+                        properties:
+                          claims:
+                            items:
+                              properties:
+                                name:
+                                  type: string
+                                request:
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            type: array
+                            x-kubernetes-list-map-keys:
+                            - name
+                            x-kubernetes-list-type: map
+                          limits:
+                            additionalProperties:
+                              anyOf:
+                              - type: integer
+                              - type: string
+                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              x-kubernetes-int-or-string: true
+                            type: object
+                          requests:
+                            additionalProperties:
+                              anyOf:
+                              - type: integer
+                              - type: string
+                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              x-kubernetes-int-or-string: true
+                            type: object
+                        type: object
+                      secretRef:
+                        description: |-
+                          secretRef names a Secret whose keys become restic's environment variables. It needs
+                          RESTIC_PASSWORD. Unless claimName is set, it also needs RESTIC_REPOSITORY and the credentials of
+                          that storage, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. The operator does not read
+                          the Secret.
+                        properties:
+                          name:
+                            description: name is the name of an object in the same
+                              namespace.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                        required:
+                        - name
+                        type: object
+                    required:
+                    - secretRef
+                    type: object
+                  schedule:
+                    description: |-
+                      schedule is a cron expression with five fields, such as "0 4 * * *". If unset, backups are made
+                      only on request.
+                    maxLength: 128
+                    minLength: 1
+                    type: string
+                  timeZone:
+                    description: |-
+                      timeZone is the IANA name of the time zone of the schedule, such as Europe/Berlin. Defaults to
+                      UTC.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                required:
+                - repository
+                type: object
               command:
                 description: |-
                   command replaces the entrypoint of the game image. $(NAME) is replaced with the value of a
@@ -2769,10 +2892,34 @@ spec:
               rule: '!has(self.storage) || !has(self.storage.existingClaims) || !has(self.volumes)
                 || !self.volumes.exists(volume, has(volume.persistentVolumeClaim)
                 && self.storage.existingClaims.exists(one, one.name == volume.persistentVolumeClaim.claimName))'
+            - message: backup is only allowed for type Persistent
+              rule: '!has(self.backup) || self.type == ''Persistent'''
           status:
             description: status is the observed state of the ServerGroup.
             minProperties: 1
             properties:
+              backup:
+                description: backup summarizes the backups. It is unset unless spec.backup
+                  is set.
+                minProperties: 1
+                properties:
+                  lastScheduleTime:
+                    description: lastScheduleTime is the last time at which scheduled
+                      backups were due.
+                    format: date-time
+                    type: string
+                  lastSuccessfulTime:
+                    description: |-
+                      lastSuccessfulTime is the time of the last good backup of the world that has gone longest
+                      without one. It is unset while a world has no backup.
+                    format: date-time
+                    type: string
+                  nextScheduleTime:
+                    description: nextScheduleTime is the next time at which scheduled
+                      backups are due.
+                    format: date-time
+                    type: string
+                type: object
               boostedReplicas:
                 description: |-
                   boostedReplicas is the sum of the replicas of all active Add boosts, even if maxReplicas

@@ -5,4 +5,7 @@ resources:
 - bases/spawnery.cloud_servergroups.yaml
 - bases/spawnery.cloud_servers.yaml
 - bases/spawnery.cloud_scaleboosts.yaml
+- bases/spawnery.cloud_backups.yaml
+- bases/spawnery.cloud_restores.yaml
+- bases/spawnery.cloud_joinrules.yaml
 # +kubebuilder:scaffold:crdkustomizeresource

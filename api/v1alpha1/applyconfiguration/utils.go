@@ -18,6 +18,18 @@ import (
 func ForKind(kind schema.GroupVersionKind) interface{} {
 	switch kind {
 	// Group=spawnery.cloud, Version=v1alpha1
+	case v1alpha1.SchemeGroupVersion.WithKind("Backup"):
+		return &apiv1alpha1.BackupApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("BackupPolicy"):
+		return &apiv1alpha1.BackupPolicyApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("BackupPolicyStatus"):
+		return &apiv1alpha1.BackupPolicyStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("BackupRepository"):
+		return &apiv1alpha1.BackupRepositoryApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("BackupSpec"):
+		return &apiv1alpha1.BackupSpecApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("BackupStatus"):
+		return &apiv1alpha1.BackupStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ClaimVolume"):
 		return &apiv1alpha1.ClaimVolumeApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ConfigOverlay"):
@@ -62,6 +74,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.GroupReferenceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("JoinPermission"):
 		return &apiv1alpha1.JoinPermissionApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("JoinRule"):
+		return &apiv1alpha1.JoinRuleApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("JoinRuleSpec"):
+		return &apiv1alpha1.JoinRuleSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("KeyReference"):
 		return &apiv1alpha1.KeyReferenceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("LocalReference"):
@@ -102,6 +118,14 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ProxyUpdateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RateLimits"):
 		return &apiv1alpha1.RateLimitsApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Restore"):
+		return &apiv1alpha1.RestoreApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("RestoreSource"):
+		return &apiv1alpha1.RestoreSourceApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("RestoreSpec"):
+		return &apiv1alpha1.RestoreSpecApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("RestoreStatus"):
+		return &apiv1alpha1.RestoreStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Routing"):
 		return &apiv1alpha1.RoutingApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ScaleBoost"):

@@ -32,6 +32,117 @@ spec:
   customresourcedefinitions:
     owned:
     - description: |-
+        Backup copies one world to a restic repository, once. Players stay connected. Deleting a Backup
+        does not delete its snapshot.
+      displayName: Backup
+      kind: Backup
+      name: backups.spawnery.cloud
+      resources:
+      - kind: Pod
+        name: ""
+        version: v1
+      specDescriptors:
+      - description: |-
+          claimName selects the world on this claim, for example an orphaned claim. The claim must belong
+          to the group.
+        displayName: Claim
+        path: claimName
+      - description: |-
+          groupRef names the Persistent ServerGroup of the world. The group does not have to exist if
+          claimName and repository are set.
+        displayName: Group
+        path: groupRef
+      - description: ordinal selects the world of this ordinal. Its server may be
+          running or stopped.
+        displayName: Ordinal
+        path: ordinal
+      - description: repository is the restic repository. Defaults to the group's
+          backup.repository.
+        displayName: Repository
+        path: repository
+      statusDescriptors:
+      - description: addedBytes is the amount of new data that the backup added to
+          the repository.
+        displayName: Added bytes
+        path: addedBytes
+      - description: claimName is the claim that is backed up.
+        displayName: Backed-up claim
+        path: claimName
+      - description: completedAt is the time at which the backup succeeded or failed.
+        displayName: Completed
+        path: completedAt
+      - description: |-
+          conditions describe the state of the backup. Succeeded is Unknown until the backup has ended.
+          Its message explains each wait and each failure.
+        displayName: Conditions
+        path: conditions
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes.conditions
+      - description: files is the number of files in the snapshot.
+        displayName: Files
+        path: files
+      - description: phase summarizes the conditions as Pending, Running, Succeeded
+          or Failed.
+        displayName: Phase
+        path: phase
+      - description: sizeBytes is the total size of the snapshot's files.
+        displayName: Size in bytes
+        path: sizeBytes
+      - description: snapshotID is restic's ID of the snapshot.
+        displayName: Snapshot ID
+        path: snapshotID
+      - description: snapshotTime is the time of the world that the snapshot holds.
+        displayName: Snapshot time
+        path: snapshotTime
+      - description: startedAt is the time at which the pod of the backup was created.
+        displayName: Started
+        path: startedAt
+      version: v1alpha1
+    - description: |-
+        JoinRule is a ban, an entry of the allowlist, the switch of the allowlist, a maintenance mode or a
+        queue. The proxies apply it at once. It has no status.
+      displayName: Join rule
+      kind: JoinRule
+      name: joinrules.spawnery.cloud
+      resources:
+      - kind: Network
+        name: ""
+        version: v1alpha1
+      specDescriptors:
+      - description: |-
+          expiresAt is the time at which the rule ends, in RFC 3339 format. If unset, the rule never
+          expires.
+        displayName: Expires
+        path: expiresAt
+      - description: |-
+          groupRef names a ServerGroup. It is required for the type Queue, and limits the type Maintenance
+          to one group.
+        displayName: Group
+        path: groupRef
+      - description: |-
+          maxLength is the maximum number of players in the queue. It is only allowed for the type Queue.
+          Defaults to 500.
+        displayName: Maximum queue length
+        path: maxLength
+      - description: motd replaces the text in the server list. It is only allowed
+          for the type Maintenance.
+        displayName: Message of the day
+        path: motd
+      - description: networkRef names the Network whose proxies enforce the rule.
+        displayName: Network
+        path: networkRef
+      - description: players lists players by name or UUID. It is required for the
+          types Ban and Allow.
+        displayName: Players
+        path: players
+      - description: reason is shown to the players who are refused.
+        displayName: Reason
+        path: reason
+      - description: type is Ban, Allow, AllowlistOnly, Maintenance or Queue.
+        displayName: Type
+        path: type
+      version: v1alpha1
+    - description: |-
         Network is a Minecraft network, which consists of proxies and the groups of servers behind them.
         A namespace has one Network. If there are several, only the oldest is accepted.
       displayName: Network
@@ -237,6 +348,80 @@ spec:
         path: readyReplicas
       version: v1alpha1
     - description: |-
+        Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never writes
+        to an existing claim. To use the restored world, name the claim in the group's
+        storage.existingClaims. Deleting a Restore does not delete the claim.
+      displayName: Restore
+      kind: Restore
+      name: restores.spawnery.cloud
+      resources:
+      - kind: PersistentVolumeClaim
+        name: ""
+        version: v1
+      - kind: Pod
+        name: ""
+        version: v1
+      specDescriptors:
+      - description: |-
+          claimName is the name of the new claim. No claim with this name may exist. Defaults to the name
+          of the Restore.
+        displayName: New claim
+        path: claimName
+      - description: |-
+          groupRef names the ServerGroup that may use the new claim. The group does not have to exist if
+          repository and size are set.
+        displayName: Group
+        path: groupRef
+      - description: repository is the restic repository. Defaults to the group's
+          backup.repository.
+        displayName: Repository
+        path: repository
+      - description: size is the size of the new claim. Defaults to the group's storage.size.
+        displayName: Size
+        path: size
+      - description: source selects the snapshot.
+        displayName: Source
+        path: source
+      - description: |-
+          storageClassName names the StorageClass of the new claim. Defaults to the group's
+          storage.storageClassName.
+        displayName: Storage class
+        path: storageClassName
+      statusDescriptors:
+      - description: claimName is the claim that was created.
+        displayName: Created claim
+        path: claimName
+      - description: completedAt is the time at which the restore succeeded or failed.
+        displayName: Completed
+        path: completedAt
+      - description: |-
+          conditions describe the state of the restore. Succeeded is Unknown until the restore has ended.
+          Its message explains each wait and each failure.
+        displayName: Conditions
+        path: conditions
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes.conditions
+      - description: files is the number of files in the snapshot.
+        displayName: Files
+        path: files
+      - description: phase summarizes the conditions as Pending, Running, Succeeded
+          or Failed.
+        displayName: Phase
+        path: phase
+      - description: sizeBytes is the total size of the snapshot's files.
+        displayName: Size in bytes
+        path: sizeBytes
+      - description: snapshotID is restic's ID of the snapshot.
+        displayName: Snapshot ID
+        path: snapshotID
+      - description: snapshotTime is the time of the world that the snapshot holds.
+        displayName: Snapshot time
+        path: snapshotTime
+      - description: startedAt is the time at which the pod of the restore was created.
+        displayName: Started
+        path: startedAt
+      version: v1alpha1
+    - description: |-
         ScaleBoost temporarily raises the minimum size of an Ephemeral ServerGroup, or pins the group to
         an exact size. It has no status. The group reports its effect in status.boostedReplicas and
         status.pinnedReplicas.
@@ -321,6 +506,11 @@ spec:
         path: args
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          backup defines the backups of the worlds. It is only allowed for a Persistent group. A change
+          restarts no pods.
+        displayName: Backup (Persistent)
+        path: backup
       - description: |-
           command replaces the entrypoint of the game image. $(NAME) is replaced with the value of a
           variable.
@@ -551,6 +741,10 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       statusDescriptors:
+      - description: backup summarizes the backups. It is unset unless spec.backup
+          is set.
+        displayName: Backups
+        path: backup
       - description: |-
           boostedReplicas is the sum of the replicas of all active Add boosts, even if maxReplicas
           limits their effect. It is 0 while the group is pinned.

@@ -27,6 +27,129 @@ var parser *typed.Parser
 var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.AccessMode
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.Backup
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupSpec
+    - name: status
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupStatus
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupPolicy
+  map:
+    fields:
+    - name: beforeImageChange
+      type:
+        scalar: boolean
+    - name: exclude
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: keep
+      type:
+        scalar: numeric
+      default: 7
+    - name: repository
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupRepository
+    - name: schedule
+      type:
+        scalar: string
+    - name: timeZone
+      type:
+        scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupPolicyStatus
+  map:
+    fields:
+    - name: lastScheduleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastSuccessfulTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: nextScheduleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupRepository
+  map:
+    fields:
+    - name: claimName
+      type:
+        scalar: string
+    - name: image
+      type:
+        scalar: string
+    - name: resources
+      type:
+        namedType: io.k8s.api.core.v1.ResourceRequirements
+    - name: secretRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.LocalReference
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupSpec
+  map:
+    fields:
+    - name: claimName
+      type:
+        scalar: string
+    - name: groupRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.GroupReference
+    - name: ordinal
+      type:
+        scalar: numeric
+    - name: repository
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupRepository
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupStatus
+  map:
+    fields:
+    - name: addedBytes
+      type:
+        scalar: numeric
+    - name: claimName
+      type:
+        scalar: string
+    - name: completedAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: files
+      type:
+        scalar: numeric
+    - name: phase
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.RunPhase
+    - name: sizeBytes
+      type:
+        scalar: numeric
+    - name: snapshotID
+      type:
+        scalar: string
+    - name: snapshotTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: startedAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.BoostMode
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ClaimVolume
@@ -362,6 +485,53 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: node
       type:
         scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.JoinRule
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.JoinRuleSpec
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.JoinRuleSpec
+  map:
+    fields:
+    - name: expiresAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: groupRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.GroupReference
+    - name: maxLength
+      type:
+        scalar: numeric
+    - name: motd
+      type:
+        scalar: string
+    - name: networkRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.NetworkReference
+    - name: players
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
+    - name: reason
+      type:
+        scalar: string
+    - name: type
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.JoinRuleType
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.JoinRuleType
+  scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.KeyReference
   map:
     fields:
@@ -763,6 +933,98 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: numeric
       default: 10
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.Restore
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.RestoreSpec
+    - name: status
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.RestoreStatus
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.RestoreSource
+  map:
+    fields:
+    - name: before
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: group
+      type:
+        scalar: string
+    - name: namespace
+      type:
+        scalar: string
+    - name: ordinal
+      type:
+        scalar: numeric
+    - name: snapshotID
+      type:
+        scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.RestoreSpec
+  map:
+    fields:
+    - name: claimName
+      type:
+        scalar: string
+    - name: groupRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.GroupReference
+    - name: repository
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupRepository
+    - name: size
+      type:
+        namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
+    - name: source
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.RestoreSource
+    - name: storageClassName
+      type:
+        scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.RestoreStatus
+  map:
+    fields:
+    - name: claimName
+      type:
+        scalar: string
+    - name: completedAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: files
+      type:
+        scalar: numeric
+    - name: phase
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.RunPhase
+    - name: sizeBytes
+      type:
+        scalar: numeric
+    - name: snapshotID
+      type:
+        scalar: string
+    - name: snapshotTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: startedAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.RetireReason
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Routing
@@ -791,6 +1053,8 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.RoutingStrategy
       default: Spread
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.RoutingStrategy
+  scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.RunPhase
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ScaleBoost
   map:
@@ -933,6 +1197,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
+    - name: backup
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupPolicy
     - name: command
       type:
         list:
@@ -1083,6 +1350,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerGroupStatus
   map:
     fields:
+    - name: backup
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupPolicyStatus
     - name: boostedReplicas
       type:
         scalar: numeric

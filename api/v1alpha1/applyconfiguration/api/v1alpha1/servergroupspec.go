@@ -54,6 +54,9 @@ type ServerGroupSpecApplyConfiguration struct {
 	// storage defines the PersistentVolumeClaim of each server. It is required for a Persistent
 	// group and not allowed for an Ephemeral group. The operator never deletes a claim.
 	Storage *StorageApplyConfiguration `json:"storage,omitempty"`
+	// backup defines the backups of the worlds. It is only allowed for a Persistent group. A change
+	// restarts no pods.
+	Backup *BackupPolicyApplyConfiguration `json:"backup,omitempty"`
 	// drain limits how long a server waits for its players to be moved before it is deleted.
 	Drain *ServerDrainApplyConfiguration `json:"drain,omitempty"`
 	// startupDeadlineSeconds is the number of seconds that a server may take to become ready. After
@@ -227,6 +230,14 @@ func (b *ServerGroupSpecApplyConfiguration) WithReplicas(value int32) *ServerGro
 // If called multiple times, the Storage field is set to the value of the last call.
 func (b *ServerGroupSpecApplyConfiguration) WithStorage(value *StorageApplyConfiguration) *ServerGroupSpecApplyConfiguration {
 	b.Storage = value
+	return b
+}
+
+// WithBackup sets the Backup field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Backup field is set to the value of the last call.
+func (b *ServerGroupSpecApplyConfiguration) WithBackup(value *BackupPolicyApplyConfiguration) *ServerGroupSpecApplyConfiguration {
+	b.Backup = value
 	return b
 }
 

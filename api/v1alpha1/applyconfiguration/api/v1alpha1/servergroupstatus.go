@@ -54,6 +54,8 @@ type ServerGroupStatusApplyConfiguration struct {
 	// firstRegisteredAt is the time at which a server of this group was first registered with the
 	// proxies. It is never cleared.
 	FirstRegisteredAt *metav1.Time `json:"firstRegisteredAt,omitempty"`
+	// backup summarizes the backups. It is unset unless spec.backup is set.
+	Backup *BackupPolicyStatusApplyConfiguration `json:"backup,omitempty"`
 	// lastDecision describes the latest scaling decision, with its reason and the numbers that it
 	// is based on. It is updated when the decision changes.
 	LastDecision *string `json:"lastDecision,omitempty"`
@@ -187,6 +189,14 @@ func (b *ServerGroupStatusApplyConfiguration) WithObservedRetry(value string) *S
 // If called multiple times, the FirstRegisteredAt field is set to the value of the last call.
 func (b *ServerGroupStatusApplyConfiguration) WithFirstRegisteredAt(value metav1.Time) *ServerGroupStatusApplyConfiguration {
 	b.FirstRegisteredAt = &value
+	return b
+}
+
+// WithBackup sets the Backup field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Backup field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithBackup(value *BackupPolicyStatusApplyConfiguration) *ServerGroupStatusApplyConfiguration {
+	b.Backup = value
 	return b
 }
 

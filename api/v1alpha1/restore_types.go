@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package v1alpha1
+
+import (
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// RestoreSource selects a snapshot in a repository.
+//
+// +kubebuilder:validation:MinProperties=1
+// +kubebuilder:validation:XValidation:rule="has(self.snapshotID) != has(self.ordinal)",message="set either snapshotID or ordinal"
+// +kubebuilder:validation:XValidation:rule="!has(self.snapshotID) || !(has(self.before) || has(self.group) || has(self.__namespace__))",message="before, group and namespace are only allowed with ordinal"
+type RestoreSource struct {
+	// snapshotID is restic's ID of the snapshot, or at least its first eight characters.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=8
+	// +kubebuilder:validation:MaxLength=64
+	// +kubebuilder:validation:Pattern=`^[0-9a-f]+$`
+	SnapshotID string `json:"snapshotID,omitempty"`
+
+	// ordinal selects the newest snapshot of the world of this ordinal.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=999
+	Ordinal *int32 `json:"ordinal,omitempty"`
+
+	// before ignores snapshots that are newer than this time.
+	//
+	// +optional
+	Before *metav1.Time `json:"before,omitempty"`
+
+	// group is the group in which the snapshot was made. Defaults to groupRef.name.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=40
+	Group string `json:"group,omitempty"`
+
+	// namespace is the namespace in which the snapshot was made. Defaults to the Restore's namespace.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=63
+	Namespace string `json:"namespace,omitempty"`
+}
+
+// RestoreSpec defines which snapshot is restored, and to which new claim.
+type RestoreSpec struct {
+	// groupRef names the ServerGroup that may use the new claim. The group does not have to exist if
+	// repository and size are set.
+	//
+	// +required
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Group"
+	GroupRef GroupReference `json:"groupRef,omitzero"`
+
+	// source selects the snapshot.
+	//
+	// +required
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Source"
+	Source RestoreSource `json:"source,omitzero"`
+
+	// repository is the restic repository. Defaults to the group's backup.repository.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Repository"
+	Repository BackupRepository `json:"repository,omitzero"`
+
+	// claimName is the name of the new claim. No claim with this name may exist. Defaults to the name
+	// of the Restore.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')",message="claimName must be the name of a PersistentVolumeClaim: lower case letters, digits, dashes and dots"
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="New claim"
+	ClaimName string `json:"claimName,omitempty"`
+
+	// size is the size of the new claim. Defaults to the group's storage.size.
+	//
+	// +optional
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).isGreaterThan(quantity('0'))",message="size must be greater than zero"
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Size"
+	Size *resource.Quantity `json:"size,omitempty"`
+
+	// storageClassName names the StorageClass of the new claim. Defaults to the group's
+	// storage.storageClassName.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=0
+	// +kubebuilder:validation:MaxLength=253
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Storage class"
+	StorageClassName *string `json:"storageClassName,omitempty"`
+}
+
+// RestoreStatus is the observed state of a Restore.
+//
+// +kubebuilder:validation:MinProperties=1
+type RestoreStatus struct {
+	// conditions describe the state of the restore. Succeeded is Unknown until the restore has ended.
+	// Its message explains each wait and each failure.
+	//
+	// +optional
+	// +listType=map
+	// +listMapKey=type
+	// +kubebuilder:validation:MaxItems=8
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Conditions",xDescriptors={"urn:alm:descriptor:io.kubernetes.conditions"}
+	Conditions []metav1.Condition `json:"conditions,omitempty"`
+
+	// phase summarizes the conditions as Pending, Running, Succeeded or Failed.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Phase"
+	Phase RunPhase `json:"phase,omitempty"`
+
+	// startedAt is the time at which the pod of the restore was created.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Started"
+	StartedAt *metav1.Time `json:"startedAt,omitempty"`
+
+	// completedAt is the time at which the restore succeeded or failed.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Completed"
+	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
+
+	// snapshotID is restic's ID of the snapshot.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Snapshot ID"
+	SnapshotID string `json:"snapshotID,omitempty"`
+
+	// snapshotTime is the time of the world that the snapshot holds.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Snapshot time"
+	SnapshotTime *metav1.Time `json:"snapshotTime,omitempty"`
+
+	// sizeBytes is the total size of the snapshot's files.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Size in bytes"
+	SizeBytes *int64 `json:"sizeBytes,omitempty"`
+
+	// files is the number of files in the snapshot.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Files"
+	Files *int64 `json:"files,omitempty"`
+
+	// claimName is the claim that was created.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Created claim"
+	ClaimName string `json:"claimName,omitempty"`
+}
+
+// Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never writes
+// to an existing claim. To use the restored world, name the claim in the group's
+// storage.existingClaims. Deleting a Restore does not delete the claim.
+//
+// +kubebuilder:object:root=true
+// +kubebuilder:subresource:status
+// +kubebuilder:resource:shortName=mcrestore,categories=minecraft
+// +kubebuilder:printcolumn:name="Group",type=string,JSONPath=`.spec.groupRef.name`
+// +kubebuilder:printcolumn:name="Claim",type=string,JSONPath=`.status.claimName`
+// +kubebuilder:printcolumn:name="Phase",type=string,JSONPath=`.status.phase`
+// +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Succeeded")].reason`
+// +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 63",message="the name must have at most 63 characters"
+// +operator-sdk:csv:customresourcedefinitions:displayName="Restore",resources={{Pod,v1,""},{PersistentVolumeClaim,v1,""}}
+type Restore struct {
+	metav1.TypeMeta `json:",inline"`
+	// metadata is the standard object metadata.
+	//
+	// +optional
+	metav1.ObjectMeta `json:"metadata,omitzero"`
+
+	// spec defines the restore. It is immutable.
+	//
+	// +required
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="spec is immutable; create another Restore"
+	Spec RestoreSpec `json:"spec,omitzero"`
+
+	// status is the observed state of the Restore.
+	//
+	// +optional
+	Status RestoreStatus `json:"status,omitzero"`
+}
+
+// RestoreList is a list of Restores.
+//
+// +kubebuilder:object:root=true
+type RestoreList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitzero"`
+	Items           []Restore `json:"items"`
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package job defines what the manager passes to the pod of a Backup or a Restore, and what the pod
+// reports back. The pod runs the agent's program in the restic image.
+package job
+
+import "time"
+
+// Subcommands of the agent's program. Each reads a Spec from Variable, and writes a Result to the
+// container's termination message.
+const (
+	CommandBackup  = "backup"
+	CommandRestore = "restore"
+)
+
+// Variable is the environment variable that holds the Spec as JSON.
+const Variable = "SPAWNERY_JOB"
+
+// Paths in the pod.
+const (
+	// WorldDir is where the world is mounted. It is read-only for a backup, and the new, empty
+	// claim for a restore.
+	WorldDir = "/world"
+	// RepositoryDir is where the claim of a repository is mounted.
+	RepositoryDir = "/repository"
+	// ScratchDir is a writable directory for restic's cache and temporary files.
+	ScratchDir = "/scratch"
+)
+
+// World identifies the snapshots of one world in a repository.
+type World struct {
+	Namespace string `json:"namespace"`
+	Group     string `json:"group"`
+	// Ordinal is unset for a claim that no ordinal uses. Claim then identifies the world.
+	Ordinal *int32 `json:"ordinal,omitempty"`
+	Claim   string `json:"claim,omitempty"`
+}
+
+// Spec describes one backup or one restore.
+type Spec struct {
+	// Name is the name of the Backup or the Restore.
+	Name  string `json:"name"`
+	World World  `json:"world"`
+	// RepositoryOnClaim selects the repository in RepositoryDir instead of RESTIC_REPOSITORY.
+	RepositoryOnClaim bool `json:"repositoryOnClaim,omitempty"`
+
+	// Agent is set if a server runs on the world that is backed up.
+	Agent *Agent `json:"agent,omitempty"`
+	// Keep is the number of this world's snapshots to keep after a backup. With 0, all are kept.
+	Keep    int32    `json:"keep,omitempty"`
+	Exclude []string `json:"exclude,omitempty"`
+
+	// SnapshotID selects the snapshot to restore. If it is empty, the newest snapshot of World is
+	// restored that is not newer than Before.
+	SnapshotID string    `json:"snapshotID,omitempty"`
+	Before     time.Time `json:"before,omitzero"`
+	// CapacityBytes is the size of the new claim. Some volumes do not enforce their size.
+	CapacityBytes int64 `json:"capacityBytes,omitempty"`
+}
+
+// Agent is the agent that turns the game's autosave off for a backup.
+type Agent struct {
+	// Address is the host:port of the agent.
+	Address string `json:"address"`
+	// Token comes from AgentToken.
+	Token string `json:"token"`
+}
+
+// Failure is the cause of a failed run. Each value is also a reason of the condition Succeeded.
+type Failure string
+
+// The causes of a failed run.
+const (
+	RepositoryNotConfigured Failure = "RepositoryNotConfigured"
+	WrongPassword           Failure = "WrongPassword"
+	RepositoryUnreachable   Failure = "RepositoryUnreachable"
+	RepositoryAccessDenied  Failure = "RepositoryAccessDenied"
+	RepositoryNotFound      Failure = "RepositoryNotFound"
+	RepositoryFull          Failure = "RepositoryFull"
+	RepositoryLocked        Failure = "RepositoryLocked"
+	SnapshotNotFound        Failure = "SnapshotNotFound"
+	ClaimTooSmall           Failure = "ClaimTooSmall"
+	ClaimNotEmpty           Failure = "ClaimNotEmpty"
+	VerificationFailed      Failure = "VerificationFailed"
+	WorldUnreadable         Failure = "WorldUnreadable"
+	AutosaveNotPaused       Failure = "AutosaveNotPaused"
+	Interrupted             Failure = "Interrupted"
+	ResticFailed            Failure = "ResticFailed"
+)
+
+// Result is the outcome of a run. Its JSON is shorter than the 4096 bytes of a termination message,
+// and contains no value of the Secret.
+type Result struct {
+	// Failure is empty if the run succeeded.
+	Failure Failure `json:"failure,omitempty"`
+	// Message names the cause and the remedy of a failure. After a success, it may hold a warning.
+	Message string `json:"message,omitempty"`
+
+	SnapshotID   string    `json:"snapshotID,omitempty"`
+	SnapshotTime time.Time `json:"snapshotTime,omitzero"`
+	SizeBytes    int64     `json:"sizeBytes,omitempty"`
+	AddedBytes   int64     `json:"addedBytes,omitempty"`
+	Files        int64     `json:"files,omitempty"`
+}
