@@ -261,7 +261,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-26T19:04:33Z"
+    createdAt: "2026-12-26T19:08:35Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1415,18 +1415,21 @@ spec:
         - apiGroups:
           - spawnery.cloud
           resources:
-          - networks
-          - proxygroups
-          - servergroups
+          - backups
+          - scaleboosts
           verbs:
+          - create
+          - delete
           - get
           - list
           - watch
         - apiGroups:
           - spawnery.cloud
           resources:
+          - backups/status
           - networks/status
           - proxygroups/status
+          - restores/status
           - servergroups/status
           - servers/status
           verbs:
@@ -1435,10 +1438,11 @@ spec:
         - apiGroups:
           - spawnery.cloud
           resources:
-          - scaleboosts
+          - networks
+          - proxygroups
+          - restores
+          - servergroups
           verbs:
-          - create
-          - delete
           - get
           - list
           - watch

@@ -111,18 +111,21 @@ rules:
 - apiGroups:
   - spawnery.cloud
   resources:
-  - networks
-  - proxygroups
-  - servergroups
+  - backups
+  - scaleboosts
   verbs:
+  - create
+  - delete
   - get
   - list
   - watch
 - apiGroups:
   - spawnery.cloud
   resources:
+  - backups/status
   - networks/status
   - proxygroups/status
+  - restores/status
   - servergroups/status
   - servers/status
   verbs:
@@ -131,10 +134,11 @@ rules:
 - apiGroups:
   - spawnery.cloud
   resources:
-  - scaleboosts
+  - networks
+  - proxygroups
+  - restores
+  - servergroups
   verbs:
-  - create
-  - delete
   - get
   - list
   - watch

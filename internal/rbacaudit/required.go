@@ -39,6 +39,17 @@ func apiPermissions() []Permission {
 			Reason: "The manager creates and deletes the servers of each group. It patches them to set a finalizer and " +
 				"to retire them, also for users, plugins and in-game commands.",
 		},
+		{
+			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "backups", Verbs: []string{"get", "list", "watch", "create", "delete"},
+			Reason: "The manager runs each Backup. It creates the Backups that a group's spec.backup asks for, and deletes " +
+				"old ones. Deleting a Backup does not delete its snapshot.",
+		},
+		{
+			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "restores", Verbs: []string{"get", "list", "watch"},
+			Reason: "Users own Restores. The manager only reads and runs them.",
+		},
+		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "backups/status", Verbs: []string{"get", "patch"}, Reason: status},
+		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "restores/status", Verbs: []string{"get", "patch"}, Reason: status},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "networks/status", Verbs: []string{"get", "patch"}, Reason: status},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "proxygroups/status", Verbs: []string{"get", "patch"}, Reason: status},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "servergroups/status", Verbs: []string{"get", "patch"}, Reason: status},

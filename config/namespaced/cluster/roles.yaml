@@ -144,27 +144,30 @@ rules:
 - apiGroups:
   - spawnery.cloud
   resources:
-  - networks
+  - backups
   verbs:
+  - create
+  - delete
   - get
   - list
   - watch
 - apiGroups:
   - spawnery.cloud
   resources:
-  - proxygroups
+  - scaleboosts
   verbs:
+  - create
+  - delete
   - get
   - list
   - watch
 - apiGroups:
   - spawnery.cloud
   resources:
-  - servergroups
+  - backups/status
   verbs:
   - get
-  - list
-  - watch
+  - patch
 - apiGroups:
   - spawnery.cloud
   resources:
@@ -176,6 +179,13 @@ rules:
   - spawnery.cloud
   resources:
   - proxygroups/status
+  verbs:
+  - get
+  - patch
+- apiGroups:
+  - spawnery.cloud
+  resources:
+  - restores/status
   verbs:
   - get
   - patch
@@ -196,10 +206,32 @@ rules:
 - apiGroups:
   - spawnery.cloud
   resources:
-  - scaleboosts
+  - networks
   verbs:
-  - create
-  - delete
+  - get
+  - list
+  - watch
+- apiGroups:
+  - spawnery.cloud
+  resources:
+  - proxygroups
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - spawnery.cloud
+  resources:
+  - restores
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - spawnery.cloud
+  resources:
+  - servergroups
+  verbs:
   - get
   - list
   - watch

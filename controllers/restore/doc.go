@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package restore creates a claim for each Restore, runs one pod that fills it, and records the
+// result.
+package restore
+
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=restores,verbs=get;list;watch
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=restores/status,verbs=get;patch
