@@ -261,7 +261,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-26T19:08:35Z"
+    createdAt: "2026-12-26T19:09:57Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1416,6 +1416,7 @@ spec:
           - spawnery.cloud
           resources:
           - backups
+          - joinrules
           - scaleboosts
           verbs:
           - create

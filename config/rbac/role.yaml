@@ -112,6 +112,7 @@ rules:
   - spawnery.cloud
   resources:
   - backups
+  - joinrules
   - scaleboosts
   verbs:
   - create

@@ -70,7 +70,7 @@ type Reconciler struct {
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=networks,verbs=get;list;watch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=networks/status,verbs=get;patch
-// +kubebuilder:rbac:groups=spawnery.cloud,resources=proxygroups;servergroups,verbs=get;list;watch
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=joinrules;proxygroups;servergroups,verbs=get;list;watch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=persistentvolumeclaims;pods,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=serviceaccounts,verbs=create

@@ -32,6 +32,8 @@ type observation struct {
 	proxyGroups  []v1alpha1.ProxyGroup
 	serverGroups []v1alpha1.ServerGroup
 	servers      []observedServer
+	// rules are the Network's JoinRules that are in effect, oldest first.
+	rules []v1alpha1.JoinRule
 	// players is the number of players on the Network's proxies.
 	players int32
 	// claims are the names of the namespace's PersistentVolumeClaims that the operator manages.
@@ -60,7 +62,7 @@ func (r *Reconciler) observe(ctx context.Context, network *v1alpha1.Network) (ob
 		return observed, fmt.Errorf("list networks: %w", err)
 	}
 	observed.networks = networks.Items
-	return observed, errors.Join(r.observeMembers(ctx, network, &observed), r.observePods(ctx, network, &observed))
+	return observed, errors.Join(r.observeMembers(ctx, network, &observed), r.observePods(ctx, network, &observed), r.observeRules(ctx, network, &observed))
 }
 
 // observeMembers lists the Network's groups and Servers. It sorts the ServerGroups, because the

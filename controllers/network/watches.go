@@ -49,6 +49,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.networksInNamespace), builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.ServerGroup{}, enqueue(networkOf, spacing.Prompt), builder.WithPredicates(predicate.Or(kube.SpecChanged(), directoryEntryChanged()))).
 		Watches(&v1alpha1.ProxyGroup{}, enqueue(networkOf, spacing.Prompt), builder.WithPredicates(kube.SpecChanged())).
+		// A ban must not wait for the spacer.
+		Watches(&v1alpha1.JoinRule{}, handler.EnqueueRequestsFromMapFunc(networkOf)).
 		Watches(&v1alpha1.Server{}, enqueue(networkOf, spacing.Prompt), builder.WithPredicates(serverEntryChanged())).
 		Watches(&v1alpha1.Server{}, enqueue(networkOf, spacing.Routine)).
 		Watches(&corev1.PersistentVolumeClaim{}, enqueue(r.networksInNamespace, spacing.Routine)).
@@ -111,6 +113,8 @@ func networkOf(_ context.Context, object client.Object) []reconcile.Request {
 	case *v1alpha1.ServerGroup:
 		name = typed.Spec.NetworkRef.Name
 	case *v1alpha1.ProxyGroup:
+		name = typed.Spec.NetworkRef.Name
+	case *v1alpha1.JoinRule:
 		name = typed.Spec.NetworkRef.Name
 	case *v1alpha1.Server:
 		name = typed.Spec.NetworkRef.Name

@@ -76,7 +76,7 @@ type Handler struct {
 	moves sync.WaitGroup
 }
 
-// +kubebuilder:rbac:groups=spawnery.cloud,resources=scaleboosts,verbs=get;list;create;delete
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=joinrules;scaleboosts,verbs=get;list;create;delete
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;patch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups,verbs=get
 

@@ -34,6 +34,11 @@ func apiPermissions() []Permission {
 				"in-game commands, within the group's maxReplicas. It deletes expired boosts unless a GitOps tool tracks them.",
 		},
 		{
+			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "joinrules", Verbs: []string{"get", "list", "watch", "create", "delete"},
+			Reason: "The manager sends bans, the allowlist, maintenance and queues to the proxies. It creates and deletes its own rules " +
+				"for in-game commands, and deletes expired rules unless a GitOps tool tracks them. It has no patch, so it cannot edit a rule.",
+		},
+		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "servers",
 			Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "The manager creates and deletes the servers of each group. It patches them to set a finalizer and " +

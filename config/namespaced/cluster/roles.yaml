@@ -154,6 +154,16 @@ rules:
 - apiGroups:
   - spawnery.cloud
   resources:
+  - joinrules
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - watch
+- apiGroups:
+  - spawnery.cloud
+  resources:
   - scaleboosts
   verbs:
   - create

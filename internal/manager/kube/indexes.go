@@ -33,6 +33,7 @@ func RegisterIndexes(ctx context.Context, indexer client.FieldIndexer) error {
 		addIndex(ctx, indexer, byNetwork, func(o *v1alpha1.ServerGroup) string { return o.Spec.NetworkRef.Name }),
 		addIndex(ctx, indexer, byNetwork, func(o *v1alpha1.ProxyGroup) string { return o.Spec.NetworkRef.Name }),
 		addIndex(ctx, indexer, byNetwork, func(o *v1alpha1.Server) string { return o.Spec.NetworkRef.Name }),
+		addIndex(ctx, indexer, byNetwork, func(o *v1alpha1.JoinRule) string { return o.Spec.NetworkRef.Name }),
 		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.Server) string { return o.Spec.GroupRef.Name }),
 		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.ScaleBoost) string { return o.Spec.GroupRef.Name }),
 		addIndex(ctx, indexer, byPodUID, func(o *v1alpha1.Server) string { return o.Status.PodUID }),
@@ -143,6 +144,16 @@ func ListServerGroups(ctx context.Context, reader client.Reader, namespace, netw
 	var list v1alpha1.ServerGroupList
 	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list server groups of network %s: %w", network, err)
+	}
+	return list.Items, nil
+}
+
+// ListJoinRules returns the JoinRules of one Network. They share memory with the cache and must not
+// be modified.
+func ListJoinRules(ctx context.Context, reader client.Reader, namespace, network string) ([]v1alpha1.JoinRule, error) {
+	var list v1alpha1.JoinRuleList
+	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list join rules of network %s: %w", network, err)
 	}
 	return list.Items, nil
 }
