@@ -147,7 +147,7 @@ docs: tools ## Generate the reference in docs/reference.
 	@hack/generate.sh docs
 
 .PHONY: new-kind
-new-kind: tools protoc olm-tools ## Add a kind with its controller, CRD and sample (KIND=Backup).
+new-kind: tools protoc olm-tools ## Add a kind with its controller, CRD and sample (KIND=Arena).
 	@BIN=$(BIN) hack/new-kind.sh "$${KIND:-}"
 
 .PHONY: test-new-kind

@@ -4,7 +4,7 @@
 # Adds a kind: its type, controller, CRD and sample. It works in a copy of the
 # tree, and applies the result as one patch once every step has passed.
 #
-#   make new-kind KIND=Backup
+#   make new-kind KIND=Arena
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 root=$PWD
@@ -42,7 +42,7 @@ insert() {
 
 # Kubernetes allows 63 characters, and the list kind is four longer.
 (LC_ALL=C && [[ $kind =~ ^[A-Z][A-Za-z0-9]{0,58}$ ]]) ||
-	fail "KIND must be a capital letter and at most 58 more letters or digits, as in KIND=Backup; got '$kind'."
+	fail "KIND must be a capital letter and at most 58 more letters or digits, as in KIND=Arena; got '$kind'."
 if grep -qix "  kind: $kind" PROJECT; then fail "The kind $kind already exists. Choose another KIND."; fi
 if grep -qE "^type $kind(Spec|Status|List)? " api/v1alpha1/*.go; then
 	fail "api/v1alpha1 already has a type that $kind needs. Choose another KIND."

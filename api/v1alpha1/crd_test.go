@@ -50,6 +50,9 @@ func TestKindsAreNamedAndListedAsDocumented(t *testing.T) {
 		"ServerGroup": {[]string{"mcgroup"}, []string{"Type", "Phase", "Ready", "Replicas", "Players", "Free Slots", "Boosted", "Age"}},
 		"Server":      {[]string{"mcsrv"}, []string{"Group", "Phase", "Players", "Slots", "Registered", "Age"}},
 		"ScaleBoost":  {[]string{"boost", "boosts"}, []string{"Group", "Mode", "Replicas", "Expires", "Age"}},
+		"JoinRule":    {nil, []string{"Type", "Players", "Group", "Expires", "Age"}},
+		"Backup":      {[]string{"mcbackup"}, []string{"Group", "Claim", "Phase", "Reason", "Bytes", "Age"}},
+		"Restore":     {[]string{"mcrestore"}, []string{"Group", "Claim", "Phase", "Reason", "Age"}},
 	}
 	got := map[string]listing{}
 	for _, crd := range crds(t) {
@@ -91,8 +94,8 @@ var kubernetesFields = []string{"affinity", "agentResources", "conditions", "res
 func crds(t *testing.T) map[string]*apiextensionsv1.CustomResourceDefinition {
 	t.Helper()
 	files, err := filepath.Glob(testenv.Path(t, "config/crd/bases/*.yaml"))
-	if err != nil || len(files) != 5 {
-		t.Fatalf("found %d CRDs, want 5: %v", len(files), err)
+	if err != nil || len(files) != 8 {
+		t.Fatalf("found %d CRDs, want 8: %v", len(files), err)
 	}
 	found := map[string]*apiextensionsv1.CustomResourceDefinition{}
 	for _, file := range files {

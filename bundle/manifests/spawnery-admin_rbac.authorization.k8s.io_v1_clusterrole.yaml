@@ -11,6 +11,9 @@ rules:
   - servergroups
   - servers
   - scaleboosts
+  - joinrules
+  - backups
+  - restores
   verbs:
   - get
   - list
@@ -22,6 +25,9 @@ rules:
   - proxygroups
   - servergroups
   - scaleboosts
+  - joinrules
+  - backups
+  - restores
   verbs:
   - create
   - update

@@ -11,6 +11,9 @@ rules:
   - servergroups
   - servers
   - scaleboosts
+  - joinrules
+  - backups
+  - restores
   verbs:
   - get
   - list

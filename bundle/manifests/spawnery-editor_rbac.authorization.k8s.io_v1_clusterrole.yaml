@@ -13,6 +13,9 @@ rules:
   - proxygroups
   - servergroups
   - scaleboosts
+  - joinrules
+  - backups
+  - restores
   verbs:
   - create
   - update

@@ -6,6 +6,42 @@ metadata:
       [
         {
           "apiVersion": "spawnery.cloud/v1alpha1",
+          "kind": "Backup",
+          "metadata": {
+            "name": "survival-0-before-event",
+            "namespace": "minecraft"
+          },
+          "spec": {
+            "groupRef": {
+              "name": "survival"
+            },
+            "ordinal": 0
+          },
+          "status": {
+            "claimName": "survival-0-data",
+            "phase": "Succeeded",
+            "sizeBytes": 2147483648
+          }
+        },
+        {
+          "apiVersion": "spawnery.cloud/v1alpha1",
+          "kind": "JoinRule",
+          "metadata": {
+            "name": "survival-queue",
+            "namespace": "minecraft"
+          },
+          "spec": {
+            "groupRef": {
+              "name": "survival"
+            },
+            "networkRef": {
+              "name": "production"
+            },
+            "type": "Queue"
+          }
+        },
+        {
+          "apiVersion": "spawnery.cloud/v1alpha1",
           "kind": "Network",
           "metadata": {
             "name": "production",
@@ -82,6 +118,27 @@ metadata:
             "connectedPlayers": 47,
             "phase": "Ready",
             "readyReplicas": 2
+          }
+        },
+        {
+          "apiVersion": "spawnery.cloud/v1alpha1",
+          "kind": "Restore",
+          "metadata": {
+            "name": "survival-0-restored",
+            "namespace": "minecraft"
+          },
+          "spec": {
+            "groupRef": {
+              "name": "survival"
+            },
+            "source": {
+              "ordinal": 0
+            }
+          },
+          "status": {
+            "claimName": "survival-0-restored",
+            "phase": "Succeeded",
+            "sizeBytes": 2147483648
           }
         },
         {
@@ -261,7 +318,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-26T19:09:57Z"
+    createdAt: "2026-12-26T19:11:07Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"

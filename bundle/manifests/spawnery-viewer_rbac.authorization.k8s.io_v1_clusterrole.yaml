@@ -15,6 +15,9 @@ rules:
   - servergroups
   - servers
   - scaleboosts
+  - joinrules
+  - backups
+  - restores
   verbs:
   - get
   - list

@@ -13,7 +13,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: [spawnery.cloud]
-  resources: [networks, proxygroups, servergroups, servers, scaleboosts]
+  resources: [networks, proxygroups, servergroups, servers, scaleboosts, joinrules, backups, restores]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -25,7 +25,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: [spawnery.cloud]
-  resources: [networks, proxygroups, servergroups, scaleboosts]
+  resources: [networks, proxygroups, servergroups, scaleboosts, joinrules, backups, restores]
   verbs: [create, update, patch, delete, deletecollection]
 - apiGroups: [spawnery.cloud]
   resources: [servers]
@@ -38,24 +38,24 @@ metadata:
   name: spawnery-booster
 rules:
 - apiGroups: [spawnery.cloud]
-  resources: [networks, proxygroups, servergroups, servers, scaleboosts]
+  resources: [networks, proxygroups, servergroups, servers, scaleboosts, joinrules, backups, restores]
   verbs: [get, list, watch]
 - apiGroups: [spawnery.cloud]
   resources: [scaleboosts]
   verbs: [create, delete]
 ---
 # This role exposes the namespace's Secrets, through pods/exec and through the
-# mounts of a ServerGroup.
+# pods of a ServerGroup, a Backup or a Restore.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: spawnery-admin
 rules:
 - apiGroups: [spawnery.cloud]
-  resources: [networks, proxygroups, servergroups, servers, scaleboosts]
+  resources: [networks, proxygroups, servergroups, servers, scaleboosts, joinrules, backups, restores]
   verbs: [get, list, watch]
 - apiGroups: [spawnery.cloud]
-  resources: [networks, proxygroups, servergroups, scaleboosts]
+  resources: [networks, proxygroups, servergroups, scaleboosts, joinrules, backups, restores]
   verbs: [create, update, patch, delete, deletecollection]
 - apiGroups: [spawnery.cloud]
   resources: [servers]

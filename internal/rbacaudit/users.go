@@ -22,10 +22,12 @@ type UserRole struct {
 // UserRoles returns the roles for users. config/rbac/user_roles.yaml must match them exactly.
 func UserRoles() []UserRole {
 	read := spawneryRules([]string{"get", "list", "watch"}, "Every command reads the network.",
-		"networks", "proxygroups", "servergroups", "servers", "scaleboosts")
+		"networks", "proxygroups", "servergroups", "servers", "scaleboosts", "joinrules", "backups", "restores")
 	edit := slices.Concat(
 		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "Users own these objects. `restart` annotates a group.",
-			"networks", "proxygroups", "servergroups", "scaleboosts"),
+			"networks", "proxygroups", "servergroups", "scaleboosts", "joinrules"),
+		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "`backup` and `restore` create these objects.",
+			"backups", "restores"),
 		spawneryRules([]string{"delete", "deletecollection"}, "`drain` and `restart` delete a Server. Only the manager creates one.", "servers"),
 	)
 	boost := spawneryRules([]string{"create", "delete"}, "`boost` and `pin` create a ScaleBoost, and `unboost` deletes it.", "scaleboosts")
@@ -75,7 +77,7 @@ func adminPermissions() []Permission {
 			Scope: Cluster, Resource: "pods/exec", Verbs: []string{"get", "create"},
 			Reason: "`players`, `send`, `exec` and `console` run a program in a pod. A WebSocket request is a get, and an SPDY request is a create.",
 		},
-		{Scope: Cluster, Resource: "pods/log", Verbs: []string{"get"}, Reason: "`logs` and `report` read logs."},
+		{Scope: Cluster, Resource: "pods/log", Verbs: []string{"get"}, Reason: "`logs` and `report` read logs. `backup` and `restore` show their progress from them."},
 		{Scope: Cluster, Resource: "events", Verbs: []string{"list", "watch"}, Reason: events},
 		{Scope: Cluster, Group: "events.k8s.io", Resource: "events", Verbs: []string{"list", "watch"}, Reason: events},
 		{

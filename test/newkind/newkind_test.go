@@ -61,10 +61,10 @@ func TestKindIsAddedAndRegistered(t *testing.T) {
 func TestInvalidKindChangesNothing(t *testing.T) {
 	tree := copyTree(t)
 	for bad, want := range map[string]string{
-		"":                      "as in KIND=Backup",
-		"backup":                "as in KIND=Backup",
-		"World Backup":          "as in KIND=Backup",
-		"Bäckup":                "as in KIND=Backup",
+		"":                      "as in KIND=Arena",
+		"backup":                "as in KIND=Arena",
+		"World Backup":          "as in KIND=Arena",
+		"Bäckup":                "as in KIND=Arena",
 		strings.Repeat("B", 60): "at most 58 more",
 		"Network":               "The kind Network already exists",
 		"Servergroup":           "The kind Servergroup already exists",

@@ -3,6 +3,7 @@
 resources:
 - ../../samples
 - server.yaml
+- operations.yaml
 patches:
 - path: status.yaml
 # The examples are JSON, which drops the comment that links to the EULA.

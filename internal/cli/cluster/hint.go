@@ -14,10 +14,8 @@ import (
 // namespace of the running command, so that it can be pasted.
 func Hint(cmd *cobra.Command, args ...string) string {
 	words := append([]string{"kubectl spawnery"}, args...)
-	for _, flag := range [][2]string{{"namespace", "-n"}, {"context", "--context"}} {
-		if value, _ := cmd.Flags().GetString(flag[0]); value != "" {
-			words = append(words, flag[1], value)
-		}
+	if namespace, _ := cmd.Flags().GetString("namespace"); namespace != "" {
+		words = append(words, "-n", quoteWord(namespace))
 	}
-	return terminal.Clean(strings.Join(words, " "))
+	return terminal.Clean(strings.Join(words, " ") + RepeatFlags(cmd.Flags()))
 }

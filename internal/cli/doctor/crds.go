@@ -17,7 +17,14 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
 )
 
-const applyAgain = "Install or upgrade the operator again, with the tool that installed it."
+const (
+	applyAgain = "Install or upgrade the operator again, with the tool that installed it."
+
+	olderCRDs installation.Gap = "the CRDs are older than this plugin, and no manager is known to have the plugin's version or a later one"
+)
+
+// laterKinds are the kinds that a manager of version 0.2.0 or older does not need.
+var laterKinds = sets.New("Backup", "Restore", "JoinRule")
 
 func knownCRDs() ([]*apiextensionsv1.CustomResourceDefinition, error) {
 	files, err := fs.Glob(crd.Bases, "bases/*.yaml")
@@ -42,6 +49,8 @@ func checkCRDs(facts *Facts, found *findings) {
 		object := describe("CustomResourceDefinition", crd.Known)
 		switch installed := crd.Installed.Object; {
 		case found.skip(crd.Installed.Gap):
+		case installed == nil && laterKinds.Has(crd.Known.Spec.Names.Kind) && !slices.ContainsFunc(facts.Selected, facts.knowsNeedsOf):
+			found.skip(olderCRDs)
 		case installed == nil:
 			found.fail(object, "It is missing.", applyAgain)
 		case installed.DeletionTimestamp != nil:
@@ -63,9 +72,9 @@ func checkSchema(facts *Facts, crd CRD, found *findings) {
 	if len(missing) == 0 {
 		return
 	}
-	current := slices.IndexFunc(facts.Selected, func(manager *Manager) bool { return facts.knowsNeedsOf(manager) })
+	current := slices.IndexFunc(facts.Selected, facts.knowsNeedsOf)
 	if current < 0 {
-		found.skip(installation.Gap("the CRDs are older than this plugin, and no manager is known to have the plugin's version or a later one"))
+		found.skip(olderCRDs)
 		return
 	}
 	found.fail(describe("CustomResourceDefinition", crd.Known),

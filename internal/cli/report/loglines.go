@@ -21,7 +21,7 @@ var (
 	loggedKeys = sets.New(strings.Fields(`
 		logger ts msg err error cause reason why detail while state change type source version player uuid from to
 		controller controllerGroup controllerKind namespace name object member pod proxy server group target sweep
-		Network ProxyGroup ServerGroup Server ScaleBoost lock atMost retryIn`)...)
+		Network ProxyGroup ServerGroup Server ScaleBoost Backup Restore lock atMost retryIn`)...)
 )
 
 func unquote(quoted string) string {

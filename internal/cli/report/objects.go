@@ -28,6 +28,8 @@ var (
 		spec.type spec.mode spec.podHash spec.retireReason spec.networkPolicy status.podName status.podUID
 		scaling.consolidation update.strategy update.transfer joinPermission.node joinPermission.mode
 		storage.size storage.storageClassName storage.accessModes existingClaims.name user.policy
+		backup.schedule backup.timeZone scheduledRestart.schedule scheduledRestart.timeZone repository.claimName
+		spec.claimName spec.size status.claimName status.snapshotID source.snapshotID source.group source.namespace
 		server.flavor server.dataDir server.forwarding server.managementServer server.overlayEnv
 		template.path template.mode template.fromGameImage persistentVolumeClaim.name persistentVolumeClaim.claimName
 		items.key items.path items.unknownKeys mounts.mountPath mounts.subPath env.name
@@ -46,7 +48,7 @@ var (
 	// scrubbedTexts holds free text and addresses, which the scrubber cleans.
 	scrubbedTexts = sets.New(strings.Fields(`
 		.message conditions.message status.message status.lastDecision status.storageResizeError waiting.message
-		spec.image template.image image.reference containers.image initContainers.image sidecars.image
+		spec.image repository.image template.image image.reference containers.image initContainers.image sidecars.image
 		containerStatuses.image containerStatuses.imageID initContainerStatuses.image initContainerStatuses.imageID
 		status.podIP status.hostIP spec.clusterIP ingress.ip`)...)
 	// keptTrees holds structures without free text.

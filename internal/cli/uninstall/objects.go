@@ -93,7 +93,7 @@ func ignoreAbsent(err error) error {
 
 // listNetworks returns Spawnery's objects and the pods of servers and proxies.
 func listNetworks(ctx context.Context, c client.Reader, namespaces []string) ([]object, error) {
-	objects, err := list(ctx, c, namespaces, ours("ServerGroup", "ProxyGroup", "Server", "ScaleBoost", "Network"))
+	objects, err := list(ctx, c, namespaces, ours("ServerGroup", "ProxyGroup", "Server", "ScaleBoost", "JoinRule", "Backup", "Restore", "Network"))
 	if err != nil {
 		return nil, err
 	}

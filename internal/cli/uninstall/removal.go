@@ -73,14 +73,14 @@ func createdMeanwhile(o object) error {
 }
 
 func (r *removal) removeNetworks(ctx context.Context, s *survey, approved []object) error {
-	if err := r.removeAll(ctx, ofKind(approved, "ServerGroup", "ProxyGroup")); err != nil {
+	if err := r.removeAll(ctx, ofKind(approved, "ServerGroup", "ProxyGroup", "Backup", "Restore")); err != nil {
 		return err
 	}
 	if err := r.waitFor(ctx, func(ctx context.Context) (string, error) { return r.drain(ctx, s) }); err != nil {
 		return err
 	}
 	// The proxies get their list of servers from the Network, so it outlives them.
-	if err := r.removeAll(ctx, ofKind(approved, "ScaleBoost", "Network")); err != nil {
+	if err := r.removeAll(ctx, ofKind(approved, "ScaleBoost", "JoinRule", "Network")); err != nil {
 		return err
 	}
 	return r.waitUntilGone(ctx, where(approved, func(o object) bool { return !isWorkload(o) }))

@@ -121,7 +121,7 @@ var _ = Describe("boost, pin and unboost", func() {
 		out, err := n.as(ctx, "booster", "boost", "hub", "2", "--for", "2d")
 		Expect(err).NotTo(HaveOccurred())
 		boost := n.boosts(ctx)[0]
-		Expect(out).To(HaveSuffix("To undo: kubectl spawnery unboost %s -n %s\n", boost.Name, n.namespace))
+		Expect(out).To(HaveSuffix("To undo: kubectl spawnery unboost %s -n %s --kubeconfig=%s\n", boost.Name, n.namespace, kubeconfig))
 		Expect(boost.Spec.ExpiresAt.Add(-48 * time.Hour)).To(And(BeTemporally(">=", start), BeTemporally("<=", time.Now())))
 		Expect(boost.OwnerReferences).To(ConsistOf(HaveField("Name", "hub")))
 		Expect(n.refusal(ctx, "booster", "boost", "hub", "5")).To(ContainSubstring("active boosts 2 + requested 5), but maxReplicas of hub is 8"))
@@ -189,7 +189,7 @@ var _ = Describe("retire, drain and restart", func() {
 		Expect(server.Spec.RetireReason).To(BeEmpty(), "only the manager writes the spec")
 		server.Annotations, server.Spec.RetireReason = nil, v1alpha1.RetireRequested
 		Expect(env.Client.Update(ctx, server)).To(Succeed())
-		Eventually(result, actionTimeout).Should(Receive(HaveSuffix("To undo: kubectl spawnery unretire hub-a -n %s\n", n.namespace)))
+		Eventually(result, actionTimeout).Should(Receive(HaveSuffix("To undo: kubectl spawnery unretire hub-a -n %s --kubeconfig=%s\n", n.namespace, kubeconfig)))
 	})
 
 	It("withdraw a request that no manager handles", func(ctx SpecContext) {

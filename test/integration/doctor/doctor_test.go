@@ -144,6 +144,7 @@ var _ = Describe("doctor", func() {
 		}, "failed versions ProxyGroup minecraft/edge: .*older versions run in edge-a"),
 		Entry("a plugin that is newer than a healthy installation", func(ctx context.Context) {
 			downgradeProxyGroups(ctx)
+			remove(ctx, crd("restores"))
 			runImage(ctx, "example.test/operator:v0.2.0")
 		}, "warning versions "+manager+": The manager has version 0.2.0", "skipped crds .*older than this plugin"),
 	)

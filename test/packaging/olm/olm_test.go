@@ -98,6 +98,9 @@ var _ = Describe("The operator under OLM", Ordered, Label("olm"), func() {
 			case "Server":
 				// Only the manager creates Servers.
 				continue
+			case "Backup", "Restore":
+				// The example group has no repository.
+				continue
 			case "ServerGroup":
 				// The pods stay Pending, and must not reach the startup deadline.
 				setField(example.Object, int64(100_000), "spec", "startupDeadlineSeconds")

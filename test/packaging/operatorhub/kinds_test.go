@@ -4,10 +4,10 @@ package operatorhub_test
 
 import "testing"
 
-func TestFiveKindsAreOwnedAndNoneRequired(t *testing.T) {
+func TestEightKindsAreOwnedAndNoneRequired(t *testing.T) {
 	kinds := load(t).csv.Spec.CustomResourceDefinitions
-	if len(kinds.Owned) != 5 {
-		t.Errorf("%d kinds are owned, want 5", len(kinds.Owned))
+	if len(kinds.Owned) != 8 {
+		t.Errorf("%d kinds are owned, want 8", len(kinds.Owned))
 	}
 	if len(kinds.Required) > 0 {
 		t.Errorf("kinds of other operators are required: %v", kinds.Required)

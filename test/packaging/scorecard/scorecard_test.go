@@ -18,10 +18,10 @@ import (
 	scorecard "github.com/operator-framework/api/pkg/apis/scorecard/v1alpha3"
 )
 
-// noStatusSuggestion is the start of the only scorecard suggestion that the test accepts. A
-// ScaleBoost has no status on purpose: its group's status shows its effect, and a boost that a
+// noStatus is part of the only scorecard suggestion that the test accepts. A ScaleBoost and a
+// JoinRule have no status on purpose: the status of a group shows their effect, and an object that a
 // GitOps tool manages should never change.
-const noStatusSuggestion = "scaleboosts.spawnery.cloud does not have status spec."
+const noStatus = ".spawnery.cloud does not have status spec."
 
 func TestBuiltInTestsPassAndSuggestNothingElse(t *testing.T) {
 	root := newRoot(t)
@@ -36,14 +36,13 @@ func TestBuiltInTestsPassAndSuggestNothingElse(t *testing.T) {
 			}
 			var want []string
 			if name == "olm-status-descriptors" {
-				want = []string{noStatusSuggestion}
+				want = []string{"joinrules", "scaleboosts"}
 			}
 			for i, suggestion := range got.Suggestions {
-				if strings.HasPrefix(suggestion, noStatusSuggestion) {
-					got.Suggestions[i] = noStatusSuggestion
-				}
+				got.Suggestions[i], _, _ = strings.Cut(suggestion, noStatus)
 			}
-			// The suggestion is repeated for each ScaleBoost example.
+			// The suggestion is repeated for each example.
+			slices.Sort(got.Suggestions)
 			if diff := cmp.Diff(want, slices.Compact(got.Suggestions)); diff != "" {
 				t.Errorf("suggestions (-want +got):\n%s", diff)
 			}

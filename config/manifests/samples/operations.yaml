@@ -1,0 +1,41 @@
+# These objects act as soon as they exist, so they are not in config/samples.
+apiVersion: spawnery.cloud/v1alpha1
+kind: Backup
+metadata:
+  name: survival-0-before-event
+  namespace: minecraft
+spec:
+  groupRef:
+    name: survival
+  ordinal: 0
+status:
+  phase: Succeeded
+  claimName: survival-0-data
+  sizeBytes: 2147483648
+---
+apiVersion: spawnery.cloud/v1alpha1
+kind: Restore
+metadata:
+  name: survival-0-restored
+  namespace: minecraft
+spec:
+  groupRef:
+    name: survival
+  source:
+    ordinal: 0
+status:
+  phase: Succeeded
+  claimName: survival-0-restored
+  sizeBytes: 2147483648
+---
+apiVersion: spawnery.cloud/v1alpha1
+kind: JoinRule
+metadata:
+  name: survival-queue
+  namespace: minecraft
+spec:
+  networkRef:
+    name: production
+  type: Queue
+  groupRef:
+    name: survival
