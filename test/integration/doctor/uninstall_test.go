@@ -122,6 +122,10 @@ var _ = Describe("uninstall", Ordered, ContinueOnFailure, orderUninstall, func()
 
 	It("waits for the drain and the manager's pod, continues after an interruption, and leaves only the worlds", func(ctx SpecContext) {
 		createManagerPod(ctx, `"ready":true`)
+		apply(ctx, `{apiVersion: spawnery.cloud/v1alpha1, kind: Backup, metadata: {name: nightly, namespace: minecraft},
+  spec: {groupRef: {name: world}, ordinal: 0}}`)
+		apply(ctx, `{apiVersion: spawnery.cloud/v1alpha1, kind: JoinRule, metadata: {name: ban, namespace: minecraft},
+  spec: {networkRef: {name: production}, type: Ban, players: [Griefer]}}`)
 		interruptAt := func(text string) {
 			GinkgoHelper()
 			running, interrupt := context.WithCancel(ctx)
@@ -134,7 +138,8 @@ var _ = Describe("uninstall", Ordered, ContinueOnFailure, orderUninstall, func()
 		}
 
 		interruptAt("Waiting for Server minecraft/world-0")
-		expectIntact(ctx, core("Pod", "world-0"), ours("Network", "production"), crd("servers"))
+		expectIntact(ctx, core("Pod", "world-0"), ours("Network", "production"), ours("JoinRule", "ban"), crd("servers"))
+		Expect(exists(ctx, ours("Backup", "nightly"))).To(BeFalse())
 		manager := deployment(system)
 		Expect(exists(ctx, manager)).To(BeTrue())
 		Expect(manager.Object["spec"]).To(HaveKeyWithValue("replicas", BeEquivalentTo(1)))

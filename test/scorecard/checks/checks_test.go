@@ -39,7 +39,10 @@ func expectProblems(t *testing.T, check func(*manifests.Bundle) []string, rows d
 }
 
 func TestDescriptorsReportsDefects(t *testing.T) {
-	kind := func(b *manifests.Bundle) *olm.CRDDescription { return &b.CSV.Spec.CustomResourceDefinitions.Owned[0] }
+	kind := func(b *manifests.Bundle) *olm.CRDDescription {
+		owned := b.CSV.Spec.CustomResourceDefinitions.Owned
+		return &owned[slices.IndexFunc(owned, func(crd olm.CRDDescription) bool { return crd.Kind == "Network" })]
+	}
 	expectProblems(t, checks.Descriptors, defects{
 		"Network.status.conditions has no descriptor": func(b *manifests.Bundle) { kind(b).StatusDescriptors = nil },
 		"Network.spec.gone has a descriptor, but":     func(b *manifests.Bundle) { kind(b).SpecDescriptors[0].Path = "gone" },
