@@ -7,6 +7,20 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
+// LabelBackupTrigger is set on each Backup that the operator creates. Its value is a BackupTrigger.
+// The operator deletes only these Backups.
+const LabelBackupTrigger = GroupName + "/trigger"
+
+// BackupTrigger is the reason for which the operator created a Backup.
+type BackupTrigger string
+
+const (
+	// TriggerSchedule means that backup.schedule was due.
+	TriggerSchedule BackupTrigger = "Schedule"
+	// TriggerImageChange means that backup.beforeImageChange required the backup.
+	TriggerImageChange BackupTrigger = "ImageChange"
+)
+
 // BackupRepository is a restic repository, and the settings of the pods that use it.
 type BackupRepository struct {
 	// secretRef names a Secret whose keys become restic's environment variables. It needs
@@ -47,8 +61,9 @@ type BackupPolicy struct {
 	// +required
 	Repository BackupRepository `json:"repository,omitzero"`
 
-	// schedule is a cron expression with five fields, such as "0 4 * * *". If unset, backups are made
-	// only on request.
+	// schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world
+	// gets a Backup. A missed time is caught up once. The world of an ordinal that replicas no longer
+	// includes gets one last backup. If unset, backups are made only on request.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -64,7 +79,8 @@ type BackupPolicy struct {
 	TimeZone string `json:"timeZone,omitempty"`
 
 	// keep is the number of snapshots to keep for each world. Older snapshots are removed from the
-	// repository after each successful backup. Defaults to 7.
+	// repository after each successful backup. The operator keeps as many of the successful Backup
+	// objects that it has created, and three failed ones. Defaults to 7.
 	//
 	// +optional
 	// +default=7
@@ -72,8 +88,9 @@ type BackupPolicy struct {
 	// +kubebuilder:validation:Maximum=1000
 	Keep int32 `json:"keep,omitempty"`
 
-	// beforeImageChange backs up each world before a server starts on it with another image. Defaults
-	// to false.
+	// beforeImageChange backs up each world before a server starts on it with another value of
+	// spec.image. A running server is replaced only after its backup has succeeded. A world whose last
+	// image is unknown, such as an imported or a restored one, is backed up too. Defaults to false.
 	//
 	// +optional
 	BeforeImageChange *bool `json:"beforeImageChange,omitempty"`
@@ -94,7 +111,7 @@ type BackupPolicy struct {
 // +kubebuilder:validation:MinProperties=1
 type BackupPolicyStatus struct {
 	// lastSuccessfulTime is the time of the last good backup of the world that has gone longest
-	// without one. It is unset while a world has no backup.
+	// without one. It is unset while a world has no backup. Only ordinals below replicas count.
 	//
 	// +optional
 	LastSuccessfulTime *metav1.Time `json:"lastSuccessfulTime,omitempty"`
@@ -108,4 +125,65 @@ type BackupPolicyStatus struct {
 	//
 	// +optional
 	NextScheduleTime *metav1.Time `json:"nextScheduleTime,omitempty"`
+
+	// worlds has one entry for each ordinal that has a claim.
+	//
+	// +optional
+	// +listType=map
+	// +listMapKey=ordinal
+	// +kubebuilder:validation:MaxItems=1000
+	Worlds []WorldBackupStatus `json:"worlds,omitempty"`
+}
+
+// WorldBackupStatus summarizes the backups of one world in the group's repository. It remains when
+// the Backup objects are deleted.
+type WorldBackupStatus struct {
+	// ordinal is the ordinal of the world.
+	//
+	// +required
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=999
+	Ordinal *int32 `json:"ordinal,omitempty"`
+
+	// claimName is the claim that holds the world.
+	//
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	ClaimName string `json:"claimName,omitempty"`
+
+	// image is the only image that may start on the world without another backup. It is set only with
+	// beforeImageChange, and is unset while the world's last image is unknown.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=512
+	Image string `json:"image,omitempty"`
+
+	// lastSuccessfulTime is the time at which the last successful backup started.
+	//
+	// +optional
+	LastSuccessfulTime *metav1.Time `json:"lastSuccessfulTime,omitempty"`
+
+	// lastFailureTime is the time at which a backup last failed.
+	//
+	// +optional
+	LastFailureTime *metav1.Time `json:"lastFailureTime,omitempty"`
+
+	// lastScheduleTime is the last scheduled time for which the world needs no further Backup object.
+	//
+	// +optional
+	LastScheduleTime *metav1.Time `json:"lastScheduleTime,omitempty"`
+
+	// dueSince is the first scheduled time after which no backup has succeeded. It is unset while no
+	// backup is due.
+	//
+	// +optional
+	DueSince *metav1.Time `json:"dueSince,omitempty"`
+
+	// stoppedAt is set while replicas does not include the ordinal, and its server has stopped. The
+	// schedule skips the world once it has a later backup.
+	//
+	// +optional
+	StoppedAt *metav1.Time `json:"stoppedAt,omitempty"`
 }

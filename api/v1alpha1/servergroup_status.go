@@ -10,7 +10,8 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 type ServerGroupStatus struct {
 	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
 	// StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-	// ScalingLimited, and a Persistent group also has StorageResize.
+	// ScalingLimited, and a Persistent group also has StorageResize. BackedUp and RestartScheduled
+	// are present if spec.backup and spec.scheduledRestart are set.
 	// Reconciling and Stalled are present only while they are True.
 	//
 	// +optional
@@ -126,6 +127,13 @@ type ServerGroupStatus struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Backups"
 	Backup BackupPolicyStatus `json:"backup,omitzero"`
+
+	// scheduledRestart is the state of the scheduled restarts. It is unset unless spec.scheduledRestart
+	// is set and valid.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Scheduled restarts"
+	ScheduledRestart ScheduledRestartStatus `json:"scheduledRestart,omitzero"`
 
 	// lastDecision describes the latest scaling decision, with its reason and the numbers that it
 	// is based on. It is updated when the decision changes.

@@ -57,6 +57,7 @@ const (
 // +kubebuilder:validation:XValidation:rule="!has(self.storage) || !has(self.storage.existingClaims) || !has(self.server.template) || !self.server.template.exists(layer, has(layer.persistentVolumeClaim) && self.storage.existingClaims.exists(one, one.name == layer.persistentVolumeClaim.name))",message="a layer of server.template must not be a claim of storage.existingClaims"
 // +kubebuilder:validation:XValidation:rule="!has(self.storage) || !has(self.storage.existingClaims) || !has(self.volumes) || !self.volumes.exists(volume, has(volume.persistentVolumeClaim) && self.storage.existingClaims.exists(one, one.name == volume.persistentVolumeClaim.claimName))",message="volumes must not use a claim of storage.existingClaims; mount the volume named data"
 // +kubebuilder:validation:XValidation:rule="!has(self.backup) || self.type == 'Persistent'",message="backup is only allowed for type Persistent"
+// +kubebuilder:validation:XValidation:rule="!has(self.scheduledRestart) || self.type == 'Persistent'",message="scheduledRestart is only allowed for type Persistent"
 type ServerGroupSpec struct {
 	// networkRef names the Network that this group belongs to. It is immutable.
 	//
@@ -165,6 +166,13 @@ type ServerGroupSpec struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Backup (Persistent)"
 	Backup BackupPolicy `json:"backup,omitzero"`
+
+	// scheduledRestart restarts the servers at fixed times. It is only allowed for a Persistent group.
+	// A change restarts no pods.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Scheduled restart (Persistent)"
+	ScheduledRestart ScheduledRestart `json:"scheduledRestart,omitzero"`
 
 	// drain limits how long a server waits for its players to be moved before it is deleted.
 	//

@@ -318,7 +318,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-26T19:11:07Z"
+    createdAt: "2026-12-26T19:14:19Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -966,6 +966,11 @@ spec:
         displayName: Scaling (Ephemeral)
         path: scaling
       - description: |-
+          scheduledRestart restarts the servers at fixed times. It is only allowed for a Persistent group.
+          A change restarts no pods.
+        displayName: Scheduled restart (Persistent)
+        path: scheduledRestart
+      - description: |-
           scheduling constrains the nodes on which the servers run. Defaults to the Network's
           defaults.scheduling.
         displayName: Scheduling
@@ -1067,7 +1072,8 @@ spec:
       - description: |-
           conditions describe the state of the group. The types are Accepted, Available, Progressing,
           StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-          ScalingLimited, and a Persistent group also has StorageResize.
+          ScalingLimited, and a Persistent group also has StorageResize. BackedUp and RestartScheduled
+          are present if spec.backup and spec.scheduledRestart are set.
           Reconciling and Stalled are present only while they are True.
         displayName: Conditions
         path: conditions
@@ -1132,6 +1138,11 @@ spec:
       - description: replicas is the current number of servers.
         displayName: Servers
         path: replicas
+      - description: |-
+          scheduledRestart is the state of the scheduled restarts. It is unset unless spec.scheduledRestart
+          is set and valid.
+        displayName: Scheduled restarts
+        path: scheduledRestart
       - description: updatedReplicas is the number of servers that were created from
           the current spec.
         displayName: Up-to-date servers

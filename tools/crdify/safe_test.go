@@ -73,6 +73,10 @@ var safeChanges = []string{
 		"has(volume.persistentVolumeClaim) && volume.persistentVolumeClaim.claimName.startsWith(self.metadata.name + '-') && " +
 		"volume.persistentVolumeClaim.claimName.substring(self.metadata.name.size() + 1).matches('^[0-9]+-data$'))",
 
+	// These rules apply only if a field for backups or restarts is set, which 0.2.0 does not have.
+	"ServerGroup ^.spec: rule added: !has(self.backup) || self.type == 'Persistent'",
+	"ServerGroup ^.spec: rule added: !has(self.scheduledRestart) || self.type == 'Persistent'",
+
 	// In 0.1.0, replicas has a minimum of 1.
 	"ScaleBoost ^.spec: rule added: self.mode != 'Add' || self.replicas >= 1",
 }

@@ -5667,8 +5667,13 @@ type DirectoryGroup struct {
 	// The number of servers that the group is expected to keep for some hours. It is 0 unless a
 	// ProxyGroup of the network uses ROUTING_STRATEGY_ADAPTIVE.
 	StayingServers int32 `protobuf:"varint,47,opt,name=staying_servers,json=stayingServers,proto3" json:"staying_servers,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The server of the group whose scheduled restart is announced, or empty. An older proxy that
+	// ignores this field does not warn the players.
+	RestartingServer string `protobuf:"bytes,90,opt,name=restarting_server,json=restartingServer,proto3" json:"restarting_server,omitempty"`
+	// The time at which restarting_server is drained.
+	RestartTime   *timestamppb.Timestamp `protobuf:"bytes,91,opt,name=restart_time,json=restartTime,proto3" json:"restart_time,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DirectoryGroup) Reset() {
@@ -5776,6 +5781,20 @@ func (x *DirectoryGroup) GetStayingServers() int32 {
 		return x.StayingServers
 	}
 	return 0
+}
+
+func (x *DirectoryGroup) GetRestartingServer() string {
+	if x != nil {
+		return x.RestartingServer
+	}
+	return ""
+}
+
+func (x *DirectoryGroup) GetRestartTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.RestartTime
+	}
+	return nil
 }
 
 // JoinPermission is the permission that a player needs to join a group, whether the player or the
@@ -6322,7 +6341,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x10DirectoryProxies\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x18\n" +
 	"\aproxies\x18\x02 \x01(\x05R\aproxies\x12\x18\n" +
-	"\aplayers\x18\x03 \x01(\x05R\aplayers\"\xb3\x03\n" +
+	"\aplayers\x18\x03 \x01(\x05R\aplayers\"\x9f\x04\n" +
 	"\x0eDirectoryGroup\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12!\n" +
 	"\fdisplay_name\x18\x02 \x01(\tR\vdisplayName\x12P\n" +
@@ -6336,7 +6355,9 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x06pinned\x18, \x01(\x05H\x00R\x06pinned\x88\x01\x01\x12=\n" +
 	"\fpinned_until\x18- \x01(\v2\x1a.google.protobuf.TimestampR\vpinnedUntil\x12\x18\n" +
 	"\atrouble\x18. \x01(\tR\atrouble\x12'\n" +
-	"\x0fstaying_servers\x18/ \x01(\x05R\x0estayingServersB\t\n" +
+	"\x0fstaying_servers\x18/ \x01(\x05R\x0estayingServers\x12+\n" +
+	"\x11restarting_server\x18Z \x01(\tR\x10restartingServer\x12=\n" +
+	"\frestart_time\x18[ \x01(\v2\x1a.google.protobuf.TimestampR\vrestartTimeB\t\n" +
 	"\a_pinned\"[\n" +
 	"\x0eJoinPermission\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x125\n" +
@@ -6622,18 +6643,19 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	72,  // 105: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
 	74,  // 106: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
 	76,  // 107: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
-	8,   // 108: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	9,   // 109: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
-	76,  // 110: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
-	13,  // 111: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	28,  // 112: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	24,  // 113: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	61,  // 114: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	113, // [113:115] is the sub-list for method output_type
-	111, // [111:113] is the sub-list for method input_type
-	111, // [111:111] is the sub-list for extension type_name
-	111, // [111:111] is the sub-list for extension extendee
-	0,   // [0:111] is the sub-list for field type_name
+	76,  // 108: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
+	8,   // 109: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
+	9,   // 110: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
+	76,  // 111: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
+	13,  // 112: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	28,  // 113: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	24,  // 114: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	61,  // 115: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	114, // [114:116] is the sub-list for method output_type
+	112, // [112:114] is the sub-list for method input_type
+	112, // [112:112] is the sub-list for extension type_name
+	112, // [112:112] is the sub-list for extension extendee
+	0,   // [0:112] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }

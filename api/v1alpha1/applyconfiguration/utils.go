@@ -134,6 +134,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ScaleBoostSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Scaling"):
 		return &apiv1alpha1.ScalingApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ScheduledRestart"):
+		return &apiv1alpha1.ScheduledRestartApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ScheduledRestartStatus"):
+		return &apiv1alpha1.ScheduledRestartStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Scheduling"):
 		return &apiv1alpha1.SchedulingApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("SecretVolume"):
@@ -172,6 +176,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.VolumeApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("VolumeMount"):
 		return &apiv1alpha1.VolumeMountApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("WorldBackupStatus"):
+		return &apiv1alpha1.WorldBackupStatusApplyConfiguration{}
 
 	}
 	return nil

@@ -172,8 +172,9 @@ spec:
                 properties:
                   beforeImageChange:
                     description: |-
-                      beforeImageChange backs up each world before a server starts on it with another image. Defaults
-                      to false.
+                      beforeImageChange backs up each world before a server starts on it with another value of
+                      spec.image. A running server is replaced only after its backup has succeeded. A world whose last
+                      image is unknown, such as an imported or a restored one, is backed up too. Defaults to false.
                     type: boolean
                   exclude:
                     description: |-
@@ -190,7 +191,8 @@ spec:
                     default: 7
                     description: |-
                       keep is the number of snapshots to keep for each world. Older snapshots are removed from the
-                      repository after each successful backup. Defaults to 7.
+                      repository after each successful backup. The operator keeps as many of the successful Backup
+                      objects that it has created, and three failed ones. Defaults to 7.
                     format: int32
                     maximum: 1000
                     minimum: 1
@@ -273,8 +275,9 @@ spec:
                     type: object
                   schedule:
                     description: |-
-                      schedule is a cron expression with five fields, such as "0 4 * * *". If unset, backups are made
-                      only on request.
+                      schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world
+                      gets a Backup. A missed time is caught up once. The world of an ordinal that replicas no longer
+                      includes gets one last backup. If unset, backups are made only on request.
                     maxLength: 128
                     minLength: 1
                     type: string
@@ -1249,6 +1252,42 @@ spec:
                 x-kubernetes-validations:
                 - message: minReplicas must not exceed maxReplicas
                   rule: self.minReplicas <= self.maxReplicas
+              scheduledRestart:
+                description: |-
+                  scheduledRestart restarts the servers at fixed times. It is only allowed for a Persistent group.
+                  A change restarts no pods.
+                properties:
+                  onlyWhenEmpty:
+                    description: |-
+                      onlyWhenEmpty delays the restart of a server until it has no players, without a time limit.
+                      Defaults to false.
+                    type: boolean
+                  schedule:
+                    description: |-
+                      schedule is a cron expression with five fields, such as "0 5 * * *". The first server restarts
+                      at that time. A restart that cannot start within an hour is skipped.
+                    maxLength: 128
+                    minLength: 1
+                    type: string
+                  timeZone:
+                    description: |-
+                      timeZone is the IANA name of the time zone of the schedule, such as Europe/Berlin. Defaults to
+                      UTC.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                  warningSeconds:
+                    default: 300
+                    description: |-
+                      warningSeconds is how long the players of a server are warned in chat before it restarts.
+                      Defaults to 300.
+                    format: int32
+                    maximum: 1800
+                    minimum: 0
+                    type: integer
+                required:
+                - schedule
+                type: object
               scheduling:
                 description: |-
                   scheduling constrains the nodes on which the servers run. Defaults to the Network's
@@ -2895,6 +2934,8 @@ spec:
                 && self.storage.existingClaims.exists(one, one.name == volume.persistentVolumeClaim.claimName))'
             - message: backup is only allowed for type Persistent
               rule: '!has(self.backup) || self.type == ''Persistent'''
+            - message: scheduledRestart is only allowed for type Persistent
+              rule: '!has(self.scheduledRestart) || self.type == ''Persistent'''
           status:
             description: status is the observed state of the ServerGroup.
             minProperties: 1
@@ -2912,7 +2953,7 @@ spec:
                   lastSuccessfulTime:
                     description: |-
                       lastSuccessfulTime is the time of the last good backup of the world that has gone longest
-                      without one. It is unset while a world has no backup.
+                      without one. It is unset while a world has no backup. Only ordinals below replicas count.
                     format: date-time
                     type: string
                   nextScheduleTime:
@@ -2920,6 +2961,68 @@ spec:
                       backups are due.
                     format: date-time
                     type: string
+                  worlds:
+                    description: worlds has one entry for each ordinal that has a
+                      claim.
+                    items:
+                      description: |-
+                        WorldBackupStatus summarizes the backups of one world in the group's repository. It remains when
+                        the Backup objects are deleted.
+                      properties:
+                        claimName:
+                          description: claimName is the claim that holds the world.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        dueSince:
+                          description: |-
+                            dueSince is the first scheduled time after which no backup has succeeded. It is unset while no
+                            backup is due.
+                          format: date-time
+                          type: string
+                        image:
+                          description: |-
+                            image is the only image that may start on the world without another backup. It is set only with
+                            beforeImageChange, and is unset while the world's last image is unknown.
+                          maxLength: 512
+                          minLength: 1
+                          type: string
+                        lastFailureTime:
+                          description: lastFailureTime is the time at which a backup
+                            last failed.
+                          format: date-time
+                          type: string
+                        lastScheduleTime:
+                          description: lastScheduleTime is the last scheduled time
+                            for which the world needs no further Backup object.
+                          format: date-time
+                          type: string
+                        lastSuccessfulTime:
+                          description: lastSuccessfulTime is the time at which the
+                            last successful backup started.
+                          format: date-time
+                          type: string
+                        ordinal:
+                          description: ordinal is the ordinal of the world.
+                          format: int32
+                          maximum: 999
+                          minimum: 0
+                          type: integer
+                        stoppedAt:
+                          description: |-
+                            stoppedAt is set while replicas does not include the ordinal, and its server has stopped. The
+                            schedule skips the world once it has a later backup.
+                          format: date-time
+                          type: string
+                      required:
+                      - claimName
+                      - ordinal
+                      type: object
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - ordinal
+                    x-kubernetes-list-type: map
                 type: object
               boostedReplicas:
                 description: |-
@@ -2932,7 +3035,8 @@ spec:
                 description: |-
                   conditions describe the state of the group. The types are Accepted, Available, Progressing,
                   StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-                  ScalingLimited, and a Persistent group also has StorageResize.
+                  ScalingLimited, and a Persistent group also has StorageResize. BackedUp and RestartScheduled
+                  are present if spec.backup and spec.scheduledRestart are set.
                   Reconciling and Stalled are present only while they are True.
                 items:
                   properties:
@@ -3054,6 +3158,43 @@ spec:
                 format: int32
                 minimum: 0
                 type: integer
+              scheduledRestart:
+                description: |-
+                  scheduledRestart is the state of the scheduled restarts. It is unset unless spec.scheduledRestart
+                  is set and valid.
+                minProperties: 1
+                properties:
+                  announcedServer:
+                    description: announcedServer is the server whose players are being
+                      warned.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  announcedTime:
+                    description: announcedTime is the time at which announcedServer
+                      restarts.
+                    format: date-time
+                    type: string
+                  inProgress:
+                    description: inProgress is true while servers still have to restart
+                      for lastScheduleTime.
+                    type: boolean
+                  lastRestartTime:
+                    description: lastRestartTime is the last time at which the schedule
+                      stopped a server.
+                    format: date-time
+                    type: string
+                  lastScheduleTime:
+                    description: lastScheduleTime is the last time at which a restart
+                      was due.
+                    format: date-time
+                    type: string
+                  nextScheduleTime:
+                    description: nextScheduleTime is the next time at which a restart
+                      is due.
+                    format: date-time
+                    type: string
+                type: object
               updatedReplicas:
                 description: updatedReplicas is the number of servers that were created
                   from the current spec.

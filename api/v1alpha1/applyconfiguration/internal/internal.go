@@ -82,6 +82,14 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: nextScheduleTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: worlds
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldBackupStatus
+          elementRelationship: associative
+          keys:
+          - ordinal
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupRepository
   map:
     fields:
@@ -1107,6 +1115,43 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: spareSlots
       type:
         scalar: numeric
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ScheduledRestart
+  map:
+    fields:
+    - name: onlyWhenEmpty
+      type:
+        scalar: boolean
+    - name: schedule
+      type:
+        scalar: string
+    - name: timeZone
+      type:
+        scalar: string
+    - name: warningSeconds
+      type:
+        scalar: numeric
+      default: 300
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ScheduledRestartStatus
+  map:
+    fields:
+    - name: announcedServer
+      type:
+        scalar: string
+    - name: announcedTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: inProgress
+      type:
+        scalar: boolean
+    - name: lastRestartTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastScheduleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: nextScheduleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Scheduling
   map:
     fields:
@@ -1293,6 +1338,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: scaling
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Scaling
+    - name: scheduledRestart
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ScheduledRestart
     - name: scheduling
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Scheduling
@@ -1403,6 +1451,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: replicas
       type:
         scalar: numeric
+    - name: scheduledRestart
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ScheduledRestartStatus
     - name: updatedReplicas
       type:
         scalar: numeric
@@ -1709,6 +1760,33 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: subPathExpr
       type:
         scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldBackupStatus
+  map:
+    fields:
+    - name: claimName
+      type:
+        scalar: string
+    - name: dueSince
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: image
+      type:
+        scalar: string
+    - name: lastFailureTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastScheduleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastSuccessfulTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: ordinal
+      type:
+        scalar: numeric
+    - name: stoppedAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: io.k8s.api.core.v1.Affinity
   map:
     fields:

@@ -12,17 +12,20 @@ type BackupPolicyApplyConfiguration struct {
 	// repository is the restic repository. The first backup initializes it. Several groups can share
 	// one repository.
 	Repository *BackupRepositoryApplyConfiguration `json:"repository,omitempty"`
-	// schedule is a cron expression with five fields, such as "0 4 * * *". If unset, backups are made
-	// only on request.
+	// schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world
+	// gets a Backup. A missed time is caught up once. The world of an ordinal that replicas no longer
+	// includes gets one last backup. If unset, backups are made only on request.
 	Schedule *string `json:"schedule,omitempty"`
 	// timeZone is the IANA name of the time zone of the schedule, such as Europe/Berlin. Defaults to
 	// UTC.
 	TimeZone *string `json:"timeZone,omitempty"`
 	// keep is the number of snapshots to keep for each world. Older snapshots are removed from the
-	// repository after each successful backup. Defaults to 7.
+	// repository after each successful backup. The operator keeps as many of the successful Backup
+	// objects that it has created, and three failed ones. Defaults to 7.
 	Keep *int32 `json:"keep,omitempty"`
-	// beforeImageChange backs up each world before a server starts on it with another image. Defaults
-	// to false.
+	// beforeImageChange backs up each world before a server starts on it with another value of
+	// spec.image. A running server is replaced only after its backup has succeeded. A world whose last
+	// image is unknown, such as an imported or a restored one, is backed up too. Defaults to false.
 	BeforeImageChange *bool `json:"beforeImageChange,omitempty"`
 	// exclude lists restic's patterns for files that are not backed up, such as logs or *.jar. A
 	// pattern that starts with a slash is relative to server.dataDir.

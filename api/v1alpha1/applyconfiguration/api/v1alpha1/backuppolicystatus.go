@@ -14,12 +14,14 @@ import (
 // BackupPolicyStatus summarizes the backups of a group.
 type BackupPolicyStatusApplyConfiguration struct {
 	// lastSuccessfulTime is the time of the last good backup of the world that has gone longest
-	// without one. It is unset while a world has no backup.
+	// without one. It is unset while a world has no backup. Only ordinals below replicas count.
 	LastSuccessfulTime *v1.Time `json:"lastSuccessfulTime,omitempty"`
 	// lastScheduleTime is the last time at which scheduled backups were due.
 	LastScheduleTime *v1.Time `json:"lastScheduleTime,omitempty"`
 	// nextScheduleTime is the next time at which scheduled backups are due.
 	NextScheduleTime *v1.Time `json:"nextScheduleTime,omitempty"`
+	// worlds has one entry for each ordinal that has a claim.
+	Worlds []WorldBackupStatusApplyConfiguration `json:"worlds,omitempty"`
 }
 
 // BackupPolicyStatusApplyConfiguration constructs a declarative configuration of the BackupPolicyStatus type for use with
@@ -49,5 +51,18 @@ func (b *BackupPolicyStatusApplyConfiguration) WithLastScheduleTime(value v1.Tim
 // If called multiple times, the NextScheduleTime field is set to the value of the last call.
 func (b *BackupPolicyStatusApplyConfiguration) WithNextScheduleTime(value v1.Time) *BackupPolicyStatusApplyConfiguration {
 	b.NextScheduleTime = &value
+	return b
+}
+
+// WithWorlds adds the given value to the Worlds field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Worlds field.
+func (b *BackupPolicyStatusApplyConfiguration) WithWorlds(values ...*WorldBackupStatusApplyConfiguration) *BackupPolicyStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithWorlds")
+		}
+		b.Worlds = append(b.Worlds, *values[i])
+	}
 	return b
 }

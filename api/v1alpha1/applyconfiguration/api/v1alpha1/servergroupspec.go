@@ -57,6 +57,9 @@ type ServerGroupSpecApplyConfiguration struct {
 	// backup defines the backups of the worlds. It is only allowed for a Persistent group. A change
 	// restarts no pods.
 	Backup *BackupPolicyApplyConfiguration `json:"backup,omitempty"`
+	// scheduledRestart restarts the servers at fixed times. It is only allowed for a Persistent group.
+	// A change restarts no pods.
+	ScheduledRestart *ScheduledRestartApplyConfiguration `json:"scheduledRestart,omitempty"`
 	// drain limits how long a server waits for its players to be moved before it is deleted.
 	Drain *ServerDrainApplyConfiguration `json:"drain,omitempty"`
 	// startupDeadlineSeconds is the number of seconds that a server may take to become ready. After
@@ -238,6 +241,14 @@ func (b *ServerGroupSpecApplyConfiguration) WithStorage(value *StorageApplyConfi
 // If called multiple times, the Backup field is set to the value of the last call.
 func (b *ServerGroupSpecApplyConfiguration) WithBackup(value *BackupPolicyApplyConfiguration) *ServerGroupSpecApplyConfiguration {
 	b.Backup = value
+	return b
+}
+
+// WithScheduledRestart sets the ScheduledRestart field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ScheduledRestart field is set to the value of the last call.
+func (b *ServerGroupSpecApplyConfiguration) WithScheduledRestart(value *ScheduledRestartApplyConfiguration) *ServerGroupSpecApplyConfiguration {
+	b.ScheduledRestart = value
 	return b
 }
 

@@ -17,7 +17,8 @@ import (
 type ServerGroupStatusApplyConfiguration struct {
 	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
 	// StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-	// ScalingLimited, and a Persistent group also has StorageResize.
+	// ScalingLimited, and a Persistent group also has StorageResize. BackedUp and RestartScheduled
+	// are present if spec.backup and spec.scheduledRestart are set.
 	// Reconciling and Stalled are present only while they are True.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// observedGeneration is the generation of the spec that this status is based on.
@@ -56,6 +57,9 @@ type ServerGroupStatusApplyConfiguration struct {
 	FirstRegisteredAt *metav1.Time `json:"firstRegisteredAt,omitempty"`
 	// backup summarizes the backups. It is unset unless spec.backup is set.
 	Backup *BackupPolicyStatusApplyConfiguration `json:"backup,omitempty"`
+	// scheduledRestart is the state of the scheduled restarts. It is unset unless spec.scheduledRestart
+	// is set and valid.
+	ScheduledRestart *ScheduledRestartStatusApplyConfiguration `json:"scheduledRestart,omitempty"`
 	// lastDecision describes the latest scaling decision, with its reason and the numbers that it
 	// is based on. It is updated when the decision changes.
 	LastDecision *string `json:"lastDecision,omitempty"`
@@ -197,6 +201,14 @@ func (b *ServerGroupStatusApplyConfiguration) WithFirstRegisteredAt(value metav1
 // If called multiple times, the Backup field is set to the value of the last call.
 func (b *ServerGroupStatusApplyConfiguration) WithBackup(value *BackupPolicyStatusApplyConfiguration) *ServerGroupStatusApplyConfiguration {
 	b.Backup = value
+	return b
+}
+
+// WithScheduledRestart sets the ScheduledRestart field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ScheduledRestart field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithScheduledRestart(value *ScheduledRestartStatusApplyConfiguration) *ServerGroupStatusApplyConfiguration {
+	b.ScheduledRestart = value
 	return b
 }
 
