@@ -31,6 +31,8 @@ const (
 	CapabilityCloud = "cloud"
 	// CapabilityTickets means that a manager accepts TicketUse.
 	CapabilityTickets = "tickets"
+	// CapabilityQueues means that a proxy accepts Queues.
+	CapabilityQueues = "queues"
 	// CapabilityRosterDeltas means that a manager accepts RosterDelta, or that a proxy accepts
 	// ResendRoster.
 	CapabilityRosterDeltas = "roster-deltas"
