@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
+	"github.com/spawnery/spawnery-operator/internal/cli/backup"
 	"github.com/spawnery/spawnery-operator/internal/cli/boost"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/console"
@@ -72,6 +73,11 @@ func NewCommand() *cobra.Command {
 		lifecycle.NewUnretireCommand(connection),
 		lifecycle.NewDrainCommand(connection),
 		lifecycle.NewRestartCommand(connection),
+	)
+	addGroup(root, "Back up worlds:",
+		backup.NewCommand(connection),
+		backup.NewListCommand(connection),
+		backup.NewRestoreCommand(connection),
 	)
 	addGroup(root, "Work with players and servers:",
 		players.NewCommand(connection),

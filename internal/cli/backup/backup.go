@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package backup has the commands that create and list Backups and Restores: backup, backups and
+// restore. The manager does the work. No command changes a group.
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// backupOptions holds the flags of the backup command.
+type backupOptions struct {
+	follower
+	repository repositoryFlags
+	ordinal    ordinalFlag
+	claim      string
+}
+
+// NewCommand returns the backup command.
+func NewCommand(connection *cluster.Connection) *cobra.Command {
+	var o backupOptions
+	cmd := &cobra.Command{
+		Use:   "backup GROUP|SERVER",
+		Short: "Back up the worlds of a group, or one world, now",
+		Long: "Creates a Backup for each world of a Persistent group, or for one world, and shows the\n" +
+			"progress. Players stay connected. The repository is the group's spec.backup.repository,\n" +
+			"unless --secret names another. The command fails if a backup fails, and prints the cause.\n" +
+			"Ctrl-C stops only the waiting.",
+		Example: "  kubectl spawnery backup survival\n" +
+			"  kubectl spawnery backup survival-0\n" +
+			"  kubectl spawnery backup survival --ordinal 2\n" +
+			"  kubectl spawnery backup --claim survival-2-data",
+		Args:              o.checkArguments,
+		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Server),
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args) },
+	}
+	cmd.Flags().Var(&o.ordinal, "ordinal", "back up only this ordinal of GROUP, which may be stopped")
+	cmd.Flags().StringVar(&o.claim, "claim", "", "back up the world on this claim, such as an orphan, instead of GROUP or SERVER")
+	o.repository.addTo(cmd)
+	o.addTo(cmd)
+	return cmd
+}
+
+func (o *backupOptions) checkArguments(cmd *cobra.Command, args []string) error {
+	if o.claim == "" {
+		return cluster.Arguments("GROUP or SERVER")(cmd, args)
+	}
+	if len(args) > 0 || o.ordinal.value != nil {
+		return errors.New("--claim selects the world; leave out GROUP, SERVER and --ordinal")
+	}
+	return nil
+}
+
+func (o *backupOptions) run(cmd *cobra.Command, connection *cluster.Connection, args []string) error {
+	ctx := cmd.Context()
+	if err := errors.Join(o.repository.validate(), o.connect(connection)); err != nil {
+		return err
+	}
+	specs, err := o.plan(ctx, args)
+	if err != nil {
+		return err
+	}
+	backups := make([]*v1alpha1.Backup, len(specs))
+	for i := range specs {
+		backups[i] = &v1alpha1.Backup{ObjectMeta: o.metadata(specs[i].GroupRef.Name, specs[i].Ordinal, "manual"), Spec: specs[i]}
+		if err := o.client.Create(ctx, backups[i]); err != nil {
+			return fmt.Errorf("creating the Backup of %s: %w", worldOf(&specs[i]), explainRefusal(err))
+		}
+		o.say("Created Backup %s of %s.", backups[i].Name, worldOf(&specs[i]))
+	}
+	if !o.wait {
+		return nil
+	}
+	return o.followAll(ctx, backups)
+}
+
+// plan returns the spec of each Backup to create.
+func (o *backupOptions) plan(ctx context.Context, args []string) ([]v1alpha1.BackupSpec, error) {
+	spec, err := o.findWorld(ctx, args)
+	if err != nil {
+		return nil, err
+	}
+	name := spec.GroupRef.Name
+	group, err := readGroup(ctx, o.client, name)
+	if err != nil {
+		return nil, err
+	}
+	if spec.Repository, err = o.repository.resolve(name, group); err != nil {
+		return nil, err
+	}
+	if spec.Ordinal != nil || spec.ClaimName != "" {
+		return []v1alpha1.BackupSpec{spec}, nil
+	}
+	if group == nil || ptr.Deref(group.Spec.Replicas, 0) == 0 {
+		return nil, fmt.Errorf("%s has no replicas; select a stopped world with --ordinal", name)
+	}
+	specs := make([]v1alpha1.BackupSpec, *group.Spec.Replicas)
+	for ordinal := range *group.Spec.Replicas {
+		specs[ordinal] = spec
+		specs[ordinal].Ordinal = &ordinal
+	}
+	return specs, nil
+}
+
+// findWorld returns a spec without a repository. For a whole group, it selects no world.
+func (o *backupOptions) findWorld(ctx context.Context, args []string) (v1alpha1.BackupSpec, error) {
+	spec := v1alpha1.BackupSpec{Ordinal: o.ordinal.value, ClaimName: o.claim}
+	if o.claim != "" {
+		var err error
+		spec.GroupRef.Name, err = o.groupOfClaim(ctx)
+		return spec, err
+	}
+	object, err := o.client.Find(ctx, args[0], cluster.ServerGroup, cluster.Server)
+	if err != nil {
+		return spec, err
+	}
+	spec.GroupRef.Name = object.GetName()
+	if server, ok := object.(*v1alpha1.Server); ok {
+		if spec.Ordinal != nil {
+			return spec, fmt.Errorf("%s is a Server, which has its own ordinal; leave out --ordinal, or name a group", server.Name)
+		}
+		if server.Spec.Ordinal == nil {
+			return spec, fmt.Errorf("%s is a server of an Ephemeral group, and keeps no world; name a server of a Persistent group", server.Name)
+		}
+		spec.GroupRef, spec.Ordinal = server.Spec.GroupRef, server.Spec.Ordinal
+	}
+	return spec, nil
+}
+
+func (o *backupOptions) groupOfClaim(ctx context.Context) (string, error) {
+	var claim corev1.PersistentVolumeClaim
+	if err := o.client.Get(ctx, client.ObjectKey{Namespace: o.client.Namespace, Name: o.claim}, &claim); err != nil {
+		return "", fmt.Errorf("reading the claim of --claim: %w", explainRefusal(err))
+	}
+	group := podspec.GroupOfClaim(&claim)
+	if group == "" {
+		return "", fmt.Errorf("claim %s belongs to no group; to hand it over, label it %s=%s and %s=GROUP",
+			o.claim, podspec.LabelManagedBy, podspec.ManagedBy, v1alpha1.LabelWorldOf)
+	}
+	return group, nil
+}
+
+// followAll waits for one backup after the other. A failed backup does not end the wait for the rest.
+func (o *backupOptions) followAll(ctx context.Context, backups []*v1alpha1.Backup) error {
+	var failures []error
+	for _, backup := range backups {
+		run := backupRun(backup)
+		if err := o.follow(ctx, run); err != nil {
+			return errors.Join(append(failures, err)...)
+		}
+		if err := run.failure(); err != nil {
+			failures = append(failures, err)
+			continue
+		}
+		status := &backup.Status
+		o.say("Backed up %s as snapshot %s: %s, %s added to the repository.", worldOf(&backup.Spec),
+			shortID(status.SnapshotID), describeFiles(status.Files, status.SizeBytes), describeSize(status.AddedBytes))
+	}
+	return errors.Join(failures...)
+}
+
+// metadata returns the metadata of a new run. The run has no owner, so that it outlives its group.
+func (f *follower) metadata(group string, ordinal *int32, word string) metav1.ObjectMeta {
+	prefix := group + "-"
+	if ordinal != nil {
+		prefix += strconv.Itoa(int(*ordinal)) + "-"
+	}
+	return metav1.ObjectMeta{Namespace: f.client.Namespace, GenerateName: prefix + word + "-", Labels: map[string]string{podspec.LabelGroup: group}}
+}
+
+func explainRefusal(err error) error { return cluster.NameRole(cluster.Explain(err), "spawnery-admin") }
+
+// maxOrdinal is the highest ordinal that the API accepts.
+const maxOrdinal = 999
+
+// ordinalFlag is the value of --ordinal. Its value is nil if the flag is not set.
+type ordinalFlag struct{ value *int32 }
+
+// String implements pflag.Value.
+func (f *ordinalFlag) String() string {
+	if f.value == nil {
+		return ""
+	}
+	return strconv.Itoa(int(*f.value))
+}
+
+// Type implements pflag.Value.
+func (*ordinalFlag) Type() string { return "int" }
+
+// Set implements pflag.Value.
+func (f *ordinalFlag) Set(text string) error {
+	ordinal, err := strconv.ParseInt(text, 10, 32)
+	if err != nil || ordinal < 0 || ordinal > maxOrdinal {
+		return fmt.Errorf("use the number at the end of a server's name, from 0 to %d", maxOrdinal)
+	}
+	f.value = new(int32(ordinal))
+	return nil
+}

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+)
+
+const (
+	pollInterval = 500 * time.Millisecond
+	// managerTimeout is how long the manager may take to react. It covers a change of the leader.
+	managerTimeout = 30 * time.Second
+	// logLines is the number of a pod's newest lines that each poll reads.
+	logLines int64 = 20
+)
+
+// run is a Backup or a Restore. The pointers lead into the status of its object.
+type run struct {
+	kind       string
+	object     client.Object
+	phase      *v1alpha1.RunPhase
+	conditions *[]metav1.Condition
+	// podLabel is the label that holds the run's name on its pod.
+	podLabel string
+
+	// shown is the last state that was printed, and logged is the time of the last printed log line.
+	shown  string
+	logged time.Time
+}
+
+func backupRun(b *v1alpha1.Backup) *run {
+	return &run{kind: "Backup", object: b, phase: &b.Status.Phase, conditions: &b.Status.Conditions, podLabel: "spawnery.cloud/backup"}
+}
+
+func restoreRun(r *v1alpha1.Restore) *run {
+	return &run{kind: "Restore", object: r, phase: &r.Status.Phase, conditions: &r.Status.Conditions, podLabel: "spawnery.cloud/restore"}
+}
+
+func (r *run) String() string { return r.kind + " " + r.object.GetName() }
+
+// failure returns the cause of a failed run, or nil.
+func (r *run) failure() error {
+	if *r.phase != v1alpha1.RunFailed {
+		return nil
+	}
+	return fmt.Errorf("%s failed: %s", r, explain(*r.conditions))
+}
+
+// explain returns the reason and the message of the condition Succeeded.
+func explain(conditions []metav1.Condition) string {
+	condition := apimeta.FindStatusCondition(conditions, v1alpha1.ConditionSucceeded)
+	if condition == nil {
+		return ""
+	}
+	return terminal.Clean(condition.Reason + ": " + condition.Message)
+}
+
+// follower waits for runs, and prints their progress to stderr.
+type follower struct {
+	wait    bool
+	timeout time.Duration
+
+	cmd     *cobra.Command
+	client  *cluster.Client
+	clock   clock.Clock
+	started time.Time
+	// logsDenied is true if the caller may not read pods or their logs.
+	logsDenied bool
+}
+
+func (f *follower) addTo(cmd *cobra.Command) {
+	f.cmd, f.clock = cmd, clock.RealClock{}
+	cmd.Flags().BoolVar(&f.wait, "wait", true, "show the progress until it is done")
+	cmd.Flags().DurationVar(&f.timeout, "timeout", 0, "stop waiting and fail after this time; 0 means no limit")
+}
+
+// connect also starts the time of --timeout.
+func (f *follower) connect(connection *cluster.Connection) error {
+	if f.timeout < 0 {
+		return fmt.Errorf("--timeout is %s; use a positive duration, or 0 for no limit", f.timeout)
+	}
+	var err error
+	f.client, err = connection.Connect()
+	f.started = f.clock.Now()
+	return err
+}
+
+// say prints a result.
+func (f *follower) say(format string, arguments ...any) {
+	_, _ = fmt.Fprintln(f.cmd.OutOrStdout(), terminal.Clean(fmt.Sprintf(format, arguments...)))
+}
+
+// target returns the flags with which a suggested kubectl command reaches the caller's namespace.
+func (f *follower) target() string {
+	return " -n " + f.client.Namespace + cluster.RepeatFlags(f.cmd.Flags())
+}
+
+// follow updates a run's object until the run has ended. It returns an error only if it stops earlier.
+func (f *follower) follow(ctx context.Context, r *run) error {
+	since, limited := f.clock.Now(), ctx
+	if f.timeout > 0 {
+		var cancel context.CancelFunc
+		limited, cancel = context.WithDeadline(ctx, f.started.Add(f.timeout))
+		defer cancel()
+	}
+	for limited.Err() == nil {
+		if err := f.poll(limited, r); err != nil || r.phase.Ended() {
+			return err
+		}
+		if *r.phase == "" && f.clock.Since(since) >= managerTimeout {
+			break
+		}
+		select {
+		case <-limited.Done():
+		case <-f.clock.After(pollInterval):
+		}
+	}
+	hint := fmt.Sprintf("to follow it: kubectl get mc%s %s --watch%s", strings.ToLower(r.kind), r.object.GetName(), f.target())
+	switch {
+	case ctx.Err() != nil:
+		return fmt.Errorf("stopped waiting, but %s goes on; %s", r, hint)
+	case *r.phase == "":
+		return fmt.Errorf("the manager has not reacted, and %s starts when it does; to check the manager: %s", r, cluster.Hint(f.cmd, "doctor"))
+	}
+	return fmt.Errorf("timed out after %s, but %s goes on; %s", f.timeout, r, hint)
+}
+
+// poll reads a run once, and prints what is new. It returns only errors that another poll would repeat.
+func (f *follower) poll(ctx context.Context, r *run) error {
+	err := f.client.Get(ctx, client.ObjectKeyFromObject(r.object), r.object)
+	switch {
+	case apierrors.IsNotFound(err):
+		return fmt.Errorf("%s was deleted before it ended", r)
+	case apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err):
+		return fmt.Errorf("%w; %s goes on", err, r)
+	case err == nil:
+		if !r.phase.Ended() {
+			f.show(r, explain(*r.conditions))
+		}
+		f.showLog(ctx, r)
+	case ctx.Err() == nil:
+		f.show(r, "Retrying after an error: "+err.Error())
+	}
+	return nil
+}
+
+func (f *follower) show(r *run, state string) {
+	if state != "" && state != r.shown {
+		f.cmd.PrintErrln("  " + terminal.Clean(state))
+	}
+	r.shown = state
+}
+
+// showLog prints the new lines of the run's pod. They are an extra, so no error is reported.
+func (f *follower) showLog(ctx context.Context, r *run) {
+	if f.logsDenied || *r.phase == "" || *r.phase == v1alpha1.RunPending {
+		return
+	}
+	log, err := f.readLog(ctx, r)
+	f.logsDenied = apierrors.IsForbidden(err)
+	for _, line := range r.newLines(log) {
+		f.cmd.PrintErrln("    " + terminal.Plain(line))
+	}
+}
+
+func (f *follower) readLog(ctx context.Context, r *run) (string, error) {
+	api := f.client.Kube.CoreV1().Pods(f.client.Namespace)
+	pods, err := api.List(ctx, metav1.ListOptions{LabelSelector: r.podLabel + "=" + r.object.GetName()})
+	if err != nil || len(pods.Items) == 0 {
+		return "", err
+	}
+	// A node that does not answer must not hold up the next poll for long.
+	ctx, cancel := context.WithTimeout(ctx, 10*pollInterval)
+	defer cancel()
+	log, err := api.GetLogs(pods.Items[0].Name, &corev1.PodLogOptions{Container: "restic", Timestamps: true, TailLines: new(logLines)}).Do(ctx).Raw()
+	return string(log), err
+}
+
+// newLines returns the lines of a log with timestamps that no earlier call returned, without the timestamps.
+func (r *run) newLines(log string) []string {
+	var lines []string
+	before := r.logged
+	for line := range strings.Lines(log) {
+		stamp, text, _ := strings.Cut(strings.TrimRight(line, "\r\n"), " ")
+		if at, err := time.Parse(time.RFC3339Nano, stamp); err == nil && at.After(before) {
+			lines, r.logged = append(lines, text), at
+		}
+	}
+	return lines
+}

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/duration"
+	"k8s.io/utils/clock"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// listOptions holds the flags of the backups command.
+type listOptions struct {
+	allNamespaces bool
+	format        terminal.Format
+}
+
+// NewListCommand returns the backups command.
+func NewListCommand(connection *cluster.Connection) *cobra.Command {
+	var o listOptions
+	cmd := &cobra.Command{
+		Use:   "backups [GROUP|SERVER]",
+		Short: "List the backups, with their snapshots and the causes of failures",
+		Long: "Lists the Backup objects of a namespace, a group or one world, the newest last. It does\n" +
+			"not read the repository, which may hold other snapshots. The role spawnery-viewer is enough.",
+		Example: "  kubectl spawnery backups\n  kubectl spawnery backups survival-0\n  kubectl spawnery backups -A -o json",
+		Args: func(cmd *cobra.Command, args []string) error {
+			return cluster.Arguments()(cmd, args[min(1, len(args)):])
+		},
+		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Server),
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, strings.Join(args, "")) },
+	}
+	cmd.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "list the backups of all namespaces")
+	o.format.AddFlag(cmd)
+	return cmd
+}
+
+// run compares the name as text, because a Backup outlives its group and its server.
+func (o *listOptions) run(cmd *cobra.Command, connection *cluster.Connection, name string) error {
+	c, err := connection.Connect()
+	if err != nil {
+		return err
+	}
+	namespace, scope := c.Namespace, "Namespace "+c.Namespace+" has no Backup"
+	if o.allNamespaces {
+		namespace, scope = "", "The cluster has no Backup"
+	}
+	var list v1alpha1.BackupList
+	if err := c.List(cmd.Context(), &list, client.InNamespace(namespace)); err != nil {
+		return fmt.Errorf("listing the backups: %w", cluster.NameRole(cluster.Explain(err), "spawnery-viewer"))
+	}
+	if name != "" {
+		scope += " of " + name
+		list.Items = slices.DeleteFunc(list.Items, func(b v1alpha1.Backup) bool { return b.Spec.GroupRef.Name != name && worldOf(&b.Spec) != name })
+	}
+	if len(list.Items) == 0 && o.format == "" {
+		cmd.PrintErrln(terminal.Clean(scope) + ". Snapshots in a repository can be restored without one.")
+		return nil
+	}
+	arrange(&list)
+	return o.format.Print(cmd.OutOrStdout(), &list, func() string { return o.table(list.Items, clock.RealClock{}.Now()) })
+}
+
+// arrange sorts a list, and makes it look like the output of kubectl get.
+func arrange(list *v1alpha1.BackupList) {
+	slices.SortFunc(list.Items, func(a, b v1alpha1.Backup) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	})
+	list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("BackupList"))
+	list.ListMeta = metav1.ListMeta{}
+	for i := range list.Items {
+		list.Items[i].SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("Backup"))
+		list.Items[i].ManagedFields = nil
+	}
+}
+
+func (o *listOptions) table(backups []v1alpha1.Backup, now time.Time) string {
+	rows := [][]string{{"NAMESPACE", "NAME", "WORLD", "AGE", "PHASE", "SIZE", "SNAPSHOT", "CAUSE"}}
+	for i := range backups {
+		backup, status := &backups[i], &backups[i].Status
+		var size, cause string
+		if status.Phase == v1alpha1.RunSucceeded {
+			size = describeSize(status.SizeBytes)
+		} else {
+			cause = explain(status.Conditions)
+		}
+		age := duration.HumanDuration(now.Sub(ptr.Deref(status.SnapshotTime, backup.CreationTimestamp).Time))
+		rows = append(rows, []string{backup.Namespace, backup.Name, worldOf(&backup.Spec), age, string(status.Phase), size, shortID(status.SnapshotID), cause})
+	}
+	var text strings.Builder
+	table := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
+	for _, row := range rows {
+		if !o.allNamespaces {
+			row = row[1:]
+		}
+		for i, cell := range row {
+			row[i] = terminal.Clean(cmp.Or(cell, "-"))
+		}
+		// A strings.Builder does not fail.
+		_, _ = fmt.Fprintln(table, strings.Join(row, "\t"))
+	}
+	_ = table.Flush()
+	return text.String()
+}
+
+// worldOf returns the name of the server or of the claim that a Backup selects.
+func worldOf(spec *v1alpha1.BackupSpec) string {
+	if spec.Ordinal == nil {
+		return spec.ClaimName
+	}
+	return podspec.PersistentServerName(spec.GroupRef.Name, *spec.Ordinal)
+}
+
+// shortID returns the part of a snapshot's ID that restic prints.
+func shortID(id string) string { return id[:min(8, len(id))] }
+
+func describeSize(bytes *int64) string { return humanize.IBytes(uint64(ptr.Deref(bytes, 0))) }
+
+func describeFiles(files, bytes *int64) string {
+	return describeSize(bytes) + " in " + english.Plural(int(ptr.Deref(files, 0)), "file", "")
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// nextStep is the change of a group that starts a server on a restored claim.
+type nextStep struct {
+	// name is the name of the group. The group is nil if it does not exist.
+	name  string
+	group *v1alpha1.ServerGroup
+	// ordinal is nil if it is unknown.
+	ordinal *int32
+	claim   string
+	// target ends a suggested kubectl command.
+	target string
+}
+
+func (n nextStep) text() string {
+	if n.ordinal == nil {
+		return fmt.Sprintf("No server uses the claim yet. Add this entry to the manifest of ServerGroup %s, in place of any other\n"+
+			"entry of that ordinal. Replace ORDINAL with the number of the server that gets the world.\n\n%s    - {ordinal: ORDINAL, name: %q}\n",
+			n.name, listStart, n.claim)
+	}
+	server, entries := podspec.PersistentServerName(n.name, *n.ordinal), n.entries()
+	text := fmt.Sprintf("No server uses the claim yet. To start %s on it, put this into the manifest of ServerGroup %s:\n\n%s\n",
+		server, n.name, render(entries))
+	if n.group == nil {
+		return text + "Add the entries of the group's other worlds before you apply it. An ordinal without an entry gets an empty world.\n"
+	}
+	// The entries hold only strings and numbers.
+	list, _ := json.Marshal(entries)
+	text += fmt.Sprintf("If no tool applies that manifest, you can run this instead:\n\n"+
+		`kubectl patch servergroup %s%s --type merge -p '{"spec":{"storage":{"existingClaims":%s}}}'`+"\n\n",
+		n.name, n.target, strings.ReplaceAll(string(list), "'", `'\''`))
+	if *n.ordinal >= ptr.Deref(n.group.Spec.Replicas, 0) {
+		return text + fmt.Sprintf("%s starts when replicas is at least %d.\n", server, *n.ordinal+1)
+	}
+	old := cmp.Or(podspec.ExistingClaimOf(n.group, n.ordinal).Name, podspec.DataClaimName(server))
+	return text + fmt.Sprintf("%s is then drained and restarted. Its claim %s is kept, so you can undo the change.\n", server, old)
+}
+
+// entries returns the whole new list, because a manifest and a merge patch both replace it.
+func (n nextStep) entries() []v1alpha1.ExistingClaim {
+	entries := []v1alpha1.ExistingClaim{{Ordinal: n.ordinal, Name: n.claim}}
+	if n.group != nil {
+		for _, entry := range n.group.Spec.Storage.ExistingClaims {
+			if !ptr.Equal(entry.Ordinal, n.ordinal) {
+				entries = append(entries, entry)
+			}
+		}
+	}
+	slices.SortFunc(entries, func(a, b v1alpha1.ExistingClaim) int { return cmp.Compare(*a.Ordinal, *b.Ordinal) })
+	return entries
+}
+
+const listStart = "spec:\n  storage:\n    existingClaims:\n"
+
+// render quotes the names, because YAML would read a name such as 2026 as a number.
+func render(entries []v1alpha1.ExistingClaim) string {
+	var text strings.Builder
+	text.WriteString(listStart)
+	for _, entry := range entries {
+		fmt.Fprintf(&text, "    - {ordinal: %d, name: %q", *entry.Ordinal, entry.Name)
+		if entry.SubPath != "" {
+			fmt.Fprintf(&text, ", subPath: %q", entry.SubPath)
+		}
+		text.WriteString("}\n")
+	}
+	return text.String()
+}

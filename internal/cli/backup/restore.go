@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+)
+
+// restoreOptions holds the flags of the restore command.
+type restoreOptions struct {
+	follower
+	repository repositoryFlags
+
+	ordinal                      ordinalFlag
+	snapshot, before             string
+	sourceNamespace, sourceGroup string
+	claim, size, storageClass    string
+}
+
+// NewRestoreCommand returns the restore command.
+func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
+	var o restoreOptions
+	cmd := &cobra.Command{
+		Use:   "restore BACKUP|GROUP",
+		Short: "Restore a world to a new claim",
+		Long: "Fills a new claim from a snapshot, and verifies the files. Name a Backup, or a group with\n" +
+			"--ordinal or --snapshot. No existing claim is changed, and no server is stopped. The command\n" +
+			"then prints the change of storage.existingClaims that starts a server on the new claim.\n" +
+			"With --secret and --size, the group does not have to exist. Ctrl-C stops only the waiting.",
+		Example: "  kubectl spawnery restore survival-0-manual-x7k2p\n" +
+			"  kubectl spawnery restore survival --ordinal 0 --before 2d\n" +
+			"  kubectl spawnery restore survival --snapshot 4f1c9a2e\n" +
+			"  kubectl spawnery restore survival --ordinal 0 --secret backups --size 10Gi --source-namespace minecraft",
+		Args:              cluster.Arguments("BACKUP or GROUP"),
+		ValidArgsFunction: connection.CompleteNames(0, "Backup", cluster.ServerGroup),
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args[0]) },
+	}
+	flags := cmd.Flags()
+	flags.Var(&o.ordinal, "ordinal", "restore the newest snapshot of this ordinal of GROUP; with --snapshot, the ordinal that will use the claim")
+	flags.StringVar(&o.snapshot, "snapshot", "", "restore the snapshot with this ID for GROUP")
+	flags.StringVar(&o.before, "before", "", `ignore snapshots after this local time, such as "2026-10-09 17:00", or younger than an age, such as 3h or 2d`)
+	flags.StringVar(&o.sourceNamespace, "source-namespace", "", "the namespace in which the snapshot was made; the default is the current one")
+	flags.StringVar(&o.sourceGroup, "source-group", "", "the group in which the snapshot was made; the default is GROUP")
+	flags.StringVar(&o.claim, "new-claim", "", "the name of the new claim; the default is the name of the Restore")
+	flags.StringVar(&o.size, "size", "", "the size of the new claim, such as 10Gi; the default is the group's")
+	flags.StringVar(&o.storageClass, "storage-class", "", "the storage class of the new claim; the default is the group's")
+	o.repository.addTo(cmd)
+	o.addTo(cmd)
+	return cmd
+}
+
+func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection, name string) error {
+	ctx := cmd.Context()
+	spec, err := o.parse(o.clock.Now())
+	if err != nil {
+		return err
+	}
+	if err := o.connect(connection); err != nil {
+		return err
+	}
+	if err := o.resolve(ctx, name, &spec); err != nil {
+		return err
+	}
+	restore := &v1alpha1.Restore{ObjectMeta: o.metadata(spec.GroupRef.Name, o.ordinal.value, "restored"), Spec: spec}
+	if err := o.client.Create(ctx, restore); err != nil {
+		return fmt.Errorf("creating the Restore: %w", explainRefusal(err))
+	}
+	o.say("Created Restore %s, which fills the new claim %s.", restore.Name, cmp.Or(spec.ClaimName, restore.Name))
+	if !o.wait {
+		return nil
+	}
+	run := restoreRun(restore)
+	if err := cmp.Or(o.follow(ctx, run), run.failure()); err != nil {
+		return err
+	}
+	return o.report(ctx, restore)
+}
+
+var snapshotID = regexp.MustCompile(`^[0-9a-f]{8,64}$`)
+
+// parse returns the part of the spec that the flags determine.
+func (o *restoreOptions) parse(now time.Time) (v1alpha1.RestoreSpec, error) {
+	spec := v1alpha1.RestoreSpec{ClaimName: o.claim}
+	if o.cmd.Flags().Changed("storage-class") {
+		spec.StorageClassName = &o.storageClass
+	}
+	if o.size != "" {
+		size, err := resource.ParseQuantity(o.size)
+		if err != nil || size.Sign() <= 0 {
+			return spec, fmt.Errorf("--size is %q; use a size such as 10Gi", o.size)
+		}
+		spec.Size = &size
+	}
+	var err error
+	spec.Source, err = o.parseSource(now)
+	return spec, cmp.Or(err, o.repository.validate())
+}
+
+// parseSource returns an empty source if the argument is a Backup.
+func (o *restoreOptions) parseSource(now time.Time) (v1alpha1.RestoreSource, error) {
+	source := v1alpha1.RestoreSource{SnapshotID: o.snapshot}
+	if o.snapshot != "" && !snapshotID.MatchString(o.snapshot) {
+		return source, fmt.Errorf("--snapshot is %q; use 8 to 64 hexadecimal digits, as in the column SNAPSHOT of kubectl spawnery backups", o.snapshot)
+	}
+	if o.snapshot != "" || o.ordinal.value == nil {
+		if o.before+o.sourceGroup+o.sourceNamespace != "" {
+			return source, errors.New("--before, --source-group and --source-namespace search the snapshots of an ordinal; use them with --ordinal and without --snapshot")
+		}
+		return source, nil
+	}
+	var err error
+	source.Ordinal, source.Group, source.Namespace = o.ordinal.value, o.sourceGroup, o.sourceNamespace
+	source.Before, err = parseBefore(o.before, now)
+	return source, err
+}
+
+// parseBefore reads an age, or a time. A time without a zone is in the zone of now.
+func parseBefore(text string, now time.Time) (*metav1.Time, error) {
+	if text == "" {
+		return nil, nil
+	}
+	if age, ok := limits.ParseDuration(text); ok && age > 0 {
+		return new(metav1.NewTime(now.Add(-age))), nil
+	}
+	for _, layout := range []string{time.RFC3339, time.DateTime, "2006-01-02 15:04", time.DateOnly} {
+		if before, err := time.ParseInLocation(layout, text, now.Location()); err == nil {
+			return new(metav1.NewTime(before)), nil
+		}
+	}
+	return nil, fmt.Errorf(`--before is %q; use a time such as "2026-10-09 17:00" or 2026-10-09T15:00:00Z, or an age such as 3h or 2d`, text)
+}
+
+// resolve completes the spec from the Backup or the group that the argument names.
+func (o *restoreOptions) resolve(ctx context.Context, name string, spec *v1alpha1.RestoreSpec) error {
+	// kubectl get -o name puts the kind in front.
+	name = name[strings.LastIndex(name, "/")+1:]
+	spec.GroupRef.Name = name
+	if spec.Source == (v1alpha1.RestoreSource{}) {
+		backup, err := o.readBackup(ctx, name)
+		if err != nil {
+			return err
+		}
+		spec.GroupRef, spec.Source.SnapshotID, spec.Repository = backup.Spec.GroupRef, backup.Status.SnapshotID, backup.Spec.Repository
+		o.ordinal.value = backup.Spec.Ordinal
+	}
+	group, err := readGroup(ctx, o.client, spec.GroupRef.Name)
+	if err != nil {
+		return err
+	}
+	if o.repository.secret != "" || spec.Repository.SecretRef.Name == "" {
+		if spec.Repository, err = o.repository.resolve(spec.GroupRef.Name, group); err != nil {
+			return err
+		}
+	}
+	if group == nil && spec.Size == nil {
+		return fmt.Errorf("ServerGroup %s does not exist, so the size of the new claim is unknown; set --size", spec.GroupRef.Name)
+	}
+	return nil
+}
+
+// readBackup returns a Backup that has a snapshot.
+func (o *restoreOptions) readBackup(ctx context.Context, name string) (*v1alpha1.Backup, error) {
+	backup := &v1alpha1.Backup{}
+	switch err := o.client.Get(ctx, client.ObjectKey{Namespace: o.client.Namespace, Name: name}, backup); {
+	case apierrors.IsNotFound(err):
+		return nil, fmt.Errorf("namespace %s has no Backup named %q; name a group with --ordinal or --snapshot, or list the Backups: %s",
+			o.client.Namespace, name, cluster.Hint(o.cmd, "backups"))
+	case err != nil:
+		return nil, fmt.Errorf("reading Backup %s: %w", name, explainRefusal(err))
+	case backup.Status.Phase != v1alpha1.RunSucceeded:
+		return nil, fmt.Errorf("the phase of Backup %s is %s, so it has no snapshot; choose one that has succeeded: %s",
+			name, cmp.Or(backup.Status.Phase, v1alpha1.RunPending), cluster.Hint(o.cmd, "backups"))
+	}
+	return backup, nil
+}
+
+// report prints the result, and how to use the claim. It reads the group again, because its other
+// entries may have changed during the restore.
+func (o *restoreOptions) report(ctx context.Context, restore *v1alpha1.Restore) error {
+	status := &restore.Status
+	var made string
+	if status.SnapshotTime != nil {
+		made = " of " + status.SnapshotTime.Local().Format("2006-01-02 15:04:05 MST")
+	}
+	o.say("Restored snapshot %s%s to claim %s: %s.", shortID(status.SnapshotID), made, status.ClaimName, describeFiles(status.Files, status.SizeBytes))
+	group, err := readGroup(ctx, o.client, restore.Spec.GroupRef.Name)
+	if err != nil {
+		return fmt.Errorf("the restore is complete; to use it, name the claim in storage.existingClaims. The entry cannot be shown: %w", err)
+	}
+	next := nextStep{name: restore.Spec.GroupRef.Name, group: group, ordinal: o.ordinal.value, claim: status.ClaimName, target: o.target()}
+	_, err = fmt.Fprint(o.cmd.OutOrStdout(), "\n", terminal.CleanLines(next.text()))
+	return err
+}
