@@ -40,9 +40,18 @@ endif
 
 ##@ End-to-end tests
 
+.PHONY: restic-image
+restic-image: mkimage
+	@hack/debian-packages.sh restic
+	@BIN=$(BIN) hack/image-restic.sh $(IMAGES)/restic.tar
+
 .PHONY: e2e
-e2e: cluster-tool test-images ## Run the end-to-end tests on a new cluster (RUN=proxy, persistent, sizing, agent, content, slow or a regexp; KEEP=1 keeps the cluster).
+e2e: cluster-tool test-images restic-image ## Run the end-to-end tests on a new cluster (RUN=proxy, persistent, sizing, agent, content, slow or a regexp; KEEP=1 keeps the cluster).
 	@BIN=$(BIN) RUN='$(RUN)' SAVE='$(SAVE)' KEEP='$(KEEP)' hack/e2e.sh
+
+.PHONY: e2e-backup
+e2e-backup: ## Run all end-to-end tests of backups, with restic and an S3 server. It needs root and micromamba.
+	@$(MAKE) --no-print-directory e2e RUN='Backups of worlds|ServiceAccount'
 
 .PHONY: chaos
 chaos: cluster-tool test-images ## Break a two-node cluster at random while 100 bots play (MINUTES=30, SEED=…). It needs root.
