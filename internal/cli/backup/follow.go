@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 const (
@@ -44,11 +45,11 @@ type run struct {
 }
 
 func backupRun(b *v1alpha1.Backup) *run {
-	return &run{kind: "Backup", object: b, phase: &b.Status.Phase, conditions: &b.Status.Conditions, podLabel: "spawnery.cloud/backup"}
+	return &run{kind: "Backup", object: b, phase: &b.Status.Phase, conditions: &b.Status.Conditions, podLabel: podspec.LabelBackup}
 }
 
 func restoreRun(r *v1alpha1.Restore) *run {
-	return &run{kind: "Restore", object: r, phase: &r.Status.Phase, conditions: &r.Status.Conditions, podLabel: "spawnery.cloud/restore"}
+	return &run{kind: "Restore", object: r, phase: &r.Status.Phase, conditions: &r.Status.Conditions, podLabel: podspec.LabelRestore}
 }
 
 func (r *run) String() string { return r.kind + " " + r.object.GetName() }
@@ -187,7 +188,7 @@ func (f *follower) readLog(ctx context.Context, r *run) (string, error) {
 	// A node that does not answer must not hold up the next poll for long.
 	ctx, cancel := context.WithTimeout(ctx, 10*pollInterval)
 	defer cancel()
-	log, err := api.GetLogs(pods.Items[0].Name, &corev1.PodLogOptions{Container: "restic", Timestamps: true, TailLines: new(logLines)}).Do(ctx).Raw()
+	log, err := api.GetLogs(pods.Items[0].Name, &corev1.PodLogOptions{Container: podspec.ContainerRestic, Timestamps: true, TailLines: new(logLines)}).Do(ctx).Raw()
 	return string(log), err
 }
 

@@ -118,6 +118,9 @@ func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
 	group.Phase, group.RollingOut = status.Phase, rollingOut(status.Conditions)
 	group.Replicas, group.ReadyReplicas = status.Replicas, status.ReadyReplicas
 	group.Players, group.FreeSeats = status.OnlinePlayers, status.FreeSlots
+	if object.Spec.Backup.Repository.SecretRef.Name != "" && group.State != NoStatus {
+		group.Backups = &Backups{LastSuccessfulTime: status.Backup.LastSuccessfulTime, NextScheduleTime: status.Backup.NextScheduleTime}
+	}
 	b.report(KindServerGroup, object, object.Name, append(ofState(group.State), ofGroup(status.Conditions)...))
 }
 

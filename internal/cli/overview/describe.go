@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dustin/go-humanize/english"
+	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -73,6 +75,24 @@ func (b *Boost) Describe() string {
 		end = "until " + model.FormatTime(b.ExpiresAt.Time)
 	}
 	return phrases(size+" "+end, when(!b.InEffect, "not in effect"))
+}
+
+// Describe returns the age of the last good backup and the time of the next. If now is zero, it
+// returns a time instead of the age.
+func (b *Backups) Describe(now time.Time) string {
+	var last, next string
+	switch {
+	case b.LastSuccessfulTime == nil:
+		last = "not every world has one"
+	case now.IsZero():
+		last = "last good one at " + model.FormatTime(b.LastSuccessfulTime.Time)
+	default:
+		last = "last good one " + duration.HumanDuration(max(0, now.Sub(b.LastSuccessfulTime.Time))) + " ago"
+	}
+	if b.NextScheduleTime != nil {
+		next = "next at " + model.FormatTime(b.NextScheduleTime.Time)
+	}
+	return phrases(last, next)
 }
 
 // Label returns "boost NAME" or "pin NAME".

@@ -79,6 +79,16 @@ type ServerGroup struct {
 	FreeSeats *int32   `json:"freeSeats"`
 	Boosts    []Boost  `json:"boosts"`
 	Servers   []Server `json:"servers"`
+	// Backups is nil unless the group has a repository.
+	Backups *Backups `json:"backups,omitempty"`
+}
+
+// Backups is the state of a group's backups.
+type Backups struct {
+	// LastSuccessfulTime is that of the world that has gone longest without a backup. It is nil
+	// while a world has none.
+	LastSuccessfulTime *metav1.Time `json:"lastSuccessfulTime"`
+	NextScheduleTime   *metav1.Time `json:"nextScheduleTime"`
 }
 
 // Boost is a ScaleBoost that has not expired.

@@ -93,7 +93,11 @@ func (o *options) print(out io.Writer, view overview.Overview, colours terminal.
 		if isEmpty(view) {
 			return terminal.Clean(o.nothingFound()) + "\n"
 		}
-		return printer{colours: colours, allServers: o.allServers}.text(view)
+		p := printer{colours: colours, allServers: o.allServers}
+		if !o.watch {
+			p.now = time.Now()
+		}
+		return p.text(view)
 	})
 }
 

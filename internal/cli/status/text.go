@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dustin/go-humanize/english"
 	"github.com/xlab/treeprint"
@@ -19,11 +20,12 @@ import (
 // maxServers is the number of servers that a group lists without --all-servers.
 const maxServers = 10
 
-// printer turns an overview into text for people. The text has no ages, so that it changes only when
-// the network does.
+// printer turns an overview into text for people.
 type printer struct {
 	colours    terminal.Colours
 	allServers bool
+	// now is zero for a watch. The text then has no ages, so that it changes only when the network does.
+	now time.Time
 }
 
 func (p printer) text(view overview.Overview) string {
@@ -81,6 +83,9 @@ func (p printer) network(network *overview.Network) string {
 		branch := tree.AddBranch(p.line("ServerGroup "+group.Name, group.Describe()))
 		for _, boost := range group.Boosts {
 			branch.AddNode(terminal.Clean(boost.Label() + ": " + boost.Describe()))
+		}
+		if group.Backups != nil {
+			branch.AddNode("backups: " + group.Backups.Describe(p.now))
 		}
 		shown, folded := p.fold(group.Servers)
 		for i := range shown {
