@@ -51,6 +51,9 @@ const (
 	// ConditionConfigApplied indicates whether the proxies of a group have loaded all ConfigMaps
 	// that spec.config refers to.
 	ConditionConfigApplied = "ConfigApplied"
+	// ConditionLuckPermsConnected indicates whether the proxies of a group get permissions from
+	// LuckPerms. It is present only if the Network sets luckPerms.
+	ConditionLuckPermsConnected = "LuckPermsConnected"
 	// ConditionReady indicates whether a server accepts players.
 	ConditionReady = "Ready"
 	// ConditionForwardingActive indicates whether a server uses the player identities that the
@@ -138,6 +141,16 @@ const (
 	ReasonPlayerAddresses        = "PlayerAddresses"
 	ReasonConfigApplied          = "ConfigApplied"
 	ReasonConfigMapInvalid       = "ConfigMapInvalid"
+)
+
+// Reasons of the LuckPermsConnected condition.
+const (
+	ReasonLuckPermsConnected     = "LuckPermsConnected"
+	ReasonLuckPermsSecretInvalid = "LuckPermsSecretInvalid"
+	ReasonLuckPermsUnreachable   = "LuckPermsUnreachable"
+	ReasonLuckPermsKeyRefused    = "LuckPermsKeyRefused"
+	ReasonLuckPermsNoEvents      = "LuckPermsNoEvents"
+	ReasonLuckPermsUnsupported   = "LuckPermsUnsupported"
 )
 
 // Reasons of the other conditions of Networks.

@@ -38,8 +38,8 @@ type NetworkSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Online mode",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:booleanSwitch"}
 	OnlineMode *bool `json:"onlineMode,omitempty"`
 
-	// permissions are the permission groups that the proxies use to authorize players. If unset, no
-	// player has any permission.
+	// permissions are the permission groups that the proxies use to authorize players. They take
+	// precedence over luckPerms. If both are unset, no player has any permission.
 	//
 	// +optional
 	// +listType=map
@@ -47,6 +47,14 @@ type NetworkSpec struct {
 	// +kubebuilder:validation:MaxItems=64
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Permissions"
 	Permissions []PermissionGroup `json:"permissions,omitempty"`
+
+	// luckPerms makes the proxies ask LuckPerms for each permission that the field permissions
+	// neither grants nor denies. Its grants apply only to authenticated players. Setting or removing
+	// it replaces the proxies one at a time.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="LuckPerms",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	LuckPerms LuckPerms `json:"luckPerms,omitzero"`
 
 	// networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup.
 	// Ingress allows only this Network's proxies to reach the game and the agent, and opens the

@@ -371,7 +371,7 @@ type ProxyGroupSpec struct {
 // +kubebuilder:validation:MinProperties=1
 type ProxyGroupStatus struct {
 	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
-	// StartBlocked, Degraded, NodeDraining, ClientAddressHidden and ConfigApplied.
+	// StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
 	// Reconciling and Stalled are present only while they are True.
 	//
 	// +optional

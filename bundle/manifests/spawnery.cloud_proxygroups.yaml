@@ -1268,7 +1268,7 @@ spec:
               conditions:
                 description: |-
                   conditions describe the state of the group. The types are Accepted, Available, Progressing,
-                  StartBlocked, Degraded, NodeDraining, ClientAddressHidden and ConfigApplied.
+                  StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
                   Reconciling and Stalled are present only while they are True.
                 items:
                   properties:

@@ -47,6 +47,7 @@ func (r *Reconciler) report(
 	reportNodes(conditions, observed)
 	reportAddresses(conditions, group, observed)
 	reportConfig(conditions, group, observed)
+	reportLuckPerms(conditions, group, observed)
 	reportHealth(conditions, group, observed)
 	address, err := r.address(ctx, group, observed.service, ready)
 	status := v1alpha1.ProxyGroupStatus{

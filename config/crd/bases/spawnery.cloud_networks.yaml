@@ -794,6 +794,30 @@ spec:
                 required:
                 - name
                 type: object
+              luckPerms:
+                description: |-
+                  luckPerms makes the proxies ask LuckPerms for each permission that the field permissions
+                  neither grants nor denies. Its grants apply only to authenticated players. Setting or removing
+                  it replaces the proxies one at a time.
+                properties:
+                  secretRef:
+                    description: |-
+                      secretRef names a Secret with the API's address in the key "url" and an API key in the key
+                      "key". Edits of the Secret take effect within about a minute. If it is missing or invalid, the
+                      proxies run without LuckPerms, and the LuckPermsConnected condition of each ProxyGroup reports
+                      why. Changing name replaces the proxies one at a time.
+                    properties:
+                      name:
+                        description: name is the name of an object in the same namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                    required:
+                    - name
+                    type: object
+                required:
+                - secretRef
+                type: object
               networkPolicy:
                 default: Ingress
                 description: |-
@@ -871,8 +895,8 @@ spec:
                 type: boolean
               permissions:
                 description: |-
-                  permissions are the permission groups that the proxies use to authorize players. If unset, no
-                  player has any permission.
+                  permissions are the permission groups that the proxies use to authorize players. They take
+                  precedence over luckPerms. If both are unset, no player has any permission.
                 items:
                   description: PermissionGroup grants permission nodes to players.
                   properties:

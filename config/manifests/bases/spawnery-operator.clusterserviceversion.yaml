@@ -176,6 +176,14 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
+          luckPerms makes the proxies ask LuckPerms for each permission that the field permissions
+          neither grants nor denies. Its grants apply only to authenticated players. Setting or removing
+          it replaces the proxies one at a time.
+        displayName: LuckPerms
+        path: luckPerms
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
           networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup.
           Ingress allows only this Network's proxies to reach the game and the agent, and opens the
           group's additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and
@@ -205,8 +213,8 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:booleanSwitch
       - description: |-
-          permissions are the permission groups that the proxies use to authorize players. If unset, no
-          player has any permission.
+          permissions are the permission groups that the proxies use to authorize players. They take
+          precedence over luckPerms. If both are unset, no player has any permission.
         displayName: Permissions
         path: permissions
       statusDescriptors:
@@ -324,7 +332,7 @@ spec:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
           conditions describe the state of the group. The types are Accepted, Available, Progressing,
-          StartBlocked, Degraded, NodeDraining, ClientAddressHidden and ConfigApplied.
+          StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
           Reconciling and Stalled are present only while they are True.
         displayName: Conditions
         path: conditions

@@ -58,6 +58,7 @@ func ProxyDigest(in ProxyInputs) string {
 	document := newSharedDigest(in.shared)
 	document.Image, document.HostPort, document.RestartedAt = in.image, in.hostPort, in.restartedAt
 	document.ConfigMaps = in.configMaps
+	document.LuckPermsSecret = in.luckPermsSecret
 	return document.sum()
 }
 
@@ -73,6 +74,7 @@ type digestDocument struct {
 	ResourceClaims   []corev1.ResourceClaim                    `json:"resourceClaims,omitempty"`
 	Scheduling       v1alpha1.Scheduling                       `json:"scheduling,omitzero"`
 	ForwardingSecret string                                    `json:"forwardingSecret,omitempty"`
+	LuckPermsSecret  string                                    `json:"luckPermsSecret,omitempty"`
 	// OfflineMode is inverted so that the default, online mode, is omitted.
 	OfflineMode bool            `json:"offlineMode,omitempty"`
 	HostPort    int32           `json:"hostPort,omitempty"`

@@ -164,6 +164,9 @@ func networkFieldChanges() map[string]fieldChange {
 		"permissions": {false, func(n *v1alpha1.Network, _ *v1alpha1.ServerGroup) {
 			n.Spec.Permissions = []v1alpha1.PermissionGroup{{Name: "changed"}}
 		}},
+		"luckPerms": {false, func(n *v1alpha1.Network, _ *v1alpha1.ServerGroup) {
+			n.Spec.LuckPerms.SecretRef.Name = "changed"
+		}},
 		"defaults.imagePullSecrets": networkPodChange(func(n *v1alpha1.Network) {
 			defaults(n).ImagePullSecrets = []v1alpha1.LocalReference{{Name: "changed"}}
 		}),

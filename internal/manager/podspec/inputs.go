@@ -73,6 +73,8 @@ type ProxyInputs struct {
 	hostPort int32
 	// configMaps holds only the names. Their content does not affect the pod.
 	configMaps proxyConfigMaps
+	// luckPermsSecret is the name of the Secret for LuckPerms. It is empty if the Network sets none.
+	luckPermsSecret string
 	// restartedAt is not rendered into the pod. It only changes the digest.
 	restartedAt string
 }
@@ -125,6 +127,8 @@ func ResolveProxy(network *v1alpha1.Network, group *v1alpha1.ProxyGroup) ProxyIn
 	return ProxyInputs{
 		shared: resolveShared(network, group.Spec.Resources, group.Spec.Scheduling, group.Spec.PodMetadata),
 		image:  group.Spec.Image,
+
+		luckPermsSecret: network.Spec.LuckPerms.SecretRef.Name,
 		// Validation allows hostPort only with the type HostPort.
 		hostPort: group.Spec.Expose.HostPort.Port,
 		configMaps: proxyConfigMaps{

@@ -560,6 +560,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.LuckPerms
+  map:
+    fields:
+    - name: secretRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.LocalReference
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ManagementServer
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.MessageSource
@@ -645,6 +651,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: forwardingSecretRef
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.LocalReference
+    - name: luckPerms
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.LuckPerms
     - name: networkPolicy
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.PolicyMode

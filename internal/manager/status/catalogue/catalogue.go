@@ -122,6 +122,14 @@ func proxyGroupConditions() []Entry {
 		isTrue(v1alpha1.ReasonConfigApplied, "The proxies have loaded all ConfigMaps that config refers to, if any."),
 		isFalse(v1alpha1.ReasonConfigMapInvalid, "The proxies ignore a missing or invalid part of a ConfigMap. The message gives the ConfigMap, the key, the cause and a remedy."),
 	)...)
+	rows = append(rows, entries(kind, v1alpha1.ConditionLuckPermsConnected,
+		isTrue(v1alpha1.ReasonLuckPermsConnected, "The proxies get permissions and events from LuckPerms. The condition is absent unless the Network sets luckPerms."),
+		isFalse(v1alpha1.ReasonLuckPermsSecretInvalid, "The Secret in the Network's luckPerms is missing or invalid. Grants and denials from LuckPerms do not apply."),
+		isFalse(v1alpha1.ReasonLuckPermsUnreachable, "The REST API of LuckPerms does not answer. Its grants and denials do not apply."),
+		isFalse(v1alpha1.ReasonLuckPermsKeyRefused, "The REST API of LuckPerms refuses the key. Its grants and denials do not apply."),
+		isFalse(v1alpha1.ReasonLuckPermsNoEvents, "The REST API of LuckPerms answers, but its event stream does not work. Changes take up to ten seconds."),
+		isFalse(v1alpha1.ReasonLuckPermsUnsupported, "The proxies' image is too old for LuckPerms."),
+	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionClientAddressHidden,
 		isTrue(v1alpha1.ReasonClusterAddresses, "Servers see a node's IP address instead of the player's, so an IP ban affects all players."),
 		isFalse(v1alpha1.ReasonPlayerAddresses, "Servers see the players' real IP addresses."),

@@ -26,9 +26,13 @@ type NetworkSpecApplyConfiguration struct {
 	// change takes effect only after you set the annotation spawnery.cloud/confirm-online-mode to the
 	// new value. Defaults to true.
 	OnlineMode *bool `json:"onlineMode,omitempty"`
-	// permissions are the permission groups that the proxies use to authorize players. If unset, no
-	// player has any permission.
+	// permissions are the permission groups that the proxies use to authorize players. They take
+	// precedence over luckPerms. If both are unset, no player has any permission.
 	Permissions []PermissionGroupApplyConfiguration `json:"permissions,omitempty"`
+	// luckPerms makes the proxies ask LuckPerms for each permission that the field permissions
+	// neither grants nor denies. Its grants apply only to authenticated players. Setting or removing
+	// it replaces the proxies one at a time.
+	LuckPerms *LuckPermsApplyConfiguration `json:"luckPerms,omitempty"`
 	// networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup.
 	// Ingress allows only this Network's proxies to reach the game and the agent, and opens the
 	// group's additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and
@@ -80,6 +84,14 @@ func (b *NetworkSpecApplyConfiguration) WithPermissions(values ...*PermissionGro
 		}
 		b.Permissions = append(b.Permissions, *values[i])
 	}
+	return b
+}
+
+// WithLuckPerms sets the LuckPerms field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LuckPerms field is set to the value of the last call.
+func (b *NetworkSpecApplyConfiguration) WithLuckPerms(value *LuckPermsApplyConfiguration) *NetworkSpecApplyConfiguration {
+	b.LuckPerms = value
 	return b
 }
 

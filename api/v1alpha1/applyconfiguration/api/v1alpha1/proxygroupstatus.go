@@ -15,7 +15,7 @@ import (
 // ProxyGroupStatus is the observed state of a ProxyGroup.
 type ProxyGroupStatusApplyConfiguration struct {
 	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
-	// StartBlocked, Degraded, NodeDraining, ClientAddressHidden and ConfigApplied.
+	// StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
 	// Reconciling and Stalled are present only while they are True.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// observedGeneration is the generation of the spec that this status is based on.

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package v1alpha1
+
+// LuckPerms connects the proxies to the REST API of the permission plugin LuckPerms.
+type LuckPerms struct {
+	// secretRef names a Secret with the API's address in the key "url" and an API key in the key
+	// "key". Edits of the Secret take effect within about a minute. If it is missing or invalid, the
+	// proxies run without LuckPerms, and the LuckPermsConnected condition of each ProxyGroup reports
+	// why. Changing name replaces the proxies one at a time.
+	//
+	// +required
+	SecretRef LocalReference `json:"secretRef,omitzero"`
+}

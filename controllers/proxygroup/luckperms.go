@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package proxygroup
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+)
+
+// reportLuckPerms sets the LuckPermsConnected condition from the worst report of an up-to-date
+// proxy. The previous condition is kept while no such proxy has a result.
+func reportLuckPerms(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation) {
+	const condition, ignored = v1alpha1.ConditionLuckPermsConnected, "the proxies ignore the grants and denials of LuckPerms"
+	if observed.network == nil {
+		conditions.Keep(condition)
+		return
+	}
+	secret := observed.network.Spec.LuckPerms.SecretRef.Name
+	if secret == "" {
+		return
+	}
+	reports := observed.luckPermsReports(group)
+	if len(reports) == 0 {
+		conditions.Keep(condition)
+		return
+	}
+	if slices.Contains(reports, nil) {
+		conditions.False(condition, v1alpha1.ReasonLuckPermsUnsupported, ignored+", because their image is too old; "+upgradeAdvice(group))
+		return
+	}
+	// The states are numbered by severity. Comparing the causes keeps the message stable.
+	worst := slices.MaxFunc(reports, func(a, b *agentv1alpha1.LuckPermsStatus) int {
+		return cmp.Or(cmp.Compare(a.GetState(), b.GetState()), cmp.Compare(a.GetCause(), b.GetCause()))
+	})
+	cause := strings.ToValidUTF8(worst.GetCause()[:min(len(worst.GetCause()), maxProblemLength)], "")
+	switch worst.GetState() {
+	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_CONNECTED:
+		conditions.True(condition, v1alpha1.ReasonLuckPermsConnected, "the proxies get permissions and events from LuckPerms")
+	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_NO_EVENTS:
+		conditions.False(condition, v1alpha1.ReasonLuckPermsNoEvents, fmt.Sprintf("changes in LuckPerms take up to ten seconds, because its "+
+			"event stream does not work: %s; update the REST API, and turn off buffering in any reverse proxy in front of it", cause))
+	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_KEY_REFUSED:
+		conditions.False(condition, v1alpha1.ReasonLuckPermsKeyRefused, fmt.Sprintf(
+			"%s, because its REST API refuses the key: %s; set \"key\" in Secret %s to one of the API's LUCKPERMS_REST_AUTH_KEYS", ignored, cause, secret))
+	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_SECRET_INVALID:
+		conditions.False(condition, v1alpha1.ReasonLuckPermsSecretInvalid, fmt.Sprintf(
+			"%s, because they cannot use Secret %s: %s; create or correct the Secret", ignored, secret, cause))
+	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_UNSPECIFIED:
+		conditions.Keep(condition)
+	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_UNREACHABLE:
+		fallthrough
+	default: // A newer proxy can report other problems.
+		conditions.False(condition, v1alpha1.ReasonLuckPermsUnreachable, fmt.Sprintf(
+			"%s, because its REST API does not work: %s; check the API, its database, and \"url\" in Secret %s", ignored, cause, secret))
+	}
+}
+
+// luckPermsReports returns the LuckPerms status of each up-to-date proxy with a fresh report. It is
+// nil for a proxy that does not know LuckPerms.
+func (o observation) luckPermsReports(group *v1alpha1.ProxyGroup) []*agentv1alpha1.LuckPermsStatus {
+	desired := podspec.ProxyDigest(podspec.ResolveProxy(o.network, group))
+	var reports []*agentv1alpha1.LuckPermsStatus
+	for _, pod := range o.pods {
+		if pod.Annotations[podspec.AnnotationPodHash] == desired && pod.state.Freshness == sessions.Fresh {
+			reports = append(reports, pod.state.Report.GetLuckPerms())
+		}
+	}
+	return reports
+}
