@@ -5,6 +5,7 @@ package controllers
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	mathrand "math/rand/v2"
 	"sync"
@@ -15,18 +16,22 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
+	"github.com/spawnery/spawnery-operator/controllers/backup"
 	"github.com/spawnery/spawnery-operator/controllers/gc"
 	"github.com/spawnery/spawnery-operator/controllers/network"
 	"github.com/spawnery/spawnery-operator/controllers/proxygroup"
 	"github.com/spawnery/spawnery-operator/controllers/requests"
+	"github.com/spawnery/spawnery-operator/controllers/restore"
 	"github.com/spawnery/spawnery-operator/controllers/scaleboost"
 	"github.com/spawnery/spawnery-operator/controllers/server"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/auth"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
+	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
@@ -39,6 +44,7 @@ type setup struct {
 	wakeups    *wakeSources
 	leadership *leadership
 	recorder   metrics.Recorder
+	claimLocks claims.Locks
 	// channelChanges signals a new CA bundle to the Network controller.
 	channelChanges network.ChannelChanges
 }
@@ -87,6 +93,7 @@ func (s *setup) addServer(ctx context.Context) error {
 		LeaderSince:     s.leadership.since,
 		DrainTaints:     s.DrainTaints,
 		NewStopToken:    uuid.NewString,
+		ClaimLocks:      &s.claimLocks,
 		Metrics:         &s.recorder,
 	}).SetupWithManager(ctx, s.mgr, s.wakeups.sourceFor(sessions.Server))
 }
@@ -105,6 +112,20 @@ func (s *setup) addProxyGroup() error {
 		Random:        mathrand.IntN,
 		Metrics:       &s.recorder,
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.ProxyGroup))
+}
+
+// addRuns adds the controllers of Backups and Restores.
+func (s *setup) addRuns() error {
+	driver := func(name string) runs.Driver {
+		return runs.Driver{
+			Client: s.mgr.GetClient(), Live: s.mgr.GetAPIReader(), Events: s.mgr.GetEventRecorder(name), Clock: s.Clock,
+			Image: s.Image, ClaimLocks: &s.claimLocks,
+		}
+	}
+	return errors.Join(
+		(&backup.Reconciler{Driver: driver("spawnery-backup")}).SetupWithManager(s.mgr),
+		(&restore.Reconciler{Driver: driver("spawnery-restore")}).SetupWithManager(s.mgr),
+	)
 }
 
 // +kubebuilder:scaffold:controllers

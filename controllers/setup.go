@@ -78,7 +78,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		}),
 	}
 	return errors.Join(
-		s.addChannel(), s.addNetwork(), s.addServerGroup(), s.addServer(ctx), s.addProxyGroup(),
+		s.addChannel(), s.addNetwork(), s.addServerGroup(), s.addServer(ctx), s.addProxyGroup(), s.addRuns(),
 		// +kubebuilder:scaffold:builder
 		s.addRequestHandler(), s.addSweeps(), s.addMetrics(ctx),
 	)

@@ -4,9 +4,9 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// ConditionSucceeded indicates whether a Backup or a Restore has succeeded. It is Unknown until the
-// run has ended.
-const ConditionSucceeded = "Succeeded"
+// AnnotationOriginalUID on a Backup holds the UID that the Backup had when the operator first saw it.
+// A copy of the object has another UID, and does not run. Only the operator writes it.
+const AnnotationOriginalUID = GroupName + "/original-uid"
 
 // RunPhase summarizes the conditions of a Backup or a Restore.
 //
@@ -77,11 +77,33 @@ type BackupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Conditions",xDescriptors={"urn:alm:descriptor:io.kubernetes.conditions"}
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
+	// observedGeneration is the generation of the spec that this status is based on.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Observed generation"
+	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
+
 	// phase summarizes the conditions as Pending, Running, Succeeded or Failed.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Phase"
 	Phase RunPhase `json:"phase,omitempty"`
+
+	// blockedSince is the time since which the backup cannot create its pod, for another reason than
+	// waiting for its turn. The backup fails 15 minutes later.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Blocked since"
+	BlockedSince *metav1.Time `json:"blockedSince,omitempty"`
+
+	// podName is the name of the pod of the backup. The pod is deleted when the backup has ended.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=63
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Pod"
+	PodName string `json:"podName,omitempty"`
 
 	// startedAt is the time at which the pod of the backup was created.
 	//

@@ -69,6 +69,9 @@ const (
 	ConditionDrainProgressing = "DrainProgressing"
 	// ConditionSidecarsRunning indicates whether all containers of spec.sidecars run in a server's pod.
 	ConditionSidecarsRunning = "SidecarsRunning"
+	// ConditionSucceeded indicates whether a Backup or a Restore has succeeded. It is Unknown until
+	// the run has ended.
+	ConditionSucceeded = "Succeeded"
 )
 
 // Reasons of the Accepted condition.
@@ -93,6 +96,8 @@ const (
 	ReasonClaimNotRetained     = "ClaimNotRetained"
 	ReasonClaimNotUsable       = "ClaimNotUsable"
 	ReasonClaimInUse           = "ClaimInUse"
+	ReasonClaimBeingBackedUp   = "ClaimBeingBackedUp"
+	ReasonClaimNotRestored     = "ClaimNotRestored"
 	ReasonDuplicateOrdinal     = "DuplicateOrdinal"
 )
 
@@ -100,6 +105,34 @@ const (
 const (
 	ReasonInProgress     = "InProgress"
 	ReasonActionRequired = "ActionRequired"
+)
+
+// Reasons that only the Succeeded condition has.
+const (
+	ReasonQueued                  = "Queued"
+	ReasonWaitingForServer        = "WaitingForServer"
+	ReasonPodStarting             = "PodStarting"
+	ReasonRunning                 = "Running"
+	ReasonCompleted               = "Completed"
+	ReasonStartTimeout            = "StartTimeout"
+	ReasonDeadlineExceeded        = "DeadlineExceeded"
+	ReasonCopiedObject            = "CopiedObject"
+	ReasonClaimExists             = "ClaimExists"
+	ReasonRepositoryNotConfigured = "RepositoryNotConfigured"
+	ReasonWrongPassword           = "WrongPassword"
+	ReasonRepositoryUnreachable   = "RepositoryUnreachable"
+	ReasonRepositoryAccessDenied  = "RepositoryAccessDenied"
+	ReasonRepositoryNotFound      = "RepositoryNotFound"
+	ReasonRepositoryFull          = "RepositoryFull"
+	ReasonRepositoryLocked        = "RepositoryLocked"
+	ReasonSnapshotNotFound        = "SnapshotNotFound"
+	ReasonClaimTooSmall           = "ClaimTooSmall"
+	ReasonClaimNotEmpty           = "ClaimNotEmpty"
+	ReasonVerificationFailed      = "VerificationFailed"
+	ReasonWorldUnreadable         = "WorldUnreadable"
+	ReasonAutosaveNotPaused       = "AutosaveNotPaused"
+	ReasonInterrupted             = "Interrupted"
+	ReasonResticFailed            = "ResticFailed"
 )
 
 // Reasons that only the StartBlocked condition has.

@@ -7,6 +7,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
+const (
+	// LabelRestoring on a PersistentVolumeClaim names the Restore that has not finished filling it. No
+	// server starts on such a claim. The operator removes the label when the files are verified.
+	LabelRestoring = GroupName + "/restoring"
+	// AnnotationRestoreUID on a PersistentVolumeClaim holds the UID of the Restore that created it.
+	AnnotationRestoreUID = GroupName + "/restore-uid"
+)
+
 // RestoreSource selects a snapshot in a repository.
 //
 // +kubebuilder:validation:MinProperties=1
@@ -69,8 +77,8 @@ type RestoreSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Repository"
 	Repository BackupRepository `json:"repository,omitzero"`
 
-	// claimName is the name of the new claim. No claim with this name may exist. Defaults to the name
-	// of the Restore.
+	// claimName is the name of the new claim. No claim with this name may exist, and it must not end
+	// like an ordinal's default claim, as in -0-data. Defaults to the name of the Restore.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -110,11 +118,33 @@ type RestoreStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Conditions",xDescriptors={"urn:alm:descriptor:io.kubernetes.conditions"}
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
+	// observedGeneration is the generation of the spec that this status is based on.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Observed generation"
+	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
+
 	// phase summarizes the conditions as Pending, Running, Succeeded or Failed.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Phase"
 	Phase RunPhase `json:"phase,omitempty"`
+
+	// blockedSince is the time since which the restore cannot create its pod, for another reason than
+	// waiting for its turn. The restore fails 15 minutes later.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Blocked since"
+	BlockedSince *metav1.Time `json:"blockedSince,omitempty"`
+
+	// podName is the name of the pod of the restore. The pod is deleted when the restore has ended.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=63
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Pod"
+	PodName string `json:"podName,omitempty"`
 
 	// startedAt is the time at which the pod of the restore was created.
 	//
@@ -178,6 +208,7 @@ type RestoreStatus struct {
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Succeeded")].reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 63",message="the name must have at most 63 characters"
+// +kubebuilder:validation:XValidation:rule="has(self.spec.claimName) ? !self.spec.claimName.matches('-[0-9]+-data$') : !self.metadata.name.matches('-[0-9]+-data$')",message="the new claim must not be named like <group>-<ordinal>-data, because a server creates that claim itself; set another spec.claimName and name it in the group's storage.existingClaims"
 // +operator-sdk:csv:customresourcedefinitions:displayName="Restore",resources={{Pod,v1,""},{PersistentVolumeClaim,v1,""}}
 type Restore struct {
 	metav1.TypeMeta `json:",inline"`

@@ -318,7 +318,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-26T19:14:19Z"
+    createdAt: "2026-12-26T19:17:50Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -379,6 +379,11 @@ spec:
           the repository.
         displayName: Added bytes
         path: addedBytes
+      - description: |-
+          blockedSince is the time since which the backup cannot create its pod, for another reason than
+          waiting for its turn. The backup fails 15 minutes later.
+        displayName: Blocked since
+        path: blockedSince
       - description: claimName is the claim that is backed up.
         displayName: Backed-up claim
         path: claimName
@@ -395,10 +400,18 @@ spec:
       - description: files is the number of files in the snapshot.
         displayName: Files
         path: files
+      - description: observedGeneration is the generation of the spec that this status
+          is based on.
+        displayName: Observed generation
+        path: observedGeneration
       - description: phase summarizes the conditions as Pending, Running, Succeeded
           or Failed.
         displayName: Phase
         path: phase
+      - description: podName is the name of the pod of the backup. The pod is deleted
+          when the backup has ended.
+        displayName: Pod
+        path: podName
       - description: sizeBytes is the total size of the snapshot's files.
         displayName: Size in bytes
         path: sizeBytes
@@ -677,8 +690,8 @@ spec:
         version: v1
       specDescriptors:
       - description: |-
-          claimName is the name of the new claim. No claim with this name may exist. Defaults to the name
-          of the Restore.
+          claimName is the name of the new claim. No claim with this name may exist, and it must not end
+          like an ordinal's default claim, as in -0-data. Defaults to the name of the Restore.
         displayName: New claim
         path: claimName
       - description: |-
@@ -702,6 +715,11 @@ spec:
         displayName: Storage class
         path: storageClassName
       statusDescriptors:
+      - description: |-
+          blockedSince is the time since which the restore cannot create its pod, for another reason than
+          waiting for its turn. The restore fails 15 minutes later.
+        displayName: Blocked since
+        path: blockedSince
       - description: claimName is the claim that was created.
         displayName: Created claim
         path: claimName
@@ -718,10 +736,18 @@ spec:
       - description: files is the number of files in the snapshot.
         displayName: Files
         path: files
+      - description: observedGeneration is the generation of the spec that this status
+          is based on.
+        displayName: Observed generation
+        path: observedGeneration
       - description: phase summarizes the conditions as Pending, Running, Succeeded
           or Failed.
         displayName: Phase
         path: phase
+      - description: podName is the name of the pod of the restore. The pod is deleted
+          when the restore has ended.
+        displayName: Pod
+        path: podName
       - description: sizeBytes is the total size of the snapshot's files.
         displayName: Size in bytes
         path: sizeBytes
@@ -1484,13 +1510,13 @@ spec:
           - spawnery.cloud
           resources:
           - backups
-          - joinrules
-          - scaleboosts
+          - servers
           verbs:
           - create
           - delete
           - get
           - list
+          - patch
           - watch
         - apiGroups:
           - spawnery.cloud
@@ -1507,6 +1533,17 @@ spec:
         - apiGroups:
           - spawnery.cloud
           resources:
+          - joinrules
+          - scaleboosts
+          verbs:
+          - create
+          - delete
+          - get
+          - list
+          - watch
+        - apiGroups:
+          - spawnery.cloud
+          resources:
           - networks
           - proxygroups
           - restores
@@ -1514,17 +1551,6 @@ spec:
           verbs:
           - get
           - list
-          - watch
-        - apiGroups:
-          - spawnery.cloud
-          resources:
-          - servers
-          verbs:
-          - create
-          - delete
-          - get
-          - list
-          - patch
           - watch
         serviceAccountName: spawnery-manager
       deployments:

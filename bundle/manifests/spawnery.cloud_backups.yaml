@@ -186,6 +186,12 @@ spec:
                 format: int64
                 minimum: 0
                 type: integer
+              blockedSince:
+                description: |-
+                  blockedSince is the time since which the backup cannot create its pod, for another reason than
+                  waiting for its turn. The backup fails 15 minutes later.
+                format: date-time
+                type: string
               claimName:
                 description: claimName is the claim that is backed up.
                 maxLength: 253
@@ -244,6 +250,12 @@ spec:
                 format: int64
                 minimum: 0
                 type: integer
+              observedGeneration:
+                description: observedGeneration is the generation of the spec that
+                  this status is based on.
+                format: int64
+                minimum: 0
+                type: integer
               phase:
                 description: phase summarizes the conditions as Pending, Running,
                   Succeeded or Failed.
@@ -252,6 +264,12 @@ spec:
                 - Running
                 - Succeeded
                 - Failed
+                type: string
+              podName:
+                description: podName is the name of the pod of the backup. The pod
+                  is deleted when the backup has ended.
+                maxLength: 63
+                minLength: 1
                 type: string
               sizeBytes:
                 description: sizeBytes is the total size of the snapshot's files.

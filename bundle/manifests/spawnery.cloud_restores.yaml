@@ -63,8 +63,8 @@ spec:
             properties:
               claimName:
                 description: |-
-                  claimName is the name of the new claim. No claim with this name may exist. Defaults to the name
-                  of the Restore.
+                  claimName is the name of the new claim. No claim with this name may exist, and it must not end
+                  like an ordinal's default claim, as in -0-data. Defaults to the name of the Restore.
                 maxLength: 253
                 minLength: 1
                 type: string
@@ -230,6 +230,12 @@ spec:
             description: status is the observed state of the Restore.
             minProperties: 1
             properties:
+              blockedSince:
+                description: |-
+                  blockedSince is the time since which the restore cannot create its pod, for another reason than
+                  waiting for its turn. The restore fails 15 minutes later.
+                format: date-time
+                type: string
               claimName:
                 description: claimName is the claim that was created.
                 maxLength: 253
@@ -288,6 +294,12 @@ spec:
                 format: int64
                 minimum: 0
                 type: integer
+              observedGeneration:
+                description: observedGeneration is the generation of the spec that
+                  this status is based on.
+                format: int64
+                minimum: 0
+                type: integer
               phase:
                 description: phase summarizes the conditions as Pending, Running,
                   Succeeded or Failed.
@@ -296,6 +308,12 @@ spec:
                 - Running
                 - Succeeded
                 - Failed
+                type: string
+              podName:
+                description: podName is the name of the pod of the restore. The pod
+                  is deleted when the restore has ended.
+                maxLength: 63
+                minLength: 1
                 type: string
               sizeBytes:
                 description: sizeBytes is the total size of the snapshot's files.
@@ -324,6 +342,11 @@ spec:
         x-kubernetes-validations:
         - message: the name must have at most 63 characters
           rule: self.metadata.name.size() <= 63
+        - message: the new claim must not be named like <group>-<ordinal>-data, because
+            a server creates that claim itself; set another spec.claimName and name
+            it in the group's storage.existingClaims
+          rule: 'has(self.spec.claimName) ? !self.spec.claimName.matches(''-[0-9]+-data$'')
+            : !self.metadata.name.matches(''-[0-9]+-data$'')'
     served: true
     storage: true
     subresources:

@@ -1,6 +1,7 @@
 # Restricts what the manager can do to PersistentVolumeClaims, regardless of its
 # RBAC roles. It may create claims without an owner and increase their requested
-# size. Other users are not affected.
+# size, and remove the label that marks an unfinished restore. Other users are
+# not affected.
 #
 # The policy matches the ServiceAccount by name, in any namespace and with any
 # prefix or suffix. It therefore still applies when kustomize or the Operator
@@ -37,9 +38,16 @@ spec:
     expression: "'requests' in variables.wasResources ? variables.wasResources.requests : dyn({})"
   - name: isRequests
     expression: "'requests' in variables.isResources ? variables.isResources.requests : dyn({})"
-  # The API server itself changes these fields on every write.
+  # True if the only change of the labels is that spawnery.cloud/restoring is removed.
+  - name: endsRestore
+    expression: >-
+      'labels' in variables.was.metadata && 'labels' in variables.is.metadata &&
+      'spawnery.cloud/restoring' in variables.was.metadata.labels && !('spawnery.cloud/restoring' in variables.is.metadata.labels) &&
+      size(variables.is.metadata.labels) == size(variables.was.metadata.labels) - 1 &&
+      variables.is.metadata.labels.all(k, k in variables.was.metadata.labels && variables.was.metadata.labels[k] == variables.is.metadata.labels[k])
+  # The API server itself changes the first two fields on every write.
   - name: bookkeeping
-    expression: "['managedFields', 'resourceVersion']"
+    expression: "['managedFields', 'resourceVersion'] + (variables.endsRestore ? ['labels'] : [])"
   - name: changed
     expression: >-
       variables.is.metadata.filter(f, !(f in variables.bookkeeping) && !(f in variables.was.metadata && variables.was.metadata[f] == variables.is.metadata[f])).map(f, 'metadata.' + f) +

@@ -112,13 +112,13 @@ rules:
   - spawnery.cloud
   resources:
   - backups
-  - joinrules
-  - scaleboosts
+  - servers
   verbs:
   - create
   - delete
   - get
   - list
+  - patch
   - watch
 - apiGroups:
   - spawnery.cloud
@@ -135,6 +135,17 @@ rules:
 - apiGroups:
   - spawnery.cloud
   resources:
+  - joinrules
+  - scaleboosts
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - watch
+- apiGroups:
+  - spawnery.cloud
+  resources:
   - networks
   - proxygroups
   - restores
@@ -142,17 +153,6 @@ rules:
   verbs:
   - get
   - list
-  - watch
-- apiGroups:
-  - spawnery.cloud
-  resources:
-  - servers
-  verbs:
-  - create
-  - delete
-  - get
-  - list
-  - patch
   - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1

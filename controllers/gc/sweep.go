@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package gc deletes ownerless objects: pods whose Server or ProxyGroup is gone, and Servers whose
+// Package gc deletes ownerless objects: pods whose owner is gone, and Servers whose
 // group is gone. It is a fallback for Kubernetes' garbage collector, which may be disabled and
 // needs intact owner references.
 package gc
@@ -44,7 +44,7 @@ type Sweeper struct {
 
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;delete
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch;delete
-// +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups;proxygroups,verbs=get
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups;proxygroups;backups;restores,verbs=get
 
 // Sweep deletes all ownerless pods and Servers. It continues after an error and returns all errors.
 // Calls must not overlap.
@@ -82,6 +82,9 @@ func (s *Sweeper) sweepPod(ctx context.Context, pod *corev1.Pod) error {
 	switch {
 	case podspec.IsDetached(pod):
 		return s.deleteIfAbandoned(ctx, pod)
+	case podspec.IsRunPod(pod) && metav1.GetControllerOfNoCopy(pod) == nil:
+		// No Backup or Restore adopts a pod.
+		return s.deleteIfUnadopted(ctx, pod, func(context.Context, client.Reader) (bool, error) { return true, nil })
 	case podspec.IsFormerServerPod(pod, podspec.FormerGroup(pod)):
 		return s.deleteIfUnadopted(ctx, pod, s.unwantedPod(pod))
 	}
@@ -150,6 +153,10 @@ func newObject(kind string) client.Object {
 		return &v1alpha1.ServerGroup{}
 	case podspec.KindProxyGroup:
 		return &v1alpha1.ProxyGroup{}
+	case podspec.KindBackup:
+		return &v1alpha1.Backup{}
+	case podspec.KindRestore:
+		return &v1alpha1.Restore{}
 	}
 	return nil
 }

@@ -75,7 +75,7 @@ func (r *Reconciler) observeClaim(ctx context.Context, server *v1alpha1.Server, 
 // waitForClaim reports a problem with a claim. It polls, because the cache lacks unlabelled claims
 // and foreign pods.
 func waitForClaim(problem claims.Problem) result.Outcome {
-	if problem.Reason == v1alpha1.ReasonClaimInUse {
+	if problem.Reason == v1alpha1.ReasonClaimInUse || problem.Reason == v1alpha1.ReasonClaimBeingBackedUp {
 		return result.Wait(nameConflictPollInterval, problem.Reason, problem.Message)
 	}
 	return result.Wait(rejectedRetryDelay, problem.Reason, problem.Message)

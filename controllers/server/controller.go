@@ -16,6 +16,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
@@ -77,6 +78,8 @@ type Reconciler struct {
 	DrainTaints []string
 	// NewStopToken generates the token with which a pod's preStop hook calls the agent.
 	NewStopToken func() string
+	// ClaimLocks is shared with the controllers of Backups and Restores.
+	ClaimLocks *claims.Locks
 	// Metrics may be nil.
 	Metrics *metrics.Recorder
 
@@ -86,7 +89,6 @@ type Reconciler struct {
 	writes   writeLimits
 	// resizeRetries limits how often a rejected claim resize is retried.
 	resizeRetries status.Pacer
-	claimLocks    claimLocks
 }
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch;patch;delete

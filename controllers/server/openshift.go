@@ -4,10 +4,8 @@ package server
 
 import (
 	"context"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -19,7 +17,7 @@ import (
 // keep their owner wherever a security context constraint allows those IDs.
 func (r *Reconciler) createWithAllowedUser(ctx context.Context, in podspec.Inputs, pod *corev1.Pod) (kube.CreateResult, error) {
 	outcome, err := kube.CreateChild(ctx, r.Client, r.Live, pod)
-	if !isSCCRefusal(err) {
+	if !kube.IsSCCRefusal(err) {
 		return outcome, err
 	}
 	withoutIDs, ok := podspec.WithoutDefaultIDs(in, pod)
@@ -28,11 +26,4 @@ func (r *Reconciler) createWithAllowedUser(ctx context.Context, in podspec.Input
 	}
 	*pod = *withoutIDs
 	return kube.CreateChild(ctx, r.Client, r.Live, pod)
-}
-
-// isSCCRefusal reports whether OpenShift refused a pod because no security context constraint (SCC)
-// allows it. The error has no StatusCause, so only its text identifies it
-// (openshift/apiserver-library-go at a8019f39f, pkg/securitycontextconstraints/sccadmission).
-func isSCCRefusal(err error) bool {
-	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "unable to validate against any security context constraint")
 }

@@ -45,9 +45,9 @@ func apiPermissions() []Permission {
 				"to retire them, also for users, plugins and in-game commands.",
 		},
 		{
-			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "backups", Verbs: []string{"get", "list", "watch", "create", "delete"},
+			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "backups", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "The manager runs each Backup. It creates the Backups that a group's spec.backup asks for, and deletes " +
-				"old ones. Deleting a Backup does not delete its snapshot.",
+				"old ones. Deleting a Backup does not delete its snapshot. It patches one annotation, by which it recognizes a copy of the object.",
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "restores", Verbs: []string{"get", "list", "watch"},
@@ -71,7 +71,7 @@ func workloadPermissions() []Permission {
 			Scope: Cluster, Resource: "pods",
 			Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "Servers and proxies run as bare pods. The manager creates them, labels them while they have players, and deletes them. " +
-				"It gives each server pod a second owner, so that a foreground deletion waits for the drain. " +
+				"Each Backup and Restore runs one pod. It gives each server pod a second owner, so that a foreground deletion waits for the drain. " +
 				"Before it starts a server on an existing claim, it lists the namespace's other pods to find one that still mounts the claim.",
 		},
 		{
@@ -80,7 +80,8 @@ func workloadPermissions() []Permission {
 			// of the requested size, because an update could overwrite other fields.
 			Scope: Cluster, Resource: "persistentvolumeclaims",
 			Verbs: []string{"create", "get", "list", "watch", "patch"},
-			Reason: "The manager creates a claim for each world and expands it by patching its requested size. It has no " +
+			Reason: "The manager creates a claim for each world and expands it by patching its requested size. It also creates the claim " +
+				"of a Restore, and removes one label from it when the files are verified. It has no " +
 				"delete, because only a user may delete a world. It has no update, because expanding a claim must not change its other fields.",
 		},
 		{

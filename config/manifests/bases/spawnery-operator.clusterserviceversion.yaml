@@ -65,6 +65,11 @@ spec:
           the repository.
         displayName: Added bytes
         path: addedBytes
+      - description: |-
+          blockedSince is the time since which the backup cannot create its pod, for another reason than
+          waiting for its turn. The backup fails 15 minutes later.
+        displayName: Blocked since
+        path: blockedSince
       - description: claimName is the claim that is backed up.
         displayName: Backed-up claim
         path: claimName
@@ -81,10 +86,18 @@ spec:
       - description: files is the number of files in the snapshot.
         displayName: Files
         path: files
+      - description: observedGeneration is the generation of the spec that this status
+          is based on.
+        displayName: Observed generation
+        path: observedGeneration
       - description: phase summarizes the conditions as Pending, Running, Succeeded
           or Failed.
         displayName: Phase
         path: phase
+      - description: podName is the name of the pod of the backup. The pod is deleted
+          when the backup has ended.
+        displayName: Pod
+        path: podName
       - description: sizeBytes is the total size of the snapshot's files.
         displayName: Size in bytes
         path: sizeBytes
@@ -371,8 +384,8 @@ spec:
         version: v1
       specDescriptors:
       - description: |-
-          claimName is the name of the new claim. No claim with this name may exist. Defaults to the name
-          of the Restore.
+          claimName is the name of the new claim. No claim with this name may exist, and it must not end
+          like an ordinal's default claim, as in -0-data. Defaults to the name of the Restore.
         displayName: New claim
         path: claimName
       - description: |-
@@ -396,6 +409,11 @@ spec:
         displayName: Storage class
         path: storageClassName
       statusDescriptors:
+      - description: |-
+          blockedSince is the time since which the restore cannot create its pod, for another reason than
+          waiting for its turn. The restore fails 15 minutes later.
+        displayName: Blocked since
+        path: blockedSince
       - description: claimName is the claim that was created.
         displayName: Created claim
         path: claimName
@@ -412,10 +430,18 @@ spec:
       - description: files is the number of files in the snapshot.
         displayName: Files
         path: files
+      - description: observedGeneration is the generation of the spec that this status
+          is based on.
+        displayName: Observed generation
+        path: observedGeneration
       - description: phase summarizes the conditions as Pending, Running, Succeeded
           or Failed.
         displayName: Phase
         path: phase
+      - description: podName is the name of the pod of the restore. The pod is deleted
+          when the restore has ended.
+        displayName: Pod
+        path: podName
       - description: sizeBytes is the total size of the snapshot's files.
         displayName: Size in bytes
         path: sizeBytes

@@ -150,26 +150,18 @@ rules:
   - delete
   - get
   - list
+  - patch
   - watch
 - apiGroups:
   - spawnery.cloud
   resources:
-  - joinrules
+  - servers
   verbs:
   - create
   - delete
   - get
   - list
-  - watch
-- apiGroups:
-  - spawnery.cloud
-  resources:
-  - scaleboosts
-  verbs:
-  - create
-  - delete
-  - get
-  - list
+  - patch
   - watch
 - apiGroups:
   - spawnery.cloud
@@ -216,6 +208,26 @@ rules:
 - apiGroups:
   - spawnery.cloud
   resources:
+  - joinrules
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - watch
+- apiGroups:
+  - spawnery.cloud
+  resources:
+  - scaleboosts
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - watch
+- apiGroups:
+  - spawnery.cloud
+  resources:
   - networks
   verbs:
   - get
@@ -244,15 +256,4 @@ rules:
   verbs:
   - get
   - list
-  - watch
-- apiGroups:
-  - spawnery.cloud
-  resources:
-  - servers
-  verbs:
-  - create
-  - delete
-  - get
-  - list
-  - patch
   - watch

@@ -200,6 +200,8 @@ func (idx *index) classifyClaim(object *corev1.PersistentVolumeClaim) Claim {
 	switch use := idx.otherUses[key]; {
 	case object.DeletionTimestamp != nil:
 		claim.State, claim.Message = BeingDeleted, "the claim was deleted and remains until no pod uses it"
+	case IsRestoring(object):
+		claim.Message = "Restore " + object.Labels[v1alpha1.LabelRestoring] + " has not finished filling it, and " + claim.Message
 	case use != "" && claim.State == Orphaned:
 		claim.State, claim.Message = InService, use+", and "+claim.Message
 	}

@@ -64,6 +64,8 @@ func (m Mount) Check(claim *corev1.PersistentVolumeClaim) Problem {
 				"create the claim or correct its name", m.Claim, m.Namespace)}
 	case claim == nil:
 		return Problem{}
+	case IsRestoring(claim):
+		return notRestored(claim)
 	case m.Existing:
 		if problem := m.checkRetention(claim); problem.Found() {
 			return problem

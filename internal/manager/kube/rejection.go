@@ -47,3 +47,10 @@ func IsRejected(err error) bool {
 	return errors.Is(err, leaderfence.ErrNotLeading) || (errors.As(err, &status) &&
 		!apierrors.IsTimeout(err) && !apierrors.IsServerTimeout(err) && !apierrors.IsInternalError(err))
 }
+
+// IsSCCRefusal reports whether OpenShift refused a pod because no security context constraint (SCC)
+// allows it. The error has no StatusCause, so only its text identifies it
+// (openshift/apiserver-library-go at a8019f39f, pkg/securitycontextconstraints/sccadmission).
+func IsSCCRefusal(err error) bool {
+	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "unable to validate against any security context constraint")
+}

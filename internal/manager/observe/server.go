@@ -180,7 +180,8 @@ func PodNameTaken(server *v1alpha1.Server) bool {
 // mounted.
 func ClaimUnavailable(server *v1alpha1.Server) bool {
 	return hasAcceptedReason(server, v1alpha1.ReasonClaimNotOurs, v1alpha1.ReasonClaimTerminating,
-		v1alpha1.ReasonClaimNotFound, v1alpha1.ReasonClaimNotRetained, v1alpha1.ReasonClaimNotUsable, v1alpha1.ReasonClaimInUse)
+		v1alpha1.ReasonClaimNotFound, v1alpha1.ReasonClaimNotRetained, v1alpha1.ReasonClaimNotUsable, v1alpha1.ReasonClaimInUse,
+		v1alpha1.ReasonClaimBeingBackedUp, v1alpha1.ReasonClaimNotRestored)
 }
 
 // hasAcceptedReason reports whether the Accepted condition has one of the given reasons.

@@ -3,9 +3,11 @@
 package podspec
 
 import (
+	"cmp"
 	"maps"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
@@ -50,5 +52,30 @@ func requestedStorage(storage v1alpha1.Storage) corev1.VolumeResourceRequirement
 	}
 	return corev1.VolumeResourceRequirements{
 		Requests: corev1.ResourceList{corev1.ResourceStorage: storage.Size.DeepCopy()},
+	}
+}
+
+// RestoredClaimName returns the name of the claim that a Restore creates.
+func RestoredClaimName(restore *v1alpha1.Restore) string {
+	return cmp.Or(restore.Spec.ClaimName, restore.Name)
+}
+
+// BuildRestoredClaim builds the claim of a Restore. group may be nil. The claim has no owner. It
+// already has the labels that hand it to the group, and LabelRestoring keeps servers off it.
+func BuildRestoredClaim(restore *v1alpha1.Restore, group *v1alpha1.ServerGroup) *corev1.PersistentVolumeClaim {
+	storage := *cmp.Or(group, &v1alpha1.ServerGroup{}).Spec.Storage.DeepCopy()
+	storage.Size = cmp.Or(restore.Spec.Size, storage.Size)
+	labels := ManagedLabels()
+	labels[v1alpha1.LabelWorldOf], labels[v1alpha1.LabelRestoring] = restore.Spec.GroupRef.Name, restore.Name
+	meta := unownedMeta(restore.Namespace, RestoredClaimName(restore), labels)
+	meta.Annotations = storage.Annotations
+	metav1.SetMetaDataAnnotation(&meta, v1alpha1.AnnotationRestoreUID, string(restore.UID))
+	return &corev1.PersistentVolumeClaim{
+		ObjectMeta: meta,
+		Spec: corev1.PersistentVolumeClaimSpec{
+			AccessModes:      accessModes(storage.AccessModes),
+			StorageClassName: cmp.Or(restore.Spec.StorageClassName, storage.StorageClassName),
+			Resources:        requestedStorage(storage),
+		},
 	}
 }

@@ -19,6 +19,10 @@ const (
 	KindProxyGroup Kind = "ProxyGroup"
 	// KindServer owns its pod.
 	KindServer Kind = "Server"
+	// KindBackup owns its pod.
+	KindBackup Kind = "Backup"
+	// KindRestore owns its pod, but not the claim that it creates.
+	KindRestore Kind = "Restore"
 )
 
 // ControlledBy returns a controller reference to owner. It does not block the owner's deletion. An

@@ -69,7 +69,14 @@ func ingressRules(network string, group *v1alpha1.ServerGroup) []networkingv1.Ne
 			rules = append(rules, rule)
 		}
 	}
-	return rules
+	if group.IsEphemeral() {
+		return rules
+	}
+	// A backup asks the agent to turn autosave off.
+	return append(rules, networkingv1.NetworkPolicyIngressRule{
+		From:  []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: runLabels(RunRoleBackup, group.Name)}}},
+		Ports: []networkingv1.NetworkPolicyPort{policyPort(corev1.ProtocolTCP, intstr.FromInt32(serverspec.Port))},
+	})
 }
 
 func ingressPeers(access v1alpha1.PortAccess) []networkingv1.NetworkPolicyPeer {

@@ -2,11 +2,283 @@
 
 package podspec
 
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+)
+
 // Labels on the pod of a Backup or a Restore. Each holds the name of that object.
 const (
 	LabelBackup  = prefix + "backup"
 	LabelRestore = prefix + "restore"
 )
 
+// Values of LabelRole on these pods. They have no LabelGroup and no LabelNetwork, so no selector for
+// the pods of a group or a Network matches them.
+const (
+	RunRoleBackup  = "backup"
+	RunRoleRestore = "restore"
+)
+
+const (
+	// AnnotationRepository holds the RepositoryKey of the repository that a pod uses.
+	AnnotationRepository = prefix + "repository"
+	// AnnotationServerPod holds the UID of the server pod that ran when a backup's pod was created.
+	AnnotationServerPod = prefix + "server-pod"
+
+	// labelNoVelero keeps Velero from starting the pod again when it restores a namespace
+	// (vmware-tanzu/velero, test/e2e/resource-filtering).
+	labelNoVelero = "velero.io/exclude-from-backup"
+)
+
 // ContainerRestic is the main container in the pod of a Backup or a Restore.
 const ContainerRestic = "restic"
+
+// DefaultResticImage is Alpine with /usr/bin/restic and CA certificates. It sets no user
+// (restic/restic, docker/Dockerfile.release).
+const DefaultResticImage = "restic/restic:0.18.1"
+
+// RunDeadline is the longest time that the pod of a run may exist.
+const RunDeadline = 12 * time.Hour
+
+const (
+	volumeWorld      = "world"
+	volumeRepository = "repository"
+	volumeScratch    = "scratch"
+)
+
+// Run holds the inputs for the pod of a Backup or a Restore.
+type Run struct {
+	// Kind is KindBackup or KindRestore, and Owner is that object.
+	Kind  Kind
+	Owner metav1.Object
+	// Network and Group are nil if they do not exist.
+	Network *v1alpha1.Network
+	Group   *v1alpha1.ServerGroup
+	// Server is the untrimmed pod of the server that runs on Claim, or nil.
+	Server *corev1.Pod
+
+	Repository     v1alpha1.BackupRepository
+	Claim, SubPath string
+	OperatorImage  string
+	// Job lacks the fields that follow from the other inputs.
+	Job job.Spec
+}
+
+// RunPodName returns the name of a run's pod. The suffix differs for a new object with the same
+// name, and no server or proxy has one of its length. The name fits into a host name, by which
+// restic identifies the holder of a lock.
+func RunPodName(kind Kind, owner metav1.Object) string {
+	const suffix, maxLength = 8, 63
+	name := strings.ToLower(string(kind)) + "-" + owner.GetName()
+	name = strings.TrimRight(name[:min(len(name), maxLength-suffix-1)], ".-")
+	return name + "-" + shortHash(string(owner.GetUID()))[:suffix]
+}
+
+// RepositoryKey identifies a repository as far as that is possible without reading its Secret.
+func RepositoryKey(repository v1alpha1.BackupRepository) string {
+	if repository.ClaimName != "" {
+		return "claim " + repository.ClaimName
+	}
+	return "Secret " + repository.SecretRef.Name
+}
+
+// IsRunPod reports whether a pod was built for a Backup or a Restore.
+func IsRunPod(pod *corev1.Pod) bool {
+	role := pod.Labels[LabelRole]
+	return (role == RunRoleBackup && pod.Labels[LabelBackup] != "") || (role == RunRoleRestore && pod.Labels[LabelRestore] != "")
+}
+
+// RunClaim returns the claim that a pod backs up or restores, or "".
+func RunClaim(pod *corev1.Pod) string {
+	for i := range pod.Spec.Volumes {
+		if volume := &pod.Spec.Volumes[i]; IsRunPod(pod) && volume.Name == volumeWorld && volume.PersistentVolumeClaim != nil {
+			return volume.PersistentVolumeClaim.ClaimName
+		}
+	}
+	return ""
+}
+
+func runLabels(role, group string) map[string]string {
+	return map[string]string{LabelManagedBy: ManagedBy, LabelRole: role, v1alpha1.LabelWorldOf: group}
+}
+
+// Inputs returns the settings of the group and the Network, or the defaults where they do not exist.
+func (r Run) Inputs() Inputs {
+	return ResolveServer(cmp.Or(r.Network, &v1alpha1.Network{}), cmp.Or(r.Group, &v1alpha1.ServerGroup{}))
+}
+
+// BuildRunPod builds the pod of a run. group is the name in the run's groupRef.
+func BuildRunPod(run Run, group string) (*corev1.Pod, error) {
+	in := run.Inputs()
+	run.Job.Name, run.Job.RepositoryOnClaim = run.Owner.GetName(), run.Repository.ClaimName != ""
+	if run.Server != nil {
+		run.SubPath, run.Job.Agent = worldDirectory(run.Server), agentOf(run.Server)
+	}
+	document, err := json.Marshal(run.Job)
+	if err != nil {
+		return nil, fmt.Errorf("encode the job: %w", err)
+	}
+	pod := &corev1.Pod{ObjectMeta: run.meta(group), Spec: corev1.PodSpec{
+		AutomountServiceAccountToken: new(false),
+		EnableServiceLinks:           new(false),
+		RestartPolicy:                corev1.RestartPolicyNever,
+		ActiveDeadlineSeconds:        new(int64(RunDeadline.Seconds())),
+		SecurityContext:              podSecurityContext(),
+		ImagePullSecrets:             in.imagePullSecrets,
+		InitContainers:               []corev1.Container{installContainer(run.OperatorImage, overrideResources(defaultAgentResources(), in.agentOverrides))},
+		Containers:                   []corev1.Container{run.container(string(document))},
+		Volumes:                      run.volumes(),
+		NodeSelector:                 in.scheduling.NodeSelector,
+		Tolerations:                  in.scheduling.Tolerations,
+	}}
+	if run.Network != nil {
+		// Pull secrets and OpenShift's constraints that a user gave the servers' account also apply here.
+		pod.Spec.ServiceAccountName = ServerServiceAccount
+	}
+	if affinity := in.scheduling.Affinity; affinity != nil && affinity.NodeAffinity != nil {
+		pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: affinity.NodeAffinity}
+	}
+	applyUser(pod.Spec.SecurityContext, in.user)
+	if run.Server != nil {
+		placeBeside(pod, run.Server.DeepCopy())
+	}
+	return pod, nil
+}
+
+func (r Run) meta(group string) metav1.ObjectMeta {
+	role, label := RunRoleBackup, LabelBackup
+	if r.Kind == KindRestore {
+		role, label = RunRoleRestore, LabelRestore
+	}
+	meta := ownedMeta(r.Kind, r.Owner, RunPodName(r.Kind, r.Owner))
+	meta.Labels = runLabels(role, group)
+	maps.Copy(meta.Labels, map[string]string{label: r.Owner.GetName(), LabelClaim: ClaimLabelValue(r.Claim), labelNoVelero: "true"})
+	// An eviction fails the run, so node autoscalers are asked to wait.
+	meta.Annotations = OccupancyAnnotations(Occupied)
+	meta.Annotations[AnnotationRepository] = RepositoryKey(r.Repository)
+	return meta
+}
+
+// container builds the main container. A key of the Secret cannot replace a variable that is set
+// here, because env takes precedence over envFrom.
+func (r Run) container(document string) corev1.Container {
+	command := job.CommandBackup
+	if r.Kind == KindRestore {
+		command = job.CommandRestore
+	}
+	resources := cmp.Or(r.Repository.Resources, &corev1.ResourceRequirements{Requests: corev1.ResourceList{
+		corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("128Mi"),
+	}})
+	mounts := []corev1.VolumeMount{
+		{Name: volumeWorld, MountPath: job.WorldDir, SubPath: r.SubPath, ReadOnly: r.Kind == KindBackup},
+		readOnly(volumeProgram, serverspec.ProgramDir),
+		writable(volumeScratch, job.ScratchDir),
+	}
+	if r.Repository.ClaimName != "" {
+		mounts = append(mounts, writable(volumeRepository, job.RepositoryDir))
+	}
+	return corev1.Container{
+		Name:       ContainerRestic,
+		Image:      cmp.Or(r.Repository.Image, DefaultResticImage),
+		Command:    []string{path.Join(serverspec.ProgramDir, path.Base(agentProgram))},
+		Args:       []string{command},
+		WorkingDir: job.ScratchDir,
+		Env: []corev1.EnvVar{
+			{Name: job.Variable, Value: escapeEnvValue(document)}, {Name: "HOME", Value: job.ScratchDir}, {Name: "TMPDIR", Value: job.ScratchDir},
+		},
+		EnvFrom: []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{
+			LocalObjectReference: corev1.LocalObjectReference{Name: r.Repository.SecretRef.Name},
+		}}},
+		Resources:                *resources.DeepCopy(),
+		SecurityContext:          operatorSecurityContext(),
+		TerminationMessagePath:   serverspec.TerminationLog,
+		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
+		VolumeMounts:             mounts,
+	}
+}
+
+// volumes marks the world of a backup as read-only in the volume too, so that the kubelet does not
+// change the group of its files.
+func (r Run) volumes() []corev1.Volume {
+	ofClaim := func(name string, source corev1.PersistentVolumeClaimVolumeSource) corev1.Volume {
+		return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &source}}
+	}
+	volumes := []corev1.Volume{
+		ofClaim(volumeWorld, corev1.PersistentVolumeClaimVolumeSource{ClaimName: r.Claim, ReadOnly: r.Kind == KindBackup}),
+		emptyVolume(volumeProgram), emptyVolume(volumeScratch),
+	}
+	if r.Repository.ClaimName != "" {
+		volumes = append(volumes, ofClaim(volumeRepository, corev1.PersistentVolumeClaimVolumeSource{ClaimName: r.Repository.ClaimName}))
+	}
+	return volumes
+}
+
+// placeBeside gives a backup's pod the node and the user of a server's pod, which may have an older
+// spec than its group. It uses an affinity, because a claim that binds for its first pod needs the
+// scheduler. The node may be cordoned.
+func placeBeside(pod, server *corev1.Pod) {
+	pod.Annotations[AnnotationServerPod] = string(server.UID)
+	pod.Spec.SecurityContext = server.Spec.SecurityContext
+	pod.Spec.NodeSelector = nil
+	pod.Spec.Tolerations = slices.Concat(server.Spec.Tolerations, []corev1.Toleration{{
+		Key: corev1.TaintNodeUnschedulable, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoSchedule,
+	}})
+	pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{
+		RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
+			MatchFields: []corev1.NodeSelectorRequirement{{
+				Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{server.Spec.NodeName},
+			}},
+		}}},
+	}}
+}
+
+func containerNamed(containers []corev1.Container, name string) corev1.Container {
+	if at := slices.IndexFunc(containers, func(c corev1.Container) bool { return c.Name == name }); at >= 0 {
+		return containers[at]
+	}
+	return corev1.Container{}
+}
+
+// worldDirectory returns the directory on the claim that a server's pod mounts as its data
+// directory. It reads a container of the operator, because users can add mounts to the game's.
+func worldDirectory(server *corev1.Pod) string {
+	for _, mount := range containerNamed(server.Spec.InitContainers, ContainerPrepare).VolumeMounts {
+		if mount.Name == volumeData {
+			return mount.SubPath
+		}
+	}
+	return ""
+}
+
+// agentOf returns the address of a server's agent, and a token that is derived from the stop token
+// in the pod's preStop hook.
+func agentOf(server *corev1.Pod) *job.Agent {
+	agent := &job.Agent{Address: net.JoinHostPort(server.Status.PodIP, strconv.Itoa(serverspec.Port))}
+	hooks := containerNamed(server.Spec.Containers, ContainerServer).Lifecycle
+	if hooks == nil || hooks.PreStop == nil || hooks.PreStop.HTTPGet == nil {
+		return agent
+	}
+	for _, header := range hooks.PreStop.HTTPGet.HTTPHeaders {
+		if header.Name == serverspec.StopHeader {
+			agent.Token = job.AgentToken(header.Value)
+		}
+	}
+	return agent
+}

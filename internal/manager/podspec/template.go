@@ -86,16 +86,16 @@ func (p serverPod) templateContainers() []corev1.Container {
 	copier.Image, copier.WorkingDir = p.image, "/"
 	copier.Command = []string{path.Join(serverspec.ProgramDir, path.Base(agentProgram))}
 	copier.VolumeMounts = append(copier.VolumeMounts, readOnly(volumeProgram, serverspec.ProgramDir))
-	return []corev1.Container{p.installContainer(), copier}
+	return []corev1.Container{installContainer(p.OperatorImage, p.agentResources()), copier}
 }
 
-func (p serverPod) installContainer() corev1.Container {
+func installContainer(operatorImage string, resources corev1.ResourceRequirements) corev1.Container {
 	return corev1.Container{
 		Name:                     ContainerInstall,
-		Image:                    p.OperatorImage,
+		Image:                    operatorImage,
 		Command:                  []string{agentProgram},
 		Args:                     []string{"install"},
-		Resources:                p.agentResources(),
+		Resources:                resources,
 		SecurityContext:          operatorSecurityContext(),
 		TerminationMessagePath:   serverspec.TerminationLog,
 		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,

@@ -37,6 +37,11 @@ func (s *Conditions) False(conditionType, reason, message string) {
 	s.set(conditionType, metav1.ConditionFalse, reason, message)
 }
 
+// Unknown sets a condition to Unknown.
+func (s *Conditions) Unknown(conditionType, reason, message string) {
+	s.set(conditionType, metav1.ConditionUnknown, reason, message)
+}
+
 // Keep copies a condition unchanged from the previous status, if it is there. Use it when a
 // reconcile has no new information about the condition.
 func (s *Conditions) Keep(conditionType string) {

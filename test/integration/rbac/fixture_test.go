@@ -23,6 +23,8 @@ const (
 	storageClass = "expandable"
 	boundClaim   = "survival-0-data"
 	unboundClaim = "unbound"
+	// restoringClaim is the claim of a Restore that has not succeeded.
+	restoringClaim = "restoring"
 )
 
 // claimFixture is a namespace with a bound and an unbound claim. The bound claim has 10Gi and
@@ -38,6 +40,9 @@ func newClaimFixture(env *testenv.Env) *claimFixture {
 	f := &claimFixture{Env: env, namespace: env.Namespace(GinkgoTB())}
 	Expect(f.Client.Create(ctx, newStorageClass())).To(Succeed())
 	Expect(f.Client.Create(ctx, f.newClaim(unboundClaim))).To(Succeed())
+	restoring := f.newClaim(restoringClaim)
+	restoring.Labels["spawnery.cloud/world-of"], restoring.Labels["spawnery.cloud/restoring"] = "survival", "rescue"
+	Expect(f.Client.Create(ctx, restoring)).To(Succeed())
 
 	claim := f.newClaim(boundClaim)
 	Expect(f.Client.Create(ctx, claim)).To(Succeed())
@@ -128,6 +133,11 @@ func patchClaim(name string, patchType types.PatchType, body string) claimWrite 
 
 // mergePatch returns a claimWrite that sends a merge patch for the bound claim.
 func mergePatch(body string) claimWrite { return patchClaim(boundClaim, types.MergePatchType, body) }
+
+// patchRestoring returns a claimWrite that patches the labels of the claim that is being restored.
+func patchRestoring(labels string) claimWrite {
+	return patchClaim(restoringClaim, types.MergePatchType, `{"metadata":{"labels":`+labels+`}}`)
+}
 
 // updateClaim adds a label to the bound claim with an update.
 func updateClaim(f *claimFixture, sender client.Client) error {

@@ -24,15 +24,19 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/controllers/backup"
 	"github.com/spawnery/spawnery-operator/controllers/gc"
 	"github.com/spawnery/spawnery-operator/controllers/network"
 	"github.com/spawnery/spawnery-operator/controllers/proxygroup"
 	"github.com/spawnery/spawnery-operator/controllers/requests"
+	"github.com/spawnery/spawnery-operator/controllers/restore"
 	"github.com/spawnery/spawnery-operator/controllers/server"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
@@ -125,10 +129,15 @@ func (f *fixture) restartManager() {
 		KubernetesVersion: f.getKubernetesVersion, Manager: podspec.ManagerAddress{Namespace: "spawnery-system", Ports: []int32{9443}},
 		Metrics: f.recorder,
 	}), &v1alpha1.ServerGroup{})
+	driver := runs.Driver{
+		Client: f.cache, Live: f.Client, Events: f.events, Clock: f.clock, Image: "spawnery.test/operator:dev", ClaimLocks: &claims.Locks{},
+	}
+	f.register(reconcile.AsReconciler(f.cache, &backup.Reconciler{Driver: driver}), &v1alpha1.Backup{})
+	f.register(reconcile.AsReconciler(f.cache, &restore.Reconciler{Driver: driver}), &v1alpha1.Restore{})
 	f.register(reconcile.AsReconciler(f.cache, &server.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock, LeaderSince: since,
 		Image: "spawnery.test/operator:dev", StartupDeadline: 5 * time.Minute, NewStopToken: func() string { return "hook" },
-		Metrics: f.recorder,
+		Metrics: f.recorder, ClaimLocks: driver.ClaimLocks,
 	}), &v1alpha1.Server{})
 	f.register(reconcile.AsReconciler(f.cache, &proxygroup.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock,

@@ -126,6 +126,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: addedBytes
       type:
         scalar: numeric
+    - name: blockedSince
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: claimName
       type:
         scalar: string
@@ -143,9 +146,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: files
       type:
         scalar: numeric
+    - name: observedGeneration
+      type:
+        scalar: numeric
     - name: phase
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.RunPhase
+    - name: podName
+      type:
+        scalar: string
     - name: sizeBytes
       type:
         scalar: numeric
@@ -1010,6 +1019,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.RestoreStatus
   map:
     fields:
+    - name: blockedSince
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: claimName
       type:
         scalar: string
@@ -1027,9 +1039,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: files
       type:
         scalar: numeric
+    - name: observedGeneration
+      type:
+        scalar: numeric
     - name: phase
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.RunPhase
+    - name: podName
+      type:
+        scalar: string
     - name: sizeBytes
       type:
         scalar: numeric

@@ -3,6 +3,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -34,15 +36,15 @@ func Claim(ctx context.Context, reader client.Reader, namespace, name string) (*
 	return &claim, nil
 }
 
-// CheckUsers reports a pod that keeps a server from mounting its claim. The reader must not be a
-// cache. It does not read all server pods of the namespace, because there may be thousands. A server
-// pod on the claim has podspec.LabelClaim or podspec.WriterLabel, or the claim is named after it.
-func CheckUsers(ctx context.Context, reader client.Reader, mount claims.Mount) (claims.Problem, error) {
+// WorldPods returns the pods that may be servers, backups or restores on a mount's claim, except the
+// mount's own server. It does not read all server pods of the namespace, because there may be
+// thousands. Such a pod has podspec.LabelClaim, or the claim is named after it.
+func WorldPods(ctx context.Context, reader client.Reader, mount claims.Mount) ([]corev1.Pod, error) {
 	var labelled corev1.PodList
 	err := reader.List(ctx, &labelled, client.InNamespace(mount.Namespace),
 		client.MatchingLabels{podspec.LabelClaim: podspec.ClaimLabelValue(mount.Claim)})
 	if err != nil {
-		return claims.Problem{}, fmt.Errorf("list the server pods of claim %s: %w", mount.Claim, err)
+		return nil, fmt.Errorf("list the server pods of claim %s: %w", mount.Claim, err)
 	}
 	pods := labelled.Items
 	if name, found := strings.CutSuffix(mount.Claim, podspec.DataClaimName("")); found && name != mount.Server {
@@ -51,8 +53,18 @@ func CheckUsers(ctx context.Context, reader client.Reader, mount claims.Mount) (
 		case err == nil:
 			pods = append(pods, pod)
 		case !apierrors.IsNotFound(err):
-			return claims.Problem{}, fmt.Errorf("read pod %s: %w", name, err)
+			return nil, fmt.Errorf("read pod %s: %w", name, err)
 		}
+	}
+	return pods, nil
+}
+
+// CheckUsers reports a pod that keeps a server from mounting its claim. The reader must not be a
+// cache.
+func CheckUsers(ctx context.Context, reader client.Reader, mount claims.Mount) (claims.Problem, error) {
+	pods, err := WorldPods(ctx, reader, mount)
+	if err != nil {
+		return claims.Problem{}, err
 	}
 	if mount.Existing {
 		foreign, err := ForeignPods(ctx, reader, mount.Namespace)
@@ -65,7 +77,7 @@ func CheckUsers(ctx context.Context, reader client.Reader, mount claims.Mount) (
 		}
 		pods = slices.Concat(pods, foreign, writers)
 	}
-	return mount.InUseBy(mount.FindUser(pods)), nil
+	return cmp.Or(mount.InUseBy(mount.FindUser(pods)), mount.CheckBackups(pods)), nil
 }
 
 // Writers returns the server pods that have a mount's claim as a writable volume of their group. The
@@ -111,4 +123,31 @@ func mountsClaim(pod *corev1.Pod) bool {
 		}
 	}
 	return false
+}
+
+// FindMounter returns a pod that has not finished and has a claim in its volumes, or nil. It misses
+// servers that only read the claim. The reader must not be a cache.
+func FindMounter(ctx context.Context, reader client.Reader, namespace, claim string) (*corev1.Pod, error) {
+	mount := claims.Mount{Namespace: namespace, Claim: claim}
+	servers, err := WorldPods(ctx, reader, mount)
+	if err != nil {
+		return nil, err
+	}
+	writers, err := Writers(ctx, reader, mount)
+	if err != nil {
+		return nil, err
+	}
+	foreign, err := ForeignPods(ctx, reader, namespace)
+	if err != nil {
+		return nil, err
+	}
+	pods := slices.Concat(servers, writers, foreign)
+	for i := range pods {
+		if !podstatus.Finished(&pods[i]) && slices.ContainsFunc(pods[i].Spec.Volumes, func(volume corev1.Volume) bool {
+			return volume.PersistentVolumeClaim != nil && volume.PersistentVolumeClaim.ClaimName == claim
+		}) {
+			return &pods[i], nil
+		}
+	}
+	return nil, nil
 }

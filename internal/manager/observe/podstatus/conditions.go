@@ -24,3 +24,8 @@ func IsTrue(pod *corev1.Pod, conditionType corev1.PodConditionType) bool {
 func Available(pod *corev1.Pod) bool {
 	return Ready(pod) && pod.DeletionTimestamp == nil
 }
+
+// Finished reports whether all containers of a pod have stopped for good.
+func Finished(pod *corev1.Pod) bool {
+	return pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
+}

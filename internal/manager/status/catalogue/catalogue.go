@@ -32,6 +32,7 @@ func Conditions() []Entry {
 		proxyGroupConditions(), startBlocked("ProxyGroup"), health("ProxyGroup"),
 		serverGroupConditions(), serverStartBlocked("ServerGroup"), health("ServerGroup"),
 		serverConditions(),
+		backupConditions(), health("Backup"), restoreConditions(), health("Restore"),
 	} {
 		rows = append(rows, part...)
 	}
@@ -210,6 +211,8 @@ func serverConditions() []Entry {
 			"so no new pod mounts it. The message names the owner and the remedy."),
 		isFalse(v1alpha1.ReasonClaimNotUsable, "The claim in `storage.existingClaims` is Lost, has `volumeMode: Block`, or is not bound to the volume that it names."),
 		isFalse(v1alpha1.ReasonClaimInUse, "Another server uses the claim, or another pod can write to a claim in `storage.existingClaims`. The message names the pod."),
+		isFalse(v1alpha1.ReasonClaimBeingBackedUp, "A Backup is copying the world. The server starts when the copy has ended or the Backup is deleted."),
+		isFalse(v1alpha1.ReasonClaimNotRestored, "A Restore has created the claim and has not succeeded. The server starts when it has."),
 		isFalse(v1alpha1.ReasonDuplicateOrdinal, "Another Server has the same ordinal."),
 		isFalse(v1alpha1.ReasonNamespaceNotPrepared, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet."),
 		isFalse(v1alpha1.ReasonPodRefused, "The API server rejected the pod. The message contains its error."),

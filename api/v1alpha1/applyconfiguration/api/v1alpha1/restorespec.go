@@ -20,8 +20,8 @@ type RestoreSpecApplyConfiguration struct {
 	Source *RestoreSourceApplyConfiguration `json:"source,omitempty"`
 	// repository is the restic repository. Defaults to the group's backup.repository.
 	Repository *BackupRepositoryApplyConfiguration `json:"repository,omitempty"`
-	// claimName is the name of the new claim. No claim with this name may exist. Defaults to the name
-	// of the Restore.
+	// claimName is the name of the new claim. No claim with this name may exist, and it must not end
+	// like an ordinal's default claim, as in -0-data. Defaults to the name of the Restore.
 	ClaimName *string `json:"claimName,omitempty"`
 	// size is the size of the new claim. Defaults to the group's storage.size.
 	Size *resource.Quantity `json:"size,omitempty"`

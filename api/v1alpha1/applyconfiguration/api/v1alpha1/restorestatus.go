@@ -18,8 +18,15 @@ type RestoreStatusApplyConfiguration struct {
 	// conditions describe the state of the restore. Succeeded is Unknown until the restore has ended.
 	// Its message explains each wait and each failure.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
+	// observedGeneration is the generation of the spec that this status is based on.
+	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// phase summarizes the conditions as Pending, Running, Succeeded or Failed.
 	Phase *apiv1alpha1.RunPhase `json:"phase,omitempty"`
+	// blockedSince is the time since which the restore cannot create its pod, for another reason than
+	// waiting for its turn. The restore fails 15 minutes later.
+	BlockedSince *metav1.Time `json:"blockedSince,omitempty"`
+	// podName is the name of the pod of the restore. The pod is deleted when the restore has ended.
+	PodName *string `json:"podName,omitempty"`
 	// startedAt is the time at which the pod of the restore was created.
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
 	// completedAt is the time at which the restore succeeded or failed.
@@ -55,11 +62,35 @@ func (b *RestoreStatusApplyConfiguration) WithConditions(values ...*v1.Condition
 	return b
 }
 
+// WithObservedGeneration sets the ObservedGeneration field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ObservedGeneration field is set to the value of the last call.
+func (b *RestoreStatusApplyConfiguration) WithObservedGeneration(value int64) *RestoreStatusApplyConfiguration {
+	b.ObservedGeneration = &value
+	return b
+}
+
 // WithPhase sets the Phase field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Phase field is set to the value of the last call.
 func (b *RestoreStatusApplyConfiguration) WithPhase(value apiv1alpha1.RunPhase) *RestoreStatusApplyConfiguration {
 	b.Phase = &value
+	return b
+}
+
+// WithBlockedSince sets the BlockedSince field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the BlockedSince field is set to the value of the last call.
+func (b *RestoreStatusApplyConfiguration) WithBlockedSince(value metav1.Time) *RestoreStatusApplyConfiguration {
+	b.BlockedSince = &value
+	return b
+}
+
+// WithPodName sets the PodName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PodName field is set to the value of the last call.
+func (b *RestoreStatusApplyConfiguration) WithPodName(value string) *RestoreStatusApplyConfiguration {
+	b.PodName = &value
 	return b
 }
 

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/runs"
+)
+
+// Reconciler reconciles Backups.
+type Reconciler struct {
+	runs.Driver
+}
+
+// SetupWithManager registers the controller.
+func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
+	err := runs.NewController(mgr, &v1alpha1.Backup{}, r.list).Named("backup").Complete(reconcile.AsReconciler(mgr.GetClient(), r))
+	if err != nil {
+		return fmt.Errorf("set up the backup controller: %w", err)
+	}
+	return nil
+}
+
+func (r *Reconciler) list(ctx context.Context, namespace string) ([]*runs.Run, error) {
+	var backups v1alpha1.BackupList
+	err := r.Client.List(ctx, &backups, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
+	all := make([]*runs.Run, len(backups.Items))
+	for i := range backups.Items {
+		all[i] = runs.OfBackup(&backups.Items[i])
+	}
+	return all, err
+}
+
+// Reconcile advances one Backup. The cache is enough for a wait. Before the Backup starts or ends,
+// the decision is made again with what the API server shows.
+func (r *Reconciler) Reconcile(ctx context.Context, backup *v1alpha1.Backup) (ctrl.Result, error) {
+	if run := runs.OfBackup(backup); run.Over() {
+		return ctrl.Result{}, r.DeletePod(ctx, run)
+	}
+	switch err := r.recordUID(ctx, backup); {
+	case apierrors.IsConflict(err):
+		return ctrl.Result{RequeueAfter: result.StaleCacheDelay}, nil
+	case err != nil:
+		return ctrl.Result{}, client.IgnoreNotFound(err)
+	}
+	observed, err := r.observe(ctx, r.Client, backup)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	decision := decide(observed)
+	lock := r.Lock(observed.Observation, decision)
+	defer lock.Release()
+	if decision.Irreversible() {
+		if observed, err = r.observe(ctx, r.Live, backup); err != nil {
+			return ctrl.Result{}, err
+		}
+		decision = decide(observed)
+	}
+	if decision.Start {
+		decision, err = r.start(ctx, lock, observed)
+	}
+	return r.Report(ctx, observed.Observation, observed.Claim, runs.Outcome{Decision: observed.LimitWait(decision), Err: err})
+}
+
+// recordUID sets AnnotationOriginalUID on a new Backup.
+func (r *Reconciler) recordUID(ctx context.Context, backup *v1alpha1.Backup) error {
+	if backup.Annotations[v1alpha1.AnnotationOriginalUID] != "" {
+		return nil
+	}
+	patch := client.MergeFromWithOptions(backup.DeepCopy(), client.MergeFromWithOptimisticLock{})
+	metav1.SetMetaDataAnnotation(&backup.ObjectMeta, v1alpha1.AnnotationOriginalUID, string(backup.UID))
+	if err := r.Client.Patch(ctx, backup, patch, client.FieldOwner("spawnery-backup")); err != nil {
+		return fmt.Errorf("record the UID: %w", err)
+	}
+	return nil
+}
+
+// start creates the pod. Without a server, no agent can make the files hold still, so no other pod
+// may be able to write to them.
+func (r *Reconciler) start(ctx context.Context, lock *runs.Lock, observed *observation) (runs.Decision, error) {
+	if observed.serverPod == nil {
+		switch problem, err := live.CheckUsers(ctx, r.Live, observed.mount); {
+		case err != nil:
+			return runs.Decision{}, err
+		case problem.Found():
+			return runs.Block(v1alpha1.ReasonClaimInUse, problem.Message), nil
+		}
+	}
+	return r.Launch(ctx, lock, observed.Observation, runs.Objects{Pod: podInputs(observed)})
+}

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/manager/gitops"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/runs"
+)
+
+const (
+	// startTimeout is how long the pod may take to start restic.
+	startTimeout = 5 * time.Minute
+	// urgentStartTimeout replaces startTimeout while a server waits for the backup.
+	urgentStartTimeout = 2 * time.Minute
+	// serverTurn is how long after a backup the next one leaves the claim to a server that has waited.
+	serverTurn = 30 * time.Second
+	// startPollInterval is the delay between two checks whether a server has begun to wait.
+	startPollInterval = 15 * time.Second
+)
+
+// decide returns the next state of a Backup that has not ended.
+func decide(o *observation) runs.Decision {
+	if o.Started() {
+		return decideStarted(o)
+	}
+	for _, rule := range []func() runs.Decision{o.checkRequest, o.CheckRepository, o.checkClaim, o.awaitServer, o.yieldToServer} {
+		if decision := rule(); decision.Made() {
+			return decision
+		}
+	}
+	return o.TakeTurn()
+}
+
+// checkRequest fails a copy of a Backup. A tool that restores a namespace creates all its Backups
+// again without a status. If they ran, snapshots of a new, empty world would replace the good ones.
+func (o *observation) checkRequest() runs.Decision {
+	switch {
+	case o.backup.Annotations[v1alpha1.AnnotationOriginalUID] != string(o.backup.UID):
+		return runs.Fail(v1alpha1.ReasonCopiedObject, fmt.Sprintf("this object is a copy of an earlier Backup, so it does not run, and the "+
+			"repository is unchanged. For a new backup, create a Backup without the annotation %s", v1alpha1.AnnotationOriginalUID))
+	case o.Group == nil && (o.backup.Spec.Ordinal != nil || o.Repository.SecretRef.Name == ""):
+		return runs.Fail(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("namespace %s has no Persistent ServerGroup %s. "+
+			"To back up a claim without its group, set spec.claimName and spec.repository", o.backup.Namespace, o.Run.Group))
+	}
+	return runs.Decision{}
+}
+
+func (o *observation) checkClaim() runs.Decision {
+	if o.serverPod != nil && o.claim != nil && o.claim.Status.Phase == corev1.ClaimPending {
+		// The claim is bound for the first pod of its server.
+		return o.waitForServer("is starting")
+	}
+	if problem := o.mount.CheckSource(o.claim); problem.Found() {
+		return runs.Fail(problem.Reason, problem.Message)
+	}
+	if o.serverPod != nil && slices.Contains(o.claim.Spec.AccessModes, corev1.ReadWriteOncePod) {
+		return runs.Fail(v1alpha1.ReasonClaimNotUsable, fmt.Sprintf("claim %s has the access mode ReadWriteOncePod, so no second pod can "+
+			"mount it while server %s runs. Back it up while the server is stopped, or move the world to a ReadWriteOnce claim", o.Claim, o.serverPod.Name))
+	}
+	return runs.Decision{}
+}
+
+// awaitServer waits while a game may write to the world and its agent cannot be relied on. A Server
+// without a pod is no reason to wait.
+func (o *observation) awaitServer() runs.Decision {
+	switch pod := o.serverPod; {
+	case pod == nil:
+	case pod.DeletionTimestamp != nil, isStopping(o.server):
+		return o.waitForServer("is stopping")
+	case !podstatus.Ready(pod), pod.Status.PodIP == "":
+		return o.waitForServer("is starting or not ready")
+	}
+	return runs.Decision{}
+}
+
+func isStopping(server *v1alpha1.Server) bool {
+	return server != nil &&
+		(server.DeletionTimestamp != nil || server.Status.Phase == v1alpha1.ServerDraining || server.Status.Phase == v1alpha1.ServerTerminating)
+}
+
+func (o *observation) waitForServer(state string) runs.Decision {
+	return runs.Block(v1alpha1.ReasonWaitingForServer, fmt.Sprintf(
+		"server %s %s. The backup starts when that server is ready or its pod is gone", o.serverPod.Name, state))
+}
+
+// yieldToServer keeps a series of backups from delaying a server again and again.
+func (o *observation) yieldToServer() runs.Decision {
+	justRan := func(other v1alpha1.Backup) bool {
+		s := other.Status
+		return s.ClaimName == o.Claim && s.StartedAt != nil && other.DeletionTimestamp == nil &&
+			(s.CompletedAt == nil || o.Now.Sub(s.CompletedAt.Time) < serverTurn)
+	}
+	if o.serverWaits() && slices.ContainsFunc(o.Backups, justRan) {
+		return runs.Queue(fmt.Sprintf("server %s has waited for another Backup, and starts first", o.server.Name))
+	}
+	return runs.Decision{}
+}
+
+func decideStarted(o *observation) runs.Decision {
+	timeout := startTimeout
+	if o.serverWaits() {
+		timeout = urgentStartTimeout
+	}
+	decision := o.FollowPod(timeout)
+	switch {
+	case decision.Phase == v1alpha1.RunSucceeded:
+		warning := decision.Message
+		decision.Message = fmt.Sprintf("claim %s is saved as %s", o.Claim, runs.Describe(decision.Result))
+		if warning != "" {
+			decision.Message += ". " + warning
+		}
+	case decision.Phase == v1alpha1.RunFailed || o.Pod == nil:
+	case o.serverChanged():
+		// The pod is deleted, so that it does not hold the volume on this node.
+		return runs.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("a server stopped or started on claim %s during the backup; create a new Backup", o.Claim))
+	case decision.Phase == v1alpha1.RunPending:
+		decision.Recheck = min(decision.Recheck, startPollInterval)
+	}
+	return decision
+}
+
+// serverChanged reports whether the claim has another server pod than when the backup began.
+func (o *observation) serverChanged() bool {
+	return string(cmp.Or(o.serverPod, &corev1.Pod{}).UID) != o.Pod.Annotations[podspec.AnnotationServerPod]
+}
+
+// podInputs describes the pod. Only a backup to the group's own repository removes old snapshots. One
+// that a GitOps tool tracks removes none, because the tool creates it again in a new cluster.
+func podInputs(o *observation) podspec.Run {
+	policy := runs.PolicyOf(o.Group)
+	inputs := o.PodInputs()
+	inputs.Server, inputs.SubPath = o.serverPod, o.mount.SubPath
+	inputs.Job = job.Spec{
+		World:   job.World{Namespace: o.backup.Namespace, Group: o.Run.Group, Ordinal: o.ordinal, Claim: o.Claim},
+		Exclude: policy.Exclude,
+	}
+	own := policy.Repository.SecretRef == o.Repository.SecretRef && policy.Repository.ClaimName == o.Repository.ClaimName
+	if own && !gitops.Tracks(o.backup) {
+		inputs.Job.Keep = policy.Keep
+	}
+	return inputs
+}

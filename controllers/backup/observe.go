@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/runs"
+)
+
+// observation is the state that one reconcile of a Backup reads.
+type observation struct {
+	*runs.Observation
+	backup *v1alpha1.Backup
+	// mount describes the world. ordinal is nil for a claim that no ordinal uses.
+	mount   claims.Mount
+	ordinal *int32
+	// claim is nil if it does not exist.
+	claim *corev1.PersistentVolumeClaim
+	// serverPod is the pod of the server on the claim, or nil.
+	serverPod *corev1.Pod
+	// server is the Server of that pod, or else of the ordinal. It may be nil.
+	server *v1alpha1.Server
+}
+
+func (r *Reconciler) observe(ctx context.Context, reader client.Reader, backup *v1alpha1.Backup) (*observation, error) {
+	shared, err := r.Observe(ctx, reader, runs.OfBackup(backup), backup.Spec.Repository)
+	if err != nil {
+		return nil, err
+	}
+	observed := &observation{Observation: shared, backup: backup}
+	if observed.Claim, err = findClaim(ctx, reader, observed); err != nil || observed.Claim == "" {
+		return observed, err
+	}
+	observed.describeWorld()
+	if observed.claim, err = live.Claim(ctx, reader, backup.Namespace, observed.Claim); err != nil {
+		return nil, err
+	}
+	pods, err := live.WorldPods(ctx, reader, observed.mount)
+	if err != nil {
+		return nil, err
+	}
+	observed.serverPod = observed.mount.FindServer(pods)
+	return observed, observeServer(ctx, reader, observed)
+}
+
+// findClaim returns the claim to back up. The pod of an ordinal may still mount another claim than the
+// group's spec gives it.
+func findClaim(ctx context.Context, reader client.Reader, observed *observation) (string, error) {
+	backup := observed.backup
+	switch {
+	case observed.Pod != nil:
+		return podspec.RunClaim(observed.Pod), nil
+	case observed.Started():
+		return backup.Status.ClaimName, nil
+	case backup.Spec.Ordinal == nil || observed.Group == nil:
+		return backup.Spec.ClaimName, nil
+	}
+	var pod corev1.Pod
+	name := podspec.PersistentServerName(observed.Group.Name, *backup.Spec.Ordinal)
+	if err := reader.Get(ctx, client.ObjectKey{Namespace: backup.Namespace, Name: name}, &pod); client.IgnoreNotFound(err) != nil {
+		return "", fmt.Errorf("read pod %s: %w", name, err)
+	}
+	planned := runs.PlannedClaim(backup, observed.Group)
+	if pod.Labels[podspec.LabelRole] != string(podspec.RoleServer) || podstatus.Finished(&pod) {
+		return planned, nil
+	}
+	return cmp.Or(podspec.WorldClaim(&pod), planned), nil
+}
+
+// describeWorld sets the mount and the ordinal that the group's spec gives the claim.
+func (o *observation) describeWorld() {
+	byName, number, isDefault := podspec.OrdinalOfDataClaim(o.Claim)
+	o.mount = claims.Mount{Namespace: o.backup.Namespace, Group: o.Run.Group, Claim: o.Claim, Existing: !isDefault}
+	o.ordinal = o.backup.Spec.Ordinal
+	if o.Group == nil {
+		return
+	}
+	entries := o.Group.Spec.Storage.ExistingClaims
+	if at := slices.IndexFunc(entries, func(entry v1alpha1.ExistingClaim) bool { return entry.Name == o.Claim }); at >= 0 {
+		o.mount.SubPath, o.mount.Existing, o.ordinal = entries[at].SubPath, true, cmp.Or(o.ordinal, entries[at].Ordinal)
+	} else if byName == o.Group.Name && podspec.ExistingClaimOf(o.Group, &number).Name == "" {
+		o.ordinal = cmp.Or(o.ordinal, &number)
+	}
+}
+
+func observeServer(ctx context.Context, reader client.Reader, observed *observation) error {
+	var name string
+	switch {
+	case observed.serverPod != nil:
+		name = observed.serverPod.Name
+	case observed.ordinal != nil:
+		name = podspec.PersistentServerName(observed.Run.Group, *observed.ordinal)
+	default:
+		return nil
+	}
+	var server v1alpha1.Server
+	err := reader.Get(ctx, client.ObjectKey{Namespace: observed.backup.Namespace, Name: name}, &server)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read Server %s: %w", name, err)
+	}
+	if err == nil {
+		observed.server = &server
+	}
+	return nil
+}
+
+// serverWaits reports whether a Server has no pod because a backup is reading its claim.
+func (o *observation) serverWaits() bool {
+	if o.server == nil || o.serverPod != nil {
+		return false
+	}
+	accepted := apimeta.FindStatusCondition(o.server.Status.Conditions, v1alpha1.ConditionAccepted)
+	return accepted != nil && accepted.Reason == v1alpha1.ReasonClaimBeingBackedUp
+}

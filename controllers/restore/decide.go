@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package restore
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/runs"
+)
+
+// startTimeout is how long the pod may take to start restic. It includes provisioning the volume.
+const startTimeout = 15 * time.Minute
+
+// observation is the state that one reconcile of a Restore reads.
+type observation struct {
+	*runs.Observation
+	restore *v1alpha1.Restore
+	// claim is the claim with the new claim's name, or nil.
+	claim *corev1.PersistentVolumeClaim
+}
+
+// ownsClaim reports whether this Restore created the claim. An earlier Restore with the same name has
+// another UID.
+func (o *observation) ownsClaim() bool {
+	return o.claim != nil && o.claim.Annotations[v1alpha1.AnnotationRestoreUID] == string(o.restore.UID)
+}
+
+// decide returns the next state of a Restore that has not ended.
+func decide(o *observation) runs.Decision {
+	if o.Started() {
+		return decideStarted(o)
+	}
+	for _, rule := range []func() runs.Decision{o.checkClaim, o.awaitGroup, o.CheckRepository, o.checkOtherUses} {
+		if decision := rule(); decision.Made() {
+			return decision
+		}
+	}
+	return o.TakeTurn()
+}
+
+// checkClaim allows only a claim that this Restore has created for a pod that was then refused.
+func (o *observation) checkClaim() runs.Decision {
+	var remedy string
+	switch {
+	case o.claim == nil, o.ownsClaim() && claims.IsRestoring(o.claim) && o.claim.DeletionTimestamp == nil:
+		return runs.Decision{}
+	case o.claim.DeletionTimestamp != nil:
+		remedy = "It is being deleted. Create a new Restore when it is gone"
+	case claims.IsRestoring(o.claim):
+		remedy = "Restore " + o.claim.Labels[v1alpha1.LabelRestoring] + " has not finished filling it. If that Restore has failed or is gone, " +
+			"delete the claim and create a new Restore"
+	case o.claim.Annotations[v1alpha1.AnnotationRestoreUID] != "":
+		remedy = "An earlier Restore has filled it. Delete this Restore, or restore again with another spec.claimName"
+	default:
+		remedy = "Create a new Restore with another spec.claimName"
+	}
+	return runs.Fail(v1alpha1.ReasonClaimExists, fmt.Sprintf("claim %s exists and was not changed, because a restore never overwrites. %s", o.Claim, remedy))
+}
+
+// awaitGroup waits for a group that may be applied together with the Restore.
+func (o *observation) awaitGroup() runs.Decision {
+	if o.Group == nil && (o.Repository.SecretRef.Name == "" || o.restore.Spec.Size == nil) {
+		return runs.Block(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("namespace %s has no Persistent ServerGroup %s. Create it, or set "+
+			"spec.repository and spec.size in a new Restore", o.restore.Namespace, o.Run.Group))
+	}
+	return runs.Decision{}
+}
+
+// checkOtherUses refuses a claim that pods would mount without looking at its labels.
+func (o *observation) checkOtherUses() runs.Decision {
+	for i := range o.Groups {
+		group := &o.Groups[i]
+		inVolumes := slices.ContainsFunc(group.Spec.Volumes, func(v v1alpha1.Volume) bool { return v.PersistentVolumeClaim.ClaimName == o.Claim })
+		inTemplate := slices.ContainsFunc(group.Spec.Server.Template, func(l v1alpha1.TemplateLayer) bool { return l.PersistentVolumeClaim.Name == o.Claim })
+		if inVolumes || inTemplate || runs.PolicyOf(group).Repository.ClaimName == o.Claim {
+			return runs.Block(v1alpha1.ReasonClaimInUse, fmt.Sprintf("ServerGroup %s names claim %s in volumes, server.template or "+
+				"backup.repository, so its pods would mount the claim before it is restored. Remove it there, or use another spec.claimName", group.Name, o.Claim))
+		}
+	}
+	return runs.Decision{}
+}
+
+func decideStarted(o *observation) runs.Decision {
+	decision := o.FollowPod(startTimeout)
+	switch {
+	case decision.Phase == v1alpha1.RunFailed || o.Pod == nil:
+	case !o.ownsClaim() || o.claim.DeletionTimestamp != nil:
+		return runs.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("claim %s was deleted during the restore", o.Claim))
+	case decision.Phase == v1alpha1.RunSucceeded:
+		decision.Message = o.describeSuccess(decision)
+	}
+	return decision
+}
+
+func (o *observation) describeSuccess(success runs.Decision) string {
+	message := fmt.Sprintf("%s is restored to claim %s and verified. ", runs.Describe(success.Result), o.Claim)
+	if success.Message != "" {
+		message += strings.TrimSuffix(success.Message, ".") + ". "
+	}
+	for _, entry := range cmp.Or(o.Group, &v1alpha1.ServerGroup{}).Spec.Storage.ExistingClaims {
+		switch {
+		case entry.Name != o.Claim:
+		case entry.SubPath != "":
+			return message + fmt.Sprintf("The world is at the root of the claim, so remove subPath from its entry in ServerGroup %s", o.Run.Group)
+		default:
+			return message + fmt.Sprintf("ServerGroup %s gives it to ordinal %d", o.Run.Group, *entry.Ordinal)
+		}
+	}
+	ordinal := "ORDINAL"
+	if source := o.restore.Spec.Source.Ordinal; source != nil {
+		ordinal = fmt.Sprint(*source)
+	}
+	return message + fmt.Sprintf("To use it, add this entry to spec.storage.existingClaims of ServerGroup %s: {ordinal: %s, name: %s}", o.Run.Group, ordinal, o.Claim)
+}
+
+// addRemedy says what becomes of the claim of a Restore that fails.
+func (o *observation) addRemedy(decision runs.Decision) runs.Decision {
+	if decision.Phase == v1alpha1.RunFailed && o.ownsClaim() && claims.IsRestoring(o.claim) && o.claim.DeletionTimestamp == nil {
+		decision.Message = fmt.Sprintf("%s. Claim %s is incomplete, and no server starts on it. Delete it before you restore to that name again: "+
+			"kubectl delete pvc %s -n %s", strings.TrimSuffix(decision.Message, "."), o.Claim, o.Claim, o.restore.Namespace)
+	}
+	return decision
+}
+
+func podInputs(o *observation, claim *corev1.PersistentVolumeClaim) podspec.Run {
+	source := o.restore.Spec.Source
+	inputs := o.PodInputs()
+	inputs.Job = job.Spec{
+		World:      job.World{Namespace: cmp.Or(source.Namespace, o.restore.Namespace), Group: cmp.Or(source.Group, o.Run.Group), Ordinal: source.Ordinal},
+		SnapshotID: source.SnapshotID, CapacityBytes: claim.Spec.Resources.Requests.Storage().Value(),
+	}
+	if source.Before != nil {
+		inputs.Job.Before = source.Before.UTC()
+	}
+	return inputs
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runs
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// maxBackups is the number of backups that may run at the same time in one namespace. A restore does
+// not wait for it.
+const maxBackups = 4
+
+// Entry is a run that waits for its turn.
+type Entry struct {
+	*Run
+	// Claim is the claim that it backs up or restores. Repository is a podspec.RepositoryKey.
+	Claim, Repository string
+}
+
+// compareEntries orders restores before backups, and older runs first.
+func compareEntries(a, b Entry) int {
+	return cmp.Or(
+		-cmp.Compare(a.Kind, b.Kind), a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time), strings.Compare(a.GetName(), b.GetName()))
+}
+
+// slots holds what the running pods and the earlier entries use. A repository serves one run at a
+// time: its claim may be ReadWriteOnce, and restic locks it to remove snapshots.
+type slots struct {
+	claims, repositories map[string]bool
+	backups              int
+}
+
+// obstacle describes what an entry waits for, or returns "". It names no other run, so that the end
+// of one run does not change the status of all others.
+func (s *slots) obstacle(entry Entry) string {
+	switch {
+	case s.claims[entry.Claim]:
+		return "another Backup or Restore of claim " + entry.Claim + " comes first"
+	case s.repositories[entry.Repository]:
+		return "another Backup or Restore comes first, because only one at a time uses the repository in " + entry.Repository
+	case entry.Kind == podspec.KindBackup && s.backups >= maxBackups:
+		return fmt.Sprintf("other Backups come first, because at most %d run at the same time in a namespace", maxBackups)
+	}
+	return ""
+}
+
+func (s *slots) take(kind podspec.Kind, repository string) {
+	s.repositories[repository] = true
+	if kind == podspec.KindBackup {
+		s.backups++
+	}
+}
+
+// TakeTurn starts the run if no pod and no earlier run needs its claim or its repository. A run that
+// is blocked keeps its place for its claim, but lets others use the repository.
+func (o *Observation) TakeTurn() Decision {
+	used := slots{claims: map[string]bool{}, repositories: map[string]bool{}}
+	for i := range o.Pods {
+		if pod := &o.Pods[i]; o.isWorking(pod) {
+			used.claims[podspec.RunClaim(pod)] = true
+			kind := podspec.KindRestore
+			if pod.Labels[podspec.LabelRole] == podspec.RunRoleBackup {
+				kind = podspec.KindBackup
+			}
+			used.take(kind, pod.Annotations[podspec.AnnotationRepository])
+		}
+	}
+	own := Entry{Run: o.Run, Claim: o.Claim, Repository: podspec.RepositoryKey(o.Repository)}
+	for _, entry := range slices.SortedFunc(slices.Values(o.Others), compareEntries) {
+		if compareEntries(entry, own) >= 0 {
+			break
+		}
+		if entry.Status.BlockedSince == nil && used.obstacle(entry) == "" {
+			used.take(entry.Kind, entry.Repository)
+		}
+		used.claims[entry.Claim] = true
+	}
+	if obstacle := used.obstacle(own); obstacle != "" {
+		return Queue(obstacle)
+	}
+	return Start()
+}
+
+// isWorking reports whether restic may run in a pod, now or later. A pod that outlasts its grace
+// period is on a dead node, and must not block other runs.
+func (o *Observation) isWorking(pod *corev1.Pod) bool {
+	return !podstatus.Finished(pod) && (pod.DeletionTimestamp == nil || o.Now.Before(pod.DeletionTimestamp.Time))
+}

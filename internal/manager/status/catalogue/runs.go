@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package catalogue
+
+import (
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+func isUnknown(reason, description string) Entry {
+	return Entry{Status: metav1.ConditionUnknown, Reason: reason, Description: description}
+}
+
+func backupConditions() []Entry {
+	return entries("Backup", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
+		isTrue(v1alpha1.ReasonCompleted, "The snapshot is in the repository. The message may add a warning."),
+		isUnknown(v1alpha1.ReasonWaitingForServer, "The server on the claim is starting, not ready or stopping."),
+		isUnknown(v1alpha1.ReasonClaimInUse, "No server runs on the claim, and another pod can write to it. The message names the pod."),
+	}, runWaits(), []Entry{
+		isFalse(v1alpha1.ReasonGroupNotFound, "The group does not exist or is not Persistent."),
+		isFalse(v1alpha1.ReasonClaimNotFound, "The claim of the world does not exist."),
+		isFalse(v1alpha1.ReasonClaimNotOurs, "The claim is not managed by the operator, or belongs to another group."),
+		isFalse(v1alpha1.ReasonClaimNotUsable, "The claim is not bound, is being deleted, is not completely restored, or is `ReadWriteOncePod` and has a server."),
+		isFalse(v1alpha1.ReasonCopiedObject, "The object is a copy of an earlier Backup, for example from a restored namespace. It does not run."),
+		isFalse(v1alpha1.ReasonAutosaveNotPaused, "The game's autosave could not be turned off, or did not stay off until the copy had ended."),
+		isFalse(v1alpha1.ReasonWorldUnreadable, "Files of the world could not be read."),
+		isFalse(v1alpha1.ReasonRepositoryFull, "The repository has no space left."),
+	}, runFailures())...)
+}
+
+func restoreConditions() []Entry {
+	return entries("Restore", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
+		isTrue(v1alpha1.ReasonCompleted, "The new claim holds the verified files. The message gives the entry for `storage.existingClaims`."),
+		isUnknown(v1alpha1.ReasonGroupNotFound, "The group does not exist, and the Restore lacks `repository` or `size`."),
+		isUnknown(v1alpha1.ReasonClaimInUse, "A pod or a group would mount the new claim before it is restored. The message names it."),
+		isUnknown(v1alpha1.ReasonPermissionDenied, "The files are verified, but the operator may not mark the claim as complete. The admission policy may be outdated."),
+	}, runWaits(), []Entry{
+		isFalse(v1alpha1.ReasonClaimExists, "A claim with the name of the new claim exists. It was not changed."),
+		isFalse(v1alpha1.ReasonSnapshotNotFound, "The repository has no snapshot that matches `source`."),
+		isFalse(v1alpha1.ReasonClaimTooSmall, "The snapshot does not fit on the new claim."),
+		isFalse(v1alpha1.ReasonClaimNotEmpty, "The volume of the new claim already holds files. They were not changed."),
+		isFalse(v1alpha1.ReasonVerificationFailed, "The restored files differ from the snapshot."),
+	}, runFailures())...)
+}
+
+func runWaits() []Entry {
+	return []Entry{
+		isUnknown(v1alpha1.ReasonQueued, "Other Backups or Restores come first."),
+		isUnknown(v1alpha1.ReasonClaimNotFound, "The claim of the repository does not exist."),
+		isUnknown(v1alpha1.ReasonQuotaExceeded, "An object would exceed a ResourceQuota of the namespace."),
+		isUnknown(v1alpha1.ReasonPodRefused, "The API server rejected an object. The message contains its error."),
+		isUnknown(v1alpha1.ReasonPodStarting, "The pod is starting."),
+		isUnknown(v1alpha1.ReasonUnschedulable, "No node can run the pod. The message quotes the scheduler."),
+		isUnknown(v1alpha1.ReasonClaimNotBound, "The pod has waited for a claim for more than a minute."),
+		isUnknown(v1alpha1.ReasonVolumesNotMounted, "The node has not mounted the pod's volumes for more than a minute."),
+		isUnknown(v1alpha1.ReasonImagePullFailed, "An image cannot be pulled."),
+		isUnknown(v1alpha1.ReasonContainerNotStarted, "A container cannot be created, usually because the Secret of the repository does not exist."),
+		isUnknown(v1alpha1.ReasonRunning, "restic is running."),
+	}
+}
+
+func runFailures() []Entry {
+	return []Entry{
+		isFalse(v1alpha1.ReasonRepositoryNotConfigured, "No repository is set, its Secret lacks a key, or its claim holds a world."),
+		isFalse(v1alpha1.ReasonWrongPassword, "`RESTIC_PASSWORD` does not open the repository."),
+		isFalse(v1alpha1.ReasonRepositoryUnreachable, "The storage of the repository does not answer."),
+		isFalse(v1alpha1.ReasonRepositoryAccessDenied, "The storage of the repository refuses the credentials or the user."),
+		isFalse(v1alpha1.ReasonRepositoryNotFound, "The repository does not exist."),
+		isFalse(v1alpha1.ReasonRepositoryLocked, "Another restic process holds a lock on the repository."),
+		isFalse(v1alpha1.ReasonStartTimeout, "restic did not start in time. The message gives the last cause."),
+		isFalse(v1alpha1.ReasonDeadlineExceeded, "The pod did not finish within 12 hours."),
+		isFalse(v1alpha1.ReasonInterrupted, "The pod was deleted, evicted or killed, or its server or claim changed."),
+		isFalse(v1alpha1.ReasonOutOfMemory, "The pod ran out of memory."),
+		isFalse(v1alpha1.ReasonResticFailed, "The pod failed for another reason. The message quotes its output."),
+	}
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package causes
+
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+// OfRun returns why the pod of a Backup or a Restore does not start.
+func OfRun(pod *corev1.Pod, now time.Time) Cause {
+	cause := ofWaitingPod(pod, now)
+	switch cause.Reason {
+	case v1alpha1.ReasonImagePullFailed:
+		cause.remedy = "Correct repository.image, or set defaults.imagePullSecrets in the Network"
+	case v1alpha1.ReasonContainerNotStarted:
+		cause.remedy = "Check that the Secret in repository.secretRef exists in this namespace"
+	case v1alpha1.ReasonUnschedulable:
+		cause.remedy = "The pod needs a node that can mount its claims, which is the server's node while a server runs. " +
+			"Make room there, or lower repository.resources"
+	}
+	return cause
+}

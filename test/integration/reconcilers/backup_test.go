@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package reconcilers
+
+import (
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/controllers/backup"
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/runs"
+)
+
+func ofClaim(name string) func(*v1alpha1.Backup) {
+	return func(b *v1alpha1.Backup) { b.Spec.Ordinal, b.Spec.ClaimName = nil, name }
+}
+
+var _ = Describe("A Backup", Label("backup"), func() {
+	BeforeEach(createStoppedWorld)
+
+	It("waits for a starting server, copies its world beside it, and records the snapshot", func() {
+		f.enforcePodSecurity("restricted")
+		f.reconcileUntilStable(serverKind, "survival-0")
+		r := createBackup("nightly")
+		Expect(r.succeeded()).To(HavePrefix("Unknown WaitingForServer: server survival-0 is starting"))
+		Expect(get[v1alpha1.Backup]("nightly").Status.ClaimName).To(Equal(claimName))
+
+		f.startServer("survival-0", 2)
+		f.assignClaims("survival", map[int32]string{0: "not-yet"})
+		r.expect("Unknown PodStarting")
+		Expect(r.job()).To(Equal(job.Spec{
+			Name: "nightly", World: job.World{Namespace: f.namespace, Group: "survival", Ordinal: new(int32(0)), Claim: claimName},
+			Agent: &job.Agent{Address: "10.0.0.9:9357", Token: job.AgentToken("hook")}, Keep: 3, Exclude: []string{"logs"},
+		}))
+
+		r.exit(goodResult)
+		r.expect("True Completed: claim survival-0-data is saved as snapshot abababab (3 files, 2.0 KiB)")
+		status := get[v1alpha1.Backup]("nightly").Status
+		Expect(status).To(And(
+			HaveField("Phase", v1alpha1.RunSucceeded), HaveField("SnapshotID", goodResult.SnapshotID), HaveField("Conditions", HaveLen(1)),
+			HaveField("AddedBytes", HaveValue(BeEquivalentTo(100))), HaveField("BlockedSince", BeNil()), HaveField("CompletedAt", Not(BeNil())),
+		))
+		Expect(r.hasPod()).To(BeFalse())
+		Expect(f.takeEvents()).To(ContainSubstring("Normal Completed"))
+	})
+
+	It("ends when its server is gone, so that the server can move", func() {
+		f.startServer("survival-0", 0)
+		r := createBackup("nightly")
+		f.runPod(r.podName())
+		f.removePod("survival-0")
+		r.expect("False Interrupted: a server stopped or started")
+		Expect(r.hasPod()).To(BeFalse())
+	})
+
+	It("keeps a server from starting during the copy, also with a stale cache, and lets it go before the next copy", func() {
+		f.cache.freeze(&corev1.Pod{})
+		first, second := createBackup("first"), createBackup("second")
+		Expect(first.job().Agent).To(BeNil())
+		f.expectWaitForClaim("survival-0", "ClaimBeingBackedUp: Backup first is copying claim survival-0-data")
+
+		f.cache.unfreeze()
+		first.exit(goodResult)
+		first.expect("True")
+		second.expect("Unknown Queued: server survival-0 has waited")
+		f.cache.freeze(&corev1.Pod{})
+		f.reconcile(serverKind, "survival-0")
+		f.clock.Step(time.Minute)
+		second.expect("Unknown WaitingForServer")
+	})
+
+	It("gives up sooner if its pod does not start and a server waits", func() {
+		r := createBackup("nightly")
+		f.expectWaitForClaim("survival-0", "ClaimBeingBackedUp")
+		f.clock.Step(2 * time.Minute)
+		r.expect("False StartTimeout")
+		f.startServer("survival-0", 0)
+	})
+
+	It("does not start while a server's pod is being created on the claim, or from an outdated copy of itself", func() {
+		reconciler := &backup.Reconciler{Driver: runs.Driver{
+			Client: f.cache, Live: f.Client, Events: f.events, Clock: f.clock, Image: "operator", ClaimLocks: &claims.Locks{},
+		}}
+		mount := claims.Mount{Namespace: f.namespace, Claim: claimName, Server: "survival-0"}
+		reconciler.ClaimLocks.Lock(mount, f.clock.Now())
+		r := run{&v1alpha1.Backup{ObjectMeta: metav1.ObjectMeta{Name: "nightly"}, Spec: v1alpha1.BackupSpec{
+			GroupRef: v1alpha1.GroupReference{Name: "survival"}, ClaimName: claimName,
+		}}}
+		f.create(r.object)
+		Expect(reconciler.Reconcile(f.ctx, get[v1alpha1.Backup]("nightly"))).Error().NotTo(HaveOccurred())
+		Expect(r.succeeded()).To(HavePrefix("Unknown Queued: another pod is being created"))
+
+		outdated := get[v1alpha1.Backup]("nightly")
+		r.expect("Unknown PodStarting")
+		f.removePod(r.podName())
+		reconciler.ClaimLocks.Unlock(mount, time.Time{})
+		Expect(reconciler.Reconcile(f.ctx, outdated)).Error().NotTo(HaveOccurred())
+		Expect(r.hasPod()).To(BeFalse())
+	})
+
+	It("copies an orphaned claim without its group, once no other pod can write to it", func() {
+		f.createExistingClaim("old", "gone")
+		claim := get[corev1.PersistentVolumeClaim]("old")
+		claim.Status.Phase = corev1.ClaimBound
+		Expect(f.Client.Status().Update(f.ctx, claim)).To(Succeed())
+		pod := f.createPodOnClaim("files", "old")
+		r := createBackup("orphan", ofClaim("old"), func(b *v1alpha1.Backup) { b.Spec.GroupRef.Name, b.Spec.Repository = "gone", testRepository })
+		Expect(r.succeeded()).To(HavePrefix("Unknown ClaimInUse: claim old is mounted by pod files"))
+		f.releasePod(pod)
+		Expect(r.reconcile().job()).To(Equal(job.Spec{Name: "orphan", World: job.World{Namespace: f.namespace, Group: "gone", Claim: "old"}}))
+
+		By("losing its Backup")
+		f.delete(r.object)
+		f.clock.Step(6 * time.Minute)
+		Expect(f.sweepOrphans(f.cache)).To(Succeed())
+		Expect(r.hasPod()).To(BeFalse())
+	})
+
+	It("fails at once if there is nothing to copy, or if it is a copy of an earlier Backup", func() {
+		f.createExistingClaim("theirs", "creative")
+		f.createExistingClaim("unbound", "survival")
+		earlier := createBackup("earlier", ofClaim("missing"))
+		Expect(earlier.succeeded()).To(HavePrefix("False ClaimNotFound"))
+		for name, tt := range map[string]struct {
+			change func(*v1alpha1.Backup)
+			want   string
+		}{
+			"group":   {func(b *v1alpha1.Backup) { b.Spec.GroupRef.Name = "typo" }, "False GroupNotFound"},
+			"theirs":  {ofClaim("theirs"), "False ClaimNotOurs"},
+			"unbound": {ofClaim("unbound"), "False ClaimNotUsable: claim unbound is not bound"},
+			"copy":    {func(b *v1alpha1.Backup) { b.Annotations = get[v1alpha1.Backup]("earlier").Annotations }, "False CopiedObject"},
+			"world": {func(b *v1alpha1.Backup) {
+				b.Spec.Repository = v1alpha1.BackupRepository{SecretRef: testRepository.SecretRef, ClaimName: "theirs"}
+			}, "False RepositoryNotConfigured: repository.claimName is theirs, which is the claim of a world"},
+		} {
+			Expect(createBackup(name, tt.change).succeeded()).To(HavePrefix(tt.want))
+		}
+		Expect(f.pods(podspec.RunRoleBackup)).To(BeEmpty())
+	})
+})

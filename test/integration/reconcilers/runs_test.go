@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package reconcilers
+
+import (
+	"strings"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+)
+
+var commonFailures = []job.Failure{
+	job.RepositoryNotConfigured, job.WrongPassword, job.RepositoryUnreachable, job.RepositoryAccessDenied, job.RepositoryNotFound,
+	job.RepositoryLocked, job.ResticFailed,
+}
+
+var _ = DescribeTableSubtree("The run of", Label("backup"), func(create func(string, v1alpha1.BackupRepository) run, failures ...job.Failure) {
+	BeforeEach(createStoppedWorld)
+
+	It("explains why its pod does not start, and gives up", func() {
+		r := create("slow", testRepository)
+		Expect(r.succeeded()).To(HavePrefix("Unknown PodStarting"))
+		f.clock.Step(90 * time.Second)
+		r.expect("Unknown ClaimNotBound")
+		r.setStatus(corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{
+			{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/2 nodes are available: 2 Insufficient memory."},
+		}})
+		r.expect("Unknown Unschedulable")
+		f.schedule(get[corev1.Pod](r.podName()))
+		r.setStatus(corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{
+			{Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionFalse, LastTransitionTime: metav1.Now()},
+		}})
+		r.expect("Unknown VolumesNotMounted")
+		r.setStatus(resticIn(corev1.PodPending, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull"}}))
+		r.expect("Unknown ImagePullFailed")
+		r.setStatus(resticIn(corev1.PodPending, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{
+			Reason: "CreateContainerConfigError", Message: `secret "restic" not found`,
+		}}))
+		r.expect("Unknown ContainerNotStarted")
+		f.clock.Step(15 * time.Minute)
+		r.expect("False StartTimeout")
+		Expect(r.succeeded()).To(And(ContainSubstring(`secret "restic" not found`), ContainSubstring("repository.secretRef")))
+		Expect(r.hasPod()).To(BeFalse())
+		Expect(f.takeEvents()).To(ContainSubstring("Warning StartTimeout"))
+	})
+
+	It("waits for a missing repository claim, a quota and a policy, for a limited time", func() {
+		r := create("refused", v1alpha1.BackupRepository{SecretRef: testRepository.SecretRef, ClaimName: "repository"})
+		Expect(r.succeeded()).To(HavePrefix("Unknown ClaimNotFound: claim repository of the repository"))
+		f.createExistingClaim("repository", "")
+		f.exhaustPodQuota()
+		r.expect("Unknown QuotaExceeded")
+		f.limitPodMemory()
+		r.expect("Unknown PodRefused")
+		f.clock.Step(15 * time.Minute)
+		r.expect("False StartTimeout: restic did not start within 15 minutes (PodRefused)")
+	})
+
+	It("reports each failure of its pod", func() {
+		for _, failure := range append(failures, commonFailures...) {
+			r := create(strings.ToLower(string(failure)), testRepository)
+			r.exit(job.Result{Failure: failure, Message: "cause and remedy"})
+			r.expect("False " + string(failure) + ": cause and remedy")
+			Expect(r.hasPod()).To(BeFalse())
+		}
+		r := create("large", testRepository)
+		r.setStatus(resticIn(corev1.PodFailed, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}}))
+		r.expect("False OutOfMemory")
+		r = create("long", testRepository)
+		r.setStatus(corev1.PodStatus{Phase: corev1.PodFailed, Reason: "DeadlineExceeded"})
+		r.expect("False DeadlineExceeded")
+	})
+
+	It("waits for its repository, and never gets a second pod", func() {
+		f.cache.freeze(&corev1.Pod{})
+		first, second := create("first", testRepository), create("second", testRepository)
+		Expect(second.succeeded()).To(HavePrefix("Unknown Queued"))
+		first.expect("Unknown PodStarting")
+		f.cache.unfreeze()
+		f.runPod(first.podName())
+		f.restartManager()
+		first.expect("Unknown Running")
+
+		f.removePod(first.podName())
+		f.restartManager()
+		first.expect("False Interrupted: pod " + first.podName() + " was deleted")
+		Expect(first.reconcile().hasPod()).To(BeFalse())
+		second.expect("Unknown PodStarting")
+	})
+},
+	Entry("a Backup", func(name string, repository v1alpha1.BackupRepository) run {
+		return createBackup(name, func(b *v1alpha1.Backup) { b.Spec.Repository = repository })
+	}, job.AutosaveNotPaused, job.WorldUnreadable, job.RepositoryFull),
+	Entry("a Restore", func(name string, repository v1alpha1.BackupRepository) run {
+		return createRestore(name, func(r *v1alpha1.Restore) { r.Spec.Repository = repository })
+	}, job.SnapshotNotFound, job.ClaimTooSmall, job.ClaimNotEmpty, job.VerificationFailed),
+)
