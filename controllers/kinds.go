@@ -18,6 +18,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/controllers/backup"
 	"github.com/spawnery/spawnery-operator/controllers/gc"
+	"github.com/spawnery/spawnery-operator/controllers/joinrule"
 	"github.com/spawnery/spawnery-operator/controllers/network"
 	"github.com/spawnery/spawnery-operator/controllers/proxygroup"
 	"github.com/spawnery/spawnery-operator/controllers/requests"
@@ -148,6 +149,7 @@ func (s *setup) addSweeps() error {
 	expired := &scaleboost.Sweeper{Client: s.mgr.GetClient(), Clock: s.Clock}
 	err := s.mgr.Add(&sweepRunner{clock: s.Clock, byName: map[string]sweep{
 		"ownerless objects": ownerless.Sweep, "expired boosts": expired.Sweep,
+		"expired join rules":        (&joinrule.Sweeper{Client: s.mgr.GetClient(), Clock: s.Clock}).Sweep,
 		"metrics of deleted groups": func(ctx context.Context) error { return s.recorder.Prune(ctx, s.mgr.GetClient()) },
 	}})
 	if err != nil {

@@ -25,6 +25,10 @@ const (
 	// operator writes it.
 	AnnotationKeepRetired = GroupName + "/keep-retired"
 
+	// AnnotationRequestedBy on a JoinRule names the player whose command created it. Only the
+	// operator writes it.
+	AnnotationRequestedBy = GroupName + "/requested-by"
+
 	// FinalizerDrain keeps a Server until its players have left and its pod is deleted.
 	FinalizerDrain = GroupName + "/drain"
 )

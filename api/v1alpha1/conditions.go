@@ -43,6 +43,8 @@ const (
 	ConditionForwardingSecretRotating = "ForwardingSecretRotating"
 	// ConditionOnlineModeSettled indicates whether the value of spec.onlineMode is in effect.
 	ConditionOnlineModeSettled = "OnlineModeSettled"
+	// ConditionJoinRulesEnforced indicates whether the proxies enforce all JoinRules of a Network.
+	ConditionJoinRulesEnforced = "JoinRulesEnforced"
 	// ConditionChannelDegraded indicates whether most agents have stopped reporting to the manager.
 	ConditionChannelDegraded = "ChannelDegraded"
 	// ConditionClientAddressHidden indicates whether servers see the IP address of a node instead
@@ -199,6 +201,13 @@ const (
 	ReasonConfirmationRequired = "ConfirmationRequired"
 	ReasonAgentsSilent         = "AgentsSilent"
 	ReasonAgentsReporting      = "AgentsReporting"
+)
+
+// Reasons of the condition JoinRulesEnforced. It also uses ReasonGroupNotFound.
+const (
+	ReasonRulesSent       = "RulesSent"
+	ReasonTooManyRules    = "TooManyRules"
+	ReasonProxiesOutdated = "ProxiesOutdated"
 )
 
 // Reasons of the other conditions of Servers.

@@ -17,6 +17,10 @@ const (
 	EventBoostAdded = "BoostAdded"
 	// EventBoostEnded records that a boost was ended on request.
 	EventBoostEnded = "BoostEnded"
+	// EventJoinRuleAdded records that a JoinRule was created in the game.
+	EventJoinRuleAdded = "JoinRuleAdded"
+	// EventJoinRuleRemoved records that a JoinRule was deleted in the game.
+	EventJoinRuleRemoved = "JoinRuleRemoved"
 	// EventPlayerSent records that a player was sent to another server on request.
 	EventPlayerSent = "PlayerSent"
 	// EventAskRefused records that a request, such as a plugin's request for a boost, was refused
@@ -40,6 +44,7 @@ const (
 	EventActionTakeBack = "TakeBack"
 	EventActionDelete   = "Delete"
 	EventActionBoost    = "Boost"
+	EventActionRule     = "Rule"
 	EventActionRefuse   = "Refuse"
 	EventActionSend     = "Send"
 )

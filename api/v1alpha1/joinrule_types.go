@@ -14,7 +14,7 @@ const (
 	JoinRuleBan JoinRuleType = "Ban"
 	// JoinRuleAllow adds the listed players to the allowlist.
 	JoinRuleAllow JoinRuleType = "Allow"
-	// JoinRuleAllowlistOnly refuses players who are not on the allowlist.
+	// JoinRuleAllowlistOnly closes the network to players who are not on the allowlist.
 	JoinRuleAllowlistOnly JoinRuleType = "AllowlistOnly"
 	// JoinRuleMaintenance closes the network or one group to players without the bypass permission.
 	JoinRuleMaintenance JoinRuleType = "Maintenance"
@@ -68,7 +68,8 @@ type JoinRuleSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Reason"
 	Reason string `json:"reason,omitempty"`
 
-	// motd replaces the text in the server list. It is only allowed for the type Maintenance.
+	// motd replaces the text in the server list, with the same tags as a ProxyGroup's motd. It
+	// is only allowed for the type Maintenance.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1

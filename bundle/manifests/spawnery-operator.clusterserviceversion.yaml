@@ -318,7 +318,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-26T19:17:50Z"
+    createdAt: "2026-12-26T19:28:50Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -451,8 +451,9 @@ spec:
           Defaults to 500.
         displayName: Maximum queue length
         path: maxLength
-      - description: motd replaces the text in the server list. It is only allowed
-          for the type Maintenance.
+      - description: |-
+          motd replaces the text in the server list, with the same tags as a ProxyGroup's motd. It
+          is only allowed for the type Maintenance.
         displayName: Message of the day
         path: motd
       - description: networkRef names the Network whose proxies enforce the rule.
@@ -503,6 +504,14 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
+          luckPerms makes the proxies ask LuckPerms for each permission that the field permissions
+          neither grants nor denies. Its grants apply only to authenticated players. Setting or removing
+          it replaces the proxies one at a time.
+        displayName: LuckPerms
+        path: luckPerms
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
           networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup.
           Ingress allows only this Network's proxies to reach the game and the agent, and opens the
           group's additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and
@@ -532,8 +541,8 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:booleanSwitch
       - description: |-
-          permissions are the permission groups that the proxies use to authorize players. If unset, no
-          player has any permission.
+          permissions are the permission groups that the proxies use to authorize players. They take
+          precedence over luckPerms. If both are unset, no player has any permission.
         displayName: Permissions
         path: permissions
       statusDescriptors:
@@ -651,7 +660,7 @@ spec:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
           conditions describe the state of the group. The types are Accepted, Available, Progressing,
-          StartBlocked, Degraded, NodeDraining, ClientAddressHidden and ConfigApplied.
+          StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
           Reconciling and Stalled are present only while they are True.
         displayName: Conditions
         path: conditions

@@ -86,8 +86,9 @@ spec:
                 minimum: 1
                 type: integer
               motd:
-                description: motd replaces the text in the server list. It is only
-                  allowed for the type Maintenance.
+                description: |-
+                  motd replaces the text in the server list, with the same tags as a ProxyGroup's motd. It
+                  is only allowed for the type Maintenance.
                 maxLength: 512
                 minLength: 1
                 type: string

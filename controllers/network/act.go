@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
 )
 
 // errNoCertificate means that the manager's certificate has not been issued yet.
@@ -45,7 +46,9 @@ type actResult struct {
 	prepareErr error
 	// secretErr is the error from creating the forwarding secret.
 	secretErr error
-	recheck   time.Duration
+	// omittedRules are the JoinRules that exceed the limit and were not sent.
+	omittedRules []string
+	recheck      time.Duration
 }
 
 // retryableErr returns the errors that an immediate retry may fix. Other errors, such as a rejected
@@ -67,8 +70,9 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 	// The directory comes first, so that a slow API server does not delay it.
 	key, directory := types.NamespacedName{Namespace: network.Namespace, Name: network.Name}, buildDirectory(observed)
 	r.forecasts.addTo(directory, key, observed)
-	r.Sessions.SetDirectory(key, directory)
 	var acted actResult
+	directory.Rules, acted.omittedRules = rulelist.Build(observed.rules)
+	r.Sessions.SetDirectory(key, directory)
 	acted.recheck, acted.prepareErr = r.prepareNamespace(ctx, network, observed.now)
 	acted.secretErr = r.ensureSecret(ctx, network, observed)
 	if observed.volumesOverdue || kube.RejectionReason(acted.secretErr) != "" {

@@ -41,6 +41,8 @@ type Sessions interface {
 	DropDirectory(network types.NamespacedName)
 	// NetworkPlayers returns the number of players on all proxies of a network.
 	NetworkPlayers(network types.NamespacedName) int
+	// ProxiesWithoutRules returns the connected proxies that are too old to enforce JoinRules.
+	ProxiesWithoutRules(network types.NamespacedName) []string
 }
 
 // Reconciler reconciles Networks.
@@ -90,7 +92,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, network *v1alpha1.Network) (
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	r.spacer.SetInterval(client.ObjectKeyFromObject(network), reconcileInterval(len(observed.servers)))
+	r.spacer.SetInterval(client.ObjectKeyFromObject(network), reconcileInterval(len(observed.servers)+len(observed.rules)/rulesPerServer))
 	decided := decide(network, observed)
 	acted := r.act(ctx, network, observed, decided)
 	due, err := r.report(ctx, network, observed, decided, acted)

@@ -34,6 +34,8 @@ type observation struct {
 	servers      []observedServer
 	// rules are the Network's JoinRules that are in effect, oldest first.
 	rules []v1alpha1.JoinRule
+	// proxiesWithoutRules are the connected proxies that are too old to enforce rules.
+	proxiesWithoutRules []string
 	// players is the number of players on the Network's proxies.
 	players int32
 	// claims are the names of the namespace's PersistentVolumeClaims that the operator manages.

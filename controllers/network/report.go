@@ -31,6 +31,7 @@ func (r *Reconciler) report(
 		reportSecret(conditions, network, observed, acted)
 		reportRotation(conditions, network, observed)
 		reportMode(conditions, decided)
+		reportRules(conditions, observed, acted)
 		reportChannel(conditions, decided)
 	}
 	reportHealth(conditions)

@@ -5,11 +5,8 @@ package requests
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/base32"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize/english"
@@ -119,8 +116,7 @@ func (h *Handler) addBoost(ctx context.Context, sender serverInfo, body *agentv1
 
 // boostName returns a name that is unique to one request from one pod.
 func boostName(group *v1alpha1.ServerGroup, podUID, requestID string) string {
-	digest := sha256.Sum256([]byte(podUID + "/" + requestID))
-	return group.Name + "-" + strings.ToLower(base32.StdEncoding.EncodeToString(digest[:])[:10])
+	return group.Name + "-" + shortDigest(podUID+"/"+requestID)
 }
 
 func buildBoost(group *v1alpha1.ServerGroup, name string, replicas int32, mode v1alpha1.BoostMode, until time.Time) *v1alpha1.ScaleBoost {

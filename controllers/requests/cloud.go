@@ -80,6 +80,10 @@ func (h *Handler) dispatchStaffRequest(ctx context.Context, sender staffRequest)
 		return retryOnConflict(func() (*agentv1alpha1.CloudAnswer, error) {
 			return h.retireForStaff(ctx, sender, body.UnretireServer.GetServer(), retirement.Unretire)
 		})
+	case *agentv1alpha1.CloudAsk_AddRule:
+		return h.addRule(ctx, sender, body.AddRule)
+	case *agentv1alpha1.CloudAsk_RemoveRule:
+		return h.removeRules(ctx, sender, body.RemoveRule)
 	case *agentv1alpha1.CloudAsk_NamePlayers:
 		return h.Players.ListPlayers(sender.Request), nil
 	}

@@ -107,6 +107,8 @@ func (p *Proxy) dispatchOrder(ctx context.Context, order *agentv1alpha1.ProxyOrd
 		p.relay.tracker.Deliver(order.ErrandResult.GetId(), order.ErrandResult)
 	case *agentv1alpha1.ProxyOrder_TicketAnswer:
 		p.ticketChecker.tracker.Deliver(order.TicketAnswer.GetId(), order.TicketAnswer)
+	case *agentv1alpha1.ProxyOrder_JoinRules:
+		p.store.SetRules(order.JoinRules)
 	case *agentv1alpha1.ProxyOrder_CloudAnswer:
 		p.cloudRequests.Deliver(order.CloudAnswer.GetId(), order.CloudAnswer)
 	case *agentv1alpha1.ProxyOrder_Welcome:

@@ -24,7 +24,7 @@ const connectTimeout = 5 * time.Second
 // capabilities are the features that the proxy announces to the manager.
 var capabilities = []string{
 	agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
-	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas,
+	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityJoinRules,
 }
 
 // connectOrders remembers the manager's recent orders to move a player to another server.

@@ -52,6 +52,9 @@ const (
 	outcomeReplaced        = "replaced"
 	outcomeDuplicate       = "duplicate"
 	outcomeFull            = "full"
+	outcomeBanned          = "banned"
+	outcomeNotAllowed      = "not_on_allowlist"
+	outcomeMaintenance     = "maintenance"
 	outcomeRejected        = "rejected"
 	outcomeBroken          = "broken"
 )
@@ -71,6 +74,7 @@ func loginErrors() map[string]error {
 		outcomeUnreachable: login.ErrUnreachable, outcomeSlow: login.ErrTimeout, outcomeNonsense: login.ErrInvalidResponse,
 		outcomeRateLimited: errRateLimited, outcomeVersion: login.ErrUnsupportedVersion, outcomeStarting: errStarting,
 		outcomeReplaced: errReplaced, outcomeDuplicate: errDuplicate, outcomeFull: errFull,
+		outcomeBanned: errBanned, outcomeNotAllowed: errNotAllowed, outcomeMaintenance: errMaintenance,
 	}
 }
 
@@ -91,7 +95,10 @@ func outcomeOf(err error) string {
 
 // refusalCause returns the error that matches a refusal message, or nil.
 func refusalCause(reason protocol.Text) error {
-	causes := map[string]error{string(messages.LoginDuplicate): errDuplicate, string(messages.LoginFull): errFull}
+	causes := map[string]error{
+		string(messages.LoginDuplicate): errDuplicate, string(messages.LoginFull): errFull,
+		string(messages.LoginBanned): errBanned, string(messages.LoginNotAllowed): errNotAllowed, string(messages.LoginMaintenance): errMaintenance,
+	}
 	return causes[reason.Translate]
 }
 
@@ -156,6 +163,7 @@ func disconnectMessages() []messages.Key {
 	return []messages.Key{
 		messages.HoldEnded, messages.HoldFull, messages.JoinDenied, messages.JoinFailed, messages.JoinFull, messages.JoinNone,
 		messages.JoinUnsafe, messages.LimitPackets, messages.LimitProtocol, messages.LoginElsewhere, messages.Lost, messages.Shutdown,
+		messages.LoginBanned, messages.LoginNotAllowed, messages.LoginMaintenance, messages.JoinMaintenance,
 	}
 }
 

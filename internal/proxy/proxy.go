@@ -69,6 +69,9 @@ type Config struct {
 	Linger time.Duration
 	// Clock is used for timers and timestamps.
 	Clock clock.WithTicker
+
+	// closureGrace replaces the constant of that name in tests.
+	closureGrace time.Duration
 }
 
 // Proxy is one proxy instance.
@@ -148,13 +151,14 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 	p.relay, p.plugins = newRelayClient(config.Clock), newPluginHandler(p)
 	p.permissionSources = grants.NewSources(config.Clock, log, config.Permissions...)
 	resolver := grants.NewChecker(store, log, p.permissionSources)
-	p.grants, p.console = resolver, commands.NewConsole(store, resolver, p)
+	access := groupAccess{Checker: resolver, store: store, clock: config.Clock}
+	p.grants, p.console = resolver, commands.NewConsole(store, access, p, config.Clock)
 	p.metrics = newMetrics(p)
 	finder := placement.NewFinder(config.Clock, store, agents)
 	finder.OnSeatRequest = p.metrics.observeSeatRequest
 	p.world = &session.Dependencies{
 		Clock: config.Clock, Log: log, Store: store, Finder: finder, Traffic: &p.serverTraffic, Metrics: p.metrics,
-		Secrets: p.mountedSecrets, Tickets: tickets, Commands: p.console, Grants: resolver, Localizer: texts, Plugins: p.plugins,
+		Secrets: p.mountedSecrets, Tickets: tickets, Commands: p.console, Grants: access, Localizer: texts, Plugins: p.plugins,
 		Held: &p.held, Transfers: session.NewTransferCache(), OnChange: p.requestReport, ReportForwarding: p.recordForwarding, MoveSlots: make(chan struct{}, maxConcurrentMoves),
 	}
 	if err := p.initSecrets(); err != nil {
@@ -200,6 +204,8 @@ func (p *Proxy) Run(ctx context.Context) error {
 	tasks.Go(func() error { return p.serve(serving) })
 	tasks.Go(func() error { return p.serveHTTP(serving) })
 	tasks.Go(func() error { p.runMoves(serving); return nil })
+	tasks.Go(func() error { p.runBans(serving); return nil })
+	tasks.Go(func() error { p.runClosures(serving); return nil })
 	tasks.Go(func() error { p.announceEvents(serving); return nil })
 	tasks.Go(func() error { p.runTransfers(serving); return nil })
 	tasks.Go(func() error { p.watchSecrets(serving); return nil })

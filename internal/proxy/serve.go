@@ -196,7 +196,7 @@ func (p *Proxy) handleHandshake(ctx context.Context, in incoming) (*session.Play
 			return nil, errRateLimited
 		}
 		p.metrics.status.Inc()
-		return nil, status.Serve(in.packets, p.configMaps.Content().Protocols, handshake.Protocol, p.serverListEntry)
+		return nil, status.Serve(in.packets, p.configMaps.Content().Protocols, handshake.Protocol, func() status.Info { return p.serverListEntry(handshake.CleanHost()) })
 	}
 	p.origins.count(in.from, p.store.View().Settings.GetClusterCidrs())
 	player, err := p.logIn(ctx, in, handshake)
@@ -210,11 +210,11 @@ func (p *Proxy) handleHandshake(ctx context.Context, in incoming) (*session.Play
 	return player, nil
 }
 
-// serverListEntry returns the data for a server list ping.
-func (p *Proxy) serverListEntry() status.Info {
+// serverListEntry returns the data for a server list ping to a host name.
+func (p *Proxy) serverListEntry(host string) status.Info {
 	view := p.store.View()
 	return status.Info{
-		MOTD:    view.Settings.GetMotd(),
+		MOTD:    p.motd(view, host),
 		Favicon: p.configMaps.Content().Favicon,
 		Online:  p.networkPlayers(),
 		Limit:   int(view.Settings.GetPlayerLimit()),
@@ -334,9 +334,12 @@ func (p *Proxy) logIn(ctx context.Context, in incoming, handshake protocol.Hands
 	return player, nil
 }
 
-// admit adds a player to the roster and checks for duplicate sessions and the player limit. It
-// returns the reason for a refusal, or nil.
+// admit adds a player to the roster and checks the JoinRules, duplicate sessions and the player
+// limit. It returns the reason for a refusal, or nil.
 func (p *Proxy) admit(ctx context.Context, player *session.Player, rule agentv1alpha1.Precedence) *protocol.Text {
+	if reason := p.ruleRefusal(player.Identity()); reason != nil {
+		return reason
+	}
 	if reason := p.roster.admit(ctx, player, rule); reason != nil {
 		return reason
 	}
@@ -345,6 +348,10 @@ func (p *Proxy) admit(ctx context.Context, player *session.Player, rule agentv1a
 		reason = new(messages.Text(messages.LoginFull, protocol.Plain(strconv.Itoa(limit))))
 	} else {
 		reason = p.claimLogin(ctx, player, rule)
+	}
+	if reason == nil {
+		// runBans skips a player whose login claim is pending, so a ban may have been missed.
+		reason = p.banRefusal(player.Identity())
 	}
 	if reason != nil {
 		p.roster.remove(player)

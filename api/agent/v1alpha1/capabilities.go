@@ -29,6 +29,8 @@ const (
 	CapabilityErrands = "errands"
 	// CapabilityCloud means that a manager accepts CloudAsk, the request of a /cloud command.
 	CapabilityCloud = "cloud"
+	// CapabilityJoinRules means that a proxy enforces JoinRules.
+	CapabilityJoinRules = "join-rules"
 	// CapabilityTickets means that a manager accepts TicketUse.
 	CapabilityTickets = "tickets"
 	// CapabilityQueues means that a proxy accepts Queues.

@@ -392,6 +392,65 @@ func (TicketState) EnumDescriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{5}
 }
 
+// JoinRuleType selects what a JoinRule does. A proxy ignores rules of an unknown type.
+type JoinRuleType int32
+
+const (
+	JoinRuleType_JOIN_RULE_TYPE_UNSPECIFIED    JoinRuleType = 0
+	JoinRuleType_JOIN_RULE_TYPE_BAN            JoinRuleType = 1
+	JoinRuleType_JOIN_RULE_TYPE_ALLOW          JoinRuleType = 2
+	JoinRuleType_JOIN_RULE_TYPE_ALLOWLIST_ONLY JoinRuleType = 3
+	JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE    JoinRuleType = 4
+	JoinRuleType_JOIN_RULE_TYPE_QUEUE          JoinRuleType = 5
+)
+
+// Enum value maps for JoinRuleType.
+var (
+	JoinRuleType_name = map[int32]string{
+		0: "JOIN_RULE_TYPE_UNSPECIFIED",
+		1: "JOIN_RULE_TYPE_BAN",
+		2: "JOIN_RULE_TYPE_ALLOW",
+		3: "JOIN_RULE_TYPE_ALLOWLIST_ONLY",
+		4: "JOIN_RULE_TYPE_MAINTENANCE",
+		5: "JOIN_RULE_TYPE_QUEUE",
+	}
+	JoinRuleType_value = map[string]int32{
+		"JOIN_RULE_TYPE_UNSPECIFIED":    0,
+		"JOIN_RULE_TYPE_BAN":            1,
+		"JOIN_RULE_TYPE_ALLOW":          2,
+		"JOIN_RULE_TYPE_ALLOWLIST_ONLY": 3,
+		"JOIN_RULE_TYPE_MAINTENANCE":    4,
+		"JOIN_RULE_TYPE_QUEUE":          5,
+	}
+)
+
+func (x JoinRuleType) Enum() *JoinRuleType {
+	p := new(JoinRuleType)
+	*p = x
+	return p
+}
+
+func (x JoinRuleType) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (JoinRuleType) Descriptor() protoreflect.EnumDescriptor {
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[6].Descriptor()
+}
+
+func (JoinRuleType) Type() protoreflect.EnumType {
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[6]
+}
+
+func (x JoinRuleType) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use JoinRuleType.Descriptor instead.
+func (JoinRuleType) EnumDescriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{6}
+}
+
 // ConfigPart identifies a field of a ProxyGroup's config that refers to a ConfigMap.
 type ConfigPart int32
 
@@ -429,11 +488,11 @@ func (x ConfigPart) String() string {
 }
 
 func (ConfigPart) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[6].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[7].Descriptor()
 }
 
 func (ConfigPart) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[6]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[7]
 }
 
 func (x ConfigPart) Number() protoreflect.EnumNumber {
@@ -442,7 +501,7 @@ func (x ConfigPart) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ConfigPart.Descriptor instead.
 func (ConfigPart) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{6}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{7}
 }
 
 // LuckPermsState is the state of a proxy's connection to the REST API of LuckPerms.
@@ -494,11 +553,11 @@ func (x LuckPermsState) String() string {
 }
 
 func (LuckPermsState) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[7].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[8].Descriptor()
 }
 
 func (LuckPermsState) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[7]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[8]
 }
 
 func (x LuckPermsState) Number() protoreflect.EnumNumber {
@@ -507,7 +566,7 @@ func (x LuckPermsState) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use LuckPermsState.Descriptor instead.
 func (LuckPermsState) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{7}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{8}
 }
 
 // RoutingStrategy selects how a proxy picks a server within a group.
@@ -552,11 +611,11 @@ func (x RoutingStrategy) String() string {
 }
 
 func (RoutingStrategy) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[8].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[9].Descriptor()
 }
 
 func (RoutingStrategy) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[8]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[9]
 }
 
 func (x RoutingStrategy) Number() protoreflect.EnumNumber {
@@ -565,7 +624,7 @@ func (x RoutingStrategy) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use RoutingStrategy.Descriptor instead.
 func (RoutingStrategy) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{8}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{9}
 }
 
 // JoinMode selects whether players may join if the permission is neither granted nor denied to
@@ -605,11 +664,11 @@ func (x JoinMode) String() string {
 }
 
 func (JoinMode) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[9].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[10].Descriptor()
 }
 
 func (JoinMode) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[9]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[10]
 }
 
 func (x JoinMode) Number() protoreflect.EnumNumber {
@@ -618,7 +677,7 @@ func (x JoinMode) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinMode.Descriptor instead.
 func (JoinMode) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{9}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{10}
 }
 
 // DoorState selects which players a proxy may send to a server.
@@ -665,11 +724,11 @@ func (x DoorState) String() string {
 }
 
 func (DoorState) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[10].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[11].Descriptor()
 }
 
 func (DoorState) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[10]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[11]
 }
 
 func (x DoorState) Number() protoreflect.EnumNumber {
@@ -678,7 +737,7 @@ func (x DoorState) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use DoorState.Descriptor instead.
 func (DoorState) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{10}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{11}
 }
 
 // Hello opens a session and announces the sender's capabilities.
@@ -3214,6 +3273,8 @@ type CloudAsk struct {
 	//	*CloudAsk_UnretireServer
 	//	*CloudAsk_MovePlayers
 	//	*CloudAsk_NamePlayers
+	//	*CloudAsk_AddRule
+	//	*CloudAsk_RemoveRule
 	Ask           isCloudAsk_Ask `protobuf_oneof:"ask"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3342,6 +3403,24 @@ func (x *CloudAsk) GetNamePlayers() *NamePlayers {
 	return nil
 }
 
+func (x *CloudAsk) GetAddRule() *RuleChange {
+	if x != nil {
+		if x, ok := x.Ask.(*CloudAsk_AddRule); ok {
+			return x.AddRule
+		}
+	}
+	return nil
+}
+
+func (x *CloudAsk) GetRemoveRule() *RuleChange {
+	if x != nil {
+		if x, ok := x.Ask.(*CloudAsk_RemoveRule); ok {
+			return x.RemoveRule
+		}
+	}
+	return nil
+}
+
 type isCloudAsk_Ask interface {
 	isCloudAsk_Ask()
 }
@@ -3385,6 +3464,16 @@ type CloudAsk_NamePlayers struct {
 	NamePlayers *NamePlayers `protobuf:"bytes,10,opt,name=name_players,json=namePlayers,proto3,oneof"`
 }
 
+type CloudAsk_AddRule struct {
+	// Creates a JoinRule. It replaces an earlier rule from the game with the same subject.
+	AddRule *RuleChange `protobuf:"bytes,70,opt,name=add_rule,json=addRule,proto3,oneof"`
+}
+
+type CloudAsk_RemoveRule struct {
+	// Deletes the JoinRules from the game that have this subject.
+	RemoveRule *RuleChange `protobuf:"bytes,71,opt,name=remove_rule,json=removeRule,proto3,oneof"`
+}
+
 func (*CloudAsk_ScaleGroup) isCloudAsk_Ask() {}
 
 func (*CloudAsk_StartServers) isCloudAsk_Ask() {}
@@ -3401,6 +3490,235 @@ func (*CloudAsk_MovePlayers) isCloudAsk_Ask() {}
 
 func (*CloudAsk_NamePlayers) isCloudAsk_Ask() {}
 
+func (*CloudAsk_AddRule) isCloudAsk_Ask() {}
+
+func (*CloudAsk_RemoveRule) isCloudAsk_Ask() {}
+
+// RuleChange describes a JoinRule to create or delete. Its type, player and group are its subject.
+type RuleChange struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Type  JoinRuleType           `protobuf:"varint,1,opt,name=type,proto3,enum=spawnery.agent.v1alpha1.JoinRuleType" json:"type,omitempty"`
+	// A name or a UUID, for the types BAN and ALLOW.
+	Player string `protobuf:"bytes,2,opt,name=player,proto3" json:"player,omitempty"`
+	// The name of a ServerGroup, for the types MAINTENANCE and QUEUE.
+	Group string `protobuf:"bytes,3,opt,name=group,proto3" json:"group,omitempty"`
+	// The duration of a new rule. With 0 it never expires.
+	Seconds int64 `protobuf:"varint,4,opt,name=seconds,proto3" json:"seconds,omitempty"`
+	// The reason of a new rule, at most 256 characters.
+	Reason        string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RuleChange) Reset() {
+	*x = RuleChange{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RuleChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RuleChange) ProtoMessage() {}
+
+func (x *RuleChange) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RuleChange.ProtoReflect.Descriptor instead.
+func (*RuleChange) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *RuleChange) GetType() JoinRuleType {
+	if x != nil {
+		return x.Type
+	}
+	return JoinRuleType_JOIN_RULE_TYPE_UNSPECIFIED
+}
+
+func (x *RuleChange) GetPlayer() string {
+	if x != nil {
+		return x.Player
+	}
+	return ""
+}
+
+func (x *RuleChange) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *RuleChange) GetSeconds() int64 {
+	if x != nil {
+		return x.Seconds
+	}
+	return 0
+}
+
+func (x *RuleChange) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+// JoinRules is the complete list of a network's JoinRules, and replaces the previous list. Rules of
+// one type are sorted oldest first. The manager sends the list before the first Directory of a
+// session, and then after each change.
+type JoinRules struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Rules         []*JoinRule            `protobuf:"bytes,1,rep,name=rules,proto3" json:"rules,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *JoinRules) Reset() {
+	*x = JoinRules{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JoinRules) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JoinRules) ProtoMessage() {}
+
+func (x *JoinRules) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use JoinRules.ProtoReflect.Descriptor instead.
+func (*JoinRules) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *JoinRules) GetRules() []*JoinRule {
+	if x != nil {
+		return x.Rules
+	}
+	return nil
+}
+
+// JoinRule holds the spec of a JoinRule.
+type JoinRule struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of the object.
+	Name string       `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Type JoinRuleType `protobuf:"varint,2,opt,name=type,proto3,enum=spawnery.agent.v1alpha1.JoinRuleType" json:"type,omitempty"`
+	// Names and UUIDs, in any letter case.
+	Players []string `protobuf:"bytes,3,rep,name=players,proto3" json:"players,omitempty"`
+	// The name of a ServerGroup. If it is empty, the rule applies to the whole network.
+	Group  string `protobuf:"bytes,4,opt,name=group,proto3" json:"group,omitempty"`
+	Reason string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	Motd   string `protobuf:"bytes,6,opt,name=motd,proto3" json:"motd,omitempty"`
+	// The time at which the rule ends, by the receiver's clock. If unset, it never expires.
+	ExpiresAt     *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *JoinRule) Reset() {
+	*x = JoinRule{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JoinRule) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JoinRule) ProtoMessage() {}
+
+func (x *JoinRule) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use JoinRule.ProtoReflect.Descriptor instead.
+func (*JoinRule) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{36}
+}
+
+func (x *JoinRule) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *JoinRule) GetType() JoinRuleType {
+	if x != nil {
+		return x.Type
+	}
+	return JoinRuleType_JOIN_RULE_TYPE_UNSPECIFIED
+}
+
+func (x *JoinRule) GetPlayers() []string {
+	if x != nil {
+		return x.Players
+	}
+	return nil
+}
+
+func (x *JoinRule) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *JoinRule) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *JoinRule) GetMotd() string {
+	if x != nil {
+		return x.Motd
+	}
+	return ""
+}
+
+func (x *JoinRule) GetExpiresAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return nil
+}
+
 // ScaleGroup holds the group, size and duration of a boost.
 type ScaleGroup struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -3414,7 +3732,7 @@ type ScaleGroup struct {
 
 func (x *ScaleGroup) Reset() {
 	*x = ScaleGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3426,7 +3744,7 @@ func (x *ScaleGroup) String() string {
 func (*ScaleGroup) ProtoMessage() {}
 
 func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3439,7 +3757,7 @@ func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScaleGroup.ProtoReflect.Descriptor instead.
 func (*ScaleGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{34}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ScaleGroup) GetGroup() string {
@@ -3473,7 +3791,7 @@ type GroupName struct {
 
 func (x *GroupName) Reset() {
 	*x = GroupName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3485,7 +3803,7 @@ func (x *GroupName) String() string {
 func (*GroupName) ProtoMessage() {}
 
 func (x *GroupName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3498,7 +3816,7 @@ func (x *GroupName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupName.ProtoReflect.Descriptor instead.
 func (*GroupName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{35}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *GroupName) GetGroup() string {
@@ -3518,7 +3836,7 @@ type ServerName struct {
 
 func (x *ServerName) Reset() {
 	*x = ServerName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3530,7 +3848,7 @@ func (x *ServerName) String() string {
 func (*ServerName) ProtoMessage() {}
 
 func (x *ServerName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3543,7 +3861,7 @@ func (x *ServerName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerName.ProtoReflect.Descriptor instead.
 func (*ServerName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{36}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ServerName) GetServer() string {
@@ -3571,7 +3889,7 @@ type MovePlayers struct {
 
 func (x *MovePlayers) Reset() {
 	*x = MovePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3583,7 +3901,7 @@ func (x *MovePlayers) String() string {
 func (*MovePlayers) ProtoMessage() {}
 
 func (x *MovePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3596,7 +3914,7 @@ func (x *MovePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MovePlayers.ProtoReflect.Descriptor instead.
 func (*MovePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{37}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *MovePlayers) GetWho() isMovePlayers_Who {
@@ -3674,7 +3992,7 @@ type Everybody struct {
 
 func (x *Everybody) Reset() {
 	*x = Everybody{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3686,7 +4004,7 @@ func (x *Everybody) String() string {
 func (*Everybody) ProtoMessage() {}
 
 func (x *Everybody) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3699,7 +4017,7 @@ func (x *Everybody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Everybody.ProtoReflect.Descriptor instead.
 func (*Everybody) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{38}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{41}
 }
 
 // NamePlayers requests the list of players and their servers.
@@ -3711,7 +4029,7 @@ type NamePlayers struct {
 
 func (x *NamePlayers) Reset() {
 	*x = NamePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3723,7 +4041,7 @@ func (x *NamePlayers) String() string {
 func (*NamePlayers) ProtoMessage() {}
 
 func (x *NamePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3736,7 +4054,7 @@ func (x *NamePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NamePlayers.ProtoReflect.Descriptor instead.
 func (*NamePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{39}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{42}
 }
 
 // CloudAnswer is the response to a CloudAsk.
@@ -3749,20 +4067,22 @@ type CloudAnswer struct {
 	Detail string `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"`
 	// The boost that was created, or the boosts that were deleted.
 	Boosts []*OwnBoost `protobuf:"bytes,4,rep,name=boosts,proto3" json:"boosts,omitempty"`
-	// The names of the group's manually created boosts, which are not deleted.
+	// The names of the manually created boosts or JoinRules, which are not deleted.
 	ByHand []string `protobuf:"bytes,5,rep,name=by_hand,json=byHand,proto3" json:"by_hand,omitempty"`
 	// The number of players who were moved, and the number who were not.
 	Moved  int32 `protobuf:"varint,6,opt,name=moved,proto3" json:"moved,omitempty"`
 	Stayed int32 `protobuf:"varint,7,opt,name=stayed,proto3" json:"stayed,omitempty"`
 	// The players and their servers, at most 1000 entries.
-	Players       []*RosterEntry `protobuf:"bytes,8,rep,name=players,proto3" json:"players,omitempty"`
+	Players []*RosterEntry `protobuf:"bytes,8,rep,name=players,proto3" json:"players,omitempty"`
+	// The JoinRule that was created, or the JoinRules that were deleted.
+	Rules         []*JoinRule `protobuf:"bytes,70,rep,name=rules,proto3" json:"rules,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CloudAnswer) Reset() {
 	*x = CloudAnswer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3774,7 +4094,7 @@ func (x *CloudAnswer) String() string {
 func (*CloudAnswer) ProtoMessage() {}
 
 func (x *CloudAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3787,7 +4107,7 @@ func (x *CloudAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloudAnswer.ProtoReflect.Descriptor instead.
 func (*CloudAnswer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{40}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *CloudAnswer) GetId() string {
@@ -3846,6 +4166,13 @@ func (x *CloudAnswer) GetPlayers() []*RosterEntry {
 	return nil
 }
 
+func (x *CloudAnswer) GetRules() []*JoinRule {
+	if x != nil {
+		return x.Rules
+	}
+	return nil
+}
+
 // ConnectResult is the response to a ConnectOrder.
 type ConnectResult struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3860,7 +4187,7 @@ type ConnectResult struct {
 
 func (x *ConnectResult) Reset() {
 	*x = ConnectResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3872,7 +4199,7 @@ func (x *ConnectResult) String() string {
 func (*ConnectResult) ProtoMessage() {}
 
 func (x *ConnectResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3885,7 +4212,7 @@ func (x *ConnectResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectResult.ProtoReflect.Descriptor instead.
 func (*ConnectResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{41}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ConnectResult) GetId() string {
@@ -3953,7 +4280,7 @@ type ProxyReport struct {
 
 func (x *ProxyReport) Reset() {
 	*x = ProxyReport{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3965,7 +4292,7 @@ func (x *ProxyReport) String() string {
 func (*ProxyReport) ProtoMessage() {}
 
 func (x *ProxyReport) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3978,7 +4305,7 @@ func (x *ProxyReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyReport.ProtoReflect.Descriptor instead.
 func (*ProxyReport) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{42}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ProxyReport) GetSampledAt() *timestamppb.Timestamp {
@@ -4091,7 +4418,7 @@ type RosterDelta struct {
 
 func (x *RosterDelta) Reset() {
 	*x = RosterDelta{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4103,7 +4430,7 @@ func (x *RosterDelta) String() string {
 func (*RosterDelta) ProtoMessage() {}
 
 func (x *RosterDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4116,7 +4443,7 @@ func (x *RosterDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterDelta.ProtoReflect.Descriptor instead.
 func (*RosterDelta) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{43}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *RosterDelta) GetSequence() uint64 {
@@ -4156,7 +4483,7 @@ type ResendRoster struct {
 
 func (x *ResendRoster) Reset() {
 	*x = ResendRoster{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4168,7 +4495,7 @@ func (x *ResendRoster) String() string {
 func (*ResendRoster) ProtoMessage() {}
 
 func (x *ResendRoster) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4181,7 +4508,7 @@ func (x *ResendRoster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResendRoster.ProtoReflect.Descriptor instead.
 func (*ResendRoster) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{44}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{47}
 }
 
 // LoginOrigins counts logins by their source address.
@@ -4196,7 +4523,7 @@ type LoginOrigins struct {
 
 func (x *LoginOrigins) Reset() {
 	*x = LoginOrigins{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4208,7 +4535,7 @@ func (x *LoginOrigins) String() string {
 func (*LoginOrigins) ProtoMessage() {}
 
 func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4221,7 +4548,7 @@ func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginOrigins.ProtoReflect.Descriptor instead.
 func (*LoginOrigins) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{45}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *LoginOrigins) GetLogins() int32 {
@@ -4250,7 +4577,7 @@ type LuckPermsStatus struct {
 
 func (x *LuckPermsStatus) Reset() {
 	*x = LuckPermsStatus{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4262,7 +4589,7 @@ func (x *LuckPermsStatus) String() string {
 func (*LuckPermsStatus) ProtoMessage() {}
 
 func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4275,7 +4602,7 @@ func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LuckPermsStatus.ProtoReflect.Descriptor instead.
 func (*LuckPermsStatus) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{46}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *LuckPermsStatus) GetState() LuckPermsState {
@@ -4307,7 +4634,7 @@ type ConfigProblem struct {
 
 func (x *ConfigProblem) Reset() {
 	*x = ConfigProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4319,7 +4646,7 @@ func (x *ConfigProblem) String() string {
 func (*ConfigProblem) ProtoMessage() {}
 
 func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4332,7 +4659,7 @@ func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigProblem.ProtoReflect.Descriptor instead.
 func (*ConfigProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{47}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *ConfigProblem) GetPart() ConfigPart {
@@ -4375,7 +4702,7 @@ type RosterEntry struct {
 
 func (x *RosterEntry) Reset() {
 	*x = RosterEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4387,7 +4714,7 @@ func (x *RosterEntry) String() string {
 func (*RosterEntry) ProtoMessage() {}
 
 func (x *RosterEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4400,7 +4727,7 @@ func (x *RosterEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterEntry.ProtoReflect.Descriptor instead.
 func (*RosterEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *RosterEntry) GetPlayer() *Player {
@@ -4461,7 +4788,7 @@ type QueueEntry struct {
 
 func (x *QueueEntry) Reset() {
 	*x = QueueEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4473,7 +4800,7 @@ func (x *QueueEntry) String() string {
 func (*QueueEntry) ProtoMessage() {}
 
 func (x *QueueEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4486,7 +4813,7 @@ func (x *QueueEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueEntry.ProtoReflect.Descriptor instead.
 func (*QueueEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *QueueEntry) GetId() uint64 {
@@ -4543,7 +4870,7 @@ type Queues struct {
 
 func (x *Queues) Reset() {
 	*x = Queues{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4555,7 +4882,7 @@ func (x *Queues) String() string {
 func (*Queues) ProtoMessage() {}
 
 func (x *Queues) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4568,7 +4895,7 @@ func (x *Queues) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Queues.ProtoReflect.Descriptor instead.
 func (*Queues) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Queues) GetQueues() []*QueueState {
@@ -4595,7 +4922,7 @@ type QueueState struct {
 
 func (x *QueueState) Reset() {
 	*x = QueueState{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4607,7 +4934,7 @@ func (x *QueueState) String() string {
 func (*QueueState) ProtoMessage() {}
 
 func (x *QueueState) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4620,7 +4947,7 @@ func (x *QueueState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueState.ProtoReflect.Descriptor instead.
 func (*QueueState) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *QueueState) GetGroup() string {
@@ -4661,7 +4988,7 @@ type QueuePlace struct {
 
 func (x *QueuePlace) Reset() {
 	*x = QueuePlace{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4673,7 +5000,7 @@ func (x *QueuePlace) String() string {
 func (*QueuePlace) ProtoMessage() {}
 
 func (x *QueuePlace) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4686,7 +5013,7 @@ func (x *QueuePlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueuePlace.ProtoReflect.Descriptor instead.
 func (*QueuePlace) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *QueuePlace) GetId() uint64 {
@@ -4733,7 +5060,7 @@ type WaitingPlayers struct {
 
 func (x *WaitingPlayers) Reset() {
 	*x = WaitingPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4745,7 +5072,7 @@ func (x *WaitingPlayers) String() string {
 func (*WaitingPlayers) ProtoMessage() {}
 
 func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4758,7 +5085,7 @@ func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitingPlayers.ProtoReflect.Descriptor instead.
 func (*WaitingPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *WaitingPlayers) GetGroup() string {
@@ -4796,7 +5123,7 @@ type MoveProgress struct {
 
 func (x *MoveProgress) Reset() {
 	*x = MoveProgress{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4808,7 +5135,7 @@ func (x *MoveProgress) String() string {
 func (*MoveProgress) ProtoMessage() {}
 
 func (x *MoveProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4821,7 +5148,7 @@ func (x *MoveProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveProgress.ProtoReflect.Descriptor instead.
 func (*MoveProgress) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *MoveProgress) GetServer() string {
@@ -4858,7 +5185,7 @@ type ForwardingProblem struct {
 
 func (x *ForwardingProblem) Reset() {
 	*x = ForwardingProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4870,7 +5197,7 @@ func (x *ForwardingProblem) String() string {
 func (*ForwardingProblem) ProtoMessage() {}
 
 func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4883,7 +5210,7 @@ func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForwardingProblem.ProtoReflect.Descriptor instead.
 func (*ForwardingProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ForwardingProblem) GetServer() string {
@@ -4915,6 +5242,7 @@ type ProxyOrder struct {
 	//	*ProxyOrder_Errand
 	//	*ProxyOrder_ErrandResult
 	//	*ProxyOrder_TicketAnswer
+	//	*ProxyOrder_JoinRules
 	//	*ProxyOrder_ResendRoster
 	//	*ProxyOrder_Queues
 	Order         isProxyOrder_Order `protobuf_oneof:"order"`
@@ -4924,7 +5252,7 @@ type ProxyOrder struct {
 
 func (x *ProxyOrder) Reset() {
 	*x = ProxyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4936,7 +5264,7 @@ func (x *ProxyOrder) String() string {
 func (*ProxyOrder) ProtoMessage() {}
 
 func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4949,7 +5277,7 @@ func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyOrder.ProtoReflect.Descriptor instead.
 func (*ProxyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ProxyOrder) GetOrder() isProxyOrder_Order {
@@ -5049,6 +5377,15 @@ func (x *ProxyOrder) GetTicketAnswer() *TicketAnswer {
 	return nil
 }
 
+func (x *ProxyOrder) GetJoinRules() *JoinRules {
+	if x != nil {
+		if x, ok := x.Order.(*ProxyOrder_JoinRules); ok {
+			return x.JoinRules
+		}
+	}
+	return nil
+}
+
 func (x *ProxyOrder) GetResendRoster() *ResendRoster {
 	if x != nil {
 		if x, ok := x.Order.(*ProxyOrder_ResendRoster); ok {
@@ -5116,6 +5453,11 @@ type ProxyOrder_TicketAnswer struct {
 	TicketAnswer *TicketAnswer `protobuf:"bytes,30,opt,name=ticket_answer,json=ticketAnswer,proto3,oneof"`
 }
 
+type ProxyOrder_JoinRules struct {
+	// Sent only to proxies that announced the capability "join-rules".
+	JoinRules *JoinRules `protobuf:"bytes,70,opt,name=join_rules,json=joinRules,proto3,oneof"`
+}
+
 type ProxyOrder_ResendRoster struct {
 	// Sent only to proxies that announced the capability "roster-deltas".
 	ResendRoster *ResendRoster `protobuf:"bytes,5,opt,name=resend_roster,json=resendRoster,proto3,oneof"`
@@ -5146,6 +5488,8 @@ func (*ProxyOrder_ErrandResult) isProxyOrder_Order() {}
 
 func (*ProxyOrder_TicketAnswer) isProxyOrder_Order() {}
 
+func (*ProxyOrder_JoinRules) isProxyOrder_Order() {}
+
 func (*ProxyOrder_ResendRoster) isProxyOrder_Order() {}
 
 func (*ProxyOrder_Queues) isProxyOrder_Order() {}
@@ -5170,7 +5514,7 @@ type ConnectOrder struct {
 
 func (x *ConnectOrder) Reset() {
 	*x = ConnectOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5182,7 +5526,7 @@ func (x *ConnectOrder) String() string {
 func (*ConnectOrder) ProtoMessage() {}
 
 func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5195,7 +5539,7 @@ func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectOrder.ProtoReflect.Descriptor instead.
 func (*ConnectOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ConnectOrder) GetId() string {
@@ -5297,7 +5641,7 @@ type ProxySettings struct {
 
 func (x *ProxySettings) Reset() {
 	*x = ProxySettings{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5309,7 +5653,7 @@ func (x *ProxySettings) String() string {
 func (*ProxySettings) ProtoMessage() {}
 
 func (x *ProxySettings) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5322,7 +5666,7 @@ func (x *ProxySettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxySettings.ProtoReflect.Descriptor instead.
 func (*ProxySettings) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ProxySettings) GetNetwork() string {
@@ -5492,7 +5836,7 @@ type SessionServerLimits struct {
 
 func (x *SessionServerLimits) Reset() {
 	*x = SessionServerLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5504,7 +5848,7 @@ func (x *SessionServerLimits) String() string {
 func (*SessionServerLimits) ProtoMessage() {}
 
 func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5517,7 +5861,7 @@ func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionServerLimits.ProtoReflect.Descriptor instead.
 func (*SessionServerLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *SessionServerLimits) GetRequestsPerMinute() int32 {
@@ -5556,7 +5900,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5568,7 +5912,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5581,7 +5925,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Transfer) GetAddress() string {
@@ -5630,7 +5974,7 @@ type RateLimits struct {
 
 func (x *RateLimits) Reset() {
 	*x = RateLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5642,7 +5986,7 @@ func (x *RateLimits) String() string {
 func (*RateLimits) ProtoMessage() {}
 
 func (x *RateLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5655,7 +5999,7 @@ func (x *RateLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RateLimits.ProtoReflect.Descriptor instead.
 func (*RateLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *RateLimits) GetLoginsPerSecond() int32 {
@@ -5703,7 +6047,7 @@ type Commands struct {
 
 func (x *Commands) Reset() {
 	*x = Commands{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5715,7 +6059,7 @@ func (x *Commands) String() string {
 func (*Commands) ProtoMessage() {}
 
 func (x *Commands) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5728,7 +6072,7 @@ func (x *Commands) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commands.ProtoReflect.Descriptor instead.
 func (*Commands) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Commands) GetNames() []string {
@@ -5749,7 +6093,7 @@ type ProxyProtocol struct {
 
 func (x *ProxyProtocol) Reset() {
 	*x = ProxyProtocol{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5761,7 +6105,7 @@ func (x *ProxyProtocol) String() string {
 func (*ProxyProtocol) ProtoMessage() {}
 
 func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5774,7 +6118,7 @@ func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyProtocol.ProtoReflect.Descriptor instead.
 func (*ProxyProtocol) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ProxyProtocol) GetTrustedCidrs() []string {
@@ -5797,7 +6141,7 @@ type ForcedHost struct {
 
 func (x *ForcedHost) Reset() {
 	*x = ForcedHost{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5809,7 +6153,7 @@ func (x *ForcedHost) String() string {
 func (*ForcedHost) ProtoMessage() {}
 
 func (x *ForcedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5822,7 +6166,7 @@ func (x *ForcedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForcedHost.ProtoReflect.Descriptor instead.
 func (*ForcedHost) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ForcedHost) GetHost() string {
@@ -5858,7 +6202,7 @@ type PermissionGroup struct {
 
 func (x *PermissionGroup) Reset() {
 	*x = PermissionGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5870,7 +6214,7 @@ func (x *PermissionGroup) String() string {
 func (*PermissionGroup) ProtoMessage() {}
 
 func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5883,7 +6227,7 @@ func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PermissionGroup.ProtoReflect.Descriptor instead.
 func (*PermissionGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *PermissionGroup) GetName() string {
@@ -5945,7 +6289,7 @@ type Directory struct {
 
 func (x *Directory) Reset() {
 	*x = Directory{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5957,7 +6301,7 @@ func (x *Directory) String() string {
 func (*Directory) ProtoMessage() {}
 
 func (x *Directory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5970,7 +6314,7 @@ func (x *Directory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directory.ProtoReflect.Descriptor instead.
 func (*Directory) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Directory) GetRevision() uint64 {
@@ -6036,7 +6380,7 @@ type DirectoryProxies struct {
 
 func (x *DirectoryProxies) Reset() {
 	*x = DirectoryProxies{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6048,7 +6392,7 @@ func (x *DirectoryProxies) String() string {
 func (*DirectoryProxies) ProtoMessage() {}
 
 func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6061,7 +6405,7 @@ func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryProxies.ProtoReflect.Descriptor instead.
 func (*DirectoryProxies) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *DirectoryProxies) GetGroup() string {
@@ -6123,7 +6467,7 @@ type DirectoryGroup struct {
 
 func (x *DirectoryGroup) Reset() {
 	*x = DirectoryGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6135,7 +6479,7 @@ func (x *DirectoryGroup) String() string {
 func (*DirectoryGroup) ProtoMessage() {}
 
 func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6148,7 +6492,7 @@ func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryGroup.ProtoReflect.Descriptor instead.
 func (*DirectoryGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *DirectoryGroup) GetName() string {
@@ -6262,7 +6606,7 @@ type JoinPermission struct {
 
 func (x *JoinPermission) Reset() {
 	*x = JoinPermission{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6274,7 +6618,7 @@ func (x *JoinPermission) String() string {
 func (*JoinPermission) ProtoMessage() {}
 
 func (x *JoinPermission) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6287,7 +6631,7 @@ func (x *JoinPermission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinPermission.ProtoReflect.Descriptor instead.
 func (*JoinPermission) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *JoinPermission) GetNode() string {
@@ -6332,7 +6676,7 @@ type DirectoryServer struct {
 
 func (x *DirectoryServer) Reset() {
 	*x = DirectoryServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6344,7 +6688,7 @@ func (x *DirectoryServer) String() string {
 func (*DirectoryServer) ProtoMessage() {}
 
 func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6357,7 +6701,7 @@ func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryServer.ProtoReflect.Descriptor instead.
 func (*DirectoryServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *DirectoryServer) GetName() string {
@@ -6612,7 +6956,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\averdict\x18\x02 \x01(\x0e2 .spawnery.agent.v1alpha1.VerdictR\averdict\x12\x16\n" +
 	"\x06detail\x18\x03 \x01(\tR\x06detail\x12<\n" +
 	"\x06roster\x18\x04 \x03(\v2$.spawnery.agent.v1alpha1.RosterEntryR\x06roster\x12\x18\n" +
-	"\aaddress\x18\x05 \x01(\tR\aaddress\"\xa6\x05\n" +
+	"\aaddress\x18\x05 \x01(\tR\aaddress\"\xb0\x06\n" +
 	"\bCloudAsk\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12/\n" +
 	"\x02by\x18\x02 \x01(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\x02by\x12F\n" +
@@ -6627,8 +6971,29 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x0funretire_server\x18\b \x01(\v2#.spawnery.agent.v1alpha1.ServerNameH\x00R\x0eunretireServer\x12I\n" +
 	"\fmove_players\x18\t \x01(\v2$.spawnery.agent.v1alpha1.MovePlayersH\x00R\vmovePlayers\x12I\n" +
 	"\fname_players\x18\n" +
-	" \x01(\v2$.spawnery.agent.v1alpha1.NamePlayersH\x00R\vnamePlayersB\x05\n" +
-	"\x03ask\"X\n" +
+	" \x01(\v2$.spawnery.agent.v1alpha1.NamePlayersH\x00R\vnamePlayers\x12@\n" +
+	"\badd_rule\x18F \x01(\v2#.spawnery.agent.v1alpha1.RuleChangeH\x00R\aaddRule\x12F\n" +
+	"\vremove_rule\x18G \x01(\v2#.spawnery.agent.v1alpha1.RuleChangeH\x00R\n" +
+	"removeRuleB\x05\n" +
+	"\x03ask\"\xa7\x01\n" +
+	"\n" +
+	"RuleChange\x129\n" +
+	"\x04type\x18\x01 \x01(\x0e2%.spawnery.agent.v1alpha1.JoinRuleTypeR\x04type\x12\x16\n" +
+	"\x06player\x18\x02 \x01(\tR\x06player\x12\x14\n" +
+	"\x05group\x18\x03 \x01(\tR\x05group\x12\x18\n" +
+	"\aseconds\x18\x04 \x01(\x03R\aseconds\x12\x16\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\"D\n" +
+	"\tJoinRules\x127\n" +
+	"\x05rules\x18\x01 \x03(\v2!.spawnery.agent.v1alpha1.JoinRuleR\x05rules\"\xf0\x01\n" +
+	"\bJoinRule\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x129\n" +
+	"\x04type\x18\x02 \x01(\x0e2%.spawnery.agent.v1alpha1.JoinRuleTypeR\x04type\x12\x18\n" +
+	"\aplayers\x18\x03 \x03(\tR\aplayers\x12\x14\n" +
+	"\x05group\x18\x04 \x01(\tR\x05group\x12\x16\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x12\n" +
+	"\x04motd\x18\x06 \x01(\tR\x04motd\x129\n" +
+	"\n" +
+	"expires_at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"X\n" +
 	"\n" +
 	"ScaleGroup\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x1a\n" +
@@ -6646,7 +7011,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x02to\x18\x04 \x01(\tR\x02toB\x05\n" +
 	"\x03who\"\v\n" +
 	"\tEverybody\"\r\n" +
-	"\vNamePlayers\"\xb3\x02\n" +
+	"\vNamePlayers\"\xec\x02\n" +
 	"\vCloudAnswer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12:\n" +
 	"\averdict\x18\x02 \x01(\x0e2 .spawnery.agent.v1alpha1.VerdictR\averdict\x12\x16\n" +
@@ -6655,7 +7020,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\aby_hand\x18\x05 \x03(\tR\x06byHand\x12\x14\n" +
 	"\x05moved\x18\x06 \x01(\x05R\x05moved\x12\x16\n" +
 	"\x06stayed\x18\a \x01(\x05R\x06stayed\x12>\n" +
-	"\aplayers\x18\b \x03(\v2$.spawnery.agent.v1alpha1.RosterEntryR\aplayers\"s\n" +
+	"\aplayers\x18\b \x03(\v2$.spawnery.agent.v1alpha1.RosterEntryR\aplayers\x127\n" +
+	"\x05rules\x18F \x03(\v2!.spawnery.agent.v1alpha1.JoinRuleR\x05rules\"s\n" +
 	"\rConnectResult\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12:\n" +
 	"\averdict\x18\x02 \x01(\x0e2 .spawnery.agent.v1alpha1.VerdictR\averdict\x12\x16\n" +
@@ -6729,7 +7095,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\fwithout_seat\x18\x03 \x01(\x05R\vwithoutSeat\"k\n" +
 	"\x11ForwardingProblem\x12\x16\n" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12>\n" +
-	"\x05state\x18\x02 \x01(\x0e2(.spawnery.agent.v1alpha1.ForwardingStateR\x05state\"\xde\x06\n" +
+	"\x05state\x18\x02 \x01(\x0e2(.spawnery.agent.v1alpha1.ForwardingStateR\x05state\"\xa3\a\n" +
 	"\n" +
 	"ProxyOrder\x12<\n" +
 	"\awelcome\x18\x01 \x01(\v2 .spawnery.agent.v1alpha1.WelcomeH\x00R\awelcome\x12D\n" +
@@ -6742,7 +7108,9 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\bmake_way\x18\v \x01(\v2 .spawnery.agent.v1alpha1.MakeWayH\x00R\amakeWay\x129\n" +
 	"\x06errand\x18\x14 \x01(\v2\x1f.spawnery.agent.v1alpha1.ErrandH\x00R\x06errand\x12L\n" +
 	"\rerrand_result\x18\x15 \x01(\v2%.spawnery.agent.v1alpha1.ErrandResultH\x00R\ferrandResult\x12L\n" +
-	"\rticket_answer\x18\x1e \x01(\v2%.spawnery.agent.v1alpha1.TicketAnswerH\x00R\fticketAnswer\x12L\n" +
+	"\rticket_answer\x18\x1e \x01(\v2%.spawnery.agent.v1alpha1.TicketAnswerH\x00R\fticketAnswer\x12C\n" +
+	"\n" +
+	"join_rules\x18F \x01(\v2\".spawnery.agent.v1alpha1.JoinRulesH\x00R\tjoinRules\x12L\n" +
 	"\rresend_roster\x18\x05 \x01(\v2%.spawnery.agent.v1alpha1.ResendRosterH\x00R\fresendRoster\x129\n" +
 	"\x06queues\x18P \x01(\v2\x1f.spawnery.agent.v1alpha1.QueuesH\x00R\x06queuesB\a\n" +
 	"\x05order\"\x9a\x01\n" +
@@ -6898,7 +7266,14 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\vTicketState\x12\x1c\n" +
 	"\x18TICKET_STATE_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12TICKET_STATE_FIRST\x10\x01\x12\x15\n" +
-	"\x11TICKET_STATE_USED\x10\x02*w\n" +
+	"\x11TICKET_STATE_USED\x10\x02*\xbd\x01\n" +
+	"\fJoinRuleType\x12\x1e\n" +
+	"\x1aJOIN_RULE_TYPE_UNSPECIFIED\x10\x00\x12\x16\n" +
+	"\x12JOIN_RULE_TYPE_BAN\x10\x01\x12\x18\n" +
+	"\x14JOIN_RULE_TYPE_ALLOW\x10\x02\x12!\n" +
+	"\x1dJOIN_RULE_TYPE_ALLOWLIST_ONLY\x10\x03\x12\x1e\n" +
+	"\x1aJOIN_RULE_TYPE_MAINTENANCE\x10\x04\x12\x18\n" +
+	"\x14JOIN_RULE_TYPE_QUEUE\x10\x05*w\n" +
 	"\n" +
 	"ConfigPart\x12\x1b\n" +
 	"\x17CONFIG_PART_UNSPECIFIED\x10\x00\x12\x17\n" +
@@ -6943,8 +7318,8 @@ func file_api_agent_v1alpha1_channel_proto_rawDescGZIP() []byte {
 	return file_api_agent_v1alpha1_channel_proto_rawDescData
 }
 
-var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 11)
-var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 71)
+var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 12)
+var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 74)
 var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Verdict)(0),                  // 0: spawnery.agent.v1alpha1.Verdict
 	(GameState)(0),                // 1: spawnery.agent.v1alpha1.GameState
@@ -6952,212 +7327,224 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Precedence)(0),               // 3: spawnery.agent.v1alpha1.Precedence
 	(Way)(0),                      // 4: spawnery.agent.v1alpha1.Way
 	(TicketState)(0),              // 5: spawnery.agent.v1alpha1.TicketState
-	(ConfigPart)(0),               // 6: spawnery.agent.v1alpha1.ConfigPart
-	(LuckPermsState)(0),           // 7: spawnery.agent.v1alpha1.LuckPermsState
-	(RoutingStrategy)(0),          // 8: spawnery.agent.v1alpha1.RoutingStrategy
-	(JoinMode)(0),                 // 9: spawnery.agent.v1alpha1.JoinMode
-	(DoorState)(0),                // 10: spawnery.agent.v1alpha1.DoorState
-	(*Hello)(nil),                 // 11: spawnery.agent.v1alpha1.Hello
-	(*Welcome)(nil),               // 12: spawnery.agent.v1alpha1.Welcome
-	(*Player)(nil),                // 13: spawnery.agent.v1alpha1.Player
-	(*ServerMessage)(nil),         // 14: spawnery.agent.v1alpha1.ServerMessage
-	(*Ask)(nil),                   // 15: spawnery.agent.v1alpha1.Ask
-	(*AddBoost)(nil),              // 16: spawnery.agent.v1alpha1.AddBoost
-	(*ListBoosts)(nil),            // 17: spawnery.agent.v1alpha1.ListBoosts
-	(*EndBoost)(nil),              // 18: spawnery.agent.v1alpha1.EndBoost
-	(*Retire)(nil),                // 19: spawnery.agent.v1alpha1.Retire
-	(*Connect)(nil),               // 20: spawnery.agent.v1alpha1.Connect
-	(*Answer)(nil),                // 21: spawnery.agent.v1alpha1.Answer
-	(*OwnBoost)(nil),              // 22: spawnery.agent.v1alpha1.OwnBoost
-	(*ServerReport)(nil),          // 23: spawnery.agent.v1alpha1.ServerReport
-	(*SaveResult)(nil),            // 24: spawnery.agent.v1alpha1.SaveResult
-	(*ServerOrder)(nil),           // 25: spawnery.agent.v1alpha1.ServerOrder
-	(*ServerSettings)(nil),        // 26: spawnery.agent.v1alpha1.ServerSettings
-	(*Watchers)(nil),              // 27: spawnery.agent.v1alpha1.Watchers
-	(*SaveOrder)(nil),             // 28: spawnery.agent.v1alpha1.SaveOrder
-	(*ProxyMessage)(nil),          // 29: spawnery.agent.v1alpha1.ProxyMessage
-	(*Newcomer)(nil),              // 30: spawnery.agent.v1alpha1.Newcomer
-	(*NewcomerAnswer)(nil),        // 31: spawnery.agent.v1alpha1.NewcomerAnswer
-	(*MakeWay)(nil),               // 32: spawnery.agent.v1alpha1.MakeWay
-	(*MakeWayResult)(nil),         // 33: spawnery.agent.v1alpha1.MakeWayResult
-	(*TicketUse)(nil),             // 34: spawnery.agent.v1alpha1.TicketUse
-	(*TicketAnswer)(nil),          // 35: spawnery.agent.v1alpha1.TicketAnswer
-	(*Errand)(nil),                // 36: spawnery.agent.v1alpha1.Errand
-	(*ListPlayers)(nil),           // 37: spawnery.agent.v1alpha1.ListPlayers
-	(*FindPlayer)(nil),            // 38: spawnery.agent.v1alpha1.FindPlayer
-	(*SendPlayer)(nil),            // 39: spawnery.agent.v1alpha1.SendPlayer
-	(*TellPlayers)(nil),           // 40: spawnery.agent.v1alpha1.TellPlayers
-	(*DisconnectPlayer)(nil),      // 41: spawnery.agent.v1alpha1.DisconnectPlayer
-	(*PluginPayload)(nil),         // 42: spawnery.agent.v1alpha1.PluginPayload
-	(*ErrandResult)(nil),          // 43: spawnery.agent.v1alpha1.ErrandResult
-	(*CloudAsk)(nil),              // 44: spawnery.agent.v1alpha1.CloudAsk
-	(*ScaleGroup)(nil),            // 45: spawnery.agent.v1alpha1.ScaleGroup
-	(*GroupName)(nil),             // 46: spawnery.agent.v1alpha1.GroupName
-	(*ServerName)(nil),            // 47: spawnery.agent.v1alpha1.ServerName
-	(*MovePlayers)(nil),           // 48: spawnery.agent.v1alpha1.MovePlayers
-	(*Everybody)(nil),             // 49: spawnery.agent.v1alpha1.Everybody
-	(*NamePlayers)(nil),           // 50: spawnery.agent.v1alpha1.NamePlayers
-	(*CloudAnswer)(nil),           // 51: spawnery.agent.v1alpha1.CloudAnswer
-	(*ConnectResult)(nil),         // 52: spawnery.agent.v1alpha1.ConnectResult
-	(*ProxyReport)(nil),           // 53: spawnery.agent.v1alpha1.ProxyReport
-	(*RosterDelta)(nil),           // 54: spawnery.agent.v1alpha1.RosterDelta
-	(*ResendRoster)(nil),          // 55: spawnery.agent.v1alpha1.ResendRoster
-	(*LoginOrigins)(nil),          // 56: spawnery.agent.v1alpha1.LoginOrigins
-	(*LuckPermsStatus)(nil),       // 57: spawnery.agent.v1alpha1.LuckPermsStatus
-	(*ConfigProblem)(nil),         // 58: spawnery.agent.v1alpha1.ConfigProblem
-	(*RosterEntry)(nil),           // 59: spawnery.agent.v1alpha1.RosterEntry
-	(*QueueEntry)(nil),            // 60: spawnery.agent.v1alpha1.QueueEntry
-	(*Queues)(nil),                // 61: spawnery.agent.v1alpha1.Queues
-	(*QueueState)(nil),            // 62: spawnery.agent.v1alpha1.QueueState
-	(*QueuePlace)(nil),            // 63: spawnery.agent.v1alpha1.QueuePlace
-	(*WaitingPlayers)(nil),        // 64: spawnery.agent.v1alpha1.WaitingPlayers
-	(*MoveProgress)(nil),          // 65: spawnery.agent.v1alpha1.MoveProgress
-	(*ForwardingProblem)(nil),     // 66: spawnery.agent.v1alpha1.ForwardingProblem
-	(*ProxyOrder)(nil),            // 67: spawnery.agent.v1alpha1.ProxyOrder
-	(*ConnectOrder)(nil),          // 68: spawnery.agent.v1alpha1.ConnectOrder
-	(*ProxySettings)(nil),         // 69: spawnery.agent.v1alpha1.ProxySettings
-	(*SessionServerLimits)(nil),   // 70: spawnery.agent.v1alpha1.SessionServerLimits
-	(*Transfer)(nil),              // 71: spawnery.agent.v1alpha1.Transfer
-	(*RateLimits)(nil),            // 72: spawnery.agent.v1alpha1.RateLimits
-	(*Commands)(nil),              // 73: spawnery.agent.v1alpha1.Commands
-	(*ProxyProtocol)(nil),         // 74: spawnery.agent.v1alpha1.ProxyProtocol
-	(*ForcedHost)(nil),            // 75: spawnery.agent.v1alpha1.ForcedHost
-	(*PermissionGroup)(nil),       // 76: spawnery.agent.v1alpha1.PermissionGroup
-	(*Directory)(nil),             // 77: spawnery.agent.v1alpha1.Directory
-	(*DirectoryProxies)(nil),      // 78: spawnery.agent.v1alpha1.DirectoryProxies
-	(*DirectoryGroup)(nil),        // 79: spawnery.agent.v1alpha1.DirectoryGroup
-	(*JoinPermission)(nil),        // 80: spawnery.agent.v1alpha1.JoinPermission
-	(*DirectoryServer)(nil),       // 81: spawnery.agent.v1alpha1.DirectoryServer
-	(*timestamppb.Timestamp)(nil), // 82: google.protobuf.Timestamp
+	(JoinRuleType)(0),             // 6: spawnery.agent.v1alpha1.JoinRuleType
+	(ConfigPart)(0),               // 7: spawnery.agent.v1alpha1.ConfigPart
+	(LuckPermsState)(0),           // 8: spawnery.agent.v1alpha1.LuckPermsState
+	(RoutingStrategy)(0),          // 9: spawnery.agent.v1alpha1.RoutingStrategy
+	(JoinMode)(0),                 // 10: spawnery.agent.v1alpha1.JoinMode
+	(DoorState)(0),                // 11: spawnery.agent.v1alpha1.DoorState
+	(*Hello)(nil),                 // 12: spawnery.agent.v1alpha1.Hello
+	(*Welcome)(nil),               // 13: spawnery.agent.v1alpha1.Welcome
+	(*Player)(nil),                // 14: spawnery.agent.v1alpha1.Player
+	(*ServerMessage)(nil),         // 15: spawnery.agent.v1alpha1.ServerMessage
+	(*Ask)(nil),                   // 16: spawnery.agent.v1alpha1.Ask
+	(*AddBoost)(nil),              // 17: spawnery.agent.v1alpha1.AddBoost
+	(*ListBoosts)(nil),            // 18: spawnery.agent.v1alpha1.ListBoosts
+	(*EndBoost)(nil),              // 19: spawnery.agent.v1alpha1.EndBoost
+	(*Retire)(nil),                // 20: spawnery.agent.v1alpha1.Retire
+	(*Connect)(nil),               // 21: spawnery.agent.v1alpha1.Connect
+	(*Answer)(nil),                // 22: spawnery.agent.v1alpha1.Answer
+	(*OwnBoost)(nil),              // 23: spawnery.agent.v1alpha1.OwnBoost
+	(*ServerReport)(nil),          // 24: spawnery.agent.v1alpha1.ServerReport
+	(*SaveResult)(nil),            // 25: spawnery.agent.v1alpha1.SaveResult
+	(*ServerOrder)(nil),           // 26: spawnery.agent.v1alpha1.ServerOrder
+	(*ServerSettings)(nil),        // 27: spawnery.agent.v1alpha1.ServerSettings
+	(*Watchers)(nil),              // 28: spawnery.agent.v1alpha1.Watchers
+	(*SaveOrder)(nil),             // 29: spawnery.agent.v1alpha1.SaveOrder
+	(*ProxyMessage)(nil),          // 30: spawnery.agent.v1alpha1.ProxyMessage
+	(*Newcomer)(nil),              // 31: spawnery.agent.v1alpha1.Newcomer
+	(*NewcomerAnswer)(nil),        // 32: spawnery.agent.v1alpha1.NewcomerAnswer
+	(*MakeWay)(nil),               // 33: spawnery.agent.v1alpha1.MakeWay
+	(*MakeWayResult)(nil),         // 34: spawnery.agent.v1alpha1.MakeWayResult
+	(*TicketUse)(nil),             // 35: spawnery.agent.v1alpha1.TicketUse
+	(*TicketAnswer)(nil),          // 36: spawnery.agent.v1alpha1.TicketAnswer
+	(*Errand)(nil),                // 37: spawnery.agent.v1alpha1.Errand
+	(*ListPlayers)(nil),           // 38: spawnery.agent.v1alpha1.ListPlayers
+	(*FindPlayer)(nil),            // 39: spawnery.agent.v1alpha1.FindPlayer
+	(*SendPlayer)(nil),            // 40: spawnery.agent.v1alpha1.SendPlayer
+	(*TellPlayers)(nil),           // 41: spawnery.agent.v1alpha1.TellPlayers
+	(*DisconnectPlayer)(nil),      // 42: spawnery.agent.v1alpha1.DisconnectPlayer
+	(*PluginPayload)(nil),         // 43: spawnery.agent.v1alpha1.PluginPayload
+	(*ErrandResult)(nil),          // 44: spawnery.agent.v1alpha1.ErrandResult
+	(*CloudAsk)(nil),              // 45: spawnery.agent.v1alpha1.CloudAsk
+	(*RuleChange)(nil),            // 46: spawnery.agent.v1alpha1.RuleChange
+	(*JoinRules)(nil),             // 47: spawnery.agent.v1alpha1.JoinRules
+	(*JoinRule)(nil),              // 48: spawnery.agent.v1alpha1.JoinRule
+	(*ScaleGroup)(nil),            // 49: spawnery.agent.v1alpha1.ScaleGroup
+	(*GroupName)(nil),             // 50: spawnery.agent.v1alpha1.GroupName
+	(*ServerName)(nil),            // 51: spawnery.agent.v1alpha1.ServerName
+	(*MovePlayers)(nil),           // 52: spawnery.agent.v1alpha1.MovePlayers
+	(*Everybody)(nil),             // 53: spawnery.agent.v1alpha1.Everybody
+	(*NamePlayers)(nil),           // 54: spawnery.agent.v1alpha1.NamePlayers
+	(*CloudAnswer)(nil),           // 55: spawnery.agent.v1alpha1.CloudAnswer
+	(*ConnectResult)(nil),         // 56: spawnery.agent.v1alpha1.ConnectResult
+	(*ProxyReport)(nil),           // 57: spawnery.agent.v1alpha1.ProxyReport
+	(*RosterDelta)(nil),           // 58: spawnery.agent.v1alpha1.RosterDelta
+	(*ResendRoster)(nil),          // 59: spawnery.agent.v1alpha1.ResendRoster
+	(*LoginOrigins)(nil),          // 60: spawnery.agent.v1alpha1.LoginOrigins
+	(*LuckPermsStatus)(nil),       // 61: spawnery.agent.v1alpha1.LuckPermsStatus
+	(*ConfigProblem)(nil),         // 62: spawnery.agent.v1alpha1.ConfigProblem
+	(*RosterEntry)(nil),           // 63: spawnery.agent.v1alpha1.RosterEntry
+	(*QueueEntry)(nil),            // 64: spawnery.agent.v1alpha1.QueueEntry
+	(*Queues)(nil),                // 65: spawnery.agent.v1alpha1.Queues
+	(*QueueState)(nil),            // 66: spawnery.agent.v1alpha1.QueueState
+	(*QueuePlace)(nil),            // 67: spawnery.agent.v1alpha1.QueuePlace
+	(*WaitingPlayers)(nil),        // 68: spawnery.agent.v1alpha1.WaitingPlayers
+	(*MoveProgress)(nil),          // 69: spawnery.agent.v1alpha1.MoveProgress
+	(*ForwardingProblem)(nil),     // 70: spawnery.agent.v1alpha1.ForwardingProblem
+	(*ProxyOrder)(nil),            // 71: spawnery.agent.v1alpha1.ProxyOrder
+	(*ConnectOrder)(nil),          // 72: spawnery.agent.v1alpha1.ConnectOrder
+	(*ProxySettings)(nil),         // 73: spawnery.agent.v1alpha1.ProxySettings
+	(*SessionServerLimits)(nil),   // 74: spawnery.agent.v1alpha1.SessionServerLimits
+	(*Transfer)(nil),              // 75: spawnery.agent.v1alpha1.Transfer
+	(*RateLimits)(nil),            // 76: spawnery.agent.v1alpha1.RateLimits
+	(*Commands)(nil),              // 77: spawnery.agent.v1alpha1.Commands
+	(*ProxyProtocol)(nil),         // 78: spawnery.agent.v1alpha1.ProxyProtocol
+	(*ForcedHost)(nil),            // 79: spawnery.agent.v1alpha1.ForcedHost
+	(*PermissionGroup)(nil),       // 80: spawnery.agent.v1alpha1.PermissionGroup
+	(*Directory)(nil),             // 81: spawnery.agent.v1alpha1.Directory
+	(*DirectoryProxies)(nil),      // 82: spawnery.agent.v1alpha1.DirectoryProxies
+	(*DirectoryGroup)(nil),        // 83: spawnery.agent.v1alpha1.DirectoryGroup
+	(*JoinPermission)(nil),        // 84: spawnery.agent.v1alpha1.JoinPermission
+	(*DirectoryServer)(nil),       // 85: spawnery.agent.v1alpha1.DirectoryServer
+	(*timestamppb.Timestamp)(nil), // 86: google.protobuf.Timestamp
 }
 var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
-	11,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	23,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
-	24,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
-	15,  // 3: spawnery.agent.v1alpha1.ServerMessage.ask:type_name -> spawnery.agent.v1alpha1.Ask
-	16,  // 4: spawnery.agent.v1alpha1.Ask.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
-	17,  // 5: spawnery.agent.v1alpha1.Ask.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
-	18,  // 6: spawnery.agent.v1alpha1.Ask.end_boost:type_name -> spawnery.agent.v1alpha1.EndBoost
-	19,  // 7: spawnery.agent.v1alpha1.Ask.retire:type_name -> spawnery.agent.v1alpha1.Retire
-	20,  // 8: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
-	13,  // 9: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
+	12,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
+	24,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
+	25,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
+	16,  // 3: spawnery.agent.v1alpha1.ServerMessage.ask:type_name -> spawnery.agent.v1alpha1.Ask
+	17,  // 4: spawnery.agent.v1alpha1.Ask.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
+	18,  // 5: spawnery.agent.v1alpha1.Ask.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
+	19,  // 6: spawnery.agent.v1alpha1.Ask.end_boost:type_name -> spawnery.agent.v1alpha1.EndBoost
+	20,  // 7: spawnery.agent.v1alpha1.Ask.retire:type_name -> spawnery.agent.v1alpha1.Retire
+	21,  // 8: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
+	14,  // 9: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
 	0,   // 10: spawnery.agent.v1alpha1.Answer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	22,  // 11: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	82,  // 12: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
-	82,  // 13: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
+	23,  // 11: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	86,  // 12: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
+	86,  // 13: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
 	1,   // 14: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
 	2,   // 15: spawnery.agent.v1alpha1.ServerReport.forwarding:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	13,  // 16: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
-	82,  // 17: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
-	13,  // 18: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
-	12,  // 19: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	26,  // 20: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
-	28,  // 21: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
-	27,  // 22: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
-	77,  // 23: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
-	21,  // 24: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
-	13,  // 25: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
-	11,  // 26: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	53,  // 27: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
-	52,  // 28: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
-	44,  // 29: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
-	30,  // 30: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
-	33,  // 31: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
-	36,  // 32: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	43,  // 33: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	34,  // 34: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
-	13,  // 35: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
+	14,  // 16: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
+	86,  // 17: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
+	14,  // 18: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
+	13,  // 19: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	27,  // 20: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
+	29,  // 21: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
+	28,  // 22: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
+	81,  // 23: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
+	22,  // 24: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
+	14,  // 25: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
+	12,  // 26: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
+	57,  // 27: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
+	56,  // 28: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
+	45,  // 29: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
+	31,  // 30: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
+	34,  // 31: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
+	37,  // 32: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	44,  // 33: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	35,  // 34: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
+	14,  // 35: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
 	3,   // 36: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
 	4,   // 37: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
-	13,  // 38: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
+	14,  // 38: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
 	3,   // 39: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
 	4,   // 40: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
 	5,   // 41: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
-	37,  // 42: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
-	38,  // 43: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
-	39,  // 44: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
-	40,  // 45: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
-	41,  // 46: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
-	42,  // 47: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
-	13,  // 48: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	13,  // 49: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	13,  // 50: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	13,  // 51: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	13,  // 52: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
+	38,  // 42: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
+	39,  // 43: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	40,  // 44: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
+	41,  // 45: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
+	42,  // 46: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
+	43,  // 47: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
+	14,  // 48: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	14,  // 49: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	14,  // 50: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	14,  // 51: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	14,  // 52: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
 	0,   // 53: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	59,  // 54: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	13,  // 55: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
-	45,  // 56: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	45,  // 57: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	46,  // 58: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
-	46,  // 59: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
-	47,  // 60: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	47,  // 61: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	48,  // 62: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
-	50,  // 63: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
-	13,  // 64: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	49,  // 65: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
-	0,   // 66: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	22,  // 67: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	59,  // 68: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	0,   // 69: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	82,  // 70: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
-	59,  // 71: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	64,  // 72: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
-	65,  // 73: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
-	66,  // 74: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
-	82,  // 75: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
-	58,  // 76: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
-	57,  // 77: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
-	56,  // 78: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
-	54,  // 79: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
-	59,  // 80: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	7,   // 81: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
-	6,   // 82: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
-	13,  // 83: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
-	60,  // 84: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
-	62,  // 85: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
-	63,  // 86: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
-	2,   // 87: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	12,  // 88: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	69,  // 89: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
-	77,  // 90: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
-	68,  // 91: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
-	51,  // 92: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
-	31,  // 93: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
-	32,  // 94: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
-	36,  // 95: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	43,  // 96: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	35,  // 97: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
-	55,  // 98: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
-	61,  // 99: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
-	13,  // 100: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
-	8,   // 101: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	76,  // 102: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
-	75,  // 103: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
-	74,  // 104: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
-	72,  // 105: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
-	73,  // 106: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
-	71,  // 107: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
-	70,  // 108: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
-	81,  // 109: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
-	79,  // 110: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
-	78,  // 111: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
-	80,  // 112: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
-	82,  // 113: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
-	82,  // 114: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
-	9,   // 115: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	10,  // 116: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
-	82,  // 117: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
-	14,  // 118: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	29,  // 119: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	25,  // 120: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	67,  // 121: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	120, // [120:122] is the sub-list for method output_type
-	118, // [118:120] is the sub-list for method input_type
-	118, // [118:118] is the sub-list for extension type_name
-	118, // [118:118] is the sub-list for extension extendee
-	0,   // [0:118] is the sub-list for field type_name
+	63,  // 54: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	14,  // 55: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
+	49,  // 56: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	49,  // 57: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	50,  // 58: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
+	50,  // 59: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
+	51,  // 60: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	51,  // 61: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	52,  // 62: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
+	54,  // 63: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
+	46,  // 64: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	46,  // 65: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	6,   // 66: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	48,  // 67: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	6,   // 68: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	86,  // 69: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
+	14,  // 70: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	53,  // 71: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
+	0,   // 72: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	23,  // 73: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	63,  // 74: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	48,  // 75: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	0,   // 76: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	86,  // 77: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
+	63,  // 78: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	68,  // 79: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
+	69,  // 80: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
+	70,  // 81: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
+	86,  // 82: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
+	62,  // 83: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
+	61,  // 84: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
+	60,  // 85: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
+	58,  // 86: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
+	63,  // 87: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	8,   // 88: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
+	7,   // 89: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
+	14,  // 90: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
+	64,  // 91: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
+	66,  // 92: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
+	67,  // 93: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
+	2,   // 94: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
+	13,  // 95: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	73,  // 96: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
+	81,  // 97: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
+	72,  // 98: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
+	55,  // 99: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
+	32,  // 100: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
+	33,  // 101: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
+	37,  // 102: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	44,  // 103: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	36,  // 104: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
+	47,  // 105: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
+	59,  // 106: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
+	65,  // 107: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
+	14,  // 108: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
+	9,   // 109: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
+	80,  // 110: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
+	79,  // 111: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
+	78,  // 112: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
+	76,  // 113: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
+	77,  // 114: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
+	75,  // 115: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
+	74,  // 116: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
+	85,  // 117: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
+	83,  // 118: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
+	82,  // 119: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
+	84,  // 120: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
+	86,  // 121: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
+	86,  // 122: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
+	10,  // 123: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
+	11,  // 124: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
+	86,  // 125: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
+	15,  // 126: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	30,  // 127: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	26,  // 128: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	71,  // 129: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	128, // [128:130] is the sub-list for method output_type
+	126, // [126:128] is the sub-list for method input_type
+	126, // [126:126] is the sub-list for extension type_name
+	126, // [126:126] is the sub-list for extension extendee
+	0,   // [0:126] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }
@@ -7216,13 +7603,15 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*CloudAsk_UnretireServer)(nil),
 		(*CloudAsk_MovePlayers)(nil),
 		(*CloudAsk_NamePlayers)(nil),
+		(*CloudAsk_AddRule)(nil),
+		(*CloudAsk_RemoveRule)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[37].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[40].OneofWrappers = []any{
 		(*MovePlayers_Player)(nil),
 		(*MovePlayers_Server)(nil),
 		(*MovePlayers_Everybody)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[56].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[59].OneofWrappers = []any{
 		(*ProxyOrder_Welcome)(nil),
 		(*ProxyOrder_Settings)(nil),
 		(*ProxyOrder_Directory)(nil),
@@ -7233,19 +7622,20 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyOrder_Errand)(nil),
 		(*ProxyOrder_ErrandResult)(nil),
 		(*ProxyOrder_TicketAnswer)(nil),
+		(*ProxyOrder_JoinRules)(nil),
 		(*ProxyOrder_ResendRoster)(nil),
 		(*ProxyOrder_Queues)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[58].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[68].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[70].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[61].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[71].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[73].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_agent_v1alpha1_channel_proto_rawDesc), len(file_api_agent_v1alpha1_channel_proto_rawDesc)),
-			NumEnums:      11,
-			NumMessages:   71,
+			NumEnums:      12,
+			NumMessages:   74,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

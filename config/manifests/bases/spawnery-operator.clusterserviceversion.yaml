@@ -137,8 +137,9 @@ spec:
           Defaults to 500.
         displayName: Maximum queue length
         path: maxLength
-      - description: motd replaces the text in the server list. It is only allowed
-          for the type Maintenance.
+      - description: |-
+          motd replaces the text in the server list, with the same tags as a ProxyGroup's motd. It
+          is only allowed for the type Maintenance.
         displayName: Message of the day
         path: motd
       - description: networkRef names the Network whose proxies enforce the rule.

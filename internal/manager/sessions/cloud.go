@@ -49,7 +49,7 @@ func (s *Store) handleCloudRequest(from *proxy, request *agentv1alpha1.CloudAsk,
 	case from.cloud.log.pending() >= maxPendingRequests || !from.cloud.limiter.AllowN(now, 1):
 		response = cloudResponse(request, agentv1alpha1.Verdict_VERDICT_TOO_OFTEN, "this proxy has sent too many requests; try again in a moment")
 	default:
-		s.queue.waiting = append(s.queue.waiting, Request{Proxy: from.pod, Cloud: request})
+		s.queue.waiting = append(s.queue.waiting, Request{Proxy: from.pod, Cloud: request, Rule: s.ruleContext(from, request.GetAddRule())})
 		notify(s.queue.signal)
 	}
 	from.cloud.log.add(id, response)
@@ -64,7 +64,7 @@ func cloudResponse(request *agentv1alpha1.CloudAsk, verdict agentv1alpha1.Verdic
 // otherwise. The check is needed because players type these names.
 func validateCloudRequest(request *agentv1alpha1.CloudAsk) *agentv1alpha1.CloudAnswer {
 	move := request.GetMovePlayers()
-	for _, name := range []string{cloudTarget(request), move.GetTo(), move.GetServer()} {
+	for _, name := range []string{cloudTarget(request), move.GetTo(), move.GetServer(), request.GetAddRule().GetGroup(), request.GetRemoveRule().GetGroup()} {
 		if len(name) > maxNameLength {
 			return cloudResponse(request, agentv1alpha1.Verdict_VERDICT_MALFORMED, fmt.Sprintf("the group or server name is too long (%d bytes)", len(name)))
 		}
@@ -104,6 +104,8 @@ func cloudTarget(request *agentv1alpha1.CloudAsk) string {
 		return "server/" + body.RetireServer.GetServer()
 	case *agentv1alpha1.CloudAsk_UnretireServer:
 		return "server/" + body.UnretireServer.GetServer()
+	case *agentv1alpha1.CloudAsk_AddRule, *agentv1alpha1.CloudAsk_RemoveRule:
+		return "network/rules"
 	}
 	return ""
 }

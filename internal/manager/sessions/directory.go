@@ -19,6 +19,9 @@ type Directory struct {
 	Groups  []*agentv1alpha1.DirectoryGroup
 	// Players is the player count that Minecraft clients show in their server list.
 	Players int32
+	// Rules are the network's JoinRules. They are set together with the servers, so that no proxy
+	// gets servers without them.
+	Rules *agentv1alpha1.JoinRules
 }
 
 // directory is an immutable revision of a network's directory. Unchanged entries share their
@@ -54,8 +57,10 @@ func (s *Store) SetDirectory(network types.NamespacedName, wanted Directory) {
 	defer s.publishing.Unlock()
 	s.mu.RLock()
 	before, previousView, proxies := s.directories[network], s.views[network], s.countProxies(network)
+	previousRules := s.rules[network]
 	s.mu.RUnlock()
 
+	rules := reviseRules(previousRules, wanted.Rules)
 	now := s.clock.Now()
 	servers, changed := before.merge(wanted.Servers)
 	after := before.revise(&directory{servers: servers, groups: wanted.Groups, players: wanted.Players}, changed, now)
@@ -65,7 +70,7 @@ func (s *Store) SetDirectory(network types.NamespacedName, wanted Directory) {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.directories[network], s.views[network] = after, view
+	s.directories[network], s.views[network], s.rules[network] = after, view, rules
 	ns, ok := s.namespaces[network.Namespace]
 	if !ok {
 		return
@@ -74,7 +79,7 @@ func (s *Store) SetDirectory(network types.NamespacedName, wanted Directory) {
 		ns.notifyViewers(network)
 	}
 	for _, p := range ns.proxies {
-		if after != before && p.pod.Network == network.Name {
+		if (after != before || rules != previousRules) && p.pod.Network == network.Name {
 			p.notify()
 		}
 	}
@@ -88,6 +93,7 @@ func (s *Store) DropDirectory(network types.NamespacedName) {
 	defer s.mu.Unlock()
 	delete(s.directories, network)
 	delete(s.views, network)
+	delete(s.rules, network)
 }
 
 // merge returns the wanted servers in order, with d's own entries for those that are unchanged. It

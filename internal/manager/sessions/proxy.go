@@ -86,6 +86,7 @@ type ProxySession struct {
 	proxy     *proxy
 	settings  *agentv1alpha1.ProxySettings
 	directory directoryCursor
+	rules     *agentv1alpha1.JoinRules
 	// outboxPosition is the position in the proxy's outbox up to which this session has read.
 	outboxPosition int
 	// toList are the rosters that Next must add to the order that was just picked.
@@ -168,6 +169,9 @@ func (s *ProxySession) pick(now time.Time) (*agentv1alpha1.ProxyOrder, time.Dura
 	case settings != nil && (due || settings != s.settings):
 		s.settings, s.resyncedAt = settings, now
 		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Settings{Settings: settings}}, 0
+	}
+	if order := s.pickRules(); order != nil {
+		return order, 0
 	}
 	resend, resendWait := s.proxy.deltas.pickResend(now)
 	if resend != nil {

@@ -39,6 +39,8 @@ type Request struct {
 
 	Proxy ProxyPod
 	Cloud *agentv1alpha1.CloudAsk
+	// Rule is set if Cloud adds a JoinRule.
+	Rule RuleContext
 }
 
 // target returns the group or server that the request changes.

@@ -98,6 +98,8 @@ type Store struct {
 	directories map[types.NamespacedName]*directory
 	// views are the directories in the form that is sent to game servers.
 	views map[types.NamespacedName]*directory
+	// rules has an entry for each directory.
+	rules map[types.NamespacedName]*agentv1alpha1.JoinRules
 	queue requestQueue
 	// tickets holds the recently used tickets of each network.
 	tickets map[types.NamespacedName]*usedTickets
@@ -116,6 +118,7 @@ func New(cfg Config) *Store {
 		proxies:           map[types.UID]*proxy{},
 		directories:       map[types.NamespacedName]*directory{},
 		views:             map[types.NamespacedName]*directory{},
+		rules:             map[types.NamespacedName]*agentv1alpha1.JoinRules{},
 		queue:             requestQueue{busy: map[types.NamespacedName]bool{}, signal: make(chan struct{}, 1)},
 		tickets:           map[types.NamespacedName]*usedTickets{},
 		transferDeadlines: map[types.NamespacedName]time.Time{},

@@ -33,6 +33,12 @@ func (c *Console) subcommands() []subcommand {
 		{"retire", grants.CloudRetire, messages.CommandHelpRetire, c.retire, firstArgument(c.serverNames)},
 		{"unretire", grants.CloudRetire, messages.CommandHelpUnretire, c.unretire, firstArgument(c.serverNames)},
 		{"send", grants.CloudSend, messages.CommandHelpSend, c.cloudSend, c.suggestCloudSend},
+		{"ban", grants.CloudBan, messages.CommandHelpBan, c.ban, c.suggestBan},
+		{"unban", grants.CloudBan, messages.CommandHelpUnban, c.unban, firstArgument(c.bannedPlayers)},
+		{"bans", grants.CloudBan, messages.CommandHelpBans, c.bans, firstArgument(noSuggestions)},
+		{"allowlist", grants.CloudAllowlist, messages.CommandHelpAllowlist, c.allowlist, c.suggestAllowlist},
+		{"maintenance", grants.CloudMaintenance, messages.CommandHelpMaintenance, c.maintenance, c.suggestMaintenance},
+		{"queue", grants.CloudQueue, messages.CommandHelpQueue, c.queue, c.suggestSwitch},
 		{"events", grants.CloudEvents, messages.CommandHelpEvents, c.events, firstArgument(func() []string { return []string{"on", "off"} })},
 	}
 }

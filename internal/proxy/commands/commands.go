@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/utils/clock"
+
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
@@ -75,6 +77,7 @@ type Console struct {
 	store       *directory.Store
 	grants      Grants
 	manager     Manager
+	clock       clock.PassiveClock
 	cloud       []subcommand
 	commands    []command
 	subscribers subscriberSet
@@ -91,8 +94,8 @@ type command struct {
 }
 
 // NewConsole returns a Console that checks permissions with checker.
-func NewConsole(store *directory.Store, checker Grants, manager Manager) *Console {
-	c := &Console{store: store, grants: checker, manager: manager}
+func NewConsole(store *directory.Store, checker Grants, manager Manager, clk clock.PassiveClock) *Console {
+	c := &Console{store: store, grants: checker, manager: manager, clock: clk}
 	c.cloud = c.subcommands()
 	c.commands = append([]command{{
 		name: cloudCommand, permitted: func(player permissions.Player) bool { return len(c.allowedSubcommands(player)) > 0 },
@@ -169,8 +172,12 @@ func (c *Console) Suggest(player permissions.Player, line string) ([]string, boo
 	}
 	words := strings.Split(arguments, " ")
 	last := len(words) - 1
-	return filterByPrefix(cmd.suggest(player, words[:last]), words[last]), true
+	matches := filterByPrefix(cmd.suggest(player, words[:last]), words[last])
+	return matches[:min(len(matches), maxSuggestions)], true
 }
+
+// maxSuggestions limits the size of a completion, because a ban list can be very long.
+const maxSuggestions = 2000
 
 func filterByPrefix(words []string, prefix string) []string {
 	matches := slices.DeleteFunc(words, func(word string) bool {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -76,7 +77,7 @@ func newTestConsole(t *testing.T, nodes ...string) *Console {
 			{Name: "survival-0", Group: "survival", Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Slots: 100, PlayableSlots: 100, Phase: "Starting"},
 		},
 	})
-	return NewConsole(store, fakeGrants(nodes), &fakeManager{})
+	return NewConsole(store, fakeGrants(nodes), &fakeManager{}, clock.RealClock{})
 }
 
 func plain(lines []protocol.Text) []string {
@@ -120,7 +121,7 @@ func TestCloud(t *testing.T) {
 }
 
 func TestListReportsEmptyNetwork(t *testing.T) {
-	c := NewConsole(directory.NewStore(), fakeGrants{"spawnery.cloud.read"}, &fakeManager{})
+	c := NewConsole(directory.NewStore(), fakeGrants{"spawnery.cloud.read"}, &fakeManager{}, clock.RealClock{})
 	if diff := cmp.Diff([]string{"There are no groups yet."}, run(t, c, &fakeCaller{}, "cloud list")); diff != "" {
 		t.Error(diff)
 	}

@@ -96,6 +96,11 @@ func (c *Console) hub(caller Caller, _ []string) Reply {
 	case slices.Contains(view.Settings.GetFallbackGroups(), currentGroup):
 		return replyWith(messages.Text(messages.JoinHere, protocol.Plain(view.DisplayName(currentGroup))))
 	}
+	for _, group := range view.Settings.GetFallbackGroups() {
+		if text, closed := view.MaintenanceText(group, c.clock.Now()); closed {
+			return replyWith(text)
+		}
+	}
 	return replyWith(messages.Text(messages.JoinNone))
 }
 

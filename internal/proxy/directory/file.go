@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/proxy/joinrules"
 )
 
 const (
@@ -31,6 +32,10 @@ const (
 // revision is reset to 0, so that Apply waits for a full list, because the changes since the save
 // are unknown.
 func (s *Store) Load(dir string) error {
+	// Without its rules, a saved directory would admit banned players.
+	if err := s.loadRules(dir); err != nil {
+		return err
+	}
 	content, err := os.ReadFile(filepath.Join(dir, fileName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -58,27 +63,38 @@ func (s *Store) Load(dir string) error {
 // change.
 func (s *Store) Persist(ctx context.Context, dir string, clk clock.WithTicker) {
 	log := logr.FromContextOrDiscard(ctx)
+	var savedRules *joinrules.Set
 	for {
 		changed := s.Changed()
-		if view := s.View(); view.Complete() {
-			if err := save(dir, view); err != nil {
-				log.Error(err, "could not save the directory for the next restart")
-			}
+		view := s.View()
+		var err error
+		// The rules come first, so that no directory is saved without them.
+		if view.Rules != savedRules {
+			err = saveRules(dir, view.Rules)
+		}
+		if err == nil {
+			savedRules, err = view.Rules, save(dir, view)
+		}
+		if err != nil {
+			log.Error(err, "could not save the directory for the next restart")
 		}
 		select {
 		case <-ctx.Done():
 			return
 		case <-changed:
 		}
-		select {
-		case <-ctx.Done():
+		// New rules are saved without the delay.
+		if !s.WaitForRules(ctx, view.Rules, clk.After(saveDelay)) {
 			return
-		case <-clk.After(saveDelay):
 		}
 	}
 }
 
+// save writes a complete view, and ignores any other.
 func save(dir string, v *View) error {
+	if !v.Complete() {
+		return nil
+	}
 	var content bytes.Buffer
 	for _, order := range []*agentv1alpha1.ProxyOrder{
 		{Order: &agentv1alpha1.ProxyOrder_Settings{Settings: v.Settings}},
@@ -88,15 +104,18 @@ func save(dir string, v *View) error {
 			return fmt.Errorf("writing the directory: %w", err)
 		}
 	}
-	// Write and rename, so that a crash leaves the old file intact.
-	next := filepath.Join(dir, fileName+".next")
-	if err := os.WriteFile(next, content.Bytes(), 0o600); err != nil {
-		return fmt.Errorf("writing the directory: %w", err)
-	}
-	if err := os.Rename(next, filepath.Join(dir, fileName)); err != nil {
+	if err := replaceFile(filepath.Join(dir, fileName), content.Bytes()); err != nil {
 		return fmt.Errorf("writing the directory: %w", err)
 	}
 	return nil
+}
+
+// replaceFile writes a new file and renames it, so that a crash leaves the old file intact.
+func replaceFile(path string, content []byte) error {
+	if err := os.WriteFile(path+".next", content, 0o600); err != nil {
+		return err
+	}
+	return os.Rename(path+".next", path)
 }
 
 func decode(content []byte) ([]*agentv1alpha1.ProxyOrder, error) {

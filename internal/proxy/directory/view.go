@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package directory stores the settings and the server list that the manager sends to a proxy. They
-// stay available while the manager is unreachable and after a restart.
+// Package directory stores the settings, the rules and the server list that the manager sends to a
+// proxy. They stay available while the manager is unreachable and after a restart.
 package directory
 
 import (
@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/proxy/joinrules"
 )
 
 // View is a snapshot of the network. It is shared and must not be modified.
@@ -17,6 +18,8 @@ type View struct {
 	Settings *agentv1alpha1.ProxySettings
 	// NetworkPlayers is the manager's last player count of the whole network.
 	NetworkPlayers int
+	// Rules holds the network's JoinRules. It is nil until they are received.
+	Rules *joinrules.Set
 
 	revision uint64 // 0 until this process received a full list
 	complete bool

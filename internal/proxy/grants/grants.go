@@ -79,6 +79,7 @@ func (c *Checker) Check(player permissions.Player, node string) permissions.Deci
 // commandNodes are the permissions that decide which commands a player has.
 var commandNodes = []string{
 	CloudRead, CloudScale, CloudRetire, CloudSend, CloudEvents,
+	CloudBan, CloudAllowlist, CloudMaintenance, CloudQueue,
 	Command + "server", Command + "send", Command + "glist",
 	VelocityCommand + "server", VelocityCommand + "send", VelocityCommand + "glist",
 }

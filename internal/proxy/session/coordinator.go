@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/seats"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
@@ -57,7 +58,7 @@ func (p *Player) reportDeniedGroups() {
 	allowed := p.joinable(p.search.preferredGroups)
 	for _, group := range p.search.preferredGroups {
 		if !slices.Contains(allowed, group) && !p.Transferred() {
-			p.queueChatForNextWorld(messages.Text(messages.JoinDenied, p.groupName(group)))
+			p.queueChatForNextWorld(p.deniedText(group))
 		}
 	}
 }
@@ -126,7 +127,7 @@ func (p *Player) runSearch(ctx context.Context) bool {
 			return false
 		}
 		if p.searchHasFailed(ctx, noPlace) {
-			p.Disconnect(p.search.failureMessage(noPlace, p.groupName(noPlace.Group)))
+			p.Disconnect(p.searchFailureText(noPlace))
 			return false
 		}
 		if !p.beginHold() {
@@ -204,11 +205,16 @@ func (p *Player) mayJoin(group string) bool { return p.deps.Grants.MayJoin(p.ide
 // forcedGroups returns the groups that the forced hosts assign to the host name in the player's
 // handshake.
 func (p *Player) forcedGroups() []string {
+	return ForcedGroups(p.deps.Store.View().Settings, p.client.Handshake.CleanHost())
+}
+
+// ForcedGroups returns the groups that the forced hosts assign to a normalized host name.
+func ForcedGroups(settings *agentv1alpha1.ProxySettings, connectedTo string) []string {
 	var hosts []routing.ForcedHost
-	for _, host := range p.deps.Store.View().Settings.GetForcedHosts() {
+	for _, host := range settings.GetForcedHosts() {
 		hosts = append(hosts, routing.ForcedHost{Host: normalizeForcedHost(host.GetHost()), Groups: host.GetGroups()})
 	}
-	return routing.ForcedGroups(hosts, p.client.Handshake.CleanHost())
+	return routing.ForcedGroups(hosts, connectedTo)
 }
 
 // normalizeForcedHost normalizes a forced host in the same way as the host in a handshake.

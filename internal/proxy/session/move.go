@@ -131,7 +131,7 @@ func (p *Player) submitMove(ctx context.Context, req moveRequest) error {
 
 // deniedError returns the error for a group that the player may not join.
 func (p *Player) deniedError(group string) error {
-	return &SwitchError{Reason: messages.Text(messages.JoinDenied, p.groupName(group)), Cause: errDenied}
+	return &SwitchError{Reason: p.deniedText(group), Cause: errDenied}
 }
 
 // handleMove moves a player who is in a world and reports the result.
@@ -199,9 +199,12 @@ func (p *Player) move(ctx context.Context, req moveRequest) error {
 	return nil
 }
 
-// drainCancelled reports whether the drain ended while the request was queued.
+// drainCancelled reports whether the drain or the maintenance ended while the request was queued.
 func (p *Player) drainCancelled(req moveRequest) bool {
 	from := p.deps.Store.View().Server(req.from)
+	if req.message == messages.FallbackMaintenance {
+		return !p.underMaintenance(from.GetGroup())
+	}
 	return from != nil && from.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_MOVING
 }
 

@@ -203,7 +203,8 @@ func (p *Player) findPreviousServer(ctx context.Context) *placement.Place {
 	name := p.search.previousServer
 	server := p.deps.Store.View().Server(name)
 	p.search.previousServer = ""
-	if server == nil || !p.mayJoin(server.GetGroup()) {
+	// A player who stayed on a server in maintenance may have nowhere else to go.
+	if server == nil || !p.mayJoin(server.GetGroup()) && !p.underMaintenance(server.GetGroup()) {
 		return nil
 	}
 	request := p.newPlacementRequest(routing.ByName)

@@ -112,7 +112,7 @@ func (p *Player) waitFailure(err error) (protocol.Text, bool) {
 	_, noSeat := errors.AsType[*placement.NoPlaceError](err)
 	switch {
 	case errors.Is(err, errDenied):
-		return messages.Text(messages.JoinDenied, name), true
+		return p.deniedText(p.wait.group), true
 	case !noSeat:
 		return refusalText(name, err), true
 	case !view.HasGroup(p.wait.group) || view.ScaledToZero(p.wait.group):

@@ -80,6 +80,12 @@ func networkConditions() []Entry {
 		isFalse(v1alpha1.ReasonConfirmationRequired, "Changing the online mode would give the players of existing worlds different UUIDs. The message "+
 			"names the claims and the annotation that confirms the change."),
 	)...)
+	rows = append(rows, entries(kind, v1alpha1.ConditionJoinRulesEnforced,
+		isTrue(v1alpha1.ReasonRulesSent, "All JoinRules are sent to the connected proxies. The condition is absent while the Network has no rules."),
+		isFalse(v1alpha1.ReasonProxiesOutdated, "Some proxies are too old to enforce JoinRules. The message names them. Restart their ProxyGroup."),
+		isFalse(v1alpha1.ReasonTooManyRules, "The JoinRules exceed the limit of a network. The message names the rules that are not enforced."),
+		isFalse(v1alpha1.ReasonGroupNotFound, "Some JoinRules name a ServerGroup that is not in this Network. All other rules are enforced."),
+	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionChannelDegraded,
 		isTrue(v1alpha1.ReasonAgentsSilent, "Most agents in ready pods have stopped reporting. Meanwhile, no servers are created, deleted or retired."),
 		isFalse(v1alpha1.ReasonAgentsReporting, "The agents are reporting."),

@@ -20,6 +20,8 @@ type Event struct {
 func Events() []Event {
 	const servers, proxies = "ServerGroup", "ProxyGroup"
 	return []Event{
+		{"Network", v1alpha1.EventJoinRuleAdded, v1alpha1.EventActionRule, "A `/cloud` command created a JoinRule. The note names the player who ran it."},
+		{"Network", v1alpha1.EventJoinRuleRemoved, v1alpha1.EventActionRule, "A `/cloud` command deleted a JoinRule. The note names the player who ran it."},
 		{servers, v1alpha1.EventServerCreated, v1alpha1.EventActionCreate, "Servers were created. The note names up to ten of them and gives the reason."},
 		{servers, v1alpha1.EventServerRetired, v1alpha1.EventActionRetire, "A Server was retired. It accepts no new players, and its current players stay."},
 		{servers, v1alpha1.EventServerTakenBack, v1alpha1.EventActionTakeBack, "A Server was unretired and may accept players again, because the reason to retire it no longer applies."},

@@ -25,7 +25,8 @@ type JoinRuleSpecApplyConfiguration struct {
 	GroupRef *GroupReferenceApplyConfiguration `json:"groupRef,omitempty"`
 	// reason is shown to the players who are refused.
 	Reason *string `json:"reason,omitempty"`
-	// motd replaces the text in the server list. It is only allowed for the type Maintenance.
+	// motd replaces the text in the server list, with the same tags as a ProxyGroup's motd. It
+	// is only allowed for the type Maintenance.
 	MOTD *string `json:"motd,omitempty"`
 	// maxLength is the maximum number of players in the queue. It is only allowed for the type Queue.
 	// Defaults to 500.

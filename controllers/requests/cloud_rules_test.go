@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package requests
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+)
+
+const (
+	banType = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN
+	evesID  = "069a79f4-44e9-4726-a5be-fca90e38aaf5"
+)
+
+func newRuleFixture(t *testing.T, userBans map[string][]string) *staffFixture {
+	t.Helper()
+	f := newStaffFixture(t, v1alpha1.GroupEphemeral)
+	objects := []client.Object{&v1alpha1.Network{ObjectMeta: metav1.ObjectMeta{Namespace: "one", Name: "production"}}}
+	for name, players := range userBans {
+		objects = append(objects, &v1alpha1.JoinRule{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "one", Name: name},
+			Spec:       v1alpha1.JoinRuleSpec{NetworkRef: v1alpha1.NetworkReference{Name: "production"}, Type: v1alpha1.JoinRuleBan, Players: players},
+		})
+	}
+	for _, object := range objects {
+		if err := f.handler.Client.Create(t.Context(), object); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return f
+}
+
+func (f *staffFixture) rules() []v1alpha1.JoinRule {
+	f.Helper()
+	var list v1alpha1.JoinRuleList
+	if err := f.handler.Client.List(f.Context(), &list); err != nil {
+		f.Fatal(err)
+	}
+	return list.Items
+}
+
+func adding(change *agentv1alpha1.RuleChange) *agentv1alpha1.CloudAsk {
+	return &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_AddRule{AddRule: change}}
+}
+
+func unbanning(player string) *agentv1alpha1.CloudAsk {
+	return &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RemoveRule{RemoveRule: &agentv1alpha1.RuleChange{Type: banType, Player: player}}}
+}
+
+// banEveOnline bans Eve for an hour while she is online. It always uses the same request ID.
+func (f *staffFixture) banEveOnline() *agentv1alpha1.CloudAnswer {
+	f.Helper()
+	request, id := adding(&agentv1alpha1.RuleChange{Type: banType, Player: "Eve", Seconds: 3600, Reason: "spam"}), uuid.MustParse(evesID)
+	request.Id, request.By = "repeated", &agentv1alpha1.Player{Name: "Ada"}
+	response, err := f.handler.dispatchStaffRequest(f.Context(), staffRequest{sessions.Request{
+		Cloud: request, Proxy: sessions.ProxyPod{UID: "p", Pod: types.NamespacedName{Namespace: "one", Name: "edge-a"}, Network: "production"},
+		Rule: sessions.RuleContext{Online: &agentv1alpha1.Player{Name: "Eve", Uuid: id[:]}, OutdatedProxies: []string{"edge-old"}},
+	}})
+	if err != nil {
+		f.Fatal(err)
+	}
+	return response
+}
+
+func TestRepeatedBanCreatesOneRuleWithTheUUID(t *testing.T) {
+	f := newRuleFixture(t, nil)
+	f.banEveOnline()
+	if response := f.banEveOnline(); len(response.GetRules()) != 1 || !strings.Contains(response.GetDetail(), "edge-old") {
+		t.Errorf("response = %v, want the rule and a warning about edge-old", response)
+	}
+	rules := f.rules()
+	if len(rules) != 1 || !slices.Equal(rules[0].Spec.Players, []string{"Eve", evesID}) || rules[0].Spec.ExpiresAt == nil || len(rules[0].OwnerReferences) > 0 {
+		t.Fatalf("rules = %v, want one with Eve's name and UUID, an expiry and no owner", rules)
+	}
+	if event := <-f.recorded.Events; !strings.Contains(event, "Ada added the ban of Eve") || len(f.recorded.Events) > 0 {
+		t.Errorf("event = %q and %d more, want only one that names Ada", event, len(f.recorded.Events))
+	}
+}
+
+func TestNewBanReplacesTheOldOneAndKeepsTheUUID(t *testing.T) {
+	f := newRuleFixture(t, nil)
+	f.banEveOnline()
+	for range 2 {
+		f.handle(adding(&agentv1alpha1.RuleChange{Type: banType, Player: "eve"}))
+	}
+	if rules := f.rules(); len(rules) != 1 || !slices.Equal(rules[0].Spec.Players, []string{"eve", evesID}) || rules[0].Spec.ExpiresAt != nil {
+		t.Errorf("rules = %v, want one permanent ban with the UUID", rules)
+	}
+	if got := len(f.recorded.Events); got != 2 {
+		t.Errorf("%d events, want 2, because the last command changes nothing", got)
+	}
+}
+
+func TestUnbanKeepsAndNamesTheRulesOfUsers(t *testing.T) {
+	for _, player := range []string{"EVE", evesID} {
+		f := newRuleFixture(t, map[string][]string{"griefers": {"Bob", evesID}, "others": {"Bob"}})
+		f.banEveOnline()
+		response := f.handle(unbanning(player))
+		if len(response.GetRules()) != 1 || !slices.Equal(response.GetByHand(), []string{"griefers"}) || len(f.rules()) != 2 {
+			t.Errorf("unban %s: response = %v with %d rules left, want one deleted rule and the users' two", player, response, len(f.rules()))
+		}
+		<-f.recorded.Events
+		if event := <-f.recorded.Events; !strings.Contains(event, "Ada removed the ban of "+player) {
+			t.Errorf("event = %q, want one that names Ada", event)
+		}
+	}
+}
+
+func TestRefusedRuleSaysWhy(t *testing.T) {
+	full := make([]string, rulelist.MaxEntries)
+	for i := range full {
+		full[i] = "Bot" + strconv.Itoa(i)
+	}
+	f := newRuleFixture(t, map[string][]string{"full": full})
+	for want, change := range map[string]*agentv1alpha1.RuleChange{
+		"up to 16 letters":       {Type: banType, Player: "Eve/../x"},
+		"at most 256 characters": {Type: banType, Player: "Eve", Reason: strings.Repeat("x", 257)},
+		"between 1s and 36500d":  {Type: banType, Player: "Eve", Seconds: 1 << 62},
+		"reached the limit":      {Type: banType, Player: "Eve"},
+		`no group "hub"`:         {Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE, Group: "hub"},
+		"needs a group":          {Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_QUEUE},
+		"does not support":       {Type: 99},
+	} {
+		if response := f.handle(adding(change)); response.GetVerdict() == agentv1alpha1.Verdict_VERDICT_DONE || !strings.Contains(response.GetDetail(), want) {
+			t.Errorf("response = %v, want a refusal that contains %q", response, want)
+		}
+	}
+	if got := len(f.rules()); got != 1 {
+		t.Errorf("%d rules, want only the user's", got)
+	}
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package requests
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/base32"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
+)
+
+// playerPattern is the API's pattern for an entry of a JoinRule's players.
+var playerPattern = regexp.MustCompile(`^([A-Za-z0-9_]{1,16}|[.][A-Za-z0-9_]{1,15}|[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12})$`)
+
+// ruleSubject is what a JoinRule is about. Commands keep one rule for each subject.
+type ruleSubject struct {
+	kind          v1alpha1.JoinRuleType
+	player, group string
+}
+
+// parseSubject returns the subject of a request, or an error for the player who sent it.
+func parseSubject(change *agentv1alpha1.RuleChange) (ruleSubject, error) {
+	subject := ruleSubject{kind: rulelist.APIType(change.GetType())}
+	switch subject.kind {
+	case v1alpha1.JoinRuleBan, v1alpha1.JoinRuleAllow:
+		if subject.player = change.GetPlayer(); !playerPattern.MatchString(subject.player) {
+			return subject, errors.New("give a player's name of up to 16 letters, digits and underscores, or a UUID with hyphens")
+		}
+	case v1alpha1.JoinRuleMaintenance:
+		subject.group = change.GetGroup()
+	case v1alpha1.JoinRuleQueue:
+		if subject.group = change.GetGroup(); subject.group == "" {
+			return subject, errors.New("a queue needs a group")
+		}
+	case v1alpha1.JoinRuleAllowlistOnly:
+	case "":
+		return subject, errors.New(unsupportedRequest)
+	}
+	return subject, nil
+}
+
+// matches reports whether a rule is about the subject.
+func (s ruleSubject) matches(rule *v1alpha1.JoinRule) bool {
+	return rule.Spec.Type == s.kind && rule.Spec.GroupRef.Name == s.group && (s.player == "" || lists(rule.Spec.Players, s.player))
+}
+
+func lists(players []string, player string) bool {
+	return slices.ContainsFunc(players, func(listed string) bool { return strings.EqualFold(listed, player) })
+}
+
+// label returns the value of labelSubject.
+func (s ruleSubject) label() string {
+	return shortDigest(fmt.Sprintf("%s/%s/%s", s.kind, strings.ToLower(s.player), s.group))
+}
+
+// ruleName returns a name that is unique to one request from one proxy, such as ban-ada-w7xwkmhw3l.
+func (s ruleSubject) ruleName(sender staffRequest) string {
+	about := strings.NewReplacer("_", "", ".", "").Replace(cmp.Or(s.player, s.group))
+	return strings.ToLower(strings.TrimSuffix(string(s.kind)+"-"+about, "-")) + "-" + shortDigest(string(sender.Proxy.UID)+"/"+sender.Cloud.GetId())
+}
+
+func shortDigest(text string) string {
+	digest := sha256.Sum256([]byte(text))
+	return strings.ToLower(base32.StdEncoding.EncodeToString(digest[:])[:10])
+}
+
+// String describes the subject in an event.
+func (s ruleSubject) String() string {
+	switch s.kind {
+	case v1alpha1.JoinRuleBan:
+		return "the ban of " + s.player
+	case v1alpha1.JoinRuleAllow:
+		return "the allowlist entry of " + s.player
+	case v1alpha1.JoinRuleMaintenance:
+		return "the maintenance of " + cmp.Or(s.group, "the network")
+	case v1alpha1.JoinRuleQueue:
+		return "the queue of " + s.group
+	case v1alpha1.JoinRuleAllowlistOnly:
+	}
+	return "the switch of the allowlist"
+}

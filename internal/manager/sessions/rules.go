@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package sessions
+
+import (
+	"cmp"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+	"k8s.io/apimachinery/pkg/types"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+)
+
+// RuleContext is what the proxies had reported when a request for a JoinRule arrived.
+type RuleContext struct {
+	// Online is the player that the request names, or nil if no proxy has that player.
+	Online *agentv1alpha1.Player
+	// OutdatedProxies are the proxies that will not enforce the rule.
+	OutdatedProxies []string
+}
+
+// reviseRules returns the previous list if it equals the wanted one, so that sessions can compare
+// lists by identity. The result is never nil, because an empty list clears a proxy's saved rules.
+func reviseRules(previous, wanted *agentv1alpha1.JoinRules) *agentv1alpha1.JoinRules {
+	wanted = cmp.Or(wanted, &agentv1alpha1.JoinRules{})
+	if proto.Equal(previous, wanted) {
+		return previous
+	}
+	return wanted
+}
+
+// pickRules returns the network's JoinRules if this session has not sent them yet. It must be called
+// before pickDirectory, because a new proxy admits players as soon as it has a directory.
+func (s *ProxySession) pickRules() *agentv1alpha1.ProxyOrder {
+	wanted := s.store.rules[s.proxy.network()]
+	if wanted == nil || wanted == s.rules || !s.proxy.enforcesRules() {
+		return nil
+	}
+	s.rules = wanted
+	return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_JoinRules{JoinRules: wanted}}
+}
+
+func (p *proxy) enforcesRules() bool {
+	return slices.Contains(p.capabilities, agentv1alpha1.CapabilityJoinRules)
+}
+
+// ProxiesWithoutRules returns the sorted names of a network's connected proxies that are too old to
+// enforce JoinRules.
+func (s *Store) ProxiesWithoutRules(network types.NamespacedName) []string {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.proxiesWithoutRules(network)
+}
+
+func (s *Store) proxiesWithoutRules(network types.NamespacedName) []string {
+	var names []string
+	for p := range s.proxiesIn(network.Namespace) {
+		if p.connected() && p.pod.Network == network.Name && !p.enforcesRules() {
+			names = append(names, p.pod.Pod.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// ruleContext returns the zero value if change is nil. The caller holds the lock.
+func (s *Store) ruleContext(from *proxy, change *agentv1alpha1.RuleChange) RuleContext {
+	if change == nil {
+		return RuleContext{}
+	}
+	found := RuleContext{OutdatedProxies: s.proxiesWithoutRules(from.network())}
+	for p := range s.connectedProxies(from.pod) {
+		if entry := p.roster.findByName(change.GetPlayer()); entry != nil {
+			found.Online = entry.identity()
+		}
+	}
+	return found
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package reconcilers
+
+import (
+	"strconv"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+)
+
+var _ = Describe("JoinRules", Label("network"), func() {
+	createRule := func(name string, spec v1alpha1.JoinRuleSpec) {
+		GinkgoHelper()
+		spec.NetworkRef.Name = "production"
+		f.create(&v1alpha1.JoinRule{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: spec})
+	}
+	openProxy := func(name string, capabilities ...string) *sessions.ProxySession {
+		return f.store.OpenProxy(sessions.ProxyPod{
+			UID: types.UID(name), Pod: types.NamespacedName{Namespace: f.namespace, Name: name}, Group: "front", Network: "production",
+		}, &agentv1alpha1.Hello{Capabilities: capabilities})
+	}
+	next := func(ctx SpecContext, proxy *sessions.ProxySession, matches func(*agentv1alpha1.ProxyOrder) bool) *agentv1alpha1.ProxyOrder {
+		GinkgoHelper()
+		for {
+			order, err := proxy.Next(ctx)
+			Expect(err).NotTo(HaveOccurred())
+			if matches(order) {
+				return order
+			}
+		}
+	}
+	condition := func() string {
+		f.reconcileUntilStable(networkKind, "production")
+		return f.networkCondition("production", "JoinRulesEnforced")
+	}
+
+	It("reach the proxies until they expire, and their problems are reported", func(ctx SpecContext) {
+		f.createNetwork()
+		Expect(condition()).To(BeEmpty())
+		createRule("eve", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleBan, Players: []string{"Eve"}, ExpiresAt: &metav1.Time{Time: f.clock.Now().Add(time.Hour)}})
+		Expect(condition()).To(HavePrefix("True RulesSent"))
+		proxy := openProxy("front-new", agentv1alpha1.CapabilityJoinRules)
+		hasRules := func(order *agentv1alpha1.ProxyOrder) bool { return order.GetJoinRules() != nil }
+		Expect(next(ctx, proxy, hasRules).GetJoinRules().GetRules()).To(ConsistOf(HaveField("Players", ConsistOf("Eve"))))
+
+		f.clock.Step(time.Hour - 2*time.Second)
+		Expect(f.reconcile(networkKind, "production").RequeueAfter).To(BeNumerically("~", 2*time.Second, time.Second))
+		f.clock.Step(2 * time.Second)
+		Expect(condition()).To(BeEmpty())
+		Expect(next(ctx, proxy, hasRules).GetJoinRules().GetRules()).To(BeEmpty())
+
+		createRule("typo", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleMaintenance, GroupRef: v1alpha1.GroupReference{Name: "loby"}})
+		Expect(condition()).To(MatchRegexp(`^False GroupNotFound: .*\(typo\)`))
+		openProxy("front-old")
+		Expect(condition()).To(MatchRegexp(`^False ProxiesOutdated: .*\(front-old\).*\(typo\)`))
+	}, SpecTimeout(2*time.Minute))
+
+	It("from the game are valid for the API server", func(ctx SpecContext) {
+		f.createPersistentGroup()
+		proxy := openProxy("front-new", agentv1alpha1.CapabilityJoinRules)
+		changes := []*agentv1alpha1.RuleChange{
+			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN, Player: ".Bed_Rock_", Seconds: 60, Reason: "spam"},
+			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN, Player: "069A79F4-44E9-4726-A5BE-FCA90E38AAF5"},
+			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOW, Player: "___"},
+			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOWLIST_ONLY},
+			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE},
+			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE, Group: "survival"},
+			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_QUEUE, Group: "survival"},
+		}
+		for i, change := range changes {
+			request := &agentv1alpha1.CloudAsk{Id: strconv.Itoa(i), Ask: &agentv1alpha1.CloudAsk_AddRule{AddRule: change}}
+			Expect(proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CloudAsk{CloudAsk: request}})).To(Succeed())
+			Expect(f.handler.HandleNext(ctx)).To(Succeed())
+			response := next(ctx, proxy, func(order *agentv1alpha1.ProxyOrder) bool { return order.GetCloudAnswer() != nil }).GetCloudAnswer()
+			Expect(response.GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_DONE), response.GetDetail())
+		}
+		var rules v1alpha1.JoinRuleList
+		Expect(f.Client.List(ctx, &rules, client.InNamespace(f.namespace))).To(Succeed())
+		Expect(rules.Items).To(HaveLen(len(changes)))
+	}, SpecTimeout(2*time.Minute))
+})
