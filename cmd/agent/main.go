@@ -25,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
 	"github.com/spawnery/spawnery-operator/internal/agent/secret"
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
@@ -33,13 +34,15 @@ import (
 // version is set at link time.
 var version = "dev"
 
-const usage = `usage: agent <install|template|prepare|run|rcon|serve> [flags]
+const usage = `usage: agent <install|template|prepare|run|rcon|backup|restore|serve> [flags]
 
 install   copy this binary to --program-dir, for a container with another image
 template  copy the layers of server.template into the data directory
 prepare   write the game's configuration files into the data directory
 run       count players, grant seats and stop the game cleanly
 rcon      run one command in the game, and print its answer as JSON
+backup    copy a world to a restic repository, in the pod of a Backup
+restore   fill an empty claim from a restic repository, in the pod of a Restore
 serve     with --local, serve the plugin API for a fake server
 `
 
@@ -60,6 +63,8 @@ func main() {
 		os.Exit(serve(os.Args[2:]))
 	case admin.AgentCommand:
 		os.Exit(runGameCommand(os.Args[2:]))
+	case job.CommandBackup, job.CommandRestore:
+		os.Exit(runJob(os.Args[1], os.Args[2:]))
 	}
 	command := os.Args[1]
 	opts := parseFlags(command, os.Args[2:])

@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/agent/autosave"
 	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
@@ -47,8 +48,8 @@ type Config struct {
 	// ForwardingDir is the directory in which the forwarding Secret is mounted. If it is empty, the
 	// agent reports no digests.
 	ForwardingDir string
-	// Listener serves probes, the preStop hook and seat requests. LocalListener serves the plugin
-	// API on the loopback address. Run closes both.
+	// Listener serves probes, the preStop hook, seat requests and backups. LocalListener serves the
+	// plugin API on the loopback address. Run closes both.
 	Listener, LocalListener net.Listener
 	// RunDir is the directory in which the settings that plugins have overridden are saved, so that
 	// they survive a restart of the agent.
@@ -64,6 +65,7 @@ type Agent struct {
 	occupancy *occupancy.Tracker
 	watcher   *players.Watcher
 	verifier  *seats.Verifier
+	pauser    *autosave.Pauser
 	// A send on reportTrigger requests a report, and a send on probeTrigger requests a probe login.
 	// Both channels have a buffer size of 1.
 	reportTrigger, probeTrigger chan struct{}
@@ -120,6 +122,7 @@ func New(cfg Config) (*Agent, error) {
 		Secret: cfg.ManagementSecret, Protocol: protocols.Newest().Number,
 		Clock: a.clock, OnObservation: a.handleObservation,
 	})
+	a.pauser = a.newPauser()
 	return a, nil
 }
 
@@ -136,6 +139,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	errs := make(chan error, len(endpoints))
 	var running sync.WaitGroup
 	running.Go(func() { a.watcher.Run(ctx) })
+	running.Go(func() { a.pauser.Run(ctx) })
 	running.Go(func() { a.runForwardingProbes(ctx) })
 	running.Go(func() { a.watchMountedSecret(ctx) })
 	running.Go(func() { _ = channel.RunServer(ctx, a.cfg.Channel, a.peer()) })

@@ -24,8 +24,8 @@ const (
 	maxSeatIDLength = 64
 )
 
-// newHTTPServer creates the HTTP server for probes, the preStop hook and seat requests. It has no
-// write timeout, because a stop may take the whole grace period.
+// newHTTPServer creates the HTTP server for probes, the preStop hook, seat requests and backups. It
+// has no write timeout, because a stop may take the whole grace period.
 func (a *Agent) newHTTPServer(ctx context.Context) *http.Server {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+serverspec.LivePath, func(w http.ResponseWriter, _ *http.Request) { writeText(w, http.StatusOK, "alive") })
@@ -34,6 +34,7 @@ func (a *Agent) newHTTPServer(ctx context.Context) *http.Server {
 	mux.Handle("POST "+seats.Path, a.verifier.Protect(http.HandlerFunc(a.serveReserve)))
 	mux.Handle("PUT "+seats.Path+"/{id}", a.verifier.Protect(http.HandlerFunc(a.serveRenew)))
 	mux.Handle("DELETE "+seats.Path+"/{id}", a.verifier.Protect(http.HandlerFunc(a.serveRelease)))
+	a.pauser.Register(mux)
 	return &http.Server{
 		Handler:     mux,
 		ReadTimeout: readTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,

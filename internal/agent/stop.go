@@ -64,6 +64,9 @@ func (a *Agent) stopGame(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	a.updateState(func(s *state) { s.stopping = true })
+	resumeCtx, cancelResume := context.WithTimeout(ctx, timeout/4)
+	a.pauser.Stop(resumeCtx)
+	cancelResume()
 	// The save may use half of the timeout. If it takes longer, the stop is requested anyway: the
 	// game handles the two requests in order, and saves again when it stops.
 	switch err := a.save(ctx, timeout/2); {

@@ -46,6 +46,9 @@ type Spec struct {
 
 	// Agent is set if a server runs on the world that is backed up.
 	Agent *Agent `json:"agent,omitempty"`
+	// ClaimUID tells the claim that is backed up from an earlier claim of the same world. The last
+	// snapshot of an earlier claim is never removed.
+	ClaimUID string `json:"claimUID,omitempty"`
 	// Keep is the number of this world's snapshots to keep after a backup. With 0, all are kept.
 	Keep    int32    `json:"keep,omitempty"`
 	Exclude []string `json:"exclude,omitempty"`

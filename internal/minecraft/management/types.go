@@ -50,6 +50,8 @@ const (
 	MethodKick          Method = "minecraft:players/kick"
 	MethodSystemMessage Method = "minecraft:server/system_message"
 	MethodMaxPlayers    Method = "minecraft:serversettings/max_players"
+	MethodAutosave      Method = "minecraft:serversettings/autosave"
+	MethodSetAutosave   Method = "minecraft:serversettings/autosave/set"
 	MethodDiscover      Method = "rpc.discover"
 )
 

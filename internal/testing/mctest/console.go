@@ -19,15 +19,15 @@ func (s *Server) Console(line string) {
 func (s *Server) runConsoleCommand(line string) string {
 	s.hang.waitForRecovery()
 	command, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
+	if answer, ok := s.runSaveCommand(strings.TrimPrefix(command, "/")); ok {
+		return answer
+	}
 	switch strings.TrimPrefix(command, "/") {
 	case "":
 	case "stop":
 		s.Stop()
 	case "list":
 		return s.formatPlayerList()
-	case "save-all":
-		// save has already logged the error.
-		_ = s.save()
 	case "say":
 		s.Broadcast("[Server] " + rest)
 	case "kick":
@@ -42,7 +42,7 @@ func (s *Server) runConsoleCommand(line string) string {
 		// Real servers do not have this command. It simulates a hung main thread.
 		s.Hang()
 	case "help":
-		return "stop, list, save-all, say, kick, op, hang"
+		return "stop, list, save-all, save-off, save-on, autosave, say, kick, op, hang"
 	default:
 		return "Unknown or incomplete command, see below for error: " + command
 	}

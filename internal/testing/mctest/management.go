@@ -212,7 +212,15 @@ func (m *managementServer) execute(method management.Method, params *json.RawMes
 		m.server.mainThread.Lock()
 		defer m.server.mainThread.Unlock()
 	}
+	return m.dispatch(method, params)
+}
+
+func (m *managementServer) dispatch(method management.Method, params *json.RawMessage) (any, error) {
 	switch method {
+	case management.MethodAutosave:
+		return m.server.Autosave(), nil
+	case management.MethodSetAutosave:
+		return m.setAutosave(params)
 	case management.MethodDiscover:
 		return map[string]any{
 			"openrpc": "1.3.2", "methods": []any{},

@@ -35,7 +35,7 @@ func (p Program) Run(ctx context.Context) error {
 		return err
 	}
 	settings.Name, settings.Log, settings.StartupDelay = p.Name, p.Log, programStartup
-	settings.FlushDelay = p.FlushDelay
+	settings.FlushDelay, settings.AutosaveInterval = p.FlushDelay, time.Second
 	server, err := Start(ctx, settings)
 	if err != nil {
 		return err

@@ -43,6 +43,8 @@ type Server struct {
 	mainThread sync.Mutex
 	hang       hangState
 
+	autosaveOff atomic.Bool
+
 	throttle throttle
 	moves    atomic.Int64
 
@@ -88,6 +90,9 @@ func Start(ctx context.Context, settings Settings) (*Server, error) {
 	}
 	go s.accept(ctx)
 	go s.run(ctx)
+	if s.settings.AutosaveInterval > 0 {
+		go s.runAutosave()
+	}
 	return s, nil
 }
 
@@ -282,8 +287,8 @@ func (s *Server) disconnectAll(reason protocol.Text) {
 	}
 }
 
-// save saves the world. Saves run one at a time, and FlushDelay applies only to a changed world. If
-// the server is stopped during a save, its final save is therefore fast.
+// save saves the world, also while autosave is off. Saves run one at a time, and FlushDelay applies
+// only to a changed world. If the server is stopped during a save, its final save is therefore fast.
 func (s *Server) save() error {
 	s.mainThread.Lock()
 	defer s.mainThread.Unlock()
@@ -296,7 +301,7 @@ func (s *Server) save() error {
 	if delay > 0 {
 		<-s.settings.Clock.After(delay)
 	}
-	err := s.world.save()
+	err := errors.Join(s.world.saveRegion(), s.world.save())
 	if err != nil {
 		s.logf("Could not save: %v", err)
 		return err

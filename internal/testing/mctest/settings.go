@@ -74,6 +74,9 @@ type Settings struct {
 	Traffic      Traffic
 	World        World
 
+	// AutosaveInterval is the time between two writes of RegionFile. If it is 0, there are none.
+	AutosaveInterval time.Duration
+
 	// JoinMessages are sent to each joining player, like the messages that plugins send from their
 	// join event.
 	JoinMessages []protocol.PluginMessage

@@ -23,6 +23,9 @@ type world struct {
 	level level
 	// changed is true while there are unsaved changes.
 	changed bool
+
+	// played and playedOnDisk are the content of RegionFile. The main thread guards them.
+	played, playedOnDisk int
 }
 
 type level struct {

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -15,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -153,12 +155,13 @@ func containerRestarts(ctx context.Context) (map[string]int32, error) {
 	return restarts, nil
 }
 
-// worldFiles reads the node's volumes. The world has the only one.
+// worldFiles reads the node's volumes. The world has the only one. It skips the region, which
+// changes while players are online.
 func worldFiles() map[string]string {
 	GinkgoHelper()
 	files := map[string]string{}
 	Expect(filepath.WalkDir(inCluster("node1", "volumes"), func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || !entry.Type().IsRegular() {
+		if err != nil || !entry.Type().IsRegular() || strings.HasSuffix(path, mctest.RegionFile) {
 			return err
 		}
 		content, err := os.ReadFile(path)

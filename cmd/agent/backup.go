@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"k8s.io/utils/clock"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/backup/runner"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+)
+
+// runJob runs a backup or a restore, and writes its job.Result. It returns the exit code.
+func runJob(command string, args []string) int {
+	cfg := runner.Config{Environment: os.Environ(), Output: os.Stdout, Clock: clock.RealClock{}, Limits: runner.DefaultLimits()}
+	flags := flag.NewFlagSet("agent "+command, flag.ContinueOnError)
+	flags.StringVar(&cfg.WorldDir, "world-dir", job.WorldDir, "directory of the world")
+	flags.StringVar(&cfg.RepositoryDir, "repository-dir", job.RepositoryDir, "directory of a repository on a claim")
+	flags.StringVar(&cfg.ScratchDir, "scratch-dir", job.ScratchDir, "directory for restic's cache and temporary files")
+	terminationLog := flags.String("termination-log", serverspec.TerminationLog, "file that receives the result")
+	switch err := flags.Parse(args); {
+	case errors.Is(err, flag.ErrHelp):
+		return 0
+	case err != nil:
+		return 2
+	}
+	if json.Unmarshal([]byte(os.Getenv(job.Variable)), &cfg.Spec) != nil {
+		fmt.Fprintf(os.Stderr, "agent %s: the environment variable %s must hold the job as JSON\n", command, job.Variable)
+		return 2
+	}
+	// restic sends SIGHUP to test whether the process of a lock exists.
+	signal.Ignore(syscall.SIGHUP)
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
+	defer stop()
+	run := runner.Backup
+	if command == job.CommandRestore {
+		run = runner.Restore
+	}
+	result := run(ctx, cfg)
+	document, err := json.Marshal(result)
+	if err == nil {
+		err = os.WriteFile(*terminationLog, document, 0o644)
+	}
+	if err != nil {
+		fmt.Fprintf(os.Stderr, "agent %s: writing the result: %v\n", command, err)
+	}
+	if err != nil || result.Failure != "" {
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package agent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+
+	"github.com/spawnery/spawnery-operator/internal/agent/autosave"
+	"github.com/spawnery/spawnery-operator/internal/agent/players"
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/backup/volume"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
+)
+
+// The answers of save-all, save-off and save-on, in the current wording and in an older one.
+var (
+	savedAnswer = regexp.MustCompile(`Saved the (game|world)`)
+	wasOnAnswer = regexp.MustCompile(`saving is now disabled|Turned off world auto-saving`)
+	isOffAnswer = regexp.MustCompile(`already turned off|` + wasOnAnswer.String())
+	isOnAnswer  = regexp.MustCompile(`already turned on|saving is now enabled|Turned on world auto-saving`)
+)
+
+func (a *Agent) newPauser() *autosave.Pauser {
+	return autosave.New(autosave.Config{
+		Game: gameSaving{a.watcher, a.cfg.Spec.DataDir}, Process: a.gameProcess,
+		RunDir: a.cfg.RunDir, Token: job.AgentToken(a.cfg.Spec.StopToken), Clock: a.clock,
+	})
+}
+
+// gameProcess identifies the running game. A game that does not respond still runs, because a long
+// save looks the same.
+func (a *Agent) gameProcess() (string, error) {
+	s, _ := a.snapshot()
+	if s.game.Presence != players.Answering && s.game.Presence != players.Silent {
+		return "", errors.New("the game is starting or stopping")
+	}
+	return fmt.Sprint(s.game.Run, " ", a.gameRunID()), nil
+}
+
+// gameSaving implements autosave.Game with the management protocol, or else with RCON. The commands
+// are those of itzg/docker-mc-backup c01fc4e, scripts/opt/backup-loop.sh. Both ways force a save
+// while autosave is off (Minecraft's ServerStateService and SaveAllCommand, and saveAllChunks in
+// PaperMC/Paper 6c8d413).
+type gameSaving struct {
+	watcher *players.Watcher
+	dataDir string
+}
+
+// Flush implements autosave.Game.
+func (g gameSaving) Flush(ctx context.Context) error {
+	err := g.watcher.Save(ctx)
+	if needsRCON(err) {
+		_, err = g.command(ctx, err, "save-all flush", savedAnswer)
+	}
+	if err != nil {
+		return err
+	}
+	// The backup's pod may read a shared volume from another node.
+	return volume.Sync(ctx, g.dataDir)
+}
+
+// Disable implements autosave.Game.
+func (g gameSaving) Disable(ctx context.Context) (bool, error) {
+	wasOn, err := g.watcher.DisableAutosave(ctx)
+	if !needsRCON(err) {
+		return wasOn, err
+	}
+	answer, err := g.command(ctx, err, "save-off", isOffAnswer)
+	return wasOnAnswer.MatchString(answer), err
+}
+
+// Enable implements autosave.Game.
+func (g gameSaving) Enable(ctx context.Context) error {
+	err := g.watcher.EnableAutosave(ctx)
+	if needsRCON(err) {
+		_, err = g.command(ctx, err, "save-on", isOnAnswer)
+	}
+	return err
+}
+
+func needsRCON(err error) bool {
+	return errors.Is(err, players.ErrNoManagement) || management.IsErrorResponse(err)
+}
+
+// command runs a command because the management protocol failed with cause. RCON does not tell
+// whether a command succeeded, so the answer must match.
+func (g gameSaving) command(ctx context.Context, cause error, command string, want *regexp.Regexp) (string, error) {
+	answer, err := RunCommand(ctx, g.dataDir, command)
+	switch {
+	case err != nil:
+		return "", fmt.Errorf("%w, and %w", cause, err)
+	case !want.MatchString(answer):
+		return "", fmt.Errorf("the game answered %.200q to %s; check whether a plugin replaces that command", answer, command)
+	}
+	return answer, nil
+}

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+)
+
+// maxPasses limits how often the world is copied because files changed during the copy. Paper writes
+// player files and level.dat also while autosave is off (PaperMC/Paper 6c8d413, patch 0014).
+const maxPasses = 3
+
+// Backup copies the world to the repository.
+func Backup(ctx context.Context, cfg Config) job.Result { return execute(ctx, cfg, (*run).backup) }
+
+// pass is one run of restic's backup. The fields with tags come from its summary.
+type pass struct {
+	Type  string `json:"message_type"`
+	Files int64  `json:"total_files_processed"`
+	Bytes int64  `json:"total_bytes_processed"`
+	Added int64  `json:"data_added"`
+
+	copyID string
+	// changed lists the files that changed during the pass.
+	changed []string
+}
+
+// backup is a run that copies a world.
+type backup struct {
+	*run
+
+	host     string
+	excludes excludes
+	// added sums the new data of all passes.
+	added int64
+}
+
+func (r *run) backup(ctx context.Context) (job.Result, error) {
+	b := &backup{run: r, host: hostOf(r.Spec.World), excludes: newExcludes(r.Spec.Exclude)}
+	world, err := b.scan()
+	if err != nil {
+		return job.Result{}, err
+	}
+	if err := b.openOrCreate(ctx); err != nil {
+		return job.Result{}, err
+	}
+	var best pass
+	err = b.awaitLock(ctx, b.Limits.Lock, func() error {
+		if err := b.prepare(ctx, world); err != nil {
+			return err
+		}
+		return b.whilePaused(ctx, func(ctx context.Context) (err error) {
+			best, err = b.copyUntilStable(ctx)
+			return err
+		})
+	})
+	if err != nil {
+		return job.Result{}, err
+	}
+	all, made, err := b.confirm(ctx, best)
+	if err != nil {
+		return job.Result{}, err
+	}
+	if n := len(best.changed); n > 0 {
+		b.warnings = append(b.warnings, fmt.Sprintf("Files kept changing during the copy, and may be inconsistent: %s (%d in all). "+
+			"Add those that you do not need to backup.exclude.", strings.Join(best.changed[:min(n, 5)], ", "), n))
+	}
+	b.retain(ctx, all, made)
+	return job.Result{SnapshotID: made.ID, SnapshotTime: made.Time.UTC(), SizeBytes: best.Bytes, AddedBytes: b.added, Files: best.Files}, nil
+}
+
+func (b *backup) scan() (files, error) {
+	world, err := scan(b.WorldDir, b.excludes)
+	switch {
+	case err != nil:
+		return nil, unreadable(err)
+	case len(world) == 0:
+		return nil, errEmptyWorld
+	}
+	return world, nil
+}
+
+var errEmptyWorld = fail(job.WorldUnreadable, "The claim has no files to back up. Start the server or restore its world, and check backup.exclude.")
+
+func unreadable(err error) error {
+	return fail(job.WorldUnreadable, "A file of the world cannot be read. "+
+		"Make it readable for the server's user, or add it to backup.exclude. Details: %v", err)
+}
+
+// prepare does what it can before autosave is paused. Listing the snapshots takes a lock, which
+// proves that the repository is writable and not being pruned. Many changes are uploaded in advance.
+func (b *backup) prepare(ctx context.Context, world files) error {
+	all, err := b.list(ctx, b.hostFlags()...)
+	if err != nil {
+		return err
+	}
+	var since time.Time
+	if good := all.good(b.host); len(good) > 0 && good[0].tag(claimUIDKey) == b.Spec.ClaimUID {
+		since = good[0].Time
+	}
+	if b.Spec.Agent == nil || world.bytesSince(since) < b.Limits.WarmUpBytes {
+		return nil
+	}
+	b.progress.step("Uploading while autosave is still on")
+	if _, err := b.copyOnce(ctx); !resticError(err).Incomplete {
+		return err
+	}
+	return nil
+}
+
+func (b *backup) hostFlags() []string {
+	return []string{"--host", b.host, "--host", receiptPrefix + b.host}
+}
+
+// copyUntilStable copies the world until no file changes during a pass. It returns the last pass that
+// has read all files. A file that is renamed during a pass makes that pass incomplete.
+func (b *backup) copyUntilStable(ctx context.Context) (pass, error) {
+	b.progress.step("Copying the world")
+	before, err := b.scan()
+	if err != nil {
+		return pass{}, err
+	}
+	var best pass
+	var copyErr error
+	for range maxPasses {
+		var current pass
+		if current, copyErr = b.copyOnce(ctx); copyErr != nil && !resticError(copyErr).Incomplete {
+			return pass{}, copyErr
+		}
+		after, err := b.scan()
+		if err != nil {
+			return pass{}, err
+		}
+		current.changed, before = after.changedSince(before), after
+		if copyErr == nil {
+			if best = current; len(best.changed) == 0 {
+				break
+			}
+		}
+		b.progress.step("Copying the files that changed meanwhile")
+	}
+	if best.copyID == "" {
+		return pass{}, unreadable(copyErr)
+	}
+	return best, nil
+}
+
+// copyOnce writes one snapshot. The relative path puts the world's files at the snapshot's root.
+func (b *backup) copyOnce(ctx context.Context) (pass, error) {
+	copyID := rand.Text()
+	args := append([]string{"backup", "--json", "--host", b.host, "--tag", tagsOf(b.Spec, copyID)}, b.excludes.flags(b.WorldDir)...)
+	var summary pass
+	_, err := b.restic.Run(ctx, restic.Command{Args: append(args, "."), Dir: b.WorldDir, OnLine: func(line []byte) {
+		b.progress.observe(line)
+		var message pass
+		if json.Unmarshal(line, &message) == nil && message.Type == "summary" {
+			summary = message
+		}
+	}})
+	summary.copyID = copyID
+	b.added += summary.Added
+	if err == nil && summary.Files == 0 {
+		err = errEmptyWorld
+	}
+	return summary, err
+}
+
+// confirm writes the receipt of a good pass. It returns the world's snapshots, and that of the pass.
+func (b *backup) confirm(ctx context.Context, good pass) (catalog, snapshot, error) {
+	tags := fmt.Sprintf("%s,%s=%s,%s=%d", receiptTag, copyKey, good.copyID, bytesKey, good.Bytes)
+	err := b.awaitLock(ctx, b.Limits.Lock, func() error {
+		b.progress.step("Marking the snapshot as good")
+		_, err := b.restic.Run(ctx, restic.Command{
+			Args:  []string{"backup", "--quiet", "--host", receiptPrefix + b.host, "--tag", tags, "--stdin", "--stdin-filename", "receipt"},
+			Input: "The snapshot with the same tag \"copy\" is a good copy of the world.\n",
+		})
+		return err
+	})
+	if err != nil {
+		return nil, snapshot{}, err
+	}
+	all, err := b.list(ctx, append(b.hostFlags(), "--no-lock")...)
+	if err != nil {
+		return nil, snapshot{}, err
+	}
+	for _, s := range all.good(b.host) {
+		if s.tag(copyKey) == good.copyID {
+			return all, s, nil
+		}
+	}
+	return nil, snapshot{}, errors.New("the new snapshot is missing from the repository; another process may have removed it")
+}

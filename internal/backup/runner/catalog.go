@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+)
+
+// Whether a copy is good is known only after restic has written its snapshot. Tagging it then would
+// need an exclusive lock, which any other backup and any killed pod would block. So a good copy gets
+// a receipt: a second, tiny snapshot with the same value of the tag copy.
+const (
+	ownTag        = "spawnery"
+	receiptTag    = "spawnery-receipt"
+	receiptPrefix = "receipt:"
+	copyKey       = "copy"
+	bytesKey      = "bytes"
+	claimUIDKey   = "claim-uid"
+)
+
+// snapshot is an entry of restic's list.
+type snapshot struct {
+	ID       string    `json:"id"`
+	Time     time.Time `json:"time"`
+	Hostname string    `json:"hostname"`
+	Paths    []string  `json:"paths"`
+	Tags     []string  `json:"tags"`
+
+	// receipt is set if the snapshot is a good copy.
+	receipt *snapshot
+}
+
+// tag returns the value of a tag of the form key=value.
+func (s snapshot) tag(key string) string {
+	for _, tag := range s.Tags {
+		if value, ok := strings.CutPrefix(tag, key+"="); ok {
+			return value
+		}
+	}
+	return ""
+}
+
+func (s snapshot) isOwn() bool     { return slices.Contains(s.Tags, ownTag) }
+func (s snapshot) isReceipt() bool { return slices.Contains(s.Tags, receiptTag) }
+
+// bytes returns the size of a good copy, and 0 for other snapshots.
+func (s snapshot) bytes() int64 {
+	if s.receipt == nil {
+		return 0
+	}
+	n, _ := strconv.ParseInt(s.receipt.tag(bytesKey), 10, 64)
+	return n
+}
+
+func (s snapshot) String() string {
+	return fmt.Sprintf("%.8s of %s", s.ID, s.Time.UTC().Format(time.RFC3339))
+}
+
+// catalog lists snapshots, the newest first.
+type catalog []snapshot
+
+// list returns the snapshots that restic's flags select.
+func (r *run) list(ctx context.Context, flags ...string) (catalog, error) {
+	output, err := r.command(ctx, append([]string{"snapshots", "--json"}, flags...)...)
+	if err != nil {
+		return nil, err
+	}
+	var all catalog
+	if err := json.Unmarshal(output, &all); err != nil {
+		return nil, fmt.Errorf("reading the list of snapshots: %w", err)
+	}
+	return all.linked(), nil
+}
+
+// linked sorts the snapshots, and links each good copy to its receipt.
+func (c catalog) linked() catalog {
+	slices.SortStableFunc(c, func(a, b snapshot) int { return b.Time.Compare(a.Time) })
+	receipts := map[string]*snapshot{}
+	for i, s := range c {
+		if s.isReceipt() {
+			receipts[s.tag(copyKey)] = &c[i]
+		}
+	}
+	for i, s := range c {
+		if s.isOwn() {
+			c[i].receipt = receipts[s.tag(copyKey)]
+		}
+	}
+	return c
+}
+
+func (c catalog) filter(keep func(snapshot) bool) catalog {
+	return slices.DeleteFunc(slices.Clone(c), func(s snapshot) bool { return !keep(s) })
+}
+
+// good returns the good copies of a world.
+func (c catalog) good(host string) catalog {
+	return c.filter(func(s snapshot) bool { return s.receipt != nil && s.Hostname == host })
+}
+
+// muchLarger returns the newest good copy that is older than s and more than twice as large. Such a
+// copy suggests that s holds a newly generated world.
+func (c catalog) muchLarger(s snapshot) (snapshot, bool) {
+	for _, other := range c.good(s.Hostname) {
+		if other.Time.Before(s.Time) && other.bytes() > 2*s.bytes() {
+			return other, true
+		}
+	}
+	return snapshot{}, false
+}
+
+// hostOf returns the host name of a world's snapshots. restic finds a snapshot's parent by it.
+func hostOf(world job.World) string {
+	if world.Ordinal != nil {
+		return fmt.Sprintf("%s/%s/%d", world.Namespace, world.Group, *world.Ordinal)
+	}
+	return fmt.Sprintf("%s/%s/claim/%s", world.Namespace, world.Group, world.Claim)
+}
+
+// tagsOf returns the tags of a copy, as restic's flag takes them.
+func tagsOf(spec job.Spec, copyID string) string {
+	tags := []string{ownTag, copyKey + "=" + copyID}
+	add := func(key, value string) {
+		if value != "" {
+			tags = append(tags, key+"="+value)
+		}
+	}
+	add("namespace", spec.World.Namespace)
+	add("group", spec.World.Group)
+	if spec.World.Ordinal != nil {
+		add("ordinal", strconv.Itoa(int(*spec.World.Ordinal)))
+	}
+	add("claim", spec.World.Claim)
+	add(claimUIDKey, spec.ClaimUID)
+	add("backup", spec.Name)
+	return strings.Join(tags, ",")
+}

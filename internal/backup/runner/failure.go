@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+)
+
+// maxMessageBytes is the limit of a message as JSON. It leaves room for the rest of the result in a
+// termination message.
+const maxMessageBytes = 2048
+
+// runError is a failure with a message for the owner.
+type runError struct {
+	failure job.Failure
+	message string
+}
+
+func (e *runError) Error() string { return e.message }
+
+func fail(failure job.Failure, format string, args ...any) error {
+	return &runError{failure, fmt.Sprintf(format, args...)}
+}
+
+// remedies explain the errors of restic.
+var remedies = map[job.Failure]string{
+	job.WrongPassword: "The password does not open the repository. " +
+		"Set RESTIC_PASSWORD in the Secret to the password with which the repository was created.",
+	job.RepositoryNotConfigured: "The repository's location is invalid. Correct RESTIC_REPOSITORY in the Secret.",
+	job.RepositoryUnreachable: "The repository cannot be reached. " +
+		"Check RESTIC_REPOSITORY in the Secret, the storage server, and the NetworkPolicies of the namespace.",
+	job.RepositoryAccessDenied: "The repository's storage refused access. " +
+		"Check the credentials in the Secret and their permissions, or the owner of the files on the repository's claim.",
+	job.RepositoryNotFound: "There is no repository at this location. Check RESTIC_REPOSITORY in the Secret, or repository.claimName.",
+	job.RepositoryFull:     "The repository's storage is full. Enlarge it, and then lower backup.keep or extend backup.exclude.",
+	job.RepositoryLocked: "Another process has locked the repository. " +
+		"Try again when it has ended. If nothing uses the repository, run restic unlock --remove-all.",
+}
+
+// describe returns the result of a run that ended with err.
+func describe(err error) job.Result {
+	if own, ok := errors.AsType[*runError](err); ok {
+		return job.Result{Failure: own.failure, Message: own.message}
+	}
+	failure := cmp.Or(failureOf(err), job.ResticFailed)
+	remedy := cmp.Or(remedies[failure], "restic failed. Check that repository.image has restic 0.14 or newer in its PATH, "+
+		"that the pod has enough memory, and the repository with restic check.")
+	return job.Result{Failure: failure, Message: remedy + " Details: " + err.Error()}
+}
+
+// shorten makes a message one line of printable text that fits into a result.
+func shorten(message string) string {
+	runes := []rune(strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return ' '
+		}
+		return r
+	}, message))
+	for suffix := ""; ; suffix = "..." {
+		// A string can always be encoded.
+		if encoded, _ := json.Marshal(string(runes)); len(encoded) <= maxMessageBytes {
+			return string(runes) + suffix
+		}
+		runes = runes[:len(runes)*9/10]
+	}
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+)
+
+// open checks that the repository exists and that the password opens it. It writes nothing.
+func (r *run) open(ctx context.Context) error {
+	r.progress.step("Opening the repository")
+	err := r.connect(ctx, r.restic)
+	if resticError(err).ForeignKey == "" {
+		return err
+	}
+	hinted, err := r.findKey(ctx, err)
+	if err == nil {
+		r.restic = hinted
+	}
+	return err
+}
+
+// connect reads the repository's configuration. It retries, because the network rules of a new pod
+// may take effect late.
+func (r *run) connect(ctx context.Context, client restic.Client) error {
+	ctx, cancel := context.WithTimeout(ctx, r.Limits.Connect)
+	defer cancel()
+	var unreachable error = &restic.Error{Failure: job.RepositoryUnreachable, Detail: fmt.Sprintf("no answer within %s", r.Limits.Connect)}
+	for {
+		_, err := client.Run(ctx, restic.Command{Args: []string{"cat", "config", "--no-lock"}})
+		switch {
+		case failureOf(err) == job.RepositoryUnreachable:
+			unreachable = err
+		case err == nil || ctx.Err() == nil:
+			return err
+		}
+		if r.sleep(ctx, r.Limits.Interval) != nil {
+			return unreachable
+		}
+	}
+}
+
+// openOrCreate opens the repository, and initializes it if the storage says that it is missing.
+//
+// restic's init is not atomic. Each of several runs writes a key and then the configuration, and the
+// last configuration wins (internal/repository/repository.go). Data that was written with another
+// key is lost. So no run writes to an empty repository until the others have had time to finish.
+func (r *run) openOrCreate(ctx context.Context) error {
+	unhinted := r.restic
+	err := r.open(ctx)
+	var initErr error
+	if failureOf(err) == job.RepositoryNotFound {
+		r.progress.step("Creating the repository")
+		initCtx, cancel := context.WithTimeout(ctx, r.Limits.Request)
+		defer cancel()
+		// This fails if another run was faster.
+		_, initErr = r.command(initCtx, "init")
+	} else if err != nil {
+		return err
+	} else if empty, err := r.isEmpty(ctx); !empty {
+		return err
+	}
+	if err := r.sleep(ctx, r.Limits.Settle); err != nil {
+		return err
+	}
+	r.restic = unhinted
+	if err := r.removeForeignKeys(ctx); err != nil {
+		return cmp.Or(initErr, err)
+	}
+	return nil
+}
+
+func (r *run) isEmpty(ctx context.Context) (bool, error) {
+	ids, err := r.command(ctx, "list", "snapshots", "--no-lock")
+	return err == nil && len(bytes.TrimSpace(ids)) == 0, err
+}
+
+// removeForeignKeys opens a new repository, and removes the keys of the runs that lost the race to
+// initialize it. restic gives up at the first such key, also for the owner.
+func (r *run) removeForeignKeys(ctx context.Context) error {
+	unhinted := r.restic
+	err := r.connect(ctx, unhinted)
+	if resticError(err).ForeignKey == "" {
+		return err
+	}
+	if r.restic, err = r.findKey(ctx, err); err != nil {
+		return err
+	}
+	// Once there are snapshots, a key may be the only way to read some of them.
+	if empty, err := r.isEmpty(ctx); !empty {
+		return err
+	}
+	for previous := ""; ; {
+		key := resticError(r.connect(ctx, unhinted)).ForeignKey
+		if key == "" || key == previous {
+			return nil
+		}
+		previous = key
+		// Another run may have removed the key. If the key stays, this run works with its hint.
+		_ = r.awaitLock(ctx, r.Limits.ShortLock, func() error {
+			_, err := r.command(ctx, "key", "remove", key)
+			return err
+		})
+	}
+}
+
+// findKey returns a client that skips foreign keys. Keys cannot be listed without opening the
+// repository, but restic first tries the key whose ID starts with a hint (internal/repository/key.go).
+func (r *run) findKey(ctx context.Context, cause error) (restic.Client, error) {
+	r.progress.step("Looking for the repository's key, because several backups created it at once")
+	for digits := 1; digits <= 2; digits++ {
+		for prefix := range 1 << (4 * digits) {
+			client := r.restic.With("RESTIC_KEY_HINT", fmt.Sprintf("%0*x", digits, prefix))
+			if err := r.connect(ctx, client); resticError(err).ForeignKey == "" {
+				return client, err
+			}
+		}
+	}
+	return r.restic, cause
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"sync"
+
+	"github.com/dustin/go-humanize"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+)
+
+// progress prints each step when it begins, and again at every interval.
+type progress struct {
+	output  io.Writer
+	stop    chan struct{}
+	ticking sync.WaitGroup
+
+	mu           sync.Mutex
+	name, amount string
+}
+
+func startProgress(cfg Config) *progress {
+	p := &progress{output: cfg.Output, stop: make(chan struct{})}
+	p.ticking.Go(func() {
+		ticker := cfg.Clock.NewTicker(cfg.Limits.Interval)
+		defer ticker.Stop()
+		for {
+			select {
+			case <-p.stop:
+				return
+			case <-ticker.C():
+				p.print()
+			}
+		}
+	})
+	return p
+}
+
+func (p *progress) step(name string) {
+	p.mu.Lock()
+	changed := p.name != name
+	p.name, p.amount = name, ""
+	p.mu.Unlock()
+	if changed {
+		p.print()
+	}
+}
+
+// observe reads the amount from a status line of restic's backup or restore. A restore prints such
+// lines only since 0.16.
+func (p *progress) observe(line []byte) {
+	var status struct {
+		Type     string `json:"message_type"`
+		Total    int64  `json:"total_bytes"`
+		Read     int64  `json:"bytes_done"`
+		Restored int64  `json:"bytes_restored"`
+	}
+	if json.Unmarshal(line, &status) != nil || status.Type != "status" || status.Total <= 0 {
+		return
+	}
+	done := min(status.Read+status.Restored, status.Total)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.amount = fmt.Sprintf(": %d%% (%s of %s)", 100*done/status.Total, formatBytes(done), formatBytes(status.Total))
+}
+
+func (p *progress) print() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.name != "" {
+		// The result does not depend on the log.
+		_, _ = fmt.Fprintln(p.output, p.name+p.amount)
+	}
+}
+
+// finish prints the result as the last lines.
+func (p *progress) finish(result job.Result) {
+	close(p.stop)
+	p.ticking.Wait()
+	if result.Failure != "" {
+		p.step(fmt.Sprintf("Failed (%s): %s", result.Failure, result.Message))
+		return
+	}
+	if result.Message != "" {
+		p.step("Warning: " + result.Message)
+	}
+	p.step(fmt.Sprintf("Done: snapshot %.8s, %d files, %s", result.SnapshotID, result.Files, formatBytes(result.SizeBytes)))
+}
+
+func formatBytes(n int64) string { return humanize.IBytes(uint64(max(0, n))) }

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+	"github.com/spawnery/spawnery-operator/internal/backup/volume"
+)
+
+// maxListedWorlds limits the worlds in the message about a missing snapshot.
+const maxListedWorlds = 10
+
+// Restore fills the empty world directory from a snapshot.
+func Restore(ctx context.Context, cfg Config) job.Result { return execute(ctx, cfg, (*run).restore) }
+
+func (r *run) restore(ctx context.Context) (job.Result, error) {
+	if err := r.checkTarget(); err != nil {
+		return job.Result{}, err
+	}
+	if err := r.open(ctx); err != nil {
+		return job.Result{}, err
+	}
+	all, err := r.list(ctx, "--no-lock")
+	if err != nil {
+		return job.Result{}, err
+	}
+	chosen, err := r.choose(all)
+	if err != nil {
+		return job.Result{}, err
+	}
+	size, err := r.checkSize(ctx, chosen)
+	if err != nil {
+		return job.Result{}, err
+	}
+	if err := r.extract(ctx, chosen, size); err != nil {
+		return job.Result{}, err
+	}
+	err = hoist(r.WorldDir, chosen)
+	restored, scanErr := scan(r.WorldDir, newExcludes(nil))
+	if err := errors.Join(err, scanErr, volume.Sync(ctx, r.WorldDir)); err != nil {
+		return job.Result{}, fail(job.VerificationFailed, "The restored files are not usable. Check the claim's storage, and restore to another claim. Details: %v", err)
+	}
+	return job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), SizeBytes: size, Files: int64(len(restored))}, nil
+}
+
+// checkTarget checks that the world directory is empty and writable.
+func (r *run) checkTarget() error {
+	names, err := entries(r.WorldDir)
+	if len(names) > 0 {
+		return fail(job.ClaimNotEmpty, "The claim already holds %q, and a restore never overwrites. Restore to a new claim.", names[0])
+	}
+	if err == nil {
+		err = unix.Access(r.WorldDir, unix.W_OK|unix.X_OK)
+	}
+	if err != nil {
+		return fail(job.WorldUnreadable, "User %d cannot write to the new claim. Use a storage class that applies fsGroup, "+
+			"or set the group's spec.server.user to the volume's owner. Details: %v", os.Getuid(), err)
+	}
+	return nil
+}
+
+// entries returns the names in a directory, without lost+found.
+func entries(directory string) ([]string, error) {
+	list, err := os.ReadDir(directory)
+	var names []string
+	for _, entry := range list {
+		if entry.Name() != lostAndFound {
+			names = append(names, entry.Name())
+		}
+	}
+	return names, err
+}
+
+// choose selects the snapshot. Only an ID can select one that is not a good copy.
+func (r *run) choose(all catalog) (snapshot, error) {
+	if id := r.Spec.SnapshotID; id != "" {
+		matches := all.filter(func(s snapshot) bool { return !s.isReceipt() && strings.HasPrefix(s.ID, id) })
+		if len(matches) != 1 {
+			return snapshot{}, fail(job.SnapshotNotFound, "The ID %s matches %d snapshots of worlds. Correct source.snapshotID. %s", id, len(matches), all.overview())
+		}
+		if matches[0].isOwn() && matches[0].receipt == nil {
+			r.warnings = append(r.warnings, "The snapshot is not the result of a successful backup, and may be inconsistent.")
+		}
+		return matches[0], nil
+	}
+	host, before := hostOf(r.Spec.World), r.Spec.Before
+	// Kubernetes stores times in whole seconds, and before may be the time that a Backup shows.
+	matches := all.good(host).filter(func(s snapshot) bool { return before.IsZero() || !s.Time.Truncate(time.Second).After(before) })
+	if len(matches) == 0 {
+		if !before.IsZero() {
+			host += " from " + before.UTC().Format(time.RFC3339) + " or earlier"
+		}
+		return snapshot{}, fail(job.SnapshotNotFound, "There is no good snapshot of %s. Correct the source. %s", host, all.overview())
+	}
+	if larger, ok := all.muchLarger(matches[0]); ok {
+		r.warnings = append(r.warnings, fmt.Sprintf("The restored world has %s, but had %s in snapshot %s. "+
+			"If this is a newly generated world, restore that snapshot by its ID.",
+			formatBytes(matches[0].bytes()), formatBytes(larger.bytes()), larger))
+	}
+	return matches[0], nil
+}
+
+// overview names the newest good snapshot of each world, and the newest one of each other host.
+func (c catalog) overview() string {
+	var hosts, lines []string
+	for _, s := range c.filter(func(s snapshot) bool { return s.receipt != nil || !s.isOwn() && !s.isReceipt() }) {
+		if !slices.Contains(hosts, s.Hostname) {
+			hosts = append(hosts, s.Hostname)
+			lines = append(lines, fmt.Sprintf("%s (%s)", s.Hostname, s))
+		}
+	}
+	if len(lines) == 0 {
+		return "The repository has no good snapshots."
+	}
+	if more := len(lines) - maxListedWorlds; more > 0 {
+		lines = append(lines[:maxListedWorlds], fmt.Sprintf("and %d more", more))
+	}
+	return "The repository has these worlds, as namespace/group/ordinal with the newest snapshot: " + strings.Join(lines, ", ") + "."
+}
+
+// checkSize returns the size of a snapshot's files, if they fit on the claim.
+func (r *run) checkSize(ctx context.Context, chosen snapshot) (int64, error) {
+	stats := struct {
+		Bytes int64 `json:"total_size"`
+	}{chosen.bytes()}
+	if chosen.receipt == nil {
+		output, err := r.command(ctx, "stats", "--json", "--no-lock", "--mode", "restore-size", chosen.ID)
+		if err != nil {
+			return 0, err
+		}
+		if err := json.Unmarshal(output, &stats); err != nil {
+			return 0, fmt.Errorf("reading the size of the snapshot: %w", err)
+		}
+	}
+	room, known := volume.FreeBytes(r.WorldDir)
+	if capacity := r.Spec.CapacityBytes; capacity > 0 && (!known || capacity < room) {
+		room, known = capacity, true
+	}
+	if known && stats.Bytes > room {
+		return 0, fail(job.ClaimTooSmall, "Snapshot %s has %s, but the claim has room for %s. Restore again with a larger size.",
+			chosen, formatBytes(stats.Bytes), formatBytes(room))
+	}
+	return stats.Bytes, nil
+}
+
+// extract writes the files, and lets restic read them again and compare their hashes.
+func (r *run) extract(ctx context.Context, chosen snapshot, size int64) error {
+	args := []string{"restore", chosen.ID, "--json", "--verify", "--target", r.WorldDir}
+	// Only root can set attributes such as SELinux labels. restic can skip them since 0.18.
+	if help, _ := r.command(ctx, "restore", "--help"); bytes.Contains(help, []byte("--include-xattr")) {
+		args = append(args, "--include-xattr", "user.*")
+	}
+	attempt := func() error {
+		r.progress.step(fmt.Sprintf("Restoring and verifying snapshot %s (%s)", chosen, formatBytes(size)))
+		_, err := r.restic.Run(ctx, restic.Command{Args: args, OnLine: r.progress.observe})
+		return err
+	}
+	err := r.awaitLock(ctx, r.Limits.ShortLock, attempt)
+	if resticError(err).NoLock {
+		// A repository that is read-only, full or locked can still be read. If a prune removes data
+		// meanwhile, the restore fails.
+		args = append(args, "--no-lock")
+		err = attempt()
+	}
+	if failureOf(err) == job.RepositoryFull {
+		// The repository is only read, so it is the claim that is full.
+		return fail(job.ClaimTooSmall, "The claim filled up during the restore. Restore again with a larger size. Details: %v", err)
+	}
+	if failureOf(err) == job.ResticFailed {
+		return fail(job.VerificationFailed, "The files could not be restored and verified. "+
+			"Check the repository with restic check --read-data, and try an older snapshot. Details: %v", err)
+	}
+	return err
+}
+
+// hoist moves the files of another tool's snapshot to the root. restic restores a snapshot of /data
+// to a directory named data.
+func hoist(root string, restored snapshot) error {
+	names, err := entries(root)
+	if err != nil || restored.isOwn() || len(restored.Paths) != 1 || len(names) != 1 {
+		return err
+	}
+	top, below, _ := strings.Cut(strings.TrimPrefix(filepath.Clean(restored.Paths[0]), "/"), "/")
+	if top != names[0] || !isDirectory(root, filepath.Join(top, below)) {
+		return nil
+	}
+	// The directory may contain an entry with its own name.
+	aside := filepath.Join(root, "."+rand.Text())
+	if err := os.Rename(filepath.Join(root, top), aside); err != nil {
+		return err
+	}
+	names, err = entries(filepath.Join(aside, below))
+	for _, name := range names {
+		err = errors.Join(err, os.Rename(filepath.Join(aside, below, name), filepath.Join(root, name)))
+	}
+	if err != nil {
+		return err
+	}
+	return os.RemoveAll(aside)
+}
+
+// isDirectory reports whether a relative path leads to a directory without passing a link.
+func isDirectory(root, relative string) bool {
+	for ; relative != "."; relative = filepath.Dir(relative) {
+		if info, err := os.Lstat(filepath.Join(root, relative)); err != nil || info.Mode().Type() != fs.ModeDir {
+			return false
+		}
+	}
+	return true
+}

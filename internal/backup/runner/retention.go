@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+)
+
+// overdueCopies is the number of surplus good copies from which a backup waits longer for its turn
+// to remove them. Otherwise a small world would always find the lock of a large one that has the
+// same schedule.
+const overdueCopies = 3
+
+// retain removes the world's surplus snapshots after the backup made. A failure is only a warning.
+func (r *run) retain(ctx context.Context, all catalog, made snapshot) {
+	if larger, ok := all.muchLarger(made); ok {
+		r.warnings = append(r.warnings, fmt.Sprintf("The world has %s, but had %s in snapshot %s. That snapshot is kept. "+
+			"Restore it if the world was lost, or else remove it with restic forget.",
+			formatBytes(made.bytes()), formatBytes(larger.bytes()), larger))
+	}
+	surplus := all.surplus(made, int(r.Spec.Keep))
+	if len(surplus) == 0 {
+		return
+	}
+	args := []string{"forget", "--prune", "--quiet"}
+	for _, s := range surplus {
+		args = append(args, s.ID)
+	}
+	limit := r.Limits.ShortLock
+	if len(surplus.good(made.Hostname)) >= overdueCopies {
+		limit = r.Limits.OtherBackup
+	}
+	err := r.awaitLock(ctx, limit, func() error {
+		r.progress.step("Removing old snapshots")
+		_, err := r.command(ctx, args...)
+		return err
+	})
+	if err != nil {
+		r.warnings = append(r.warnings, fmt.Sprintf("Removing old snapshots failed, and the next backup tries again. Details: %v", err))
+	}
+}
+
+// surplus returns the snapshots of made's world that are no longer needed: good copies beyond keep,
+// earlier copies that are not good, and the receipts of neither a kept nor a newer copy.
+func (c catalog) surplus(made snapshot, keep int) catalog {
+	kept := map[string]bool{made.tag(copyKey): true}
+	claims := []string{made.tag(claimUIDKey)}
+	for i, s := range c.good(made.Hostname) {
+		lastOfItsClaim := !slices.Contains(claims, s.tag(claimUIDKey))
+		if lastOfItsClaim {
+			claims = append(claims, s.tag(claimUIDKey))
+		}
+		if keep == 0 || i < keep || lastOfItsClaim {
+			kept[s.tag(copyKey)] = true
+		}
+	}
+	if larger, ok := c.muchLarger(made); ok {
+		kept[larger.tag(copyKey)] = true
+	}
+	return c.filter(func(s snapshot) bool {
+		if s.isReceipt() {
+			return s.Hostname == receiptPrefix+made.Hostname && !kept[s.tag(copyKey)]
+		}
+		// A newer copy without a receipt may belong to a backup that is still running.
+		settled := s.receipt != nil || s.Time.Before(made.Time)
+		return s.isOwn() && s.Hostname == made.Hostname && settled && !kept[s.tag(copyKey)]
+	})
+}

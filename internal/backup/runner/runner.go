@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package runner makes one backup or one restore with restic. It runs in the pod of a Backup or a
+// Restore. docs/concepts/backups.md describes what it keeps in the repository.
+package runner
+
+import (
+	"context"
+	"errors"
+	"io"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/utils/clock"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+)
+
+// Config describes one run.
+type Config struct {
+	Spec job.Spec
+	// The directories are absolute paths.
+	WorldDir, RepositoryDir, ScratchDir string
+	// Environment holds the variables of the Secret, like os.Environ.
+	Environment []string
+	// Output receives the progress, as lines for people.
+	Output io.Writer
+	Clock  clock.WithTicker
+	Limits Limits
+}
+
+// Limits bound the waits of a run.
+type Limits struct {
+	// Interval is the time between two progress lines, renewals of the pause, or attempts.
+	Interval time.Duration
+	// Connect limits the first contact with the repository, and Agent that with the agent.
+	Connect, Agent time.Duration
+	// Request limits the retries of a later request to the repository.
+	Request time.Duration
+	// Lock limits the wait for an exclusive lock to go away. It is longer than the 30 minutes after
+	// which restic regards a lock as stale (internal/restic/lock.go).
+	Lock time.Duration
+	// ShortLock limits the wait for a lock if the run can succeed without it.
+	ShortLock time.Duration
+	// OtherBackup limits the wait for another backup to end.
+	OtherBackup time.Duration
+	// Settle is the time that other runs get to finish initializing the same repository.
+	Settle time.Duration
+	// WarmUpBytes is the amount of changed data from which it is uploaded before autosave is paused.
+	WarmUpBytes int64
+}
+
+// DefaultLimits returns the limits in a pod.
+func DefaultLimits() Limits {
+	return Limits{
+		Interval: 3 * time.Second, Connect: 30 * time.Second, Agent: time.Minute, Request: 2 * time.Minute,
+		Lock: 35 * time.Minute, ShortLock: 10 * time.Second, OtherBackup: 10 * time.Minute,
+		Settle: 5 * time.Second, WarmUpBytes: 1 << 30,
+	}
+}
+
+// unlockTimeout limits the removal of the run's own lock after an interruption.
+const unlockTimeout = 5 * time.Second
+
+// remoteLocation matches the locations that restic does not take for a directory.
+var remoteLocation = regexp.MustCompile(`^(s3|b2|gs|azure|swift|rest|sftp|rclone):`)
+
+// run is the state of one backup or restore.
+type run struct {
+	Config
+
+	restic   restic.Client
+	progress *progress
+	warnings []string
+	// mayHoldLock is set once a command has tried to lock the repository.
+	mayHoldLock bool
+}
+
+// execute runs work, and turns its outcome into a result.
+func execute(ctx context.Context, cfg Config, work func(*run, context.Context) (job.Result, error)) job.Result {
+	r := &run{Config: cfg, progress: startProgress(cfg)}
+	var result job.Result
+	err := r.configure()
+	if err == nil {
+		result, err = work(r, ctx)
+	}
+	switch {
+	case err == nil:
+		result.Message = strings.Join(r.warnings, " ")
+	case ctx.Err() != nil:
+		result = job.Result{Failure: job.Interrupted, Message: "The pod was stopped before it had finished. Try again."}
+	default:
+		result = describe(err)
+	}
+	if ctx.Err() != nil && r.mayHoldLock {
+		// restic can miss its lock when it is interrupted. Only this host can tell that it is stale.
+		unlockCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), unlockTimeout)
+		defer cancel()
+		_, _ = r.command(unlockCtx, "unlock")
+	}
+	result.Message = shorten(result.Message)
+	r.progress.finish(result)
+	return result
+}
+
+// configure checks the Secret, and builds restic's environment.
+func (r *run) configure() error {
+	if r.variable("RESTIC_PASSWORD") == "" {
+		return fail(job.RepositoryNotConfigured, "The Secret has no RESTIC_PASSWORD. Add that key to the Secret in repository.secretRef.")
+	}
+	location := strings.TrimSpace(r.variable("RESTIC_REPOSITORY"))
+	switch {
+	case r.Spec.RepositoryOnClaim:
+		location = r.RepositoryDir
+	case !remoteLocation.MatchString(location):
+		// A directory in the pod would be lost with the pod.
+		return fail(job.RepositoryNotConfigured, "The Secret has no RESTIC_REPOSITORY that names remote storage, such as "+
+			"s3:https://HOST/BUCKET. Set that key in the Secret in repository.secretRef, or set repository.claimName.")
+	}
+	environment := slices.DeleteFunc(slices.Clone(r.Environment), func(variable string) bool {
+		name, _, _ := strings.Cut(variable, "=")
+		return name == job.Variable || name == "RESTIC_REPOSITORY_FILE"
+	})
+	r.restic = restic.Client{Patience: r.Limits.Request, Clock: r.Clock, Environment: append(environment,
+		"RESTIC_REPOSITORY="+location, "RESTIC_PROGRESS_FPS=1",
+		"HOME="+r.ScratchDir, "TMPDIR="+r.ScratchDir, "RESTIC_CACHE_DIR="+r.ScratchDir+"/cache",
+	)}
+	return nil
+}
+
+func (r *run) variable(name string) string {
+	for _, variable := range slices.Backward(r.Environment) {
+		if value, ok := strings.CutPrefix(variable, name+"="); ok {
+			return value
+		}
+	}
+	return ""
+}
+
+func (r *run) command(ctx context.Context, args ...string) ([]byte, error) {
+	return r.restic.Run(ctx, restic.Command{Args: args})
+}
+
+// awaitLock repeats attempt while the repository is locked, for at most limit. restic's unlock
+// removes only stale locks. It cannot see the processes of another pod, so the lock of a killed pod
+// is stale only after 30 minutes.
+func (r *run) awaitLock(ctx context.Context, limit time.Duration, attempt func() error) error {
+	r.mayHoldLock = true
+	start := r.Clock.Now()
+	for round := 0; ; round++ {
+		err := attempt()
+		if failureOf(err) != job.RepositoryLocked || round > 0 && r.Clock.Since(start) >= limit {
+			return err
+		}
+		r.progress.step("Waiting for a lock on the repository. The lock of a killed pod expires after 30 minutes")
+		// The random part keeps runs that block each other from retrying at the same time.
+		delay := time.Duration(min(round, 10))*r.Limits.Interval + rand.N(r.Limits.Interval)
+		if err := r.sleep(ctx, delay); err != nil {
+			return err
+		}
+		// Another run may remove the same lock. If this fails, the next attempt reports the lock.
+		_, _ = r.command(ctx, "unlock")
+	}
+}
+
+func (r *run) sleep(ctx context.Context, delay time.Duration) error {
+	timer := r.Clock.NewTimer(delay)
+	defer timer.Stop()
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-timer.C():
+		return nil
+	}
+}
+
+// resticError returns the details of an error of restic. They are empty for other errors.
+func resticError(err error) restic.Error {
+	if details, ok := errors.AsType[*restic.Error](err); ok {
+		return *details
+	}
+	return restic.Error{}
+}
+
+func failureOf(err error) job.Failure { return resticError(err).Failure }

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build !linux
+
+package volume
+
+import (
+	"os"
+	"syscall"
+)
+
+func syncFileSystem(*os.File) error { return syscall.Sync() }
