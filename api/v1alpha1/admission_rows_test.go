@@ -19,6 +19,18 @@ func updateRows() map[string]admissionRow {
 			reject: `spec: {networkRef: {name: other}}`,
 			want:   "spec.networkRef: Invalid value: networkRef is immutable",
 		},
+		"upstream cannot be added": {
+			base:   "proxygroup",
+			accept: `spec: {replicas: 2}`,
+			reject: `spec: {upstream: {secretRef: {name: velocity}, trustedCIDRs: [10.0.0.0/8]}}`,
+			want:   upstreamIsImmutable,
+		},
+		"upstream can be changed, but not removed": {
+			base:   "upstream proxygroup",
+			accept: `spec: {upstream: {secretRef: {name: other}, trustedCIDRs: [10.1.0.0/16]}}`,
+			reject: `spec: {upstream: null}`,
+			want:   upstreamIsImmutable,
+		},
 		"loadBalancerClass is immutable": {
 			base:   "balanced proxygroup",
 			accept: `spec: {expose: {loadBalancer: {externalTrafficPolicy: Cluster}}}`,
@@ -91,7 +103,7 @@ func updateRows() map[string]admissionRow {
 func createRows() map[string]admissionRow {
 	rows := map[string]admissionRow{}
 	for _, part := range []map[string]admissionRow{
-		networkRows(), proxyGroupRows(), routingRows(), proxyBoundsRows(), proxyProtocolRows(), proxyConfigMapRows(), rateLimitRows(), joinPermissionRows(), groupTypeRows(), groupNumberRows(),
+		networkRows(), proxyGroupRows(), routingRows(), proxyBoundsRows(), proxyProtocolRows(), upstreamRows(), proxyConfigMapRows(), rateLimitRows(), joinPermissionRows(), groupTypeRows(), groupNumberRows(),
 		updateStrategyRows(), gameServerRows(), environmentRows(), claimAnnotationRows(), existingClaimRows(), templateRows(),
 		agentResourcesRows(),
 		podExtensionRows(),
@@ -168,9 +180,9 @@ func networkRows() map[string]admissionRow {
 		},
 		"player is a name or a UUID": {
 			base:   "network",
-			accept: `spec: {permissions: [{name: a, players: [Al_ice9, ffffffff-ffff-ffff-ffff-ffffffffffff]}]}`,
+			accept: `spec: {permissions: [{name: a, players: [Al_ice9, .Bedrock_1, ffffffff-ffff-ffff-ffff-ffffffffffff]}]}`,
 			reject: `spec: {permissions: [{name: a, players: [al-ice]}]}`,
-			want:   `spec.permissions[0].players[0]: Invalid value: "al-ice": spec.permissions[0].players[0] in body should match '^([A-Za-z0-9_]{1,16}|[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12})$'`,
+			want:   `spec.permissions[0].players[0]: Invalid value: "al-ice": spec.permissions[0].players[0] in body should match '^([A-Za-z0-9_]{1,16}|[.][A-Za-z0-9_]{1,15}|[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12})$'`,
 		},
 		"permission wildcard is only allowed at the end": {
 			base:   "network",

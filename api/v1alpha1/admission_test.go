@@ -30,6 +30,13 @@ spec:
   networkRef: {name: production}
   expose: {type: NodePort, nodePort: {port: 30565}}
   routing: {fallbackGroups: [hub]}`,
+	"upstream proxygroup": `
+kind: ProxyGroup
+spec:
+  networkRef: {name: production}
+  expose: {type: LoadBalancer}
+  upstream: {secretRef: {name: velocity}, trustedCIDRs: [10.0.0.0/8]}
+  routing: {fallbackGroups: [hub]}`,
 	"balanced proxygroup": `
 kind: ProxyGroup
 spec:

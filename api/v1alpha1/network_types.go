@@ -185,15 +185,15 @@ type PermissionGroup struct {
 	// +default=false
 	TrustOfflineNames *bool `json:"trustOfflineNames,omitempty"`
 
-	// players lists the members of the group by name or UUID. A group without members can still be
-	// inherited by other groups.
+	// players lists the members of the group by name or UUID. A name may start with Floodgate's
+	// prefix, a dot. A group without members can still be inherited by other groups.
 	//
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=256
 	// +kubebuilder:validation:items:MinLength=1
 	// +kubebuilder:validation:items:MaxLength=36
-	// +kubebuilder:validation:items:Pattern=`^([A-Za-z0-9_]{1,16}|[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12})$`
+	// +kubebuilder:validation:items:Pattern=`^([A-Za-z0-9_]{1,16}|[.][A-Za-z0-9_]{1,15}|[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12})$`
 	Players []string `json:"players,omitempty"`
 
 	// permissions lists permission nodes, such as spawnery.cloud.read. A trailing * matches every

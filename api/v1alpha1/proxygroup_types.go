@@ -284,6 +284,11 @@ type ProxyUpdate struct {
 }
 
 // ProxyGroupSpec defines a group of identical proxies.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.upstream) == has(oldSelf.upstream)",message="upstream cannot be added or removed, because the old and the new proxies would share one Service: create a second ProxyGroup"
+// +kubebuilder:validation:XValidation:rule="!has(self.upstream) || !has(self.config.proxyProtocol)",message="config.proxyProtocol cannot be combined with upstream: enable haproxy-protocol in Velocity, which forwards the addresses of players"
+// +kubebuilder:validation:XValidation:rule="!has(self.upstream) || !has(self.config.sessionServerLimits)",message="config.sessionServerLimits cannot be combined with upstream, because Velocity calls the session server"
+// +kubebuilder:validation:XValidation:rule="!has(self.upstream) || !has(self.update) || !has(self.update.transferAddress)",message="update.transferAddress cannot be combined with upstream, because Velocity reconnects players to an entry of its try list"
 type ProxyGroupSpec struct {
 	// networkRef names the Network that this group belongs to. It is immutable.
 	//
@@ -315,6 +320,15 @@ type ProxyGroupSpec struct {
 	// +required
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Exposure"
 	Expose Expose `json:"expose,omitzero"`
+
+	// upstream puts the group behind a Velocity proxy with modern forwarding. The proxies then take
+	// each player's name, UUID, skin and address from Velocity, and refuse all other logins. Instead
+	// of transferring a player, they let Velocity reconnect the player to the next entry of its try
+	// list. It can only be set when the group is created. If unset, players connect directly.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Upstream proxy",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Upstream Upstream `json:"upstream,omitzero"`
 
 	// routing defines which servers the proxies send players to.
 	//

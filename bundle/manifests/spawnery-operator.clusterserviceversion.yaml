@@ -318,7 +318,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-26T19:28:50Z"
+    createdAt: "2026-12-26T19:35:51Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -649,6 +649,15 @@ spec:
           scale-down or a node drain. Changes take effect without a restart.
         displayName: Update
         path: update
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          upstream puts the group behind a Velocity proxy with modern forwarding. The proxies then take
+          each player's name, UUID, skin and address from Velocity, and refuse all other logins. Instead
+          of transferring a player, they let Velocity reconnect the player to the next entry of its try
+          list. It can only be set when the group is created. If unset, players connect directly.
+        displayName: Upstream proxy
+        path: upstream
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       statusDescriptors:

@@ -932,12 +932,12 @@ spec:
                       x-kubernetes-list-type: set
                     players:
                       description: |-
-                        players lists the members of the group by name or UUID. A group without members can still be
-                        inherited by other groups.
+                        players lists the members of the group by name or UUID. A name may start with Floodgate's
+                        prefix, a dot. A group without members can still be inherited by other groups.
                       items:
                         maxLength: 36
                         minLength: 1
-                        pattern: ^([A-Za-z0-9_]{1,16}|[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12})$
+                        pattern: ^([A-Za-z0-9_]{1,16}|[.][A-Za-z0-9_]{1,15}|[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12})$
                         type: string
                       maxItems: 256
                       type: array

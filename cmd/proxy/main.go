@@ -38,6 +38,7 @@ type options struct {
 	channelDir, tokenFile           string
 	secretFile, stateDir, configDir string
 	sessionServer, connectionLimits string
+	upstreamSecretFile              string
 	drainTimeout, linger            time.Duration
 	sessions                        login.SessionLimits
 	verbosity                       int
@@ -50,6 +51,7 @@ func main() {
 	flag.StringVar(&opts.channelDir, "channel-dir", "/etc/spawnery/channel", "directory with the manager's endpoint and ca.crt")
 	flag.StringVar(&opts.tokenFile, "token-file", "/var/run/secrets/spawnery/token", "file with the pod's token for the manager")
 	flag.StringVar(&opts.secretFile, "secret-file", "/etc/spawnery/forwarding/secret", "file with the network's forwarding secret; during a rotation, the file \"previous\" in the same directory holds the old secret")
+	flag.StringVar(&opts.upstreamSecretFile, "upstream-secret-file", "", "file with the forwarding secret of a Velocity proxy in front of this one; if set, all other logins are refused")
 	flag.StringVar(&opts.stateDir, "state-dir", "", "directory in which the last server list is saved for a restart; empty saves nothing")
 	flag.StringVar(&opts.configDir, "config-dir", "/etc/spawnery/config", "directory with the user's optional ConfigMaps, in the subdirectories favicon, protocols and messages")
 	flag.StringVar(&opts.sessionServer, "session-server", login.DefaultSessionServer, "base URL of the session server that authenticates players")
@@ -105,7 +107,7 @@ func run(ctx context.Context, opts options) error {
 		Channel: channel.Config{
 			Directory: opts.channelDir, TokenFile: opts.tokenFile, Version: version, Clock: clock.RealClock{},
 		},
-		Secrets: secrets, SecretFile: opts.secretFile,
+		Secrets: secrets, SecretFile: opts.secretFile, UpstreamSecretFile: opts.upstreamSecretFile,
 		StateDir: opts.stateDir, ConfigDir: opts.configDir, SessionServer: opts.sessionServer, Sessions: opts.sessions, Limits: limits,
 		DrainTimeout: opts.drainTimeout, Linger: opts.linger, Clock: clock.RealClock{},
 	}, log)

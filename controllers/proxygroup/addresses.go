@@ -64,6 +64,8 @@ func addressAdvice(group *v1alpha1.ProxyGroup) string {
 	const useProxyProtocol = "enable the PROXY protocol there, and list its addresses in config.proxyProtocol.trustedCIDRs"
 	expose := group.Spec.Expose
 	switch {
+	case len(group.Spec.Upstream.TrustedCIDRs) > 0:
+		return "the upstream proxy forwards these addresses, so check how it is exposed"
 	case len(group.Spec.Config.ProxyProtocol.TrustedCIDRs) > 0:
 		return "the load balancers that config.proxyProtocol trusts report these addresses, so check the hop in front of them"
 	case expose.Type == v1alpha1.ExposeNodePort && expose.NodePort.ExternalTrafficPolicy == v1alpha1.TrafficCluster:
@@ -79,8 +81,11 @@ func addressAdvice(group *v1alpha1.ProxyGroup) string {
 }
 
 // predictAddresses predicts from the expose settings whether the players' addresses are preserved.
-// It sets no condition for ClusterIP, because the user provides the route to the Service.
+// It sets no condition for ClusterIP or an upstream proxy, because the user provides that route.
 func predictAddresses(conditions *status.Conditions, group *v1alpha1.ProxyGroup) {
+	if len(group.Spec.Upstream.TrustedCIDRs) > 0 {
+		return
+	}
 	if len(group.Spec.Config.ProxyProtocol.TrustedCIDRs) > 0 {
 		conditions.False(v1alpha1.ConditionClientAddressHidden, v1alpha1.ReasonPlayerAddresses, "load balancers pass on the players' addresses with the PROXY protocol (config.proxyProtocol)")
 		return

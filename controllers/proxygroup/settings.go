@@ -38,6 +38,9 @@ func buildSettings(group *v1alpha1.ProxyGroup, network *v1alpha1.Network) *agent
 	if limits := group.Spec.Config.SessionServerLimits; limits != (v1alpha1.SessionServerLimits{}) {
 		settings.SessionServerLimits = &agentv1alpha1.SessionServerLimits{RequestsPerMinute: limits.RequestsPerMinute, Burst: limits.Burst}
 	}
+	if trusted := group.Spec.Upstream.TrustedCIDRs; len(trusted) > 0 {
+		settings.Upstream = &agentv1alpha1.Upstream{TrustedCidrs: trusted}
+	}
 	settings.Commands = commandsOf(group)
 	if address := group.Spec.Update.TransferAddress; address != "" || podspec.ProxyTransfer(group) == v1alpha1.TransferEnabled {
 		settings.Transfer = &agentv1alpha1.Transfer{

@@ -84,6 +84,7 @@ func (p *Proxy) peer() channel.ProxyPeer {
 				p.loginClaims.Disconnect()
 				p.relay.tracker.Disconnect()
 				p.ticketChecker.tracker.Disconnect()
+				p.handovers.tracker.Disconnect()
 				p.cloudRequests.Disconnect()
 			}
 		},
@@ -109,12 +110,15 @@ func (p *Proxy) dispatchOrder(ctx context.Context, order *agentv1alpha1.ProxyOrd
 		p.ticketChecker.tracker.Deliver(order.TicketAnswer.GetId(), order.TicketAnswer)
 	case *agentv1alpha1.ProxyOrder_JoinRules:
 		p.store.SetRules(order.JoinRules)
+	case *agentv1alpha1.ProxyOrder_HandoverAnswer:
+		p.handovers.tracker.Deliver(order.HandoverAnswer.GetId(), order.HandoverAnswer)
 	case *agentv1alpha1.ProxyOrder_CloudAnswer:
 		p.cloudRequests.Deliver(order.CloudAnswer.GetId(), order.CloudAnswer)
 	case *agentv1alpha1.ProxyOrder_Welcome:
 		p.loginClaims.Connect(order.Welcome, send)
 		p.relay.tracker.Connect(order.Welcome, send)
 		p.ticketChecker.tracker.Connect(order.Welcome, send)
+		p.handovers.tracker.Connect(order.Welcome, send)
 		p.cloudRequests.Connect(order.Welcome, send)
 		return false
 	default:

@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"k8s.io/utils/ptr"
-
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
 const (
@@ -96,7 +94,7 @@ func (p *Proxy) disconnectAll(ctx context.Context) {
 	var wg sync.WaitGroup
 	for _, player := range p.roster.all() {
 		wg.Go(func() {
-			player.Disconnect(messages.Text(messages.Shutdown))
+			player.DisconnectForShutdown()
 			select {
 			case <-player.Done():
 			case <-ctx.Done():

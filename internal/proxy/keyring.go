@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
@@ -69,12 +70,21 @@ func (p *Proxy) initSecrets() error {
 	return p.useSecrets(newKeyring(p.config.Secrets, earlier))
 }
 
-// watchSecrets follows the mounted Secret until ctx ends. While the Secret has no usable value, the
-// proxy keeps the secrets that it has.
+// watchSecrets follows the mounted Secrets until ctx ends.
 func (p *Proxy) watchSecrets(ctx context.Context) {
-	if p.config.SecretFile == "" {
-		return
+	var watches sync.WaitGroup
+	defer watches.Wait()
+	if p.config.SecretFile != "" {
+		watches.Go(func() { p.pollSecret(ctx, func() error { return p.reloadSecrets(p.config.SecretFile) }) })
 	}
+	if p.behindUpstream() {
+		watches.Go(func() { p.pollSecret(ctx, p.loadUpstreamSecrets) })
+	}
+}
+
+// pollSecret calls reload until ctx ends. While a Secret has no usable value, the proxy keeps the
+// secrets that it has.
+func (p *Proxy) pollSecret(ctx context.Context, reload func() error) {
 	ticker := p.config.Clock.NewTicker(secretPollInterval)
 	defer ticker.Stop()
 	failing := false
@@ -84,7 +94,7 @@ func (p *Proxy) watchSecrets(ctx context.Context) {
 			return
 		case <-ticker.C():
 		}
-		err := p.reloadSecrets(p.config.SecretFile)
+		err := reload()
 		if err != nil && !failing {
 			p.log.Error(err, "cannot use the mounted forwarding secret; keeping the earlier one")
 		}

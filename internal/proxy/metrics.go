@@ -55,6 +55,7 @@ const (
 	outcomeBanned          = "banned"
 	outcomeNotAllowed      = "not_on_allowlist"
 	outcomeMaintenance     = "maintenance"
+	outcomeNotForwarded    = "not_forwarded"
 	outcomeRejected        = "rejected"
 	outcomeBroken          = "broken"
 )
@@ -75,6 +76,7 @@ func loginErrors() map[string]error {
 		outcomeRateLimited: errRateLimited, outcomeVersion: login.ErrUnsupportedVersion, outcomeStarting: errStarting,
 		outcomeReplaced: errReplaced, outcomeDuplicate: errDuplicate, outcomeFull: errFull,
 		outcomeBanned: errBanned, outcomeNotAllowed: errNotAllowed, outcomeMaintenance: errMaintenance,
+		outcomeNotForwarded: login.ErrNotForwarded,
 	}
 }
 

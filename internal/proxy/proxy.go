@@ -45,6 +45,9 @@ type Config struct {
 	Secrets [][]byte
 	// SecretFile is the file that Secrets was read from. The proxy follows its changes. It is optional.
 	SecretFile string
+	// UpstreamSecretFile is the file with the secret of an upstream proxy. If it is set, only that
+	// proxy may log players in.
+	UpstreamSecretFile string
 	// StateDir is the path under which the proxy saves the last server list and its secrets,
 	// for use after a restart. It also holds the socket for the kubectl plugin. It is optional.
 	StateDir string
@@ -92,6 +95,8 @@ type Proxy struct {
 	permissionSources *grants.Sources
 	forwarding        forwardingProblems
 	secrets           atomic.Pointer[keyring]
+	upstreamSecrets   atomic.Pointer[[][]byte]
+	handovers         *handovers
 	agents            *seats.Client
 	connectOrders     connectOrders
 	loginClaims       *channel.Tracker[agentv1alpha1.ProxyMessage, agentv1alpha1.NewcomerAnswer]
@@ -164,7 +169,7 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 	if err := p.initSecrets(); err != nil {
 		return nil, err
 	}
-	return p, nil
+	return p, p.initUpstream()
 }
 
 func (p *Proxy) recordForwarding(server string, state agentv1alpha1.ForwardingState) {
@@ -181,8 +186,8 @@ func (p *Proxy) cordoned() bool {
 
 // ready returns the reason why the proxy is not ready, or nil.
 func (p *Proxy) ready() error {
-	if !p.store.View().Complete() {
-		return errStarting
+	if err := p.checkConfigured(p.store.View()); err != nil {
+		return err
 	}
 	if p.cordoned() {
 		return errors.New("withdrawn")

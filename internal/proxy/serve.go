@@ -93,7 +93,7 @@ func (p *Proxy) handle(ctx context.Context, nc net.Conn) func() {
 	}
 	conn := guard.NewConn(nc, p.config.Clock)
 	conn.CountTraffic(&p.clientTraffic)
-	player, err := p.handleHandshake(ctx, incoming{conn: conn, packets: protocol.NewClientConn(conn), from: from})
+	player, err := p.handleHandshake(ctx, incoming{conn: conn, packets: protocol.NewClientConn(conn), from: from, permit: pass})
 	if player != nil {
 		pass.MarkProven()
 		return func() {
@@ -123,7 +123,11 @@ func (p *Proxy) enterGate(nc net.Conn, from netip.Addr) *guard.Permit {
 		p.metrics.countRefusal(limitConnections)
 		nc.Close()
 	}
-	pass := p.gate.Acquire(from, refuse)
+	acquire := p.gate.Acquire
+	if p.isUpstream(from) {
+		acquire = p.gate.AcquireShared
+	}
+	pass := acquire(from, refuse)
 	if pass == nil {
 		refuse()
 	}
@@ -179,6 +183,7 @@ type incoming struct {
 	conn    *guard.Conn
 	packets *protocol.Conn
 	from    netip.Addr
+	permit  *guard.Permit
 }
 
 // handleHandshake answers a server list ping, or logs the client in and returns the player.
@@ -191,23 +196,39 @@ func (p *Proxy) handleHandshake(ctx context.Context, in incoming) (*session.Play
 		return nil, err
 	}
 	if handshake.Intent == protocol.IntentStatus {
-		if p.rates.status(in.from, p.store.View().Settings.GetRateLimits()) > 0 {
-			p.metrics.countRefusal(limitStatusRate)
-			return nil, errRateLimited
+		if err := p.checkStatusRequest(in.from); err != nil {
+			return nil, err
 		}
 		p.metrics.status.Inc()
 		return nil, status.Serve(in.packets, p.configMaps.Content().Protocols, handshake.Protocol, func() status.Info { return p.serverListEntry(handshake.CleanHost()) })
 	}
-	p.origins.count(in.from, p.store.View().Settings.GetClusterCidrs())
+	if !p.behindUpstream() {
+		p.origins.count(in.from, p.store.View().Settings.GetClusterCidrs())
+	}
 	player, err := p.logIn(ctx, in, handshake)
 	p.metrics.countLogin(err)
 	if err != nil {
 		return nil, err
 	}
 	profile := player.Profile()
-	p.log.Info("player connected", "player", profile.Name, "uuid", profile.ID.String(), "from", in.from.String(),
+	p.log.Info("player connected", "player", profile.Name, "uuid", profile.ID.String(), "from", player.Address().String(),
 		"host", handshake.CleanHost(), "protocol", handshake.Protocol)
 	return player, nil
+}
+
+// checkStatusRequest returns an error if a server list ping must not be answered. An upstream proxy
+// is not rate limited, because it pings on behalf of all players.
+func (p *Proxy) checkStatusRequest(from netip.Addr) error {
+	switch {
+	case p.isUpstream(from):
+		return nil
+	case p.behindUpstream():
+		return login.ErrNotForwarded
+	case p.rates.status(from, p.store.View().Settings.GetRateLimits()) > 0:
+		p.metrics.countRefusal(limitStatusRate)
+		return errRateLimited
+	}
+	return nil
 }
 
 // serverListEntry returns the data for a server list ping to a host name.
@@ -292,12 +313,8 @@ func (p *Proxy) authenticate(ctx context.Context, in incoming, handshake protoco
 	return nil
 }
 
-// logIn logs a client in and adds it to the roster. The client is then in the configuration phase.
-func (p *Proxy) logIn(ctx context.Context, in incoming, handshake protocol.Handshake) (*session.Player, error) {
-	view := p.store.View()
-	if !view.Complete() {
-		return nil, p.login.Reject(in.packets, handshake.Protocol, messages.Text(messages.LoginStarting), errStarting)
-	}
+// identifyDirect authenticates a client that has no upstream proxy.
+func (p *Proxy) identifyDirect(ctx context.Context, in incoming, handshake protocol.Handshake, settings *agentv1alpha1.ProxySettings) (*login.Client, error) {
 	checkNewLogin := func() error { return p.checkNewLogin(in, handshake) }
 	// For a transferred client, Identify calls checkNewLogin later, and only if the client has no
 	// valid ticket.
@@ -306,19 +323,34 @@ func (p *Proxy) logIn(ctx context.Context, in incoming, handshake protocol.Hands
 			return nil, err
 		}
 	}
+	limits := settings.GetSessionServerLimits()
+	p.sessions.SetRateLimit(int(limits.GetBurst()), int(limits.GetRequestsPerMinute()))
+	return p.login.Identify(ctx, in.packets, handshake, login.Rules{
+		Mode: modeOf(settings), Network: settings.GetNetwork(), From: in.from, OnMissingTicket: checkNewLogin,
+		Cluster:      guard.ParseRanges(settings.GetClusterCidrs()),
+		Authenticate: func(attempt func() guard.Outcome) error { return p.authenticate(ctx, in, handshake, attempt) },
+	})
+}
+
+// logIn logs a client in and adds it to the roster. The client is then in the configuration phase.
+func (p *Proxy) logIn(ctx context.Context, in incoming, handshake protocol.Handshake) (*session.Player, error) {
+	view := p.store.View()
+	if err := p.checkConfigured(view); err != nil {
+		return nil, p.login.Reject(in.packets, handshake.Protocol, messages.Text(messages.LoginStarting), err)
+	}
 	mode := modeOf(view.Settings)
 	ctx, cancel := context.WithTimeout(ctx, login.Timeout)
 	defer cancel()
 	if err := in.conn.SetReadTimeout(login.Timeout); err != nil {
 		return nil, err
 	}
-	limits := view.Settings.GetSessionServerLimits()
-	p.sessions.SetRateLimit(int(limits.GetBurst()), int(limits.GetRequestsPerMinute()))
-	client, err := p.login.Identify(ctx, in.packets, handshake, login.Rules{
-		Mode: mode, Network: view.Settings.GetNetwork(), From: in.from, OnMissingTicket: checkNewLogin,
-		Cluster:      guard.ParseRanges(view.Settings.GetClusterCidrs()),
-		Authenticate: func(attempt func() guard.Outcome) error { return p.authenticate(ctx, in, handshake, attempt) },
-	})
+	var client *login.Client
+	var err error
+	if p.behindUpstream() {
+		client, err = p.identifyForwarded(ctx, &in, handshake)
+	} else {
+		client, err = p.identifyDirect(ctx, in, handshake, view.Settings)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -80,8 +80,12 @@ func (p *Proxy) transferPlayers(ctx context.Context, cordonedAt time.Time, limit
 }
 
 // canTransfer reports whether another proxy of the group accepts players, and load balancers have
-// had time to remove this proxy.
+// had time to remove this proxy. Behind an upstream proxy, players return to their servers only
+// with the manager's help.
 func (p *Proxy) canTransfer(cordonedAt time.Time) bool {
+	if p.behindUpstream() && !p.handovers.available() {
+		return false
+	}
 	transfer := p.store.View().Settings.GetTransfer()
 	waited := p.config.Clock.Since(cordonedAt)
 	return p.cordoned() && transfer.GetTakers() > 0 && waited >= time.Duration(transfer.GetWithdrawSeconds())*time.Second

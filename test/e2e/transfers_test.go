@@ -36,7 +36,7 @@ var _ = Describe("A proxy rollout with transfers", Label("proxy", "network"), or
 		// for a transferring player.
 		const target, limit = 5 * time.Second, 15 * time.Second
 		sessionServer := startFakeSessionServer(ctx)
-		players := createOnlineNetwork(ctx)
+		players, _ := createSecondNetwork(ctx, onlineNamespace, 3)
 
 		By("connecting the players")
 		bots := map[string]*framework.TransferBot{}
@@ -124,22 +124,24 @@ func patchManager(ctx context.Context, patch string) {
 	waitForLeader(ctx, old)
 }
 
-// createOnlineNetwork creates a second network, with onlineMode enabled, and deletes it when the
-// spec ends. It returns an empty set of players that connect through the network's Service.
-func createOnlineNetwork(ctx context.Context) *framework.Players {
+// createSecondNetwork creates the network in testdata that is named after its namespace, and deletes
+// it when the spec ends. It returns an empty set of players that connect through the network's
+// Service, and the names of the lobbies.
+func createSecondNetwork(ctx context.Context, namespace string, lobbies int) (*framework.Players, []string) {
 	GinkgoHelper()
-	kubectl(ctx, "apply", "-f", "testdata/online.yaml")
-	DeferCleanup(deleteNetwork, onlineNamespace)
-	DeferCleanup(expectNoProtocolViolations, onlineNamespace)
+	kubectl(ctx, "apply", "-f", "testdata/"+namespace+".yaml")
+	DeferCleanup(deleteNetwork, namespace)
+	DeferCleanup(expectNoProtocolViolations, namespace)
 	DeferCleanup(func(ctx SpecContext) {
 		if CurrentSpecReport().Failed() {
-			dumpState(ctx, onlineNamespace)
+			dumpState(ctx, namespace)
 		}
 	})
-	network := cluster.InNamespace(onlineNamespace)
-	Expect(errorOf(network.WaitForSize(ctx, hub, 3, timeout))).To(Succeed())
+	network := cluster.InNamespace(namespace)
+	names, err := network.WaitForSize(ctx, hub, lobbies, timeout)
+	Expect(err).NotTo(HaveOccurred())
 	Expect(errorOf(network.WaitForAddress(ctx, edge, timeout))).To(Succeed())
-	address := serviceAddress(ctx, onlineNamespace)
+	address := serviceAddress(ctx, namespace)
 	Eventually(ctx, func() error {
 		conn, err := net.DialTimeout("tcp", address, time.Second)
 		if err == nil {
@@ -147,7 +149,7 @@ func createOnlineNetwork(ctx context.Context) *framework.Players {
 		}
 		return err
 	}).Should(Succeed(), "the Service must lead to a proxy")
-	return newPlayers(address)
+	return newPlayers(address), names
 }
 
 // deleteNetwork deletes a network's proxies and then its namespace. If the namespace were deleted

@@ -76,6 +76,11 @@ var safeChanges = []string{
 	// These rules apply only if a field for backups or restarts is set, which 0.2.0 does not have.
 	"ServerGroup ^.spec: rule added: !has(self.backup) || self.type == 'Persistent'",
 	"ServerGroup ^.spec: rule added: !has(self.scheduledRestart) || self.type == 'Persistent'",
+	// These rules apply only if upstream is set, which no earlier release has.
+	"ProxyGroup ^.spec: rule added: has(self.upstream) == has(oldSelf.upstream)",
+	"ProxyGroup ^.spec: rule added: !has(self.upstream) || !has(self.config.proxyProtocol)",
+	"ProxyGroup ^.spec: rule added: !has(self.upstream) || !has(self.config.sessionServerLimits)",
+	"ProxyGroup ^.spec: rule added: !has(self.upstream) || !has(self.update) || !has(self.update.transferAddress)",
 
 	// In 0.1.0, replicas has a minimum of 1.
 	"ScaleBoost ^.spec: rule added: self.mode != 'Add' || self.replicas >= 1",

@@ -35,6 +35,8 @@ const (
 	CapabilityTickets = "tickets"
 	// CapabilityQueues means that a proxy accepts Queues.
 	CapabilityQueues = "queues"
+	// CapabilityHandovers means that a manager accepts PutHandover and TakeHandover.
+	CapabilityHandovers = "handovers"
 	// CapabilityRosterDeltas means that a manager accepts RosterDelta, or that a proxy accepts
 	// ResendRoster.
 	CapabilityRosterDeltas = "roster-deltas"

@@ -2140,6 +2140,8 @@ type ProxyMessage struct {
 	//	*ProxyMessage_Errand
 	//	*ProxyMessage_ErrandResult
 	//	*ProxyMessage_TicketUse
+	//	*ProxyMessage_PutHandover
+	//	*ProxyMessage_TakeHandover
 	Message       isProxyMessage_Message `protobuf_oneof:"message"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2263,6 +2265,24 @@ func (x *ProxyMessage) GetTicketUse() *TicketUse {
 	return nil
 }
 
+func (x *ProxyMessage) GetPutHandover() *PutHandover {
+	if x != nil {
+		if x, ok := x.Message.(*ProxyMessage_PutHandover); ok {
+			return x.PutHandover
+		}
+	}
+	return nil
+}
+
+func (x *ProxyMessage) GetTakeHandover() *TakeHandover {
+	if x != nil {
+		if x, ok := x.Message.(*ProxyMessage_TakeHandover); ok {
+			return x.TakeHandover
+		}
+	}
+	return nil
+}
+
 type isProxyMessage_Message interface {
 	isProxyMessage_Message()
 }
@@ -2307,6 +2327,15 @@ type ProxyMessage_TicketUse struct {
 	TicketUse *TicketUse `protobuf:"bytes,30,opt,name=ticket_use,json=ticketUse,proto3,oneof"`
 }
 
+type ProxyMessage_PutHandover struct {
+	// Sent only to managers that announced the capability "handovers".
+	PutHandover *PutHandover `protobuf:"bytes,50,opt,name=put_handover,json=putHandover,proto3,oneof"`
+}
+
+type ProxyMessage_TakeHandover struct {
+	TakeHandover *TakeHandover `protobuf:"bytes,51,opt,name=take_handover,json=takeHandover,proto3,oneof"`
+}
+
 func (*ProxyMessage_Hello) isProxyMessage_Message() {}
 
 func (*ProxyMessage_Report) isProxyMessage_Message() {}
@@ -2324,6 +2353,10 @@ func (*ProxyMessage_Errand) isProxyMessage_Message() {}
 func (*ProxyMessage_ErrandResult) isProxyMessage_Message() {}
 
 func (*ProxyMessage_TicketUse) isProxyMessage_Message() {}
+
+func (*ProxyMessage_PutHandover) isProxyMessage_Message() {}
+
+func (*ProxyMessage_TakeHandover) isProxyMessage_Message() {}
 
 // Newcomer is a login claim: a proxy asks whether a player who is logging in already has a session
 // on another proxy. The proxy sends it only if the player has no session on this proxy, and then
@@ -2695,6 +2728,239 @@ func (x *TicketAnswer) GetState() TicketState {
 	return TicketState_TICKET_STATE_UNSPECIFIED
 }
 
+// Handover is what a proxy behind an upstream proxy leaves for a player's next login. The upstream
+// proxy logs in again after every disconnect, and may reach any proxy of the group.
+type Handover struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The state of the player, at most 8 KiB. Only proxies read it.
+	Ticket []byte `protobuf:"bytes,1,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	// If false, the first login within 30 seconds continues the session. If true, all logins within 3
+	// seconds are refused with the reason in the ticket.
+	Final         bool `protobuf:"varint,2,opt,name=final,proto3" json:"final,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Handover) Reset() {
+	*x = Handover{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Handover) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Handover) ProtoMessage() {}
+
+func (x *Handover) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Handover.ProtoReflect.Descriptor instead.
+func (*Handover) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{25}
+}
+
+func (x *Handover) GetTicket() []byte {
+	if x != nil {
+		return x.Ticket
+	}
+	return nil
+}
+
+func (x *Handover) GetFinal() bool {
+	if x != nil {
+		return x.Final
+	}
+	return false
+}
+
+// PutHandover stores a Handover and replaces the player's earlier one. The response is an empty
+// HandoverAnswer with the same id.
+type PutHandover struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The request ID, at most 64 bytes and unique within the pod. A retry uses the same ID.
+	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// The player's UUID, 16 bytes.
+	Uuid          []byte    `protobuf:"bytes,2,opt,name=uuid,proto3" json:"uuid,omitempty"`
+	Handover      *Handover `protobuf:"bytes,3,opt,name=handover,proto3" json:"handover,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PutHandover) Reset() {
+	*x = PutHandover{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PutHandover) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PutHandover) ProtoMessage() {}
+
+func (x *PutHandover) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PutHandover.ProtoReflect.Descriptor instead.
+func (*PutHandover) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{26}
+}
+
+func (x *PutHandover) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *PutHandover) GetUuid() []byte {
+	if x != nil {
+		return x.Uuid
+	}
+	return nil
+}
+
+func (x *PutHandover) GetHandover() *Handover {
+	if x != nil {
+		return x.Handover
+	}
+	return nil
+}
+
+// TakeHandover requests the Handover of a player who is logging in. The response is a
+// HandoverAnswer with the same id.
+type TakeHandover struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The request ID, at most 64 bytes and unique within the pod. A retry uses the same ID and gets
+	// the same response.
+	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// The player's UUID, 16 bytes.
+	Uuid          []byte `protobuf:"bytes,2,opt,name=uuid,proto3" json:"uuid,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TakeHandover) Reset() {
+	*x = TakeHandover{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TakeHandover) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TakeHandover) ProtoMessage() {}
+
+func (x *TakeHandover) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TakeHandover.ProtoReflect.Descriptor instead.
+func (*TakeHandover) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *TakeHandover) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *TakeHandover) GetUuid() []byte {
+	if x != nil {
+		return x.Uuid
+	}
+	return nil
+}
+
+// HandoverAnswer is the response to a PutHandover or a TakeHandover.
+type HandoverAnswer struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The ID of the request.
+	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// Unset if the player has none.
+	Handover      *Handover `protobuf:"bytes,2,opt,name=handover,proto3" json:"handover,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HandoverAnswer) Reset() {
+	*x = HandoverAnswer{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HandoverAnswer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HandoverAnswer) ProtoMessage() {}
+
+func (x *HandoverAnswer) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HandoverAnswer.ProtoReflect.Descriptor instead.
+func (*HandoverAnswer) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *HandoverAnswer) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *HandoverAnswer) GetHandover() *Handover {
+	if x != nil {
+		return x.Handover
+	}
+	return nil
+}
+
 // Errand is a request about players on other proxies. A proxy sends it to the manager. The manager
 // either responds itself or relays the request to the proxies of those players. The request is
 // executed at most once and is never retried.
@@ -2717,7 +2983,7 @@ type Errand struct {
 
 func (x *Errand) Reset() {
 	*x = Errand{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2729,7 +2995,7 @@ func (x *Errand) String() string {
 func (*Errand) ProtoMessage() {}
 
 func (x *Errand) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2742,7 +3008,7 @@ func (x *Errand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Errand.ProtoReflect.Descriptor instead.
 func (*Errand) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{25}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Errand) GetId() string {
@@ -2863,7 +3129,7 @@ type ListPlayers struct {
 
 func (x *ListPlayers) Reset() {
 	*x = ListPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2875,7 +3141,7 @@ func (x *ListPlayers) String() string {
 func (*ListPlayers) ProtoMessage() {}
 
 func (x *ListPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2888,7 +3154,7 @@ func (x *ListPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPlayers.ProtoReflect.Descriptor instead.
 func (*ListPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{26}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{30}
 }
 
 // FindPlayer requests the address that a player connects from.
@@ -2902,7 +3168,7 @@ type FindPlayer struct {
 
 func (x *FindPlayer) Reset() {
 	*x = FindPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2914,7 +3180,7 @@ func (x *FindPlayer) String() string {
 func (*FindPlayer) ProtoMessage() {}
 
 func (x *FindPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2927,7 +3193,7 @@ func (x *FindPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindPlayer.ProtoReflect.Descriptor instead.
 func (*FindPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{27}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *FindPlayer) GetPlayer() *Player {
@@ -2950,7 +3216,7 @@ type SendPlayer struct {
 
 func (x *SendPlayer) Reset() {
 	*x = SendPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2962,7 +3228,7 @@ func (x *SendPlayer) String() string {
 func (*SendPlayer) ProtoMessage() {}
 
 func (x *SendPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2975,7 +3241,7 @@ func (x *SendPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendPlayer.ProtoReflect.Descriptor instead.
 func (*SendPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{28}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *SendPlayer) GetPlayer() *Player {
@@ -3006,7 +3272,7 @@ type TellPlayers struct {
 
 func (x *TellPlayers) Reset() {
 	*x = TellPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3018,7 +3284,7 @@ func (x *TellPlayers) String() string {
 func (*TellPlayers) ProtoMessage() {}
 
 func (x *TellPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3031,7 +3297,7 @@ func (x *TellPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TellPlayers.ProtoReflect.Descriptor instead.
 func (*TellPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{29}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TellPlayers) GetPlayer() *Player {
@@ -3061,7 +3327,7 @@ type DisconnectPlayer struct {
 
 func (x *DisconnectPlayer) Reset() {
 	*x = DisconnectPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3073,7 +3339,7 @@ func (x *DisconnectPlayer) String() string {
 func (*DisconnectPlayer) ProtoMessage() {}
 
 func (x *DisconnectPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3086,7 +3352,7 @@ func (x *DisconnectPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPlayer.ProtoReflect.Descriptor instead.
 func (*DisconnectPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{30}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *DisconnectPlayer) GetPlayer() *Player {
@@ -3121,7 +3387,7 @@ type PluginPayload struct {
 
 func (x *PluginPayload) Reset() {
 	*x = PluginPayload{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3133,7 +3399,7 @@ func (x *PluginPayload) String() string {
 func (*PluginPayload) ProtoMessage() {}
 
 func (x *PluginPayload) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3146,7 +3412,7 @@ func (x *PluginPayload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PluginPayload.ProtoReflect.Descriptor instead.
 func (*PluginPayload) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{31}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *PluginPayload) GetPlayer() *Player {
@@ -3190,7 +3456,7 @@ type ErrandResult struct {
 
 func (x *ErrandResult) Reset() {
 	*x = ErrandResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3202,7 +3468,7 @@ func (x *ErrandResult) String() string {
 func (*ErrandResult) ProtoMessage() {}
 
 func (x *ErrandResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3215,7 +3481,7 @@ func (x *ErrandResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErrandResult.ProtoReflect.Descriptor instead.
 func (*ErrandResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{32}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ErrandResult) GetId() string {
@@ -3282,7 +3548,7 @@ type CloudAsk struct {
 
 func (x *CloudAsk) Reset() {
 	*x = CloudAsk{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3294,7 +3560,7 @@ func (x *CloudAsk) String() string {
 func (*CloudAsk) ProtoMessage() {}
 
 func (x *CloudAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3307,7 +3573,7 @@ func (x *CloudAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloudAsk.ProtoReflect.Descriptor instead.
 func (*CloudAsk) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{33}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *CloudAsk) GetId() string {
@@ -3512,7 +3778,7 @@ type RuleChange struct {
 
 func (x *RuleChange) Reset() {
 	*x = RuleChange{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3524,7 +3790,7 @@ func (x *RuleChange) String() string {
 func (*RuleChange) ProtoMessage() {}
 
 func (x *RuleChange) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3537,7 +3803,7 @@ func (x *RuleChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RuleChange.ProtoReflect.Descriptor instead.
 func (*RuleChange) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{34}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *RuleChange) GetType() JoinRuleType {
@@ -3587,7 +3853,7 @@ type JoinRules struct {
 
 func (x *JoinRules) Reset() {
 	*x = JoinRules{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3599,7 +3865,7 @@ func (x *JoinRules) String() string {
 func (*JoinRules) ProtoMessage() {}
 
 func (x *JoinRules) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3612,7 +3878,7 @@ func (x *JoinRules) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRules.ProtoReflect.Descriptor instead.
 func (*JoinRules) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{35}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *JoinRules) GetRules() []*JoinRule {
@@ -3642,7 +3908,7 @@ type JoinRule struct {
 
 func (x *JoinRule) Reset() {
 	*x = JoinRule{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3654,7 +3920,7 @@ func (x *JoinRule) String() string {
 func (*JoinRule) ProtoMessage() {}
 
 func (x *JoinRule) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3667,7 +3933,7 @@ func (x *JoinRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRule.ProtoReflect.Descriptor instead.
 func (*JoinRule) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{36}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *JoinRule) GetName() string {
@@ -3732,7 +3998,7 @@ type ScaleGroup struct {
 
 func (x *ScaleGroup) Reset() {
 	*x = ScaleGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3744,7 +4010,7 @@ func (x *ScaleGroup) String() string {
 func (*ScaleGroup) ProtoMessage() {}
 
 func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3757,7 +4023,7 @@ func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScaleGroup.ProtoReflect.Descriptor instead.
 func (*ScaleGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{37}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ScaleGroup) GetGroup() string {
@@ -3791,7 +4057,7 @@ type GroupName struct {
 
 func (x *GroupName) Reset() {
 	*x = GroupName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3803,7 +4069,7 @@ func (x *GroupName) String() string {
 func (*GroupName) ProtoMessage() {}
 
 func (x *GroupName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3816,7 +4082,7 @@ func (x *GroupName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupName.ProtoReflect.Descriptor instead.
 func (*GroupName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{38}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *GroupName) GetGroup() string {
@@ -3836,7 +4102,7 @@ type ServerName struct {
 
 func (x *ServerName) Reset() {
 	*x = ServerName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3848,7 +4114,7 @@ func (x *ServerName) String() string {
 func (*ServerName) ProtoMessage() {}
 
 func (x *ServerName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3861,7 +4127,7 @@ func (x *ServerName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerName.ProtoReflect.Descriptor instead.
 func (*ServerName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{39}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ServerName) GetServer() string {
@@ -3889,7 +4155,7 @@ type MovePlayers struct {
 
 func (x *MovePlayers) Reset() {
 	*x = MovePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3901,7 +4167,7 @@ func (x *MovePlayers) String() string {
 func (*MovePlayers) ProtoMessage() {}
 
 func (x *MovePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3914,7 +4180,7 @@ func (x *MovePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MovePlayers.ProtoReflect.Descriptor instead.
 func (*MovePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{40}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *MovePlayers) GetWho() isMovePlayers_Who {
@@ -3992,7 +4258,7 @@ type Everybody struct {
 
 func (x *Everybody) Reset() {
 	*x = Everybody{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4004,7 +4270,7 @@ func (x *Everybody) String() string {
 func (*Everybody) ProtoMessage() {}
 
 func (x *Everybody) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4017,7 +4283,7 @@ func (x *Everybody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Everybody.ProtoReflect.Descriptor instead.
 func (*Everybody) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{41}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{45}
 }
 
 // NamePlayers requests the list of players and their servers.
@@ -4029,7 +4295,7 @@ type NamePlayers struct {
 
 func (x *NamePlayers) Reset() {
 	*x = NamePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4041,7 +4307,7 @@ func (x *NamePlayers) String() string {
 func (*NamePlayers) ProtoMessage() {}
 
 func (x *NamePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4054,7 +4320,7 @@ func (x *NamePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NamePlayers.ProtoReflect.Descriptor instead.
 func (*NamePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{42}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{46}
 }
 
 // CloudAnswer is the response to a CloudAsk.
@@ -4082,7 +4348,7 @@ type CloudAnswer struct {
 
 func (x *CloudAnswer) Reset() {
 	*x = CloudAnswer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4094,7 +4360,7 @@ func (x *CloudAnswer) String() string {
 func (*CloudAnswer) ProtoMessage() {}
 
 func (x *CloudAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4107,7 +4373,7 @@ func (x *CloudAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloudAnswer.ProtoReflect.Descriptor instead.
 func (*CloudAnswer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{43}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *CloudAnswer) GetId() string {
@@ -4187,7 +4453,7 @@ type ConnectResult struct {
 
 func (x *ConnectResult) Reset() {
 	*x = ConnectResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4199,7 +4465,7 @@ func (x *ConnectResult) String() string {
 func (*ConnectResult) ProtoMessage() {}
 
 func (x *ConnectResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4212,7 +4478,7 @@ func (x *ConnectResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectResult.ProtoReflect.Descriptor instead.
 func (*ConnectResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{44}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ConnectResult) GetId() string {
@@ -4280,7 +4546,7 @@ type ProxyReport struct {
 
 func (x *ProxyReport) Reset() {
 	*x = ProxyReport{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4292,7 +4558,7 @@ func (x *ProxyReport) String() string {
 func (*ProxyReport) ProtoMessage() {}
 
 func (x *ProxyReport) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4305,7 +4571,7 @@ func (x *ProxyReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyReport.ProtoReflect.Descriptor instead.
 func (*ProxyReport) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{45}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ProxyReport) GetSampledAt() *timestamppb.Timestamp {
@@ -4418,7 +4684,7 @@ type RosterDelta struct {
 
 func (x *RosterDelta) Reset() {
 	*x = RosterDelta{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4430,7 +4696,7 @@ func (x *RosterDelta) String() string {
 func (*RosterDelta) ProtoMessage() {}
 
 func (x *RosterDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4443,7 +4709,7 @@ func (x *RosterDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterDelta.ProtoReflect.Descriptor instead.
 func (*RosterDelta) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{46}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *RosterDelta) GetSequence() uint64 {
@@ -4483,7 +4749,7 @@ type ResendRoster struct {
 
 func (x *ResendRoster) Reset() {
 	*x = ResendRoster{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4495,7 +4761,7 @@ func (x *ResendRoster) String() string {
 func (*ResendRoster) ProtoMessage() {}
 
 func (x *ResendRoster) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4508,7 +4774,7 @@ func (x *ResendRoster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResendRoster.ProtoReflect.Descriptor instead.
 func (*ResendRoster) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{47}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
 }
 
 // LoginOrigins counts logins by their source address.
@@ -4523,7 +4789,7 @@ type LoginOrigins struct {
 
 func (x *LoginOrigins) Reset() {
 	*x = LoginOrigins{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4535,7 +4801,7 @@ func (x *LoginOrigins) String() string {
 func (*LoginOrigins) ProtoMessage() {}
 
 func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4548,7 +4814,7 @@ func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginOrigins.ProtoReflect.Descriptor instead.
 func (*LoginOrigins) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *LoginOrigins) GetLogins() int32 {
@@ -4577,7 +4843,7 @@ type LuckPermsStatus struct {
 
 func (x *LuckPermsStatus) Reset() {
 	*x = LuckPermsStatus{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4589,7 +4855,7 @@ func (x *LuckPermsStatus) String() string {
 func (*LuckPermsStatus) ProtoMessage() {}
 
 func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4602,7 +4868,7 @@ func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LuckPermsStatus.ProtoReflect.Descriptor instead.
 func (*LuckPermsStatus) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *LuckPermsStatus) GetState() LuckPermsState {
@@ -4634,7 +4900,7 @@ type ConfigProblem struct {
 
 func (x *ConfigProblem) Reset() {
 	*x = ConfigProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4646,7 +4912,7 @@ func (x *ConfigProblem) String() string {
 func (*ConfigProblem) ProtoMessage() {}
 
 func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4659,7 +4925,7 @@ func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigProblem.ProtoReflect.Descriptor instead.
 func (*ConfigProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ConfigProblem) GetPart() ConfigPart {
@@ -4702,7 +4968,7 @@ type RosterEntry struct {
 
 func (x *RosterEntry) Reset() {
 	*x = RosterEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4714,7 +4980,7 @@ func (x *RosterEntry) String() string {
 func (*RosterEntry) ProtoMessage() {}
 
 func (x *RosterEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4727,7 +4993,7 @@ func (x *RosterEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterEntry.ProtoReflect.Descriptor instead.
 func (*RosterEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *RosterEntry) GetPlayer() *Player {
@@ -4788,7 +5054,7 @@ type QueueEntry struct {
 
 func (x *QueueEntry) Reset() {
 	*x = QueueEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4800,7 +5066,7 @@ func (x *QueueEntry) String() string {
 func (*QueueEntry) ProtoMessage() {}
 
 func (x *QueueEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4813,7 +5079,7 @@ func (x *QueueEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueEntry.ProtoReflect.Descriptor instead.
 func (*QueueEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *QueueEntry) GetId() uint64 {
@@ -4870,7 +5136,7 @@ type Queues struct {
 
 func (x *Queues) Reset() {
 	*x = Queues{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4882,7 +5148,7 @@ func (x *Queues) String() string {
 func (*Queues) ProtoMessage() {}
 
 func (x *Queues) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4895,7 +5161,7 @@ func (x *Queues) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Queues.ProtoReflect.Descriptor instead.
 func (*Queues) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Queues) GetQueues() []*QueueState {
@@ -4922,7 +5188,7 @@ type QueueState struct {
 
 func (x *QueueState) Reset() {
 	*x = QueueState{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4934,7 +5200,7 @@ func (x *QueueState) String() string {
 func (*QueueState) ProtoMessage() {}
 
 func (x *QueueState) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4947,7 +5213,7 @@ func (x *QueueState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueState.ProtoReflect.Descriptor instead.
 func (*QueueState) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *QueueState) GetGroup() string {
@@ -4988,7 +5254,7 @@ type QueuePlace struct {
 
 func (x *QueuePlace) Reset() {
 	*x = QueuePlace{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5000,7 +5266,7 @@ func (x *QueuePlace) String() string {
 func (*QueuePlace) ProtoMessage() {}
 
 func (x *QueuePlace) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5013,7 +5279,7 @@ func (x *QueuePlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueuePlace.ProtoReflect.Descriptor instead.
 func (*QueuePlace) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *QueuePlace) GetId() uint64 {
@@ -5060,7 +5326,7 @@ type WaitingPlayers struct {
 
 func (x *WaitingPlayers) Reset() {
 	*x = WaitingPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5072,7 +5338,7 @@ func (x *WaitingPlayers) String() string {
 func (*WaitingPlayers) ProtoMessage() {}
 
 func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5085,7 +5351,7 @@ func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitingPlayers.ProtoReflect.Descriptor instead.
 func (*WaitingPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *WaitingPlayers) GetGroup() string {
@@ -5123,7 +5389,7 @@ type MoveProgress struct {
 
 func (x *MoveProgress) Reset() {
 	*x = MoveProgress{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5135,7 +5401,7 @@ func (x *MoveProgress) String() string {
 func (*MoveProgress) ProtoMessage() {}
 
 func (x *MoveProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5148,7 +5414,7 @@ func (x *MoveProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveProgress.ProtoReflect.Descriptor instead.
 func (*MoveProgress) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *MoveProgress) GetServer() string {
@@ -5185,7 +5451,7 @@ type ForwardingProblem struct {
 
 func (x *ForwardingProblem) Reset() {
 	*x = ForwardingProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5197,7 +5463,7 @@ func (x *ForwardingProblem) String() string {
 func (*ForwardingProblem) ProtoMessage() {}
 
 func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5210,7 +5476,7 @@ func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForwardingProblem.ProtoReflect.Descriptor instead.
 func (*ForwardingProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ForwardingProblem) GetServer() string {
@@ -5243,6 +5509,7 @@ type ProxyOrder struct {
 	//	*ProxyOrder_ErrandResult
 	//	*ProxyOrder_TicketAnswer
 	//	*ProxyOrder_JoinRules
+	//	*ProxyOrder_HandoverAnswer
 	//	*ProxyOrder_ResendRoster
 	//	*ProxyOrder_Queues
 	Order         isProxyOrder_Order `protobuf_oneof:"order"`
@@ -5252,7 +5519,7 @@ type ProxyOrder struct {
 
 func (x *ProxyOrder) Reset() {
 	*x = ProxyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5264,7 +5531,7 @@ func (x *ProxyOrder) String() string {
 func (*ProxyOrder) ProtoMessage() {}
 
 func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5277,7 +5544,7 @@ func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyOrder.ProtoReflect.Descriptor instead.
 func (*ProxyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *ProxyOrder) GetOrder() isProxyOrder_Order {
@@ -5386,6 +5653,15 @@ func (x *ProxyOrder) GetJoinRules() *JoinRules {
 	return nil
 }
 
+func (x *ProxyOrder) GetHandoverAnswer() *HandoverAnswer {
+	if x != nil {
+		if x, ok := x.Order.(*ProxyOrder_HandoverAnswer); ok {
+			return x.HandoverAnswer
+		}
+	}
+	return nil
+}
+
 func (x *ProxyOrder) GetResendRoster() *ResendRoster {
 	if x != nil {
 		if x, ok := x.Order.(*ProxyOrder_ResendRoster); ok {
@@ -5458,6 +5734,10 @@ type ProxyOrder_JoinRules struct {
 	JoinRules *JoinRules `protobuf:"bytes,70,opt,name=join_rules,json=joinRules,proto3,oneof"`
 }
 
+type ProxyOrder_HandoverAnswer struct {
+	HandoverAnswer *HandoverAnswer `protobuf:"bytes,50,opt,name=handover_answer,json=handoverAnswer,proto3,oneof"`
+}
+
 type ProxyOrder_ResendRoster struct {
 	// Sent only to proxies that announced the capability "roster-deltas".
 	ResendRoster *ResendRoster `protobuf:"bytes,5,opt,name=resend_roster,json=resendRoster,proto3,oneof"`
@@ -5490,6 +5770,8 @@ func (*ProxyOrder_TicketAnswer) isProxyOrder_Order() {}
 
 func (*ProxyOrder_JoinRules) isProxyOrder_Order() {}
 
+func (*ProxyOrder_HandoverAnswer) isProxyOrder_Order() {}
+
 func (*ProxyOrder_ResendRoster) isProxyOrder_Order() {}
 
 func (*ProxyOrder_Queues) isProxyOrder_Order() {}
@@ -5514,7 +5796,7 @@ type ConnectOrder struct {
 
 func (x *ConnectOrder) Reset() {
 	*x = ConnectOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5526,7 +5808,7 @@ func (x *ConnectOrder) String() string {
 func (*ConnectOrder) ProtoMessage() {}
 
 func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5539,7 +5821,7 @@ func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectOrder.ProtoReflect.Descriptor instead.
 func (*ConnectOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *ConnectOrder) GetId() string {
@@ -5635,13 +5917,16 @@ type ProxySettings struct {
 	FallbackLocale string `protobuf:"bytes,33,opt,name=fallback_locale,json=fallbackLocale,proto3" json:"fallback_locale,omitempty"`
 	// If unset, the proxy's defaults apply.
 	SessionServerLimits *SessionServerLimits `protobuf:"bytes,34,opt,name=session_server_limits,json=sessionServerLimits,proto3" json:"session_server_limits,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	// Set if an upstream proxy authenticates the players. The proxy must also have been started with
+	// that proxy's secret. It refuses all logins if it has only one of the two.
+	Upstream      *Upstream `protobuf:"bytes,50,opt,name=upstream,proto3" json:"upstream,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ProxySettings) Reset() {
 	*x = ProxySettings{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5653,7 +5938,7 @@ func (x *ProxySettings) String() string {
 func (*ProxySettings) ProtoMessage() {}
 
 func (x *ProxySettings) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5666,7 +5951,7 @@ func (x *ProxySettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxySettings.ProtoReflect.Descriptor instead.
 func (*ProxySettings) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ProxySettings) GetNetwork() string {
@@ -5823,6 +6108,58 @@ func (x *ProxySettings) GetSessionServerLimits() *SessionServerLimits {
 	return nil
 }
 
+func (x *ProxySettings) GetUpstream() *Upstream {
+	if x != nil {
+		return x.Upstream
+	}
+	return nil
+}
+
+// Upstream lists the addresses of the upstream proxy.
+type Upstream struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	TrustedCidrs  []string               `protobuf:"bytes,1,rep,name=trusted_cidrs,json=trustedCidrs,proto3" json:"trusted_cidrs,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Upstream) Reset() {
+	*x = Upstream{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Upstream) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Upstream) ProtoMessage() {}
+
+func (x *Upstream) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Upstream.ProtoReflect.Descriptor instead.
+func (*Upstream) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
+}
+
+func (x *Upstream) GetTrustedCidrs() []string {
+	if x != nil {
+		return x.TrustedCidrs
+	}
+	return nil
+}
+
 // SessionServerLimits limit a proxy's requests to the session server. A value of 0 selects the
 // proxy's default.
 type SessionServerLimits struct {
@@ -5836,7 +6173,7 @@ type SessionServerLimits struct {
 
 func (x *SessionServerLimits) Reset() {
 	*x = SessionServerLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5848,7 +6185,7 @@ func (x *SessionServerLimits) String() string {
 func (*SessionServerLimits) ProtoMessage() {}
 
 func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5861,7 +6198,7 @@ func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionServerLimits.ProtoReflect.Descriptor instead.
 func (*SessionServerLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *SessionServerLimits) GetRequestsPerMinute() int32 {
@@ -5900,7 +6237,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5912,7 +6249,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5925,7 +6262,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Transfer) GetAddress() string {
@@ -5974,7 +6311,7 @@ type RateLimits struct {
 
 func (x *RateLimits) Reset() {
 	*x = RateLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5986,7 +6323,7 @@ func (x *RateLimits) String() string {
 func (*RateLimits) ProtoMessage() {}
 
 func (x *RateLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5999,7 +6336,7 @@ func (x *RateLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RateLimits.ProtoReflect.Descriptor instead.
 func (*RateLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *RateLimits) GetLoginsPerSecond() int32 {
@@ -6047,7 +6384,7 @@ type Commands struct {
 
 func (x *Commands) Reset() {
 	*x = Commands{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6059,7 +6396,7 @@ func (x *Commands) String() string {
 func (*Commands) ProtoMessage() {}
 
 func (x *Commands) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6072,7 +6409,7 @@ func (x *Commands) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commands.ProtoReflect.Descriptor instead.
 func (*Commands) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Commands) GetNames() []string {
@@ -6093,7 +6430,7 @@ type ProxyProtocol struct {
 
 func (x *ProxyProtocol) Reset() {
 	*x = ProxyProtocol{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6105,7 +6442,7 @@ func (x *ProxyProtocol) String() string {
 func (*ProxyProtocol) ProtoMessage() {}
 
 func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6118,7 +6455,7 @@ func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyProtocol.ProtoReflect.Descriptor instead.
 func (*ProxyProtocol) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ProxyProtocol) GetTrustedCidrs() []string {
@@ -6141,7 +6478,7 @@ type ForcedHost struct {
 
 func (x *ForcedHost) Reset() {
 	*x = ForcedHost{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6153,7 +6490,7 @@ func (x *ForcedHost) String() string {
 func (*ForcedHost) ProtoMessage() {}
 
 func (x *ForcedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6166,7 +6503,7 @@ func (x *ForcedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForcedHost.ProtoReflect.Descriptor instead.
 func (*ForcedHost) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ForcedHost) GetHost() string {
@@ -6202,7 +6539,7 @@ type PermissionGroup struct {
 
 func (x *PermissionGroup) Reset() {
 	*x = PermissionGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6214,7 +6551,7 @@ func (x *PermissionGroup) String() string {
 func (*PermissionGroup) ProtoMessage() {}
 
 func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6227,7 +6564,7 @@ func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PermissionGroup.ProtoReflect.Descriptor instead.
 func (*PermissionGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *PermissionGroup) GetName() string {
@@ -6289,7 +6626,7 @@ type Directory struct {
 
 func (x *Directory) Reset() {
 	*x = Directory{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6301,7 +6638,7 @@ func (x *Directory) String() string {
 func (*Directory) ProtoMessage() {}
 
 func (x *Directory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6314,7 +6651,7 @@ func (x *Directory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directory.ProtoReflect.Descriptor instead.
 func (*Directory) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Directory) GetRevision() uint64 {
@@ -6380,7 +6717,7 @@ type DirectoryProxies struct {
 
 func (x *DirectoryProxies) Reset() {
 	*x = DirectoryProxies{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6392,7 +6729,7 @@ func (x *DirectoryProxies) String() string {
 func (*DirectoryProxies) ProtoMessage() {}
 
 func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6405,7 +6742,7 @@ func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryProxies.ProtoReflect.Descriptor instead.
 func (*DirectoryProxies) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *DirectoryProxies) GetGroup() string {
@@ -6467,7 +6804,7 @@ type DirectoryGroup struct {
 
 func (x *DirectoryGroup) Reset() {
 	*x = DirectoryGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6479,7 +6816,7 @@ func (x *DirectoryGroup) String() string {
 func (*DirectoryGroup) ProtoMessage() {}
 
 func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6492,7 +6829,7 @@ func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryGroup.ProtoReflect.Descriptor instead.
 func (*DirectoryGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *DirectoryGroup) GetName() string {
@@ -6606,7 +6943,7 @@ type JoinPermission struct {
 
 func (x *JoinPermission) Reset() {
 	*x = JoinPermission{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6618,7 +6955,7 @@ func (x *JoinPermission) String() string {
 func (*JoinPermission) ProtoMessage() {}
 
 func (x *JoinPermission) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6631,7 +6968,7 @@ func (x *JoinPermission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinPermission.ProtoReflect.Descriptor instead.
 func (*JoinPermission) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *JoinPermission) GetNode() string {
@@ -6676,7 +7013,7 @@ type DirectoryServer struct {
 
 func (x *DirectoryServer) Reset() {
 	*x = DirectoryServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6688,7 +7025,7 @@ func (x *DirectoryServer) String() string {
 func (*DirectoryServer) ProtoMessage() {}
 
 func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6701,7 +7038,7 @@ func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryServer.ProtoReflect.Descriptor instead.
 func (*DirectoryServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *DirectoryServer) GetName() string {
@@ -6882,7 +7219,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\bWatchers\x129\n" +
 	"\aplayers\x18\x01 \x03(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\aplayers\"\x1b\n" +
 	"\tSaveOrder\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\"\x85\x05\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\"\x9e\x06\n" +
 	"\fProxyMessage\x126\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1e.spawnery.agent.v1alpha1.HelloH\x00R\x05hello\x12>\n" +
 	"\x06report\x18\x02 \x01(\v2$.spawnery.agent.v1alpha1.ProxyReportH\x00R\x06report\x12O\n" +
@@ -6894,7 +7231,9 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x06errand\x18\x14 \x01(\v2\x1f.spawnery.agent.v1alpha1.ErrandH\x00R\x06errand\x12L\n" +
 	"\rerrand_result\x18\x15 \x01(\v2%.spawnery.agent.v1alpha1.ErrandResultH\x00R\ferrandResult\x12C\n" +
 	"\n" +
-	"ticket_use\x18\x1e \x01(\v2\".spawnery.agent.v1alpha1.TicketUseH\x00R\tticketUseB\t\n" +
+	"ticket_use\x18\x1e \x01(\v2\".spawnery.agent.v1alpha1.TicketUseH\x00R\tticketUse\x12I\n" +
+	"\fput_handover\x182 \x01(\v2$.spawnery.agent.v1alpha1.PutHandoverH\x00R\vputHandover\x12L\n" +
+	"\rtake_handover\x183 \x01(\v2%.spawnery.agent.v1alpha1.TakeHandoverH\x00R\ftakeHandoverB\t\n" +
 	"\amessage\"\x98\x01\n" +
 	"\bNewcomer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x127\n" +
@@ -6921,7 +7260,20 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x06ticket\x18\x02 \x01(\fR\x06ticket\"Z\n" +
 	"\fTicketAnswer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12:\n" +
-	"\x05state\x18\x02 \x01(\x0e2$.spawnery.agent.v1alpha1.TicketStateR\x05state\"\xf3\x03\n" +
+	"\x05state\x18\x02 \x01(\x0e2$.spawnery.agent.v1alpha1.TicketStateR\x05state\"8\n" +
+	"\bHandover\x12\x16\n" +
+	"\x06ticket\x18\x01 \x01(\fR\x06ticket\x12\x14\n" +
+	"\x05final\x18\x02 \x01(\bR\x05final\"p\n" +
+	"\vPutHandover\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
+	"\x04uuid\x18\x02 \x01(\fR\x04uuid\x12=\n" +
+	"\bhandover\x18\x03 \x01(\v2!.spawnery.agent.v1alpha1.HandoverR\bhandover\"2\n" +
+	"\fTakeHandover\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
+	"\x04uuid\x18\x02 \x01(\fR\x04uuid\"_\n" +
+	"\x0eHandoverAnswer\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12=\n" +
+	"\bhandover\x18\x02 \x01(\v2!.spawnery.agent.v1alpha1.HandoverR\bhandover\"\xf3\x03\n" +
 	"\x06Errand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12I\n" +
 	"\flist_players\x18\x02 \x01(\v2$.spawnery.agent.v1alpha1.ListPlayersH\x00R\vlistPlayers\x12F\n" +
@@ -7095,7 +7447,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\fwithout_seat\x18\x03 \x01(\x05R\vwithoutSeat\"k\n" +
 	"\x11ForwardingProblem\x12\x16\n" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12>\n" +
-	"\x05state\x18\x02 \x01(\x0e2(.spawnery.agent.v1alpha1.ForwardingStateR\x05state\"\xa3\a\n" +
+	"\x05state\x18\x02 \x01(\x0e2(.spawnery.agent.v1alpha1.ForwardingStateR\x05state\"\xf7\a\n" +
 	"\n" +
 	"ProxyOrder\x12<\n" +
 	"\awelcome\x18\x01 \x01(\v2 .spawnery.agent.v1alpha1.WelcomeH\x00R\awelcome\x12D\n" +
@@ -7110,7 +7462,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\rerrand_result\x18\x15 \x01(\v2%.spawnery.agent.v1alpha1.ErrandResultH\x00R\ferrandResult\x12L\n" +
 	"\rticket_answer\x18\x1e \x01(\v2%.spawnery.agent.v1alpha1.TicketAnswerH\x00R\fticketAnswer\x12C\n" +
 	"\n" +
-	"join_rules\x18F \x01(\v2\".spawnery.agent.v1alpha1.JoinRulesH\x00R\tjoinRules\x12L\n" +
+	"join_rules\x18F \x01(\v2\".spawnery.agent.v1alpha1.JoinRulesH\x00R\tjoinRules\x12R\n" +
+	"\x0fhandover_answer\x182 \x01(\v2'.spawnery.agent.v1alpha1.HandoverAnswerH\x00R\x0ehandoverAnswer\x12L\n" +
 	"\rresend_roster\x18\x05 \x01(\v2%.spawnery.agent.v1alpha1.ResendRosterH\x00R\fresendRoster\x129\n" +
 	"\x06queues\x18P \x01(\v2\x1f.spawnery.agent.v1alpha1.QueuesH\x00R\x06queuesB\a\n" +
 	"\x05order\"\x9a\x01\n" +
@@ -7120,7 +7473,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04from\x18\x03 \x01(\tR\x04from\x12\x0e\n" +
 	"\x02to\x18\x04 \x01(\tR\x02to\x12\x1d\n" +
 	"\n" +
-	"skip_queue\x18P \x01(\bR\tskipQueue\"\xe3\b\n" +
+	"skip_queue\x18P \x01(\bR\tskipQueue\"\xa2\t\n" +
 	"\rProxySettings\x12\x18\n" +
 	"\anetwork\x18\x01 \x01(\tR\anetwork\x12\x1f\n" +
 	"\vonline_mode\x18\x02 \x01(\bR\n" +
@@ -7147,8 +7500,11 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\vfavicon_key\x18\x1e \x01(\tR\n" +
 	"faviconKey\x12'\n" +
 	"\x0ffallback_locale\x18! \x01(\tR\x0efallbackLocale\x12`\n" +
-	"\x15session_server_limits\x18\" \x01(\v2,.spawnery.agent.v1alpha1.SessionServerLimitsR\x13sessionServerLimitsB\v\n" +
-	"\t_max_held\"[\n" +
+	"\x15session_server_limits\x18\" \x01(\v2,.spawnery.agent.v1alpha1.SessionServerLimitsR\x13sessionServerLimits\x12=\n" +
+	"\bupstream\x182 \x01(\v2!.spawnery.agent.v1alpha1.UpstreamR\bupstreamB\v\n" +
+	"\t_max_held\"/\n" +
+	"\bUpstream\x12#\n" +
+	"\rtrusted_cidrs\x18\x01 \x03(\tR\ftrustedCidrs\"[\n" +
 	"\x13SessionServerLimits\x12.\n" +
 	"\x13requests_per_minute\x18\x01 \x01(\x05R\x11requestsPerMinute\x12\x14\n" +
 	"\x05burst\x18\x02 \x01(\x05R\x05burst\"\x86\x01\n" +
@@ -7319,7 +7675,7 @@ func file_api_agent_v1alpha1_channel_proto_rawDescGZIP() []byte {
 }
 
 var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 12)
-var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 74)
+var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 79)
 var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Verdict)(0),                  // 0: spawnery.agent.v1alpha1.Verdict
 	(GameState)(0),                // 1: spawnery.agent.v1alpha1.GameState
@@ -7358,56 +7714,61 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(*MakeWayResult)(nil),         // 34: spawnery.agent.v1alpha1.MakeWayResult
 	(*TicketUse)(nil),             // 35: spawnery.agent.v1alpha1.TicketUse
 	(*TicketAnswer)(nil),          // 36: spawnery.agent.v1alpha1.TicketAnswer
-	(*Errand)(nil),                // 37: spawnery.agent.v1alpha1.Errand
-	(*ListPlayers)(nil),           // 38: spawnery.agent.v1alpha1.ListPlayers
-	(*FindPlayer)(nil),            // 39: spawnery.agent.v1alpha1.FindPlayer
-	(*SendPlayer)(nil),            // 40: spawnery.agent.v1alpha1.SendPlayer
-	(*TellPlayers)(nil),           // 41: spawnery.agent.v1alpha1.TellPlayers
-	(*DisconnectPlayer)(nil),      // 42: spawnery.agent.v1alpha1.DisconnectPlayer
-	(*PluginPayload)(nil),         // 43: spawnery.agent.v1alpha1.PluginPayload
-	(*ErrandResult)(nil),          // 44: spawnery.agent.v1alpha1.ErrandResult
-	(*CloudAsk)(nil),              // 45: spawnery.agent.v1alpha1.CloudAsk
-	(*RuleChange)(nil),            // 46: spawnery.agent.v1alpha1.RuleChange
-	(*JoinRules)(nil),             // 47: spawnery.agent.v1alpha1.JoinRules
-	(*JoinRule)(nil),              // 48: spawnery.agent.v1alpha1.JoinRule
-	(*ScaleGroup)(nil),            // 49: spawnery.agent.v1alpha1.ScaleGroup
-	(*GroupName)(nil),             // 50: spawnery.agent.v1alpha1.GroupName
-	(*ServerName)(nil),            // 51: spawnery.agent.v1alpha1.ServerName
-	(*MovePlayers)(nil),           // 52: spawnery.agent.v1alpha1.MovePlayers
-	(*Everybody)(nil),             // 53: spawnery.agent.v1alpha1.Everybody
-	(*NamePlayers)(nil),           // 54: spawnery.agent.v1alpha1.NamePlayers
-	(*CloudAnswer)(nil),           // 55: spawnery.agent.v1alpha1.CloudAnswer
-	(*ConnectResult)(nil),         // 56: spawnery.agent.v1alpha1.ConnectResult
-	(*ProxyReport)(nil),           // 57: spawnery.agent.v1alpha1.ProxyReport
-	(*RosterDelta)(nil),           // 58: spawnery.agent.v1alpha1.RosterDelta
-	(*ResendRoster)(nil),          // 59: spawnery.agent.v1alpha1.ResendRoster
-	(*LoginOrigins)(nil),          // 60: spawnery.agent.v1alpha1.LoginOrigins
-	(*LuckPermsStatus)(nil),       // 61: spawnery.agent.v1alpha1.LuckPermsStatus
-	(*ConfigProblem)(nil),         // 62: spawnery.agent.v1alpha1.ConfigProblem
-	(*RosterEntry)(nil),           // 63: spawnery.agent.v1alpha1.RosterEntry
-	(*QueueEntry)(nil),            // 64: spawnery.agent.v1alpha1.QueueEntry
-	(*Queues)(nil),                // 65: spawnery.agent.v1alpha1.Queues
-	(*QueueState)(nil),            // 66: spawnery.agent.v1alpha1.QueueState
-	(*QueuePlace)(nil),            // 67: spawnery.agent.v1alpha1.QueuePlace
-	(*WaitingPlayers)(nil),        // 68: spawnery.agent.v1alpha1.WaitingPlayers
-	(*MoveProgress)(nil),          // 69: spawnery.agent.v1alpha1.MoveProgress
-	(*ForwardingProblem)(nil),     // 70: spawnery.agent.v1alpha1.ForwardingProblem
-	(*ProxyOrder)(nil),            // 71: spawnery.agent.v1alpha1.ProxyOrder
-	(*ConnectOrder)(nil),          // 72: spawnery.agent.v1alpha1.ConnectOrder
-	(*ProxySettings)(nil),         // 73: spawnery.agent.v1alpha1.ProxySettings
-	(*SessionServerLimits)(nil),   // 74: spawnery.agent.v1alpha1.SessionServerLimits
-	(*Transfer)(nil),              // 75: spawnery.agent.v1alpha1.Transfer
-	(*RateLimits)(nil),            // 76: spawnery.agent.v1alpha1.RateLimits
-	(*Commands)(nil),              // 77: spawnery.agent.v1alpha1.Commands
-	(*ProxyProtocol)(nil),         // 78: spawnery.agent.v1alpha1.ProxyProtocol
-	(*ForcedHost)(nil),            // 79: spawnery.agent.v1alpha1.ForcedHost
-	(*PermissionGroup)(nil),       // 80: spawnery.agent.v1alpha1.PermissionGroup
-	(*Directory)(nil),             // 81: spawnery.agent.v1alpha1.Directory
-	(*DirectoryProxies)(nil),      // 82: spawnery.agent.v1alpha1.DirectoryProxies
-	(*DirectoryGroup)(nil),        // 83: spawnery.agent.v1alpha1.DirectoryGroup
-	(*JoinPermission)(nil),        // 84: spawnery.agent.v1alpha1.JoinPermission
-	(*DirectoryServer)(nil),       // 85: spawnery.agent.v1alpha1.DirectoryServer
-	(*timestamppb.Timestamp)(nil), // 86: google.protobuf.Timestamp
+	(*Handover)(nil),              // 37: spawnery.agent.v1alpha1.Handover
+	(*PutHandover)(nil),           // 38: spawnery.agent.v1alpha1.PutHandover
+	(*TakeHandover)(nil),          // 39: spawnery.agent.v1alpha1.TakeHandover
+	(*HandoverAnswer)(nil),        // 40: spawnery.agent.v1alpha1.HandoverAnswer
+	(*Errand)(nil),                // 41: spawnery.agent.v1alpha1.Errand
+	(*ListPlayers)(nil),           // 42: spawnery.agent.v1alpha1.ListPlayers
+	(*FindPlayer)(nil),            // 43: spawnery.agent.v1alpha1.FindPlayer
+	(*SendPlayer)(nil),            // 44: spawnery.agent.v1alpha1.SendPlayer
+	(*TellPlayers)(nil),           // 45: spawnery.agent.v1alpha1.TellPlayers
+	(*DisconnectPlayer)(nil),      // 46: spawnery.agent.v1alpha1.DisconnectPlayer
+	(*PluginPayload)(nil),         // 47: spawnery.agent.v1alpha1.PluginPayload
+	(*ErrandResult)(nil),          // 48: spawnery.agent.v1alpha1.ErrandResult
+	(*CloudAsk)(nil),              // 49: spawnery.agent.v1alpha1.CloudAsk
+	(*RuleChange)(nil),            // 50: spawnery.agent.v1alpha1.RuleChange
+	(*JoinRules)(nil),             // 51: spawnery.agent.v1alpha1.JoinRules
+	(*JoinRule)(nil),              // 52: spawnery.agent.v1alpha1.JoinRule
+	(*ScaleGroup)(nil),            // 53: spawnery.agent.v1alpha1.ScaleGroup
+	(*GroupName)(nil),             // 54: spawnery.agent.v1alpha1.GroupName
+	(*ServerName)(nil),            // 55: spawnery.agent.v1alpha1.ServerName
+	(*MovePlayers)(nil),           // 56: spawnery.agent.v1alpha1.MovePlayers
+	(*Everybody)(nil),             // 57: spawnery.agent.v1alpha1.Everybody
+	(*NamePlayers)(nil),           // 58: spawnery.agent.v1alpha1.NamePlayers
+	(*CloudAnswer)(nil),           // 59: spawnery.agent.v1alpha1.CloudAnswer
+	(*ConnectResult)(nil),         // 60: spawnery.agent.v1alpha1.ConnectResult
+	(*ProxyReport)(nil),           // 61: spawnery.agent.v1alpha1.ProxyReport
+	(*RosterDelta)(nil),           // 62: spawnery.agent.v1alpha1.RosterDelta
+	(*ResendRoster)(nil),          // 63: spawnery.agent.v1alpha1.ResendRoster
+	(*LoginOrigins)(nil),          // 64: spawnery.agent.v1alpha1.LoginOrigins
+	(*LuckPermsStatus)(nil),       // 65: spawnery.agent.v1alpha1.LuckPermsStatus
+	(*ConfigProblem)(nil),         // 66: spawnery.agent.v1alpha1.ConfigProblem
+	(*RosterEntry)(nil),           // 67: spawnery.agent.v1alpha1.RosterEntry
+	(*QueueEntry)(nil),            // 68: spawnery.agent.v1alpha1.QueueEntry
+	(*Queues)(nil),                // 69: spawnery.agent.v1alpha1.Queues
+	(*QueueState)(nil),            // 70: spawnery.agent.v1alpha1.QueueState
+	(*QueuePlace)(nil),            // 71: spawnery.agent.v1alpha1.QueuePlace
+	(*WaitingPlayers)(nil),        // 72: spawnery.agent.v1alpha1.WaitingPlayers
+	(*MoveProgress)(nil),          // 73: spawnery.agent.v1alpha1.MoveProgress
+	(*ForwardingProblem)(nil),     // 74: spawnery.agent.v1alpha1.ForwardingProblem
+	(*ProxyOrder)(nil),            // 75: spawnery.agent.v1alpha1.ProxyOrder
+	(*ConnectOrder)(nil),          // 76: spawnery.agent.v1alpha1.ConnectOrder
+	(*ProxySettings)(nil),         // 77: spawnery.agent.v1alpha1.ProxySettings
+	(*Upstream)(nil),              // 78: spawnery.agent.v1alpha1.Upstream
+	(*SessionServerLimits)(nil),   // 79: spawnery.agent.v1alpha1.SessionServerLimits
+	(*Transfer)(nil),              // 80: spawnery.agent.v1alpha1.Transfer
+	(*RateLimits)(nil),            // 81: spawnery.agent.v1alpha1.RateLimits
+	(*Commands)(nil),              // 82: spawnery.agent.v1alpha1.Commands
+	(*ProxyProtocol)(nil),         // 83: spawnery.agent.v1alpha1.ProxyProtocol
+	(*ForcedHost)(nil),            // 84: spawnery.agent.v1alpha1.ForcedHost
+	(*PermissionGroup)(nil),       // 85: spawnery.agent.v1alpha1.PermissionGroup
+	(*Directory)(nil),             // 86: spawnery.agent.v1alpha1.Directory
+	(*DirectoryProxies)(nil),      // 87: spawnery.agent.v1alpha1.DirectoryProxies
+	(*DirectoryGroup)(nil),        // 88: spawnery.agent.v1alpha1.DirectoryGroup
+	(*JoinPermission)(nil),        // 89: spawnery.agent.v1alpha1.JoinPermission
+	(*DirectoryServer)(nil),       // 90: spawnery.agent.v1alpha1.DirectoryServer
+	(*timestamppb.Timestamp)(nil), // 91: google.protobuf.Timestamp
 }
 var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	12,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
@@ -7422,129 +7783,135 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	14,  // 9: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
 	0,   // 10: spawnery.agent.v1alpha1.Answer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
 	23,  // 11: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	86,  // 12: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
-	86,  // 13: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
+	91,  // 12: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
+	91,  // 13: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
 	1,   // 14: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
 	2,   // 15: spawnery.agent.v1alpha1.ServerReport.forwarding:type_name -> spawnery.agent.v1alpha1.ForwardingState
 	14,  // 16: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
-	86,  // 17: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
+	91,  // 17: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
 	14,  // 18: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
 	13,  // 19: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
 	27,  // 20: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
 	29,  // 21: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
 	28,  // 22: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
-	81,  // 23: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
+	86,  // 23: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
 	22,  // 24: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
 	14,  // 25: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
 	12,  // 26: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	57,  // 27: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
-	56,  // 28: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
-	45,  // 29: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
+	61,  // 27: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
+	60,  // 28: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
+	49,  // 29: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
 	31,  // 30: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
 	34,  // 31: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
-	37,  // 32: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	44,  // 33: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	41,  // 32: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	48,  // 33: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
 	35,  // 34: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
-	14,  // 35: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
-	3,   // 36: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	4,   // 37: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
-	14,  // 38: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
-	3,   // 39: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	4,   // 40: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
-	5,   // 41: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
-	38,  // 42: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
-	39,  // 43: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
-	40,  // 44: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
-	41,  // 45: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
-	42,  // 46: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
-	43,  // 47: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
-	14,  // 48: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	14,  // 49: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	14,  // 50: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	14,  // 51: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	14,  // 52: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 53: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	63,  // 54: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	14,  // 55: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
-	49,  // 56: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	49,  // 57: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	50,  // 58: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
-	50,  // 59: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
-	51,  // 60: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	51,  // 61: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	52,  // 62: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
-	54,  // 63: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
-	46,  // 64: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	46,  // 65: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	6,   // 66: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	48,  // 67: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	6,   // 68: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	86,  // 69: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
-	14,  // 70: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	53,  // 71: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
-	0,   // 72: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	23,  // 73: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	63,  // 74: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	48,  // 75: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	0,   // 76: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	86,  // 77: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
-	63,  // 78: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	68,  // 79: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
-	69,  // 80: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
-	70,  // 81: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
-	86,  // 82: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
-	62,  // 83: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
-	61,  // 84: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
-	60,  // 85: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
-	58,  // 86: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
-	63,  // 87: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	8,   // 88: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
-	7,   // 89: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
-	14,  // 90: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
-	64,  // 91: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
-	66,  // 92: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
-	67,  // 93: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
-	2,   // 94: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	13,  // 95: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	73,  // 96: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
-	81,  // 97: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
-	72,  // 98: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
-	55,  // 99: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
-	32,  // 100: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
-	33,  // 101: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
-	37,  // 102: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	44,  // 103: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	36,  // 104: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
-	47,  // 105: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
-	59,  // 106: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
-	65,  // 107: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
-	14,  // 108: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
-	9,   // 109: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	80,  // 110: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
-	79,  // 111: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
-	78,  // 112: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
-	76,  // 113: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
-	77,  // 114: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
-	75,  // 115: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
-	74,  // 116: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
-	85,  // 117: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
-	83,  // 118: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
-	82,  // 119: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
-	84,  // 120: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
-	86,  // 121: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
-	86,  // 122: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
-	10,  // 123: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	11,  // 124: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
-	86,  // 125: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
-	15,  // 126: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	30,  // 127: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	26,  // 128: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	71,  // 129: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	128, // [128:130] is the sub-list for method output_type
-	126, // [126:128] is the sub-list for method input_type
-	126, // [126:126] is the sub-list for extension type_name
-	126, // [126:126] is the sub-list for extension extendee
-	0,   // [0:126] is the sub-list for field type_name
+	38,  // 35: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
+	39,  // 36: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
+	14,  // 37: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
+	3,   // 38: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	4,   // 39: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
+	14,  // 40: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
+	3,   // 41: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	4,   // 42: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
+	5,   // 43: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
+	37,  // 44: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	37,  // 45: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	42,  // 46: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
+	43,  // 47: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	44,  // 48: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
+	45,  // 49: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
+	46,  // 50: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
+	47,  // 51: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
+	14,  // 52: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	14,  // 53: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	14,  // 54: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	14,  // 55: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	14,  // 56: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
+	0,   // 57: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	67,  // 58: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	14,  // 59: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
+	53,  // 60: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	53,  // 61: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	54,  // 62: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
+	54,  // 63: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
+	55,  // 64: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	55,  // 65: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	56,  // 66: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
+	58,  // 67: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
+	50,  // 68: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	50,  // 69: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	6,   // 70: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	52,  // 71: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	6,   // 72: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	91,  // 73: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
+	14,  // 74: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	57,  // 75: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
+	0,   // 76: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	23,  // 77: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	67,  // 78: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	52,  // 79: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	0,   // 80: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	91,  // 81: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
+	67,  // 82: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	72,  // 83: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
+	73,  // 84: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
+	74,  // 85: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
+	91,  // 86: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
+	66,  // 87: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
+	65,  // 88: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
+	64,  // 89: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
+	62,  // 90: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
+	67,  // 91: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	8,   // 92: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
+	7,   // 93: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
+	14,  // 94: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
+	68,  // 95: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
+	70,  // 96: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
+	71,  // 97: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
+	2,   // 98: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
+	13,  // 99: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	77,  // 100: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
+	86,  // 101: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
+	76,  // 102: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
+	59,  // 103: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
+	32,  // 104: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
+	33,  // 105: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
+	41,  // 106: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	48,  // 107: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	36,  // 108: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
+	51,  // 109: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
+	40,  // 110: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
+	63,  // 111: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
+	69,  // 112: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
+	14,  // 113: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
+	9,   // 114: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
+	85,  // 115: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
+	84,  // 116: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
+	83,  // 117: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
+	81,  // 118: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
+	82,  // 119: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
+	80,  // 120: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
+	79,  // 121: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
+	78,  // 122: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
+	90,  // 123: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
+	88,  // 124: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
+	87,  // 125: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
+	89,  // 126: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
+	91,  // 127: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
+	91,  // 128: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
+	10,  // 129: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
+	11,  // 130: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
+	91,  // 131: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
+	15,  // 132: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	30,  // 133: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	26,  // 134: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	75,  // 135: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	134, // [134:136] is the sub-list for method output_type
+	132, // [132:134] is the sub-list for method input_type
+	132, // [132:132] is the sub-list for extension type_name
+	132, // [132:132] is the sub-list for extension extendee
+	0,   // [0:132] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }
@@ -7585,8 +7952,10 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyMessage_Errand)(nil),
 		(*ProxyMessage_ErrandResult)(nil),
 		(*ProxyMessage_TicketUse)(nil),
+		(*ProxyMessage_PutHandover)(nil),
+		(*ProxyMessage_TakeHandover)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[25].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[29].OneofWrappers = []any{
 		(*Errand_ListPlayers)(nil),
 		(*Errand_FindPlayer)(nil),
 		(*Errand_SendPlayer)(nil),
@@ -7594,7 +7963,7 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*Errand_DisconnectPlayer)(nil),
 		(*Errand_PluginPayload)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[33].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[37].OneofWrappers = []any{
 		(*CloudAsk_ScaleGroup)(nil),
 		(*CloudAsk_StartServers)(nil),
 		(*CloudAsk_ResetGroup)(nil),
@@ -7606,12 +7975,12 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*CloudAsk_AddRule)(nil),
 		(*CloudAsk_RemoveRule)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[40].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[44].OneofWrappers = []any{
 		(*MovePlayers_Player)(nil),
 		(*MovePlayers_Server)(nil),
 		(*MovePlayers_Everybody)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[59].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[63].OneofWrappers = []any{
 		(*ProxyOrder_Welcome)(nil),
 		(*ProxyOrder_Settings)(nil),
 		(*ProxyOrder_Directory)(nil),
@@ -7623,19 +7992,20 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyOrder_ErrandResult)(nil),
 		(*ProxyOrder_TicketAnswer)(nil),
 		(*ProxyOrder_JoinRules)(nil),
+		(*ProxyOrder_HandoverAnswer)(nil),
 		(*ProxyOrder_ResendRoster)(nil),
 		(*ProxyOrder_Queues)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[61].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[71].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[73].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[65].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[76].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[78].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_agent_v1alpha1_channel_proto_rawDesc), len(file_api_agent_v1alpha1_channel_proto_rawDesc)),
 			NumEnums:      12,
-			NumMessages:   74,
+			NumMessages:   79,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1251,11 +1251,66 @@ spec:
                     minimum: 0
                     type: integer
                 type: object
+              upstream:
+                description: |-
+                  upstream puts the group behind a Velocity proxy with modern forwarding. The proxies then take
+                  each player's name, UUID, skin and address from Velocity, and refuse all other logins. Instead
+                  of transferring a player, they let Velocity reconnect the player to the next entry of its try
+                  list. It can only be set when the group is created. If unset, players connect directly.
+                properties:
+                  secretRef:
+                    description: |-
+                      secretRef names the Secret that holds Velocity's forwarding secret in the key "secret". It
+                      must differ from the Network's forwarding secret, which every server knows. The value of the
+                      optional key "previous" is accepted too. Edits take effect within about a minute. Changing
+                      name replaces the proxies one at a time.
+                    properties:
+                      name:
+                        description: name is the name of an object in the same namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  trustedCIDRs:
+                    description: |-
+                      trustedCIDRs are the IP address ranges that Velocity connects from. Logins and server list
+                      requests from other addresses are refused. A change applies from the next connection.
+                    items:
+                      maxLength: 43
+                      minLength: 1
+                      type: string
+                      x-kubernetes-validations:
+                      - message: trustedCIDRs must be ranges of addresses such as
+                          10.0.0.0/8
+                        rule: isCIDR(self)
+                    maxItems: 64
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: set
+                required:
+                - secretRef
+                - trustedCIDRs
+                type: object
             required:
             - expose
             - networkRef
             - routing
             type: object
+            x-kubernetes-validations:
+            - message: 'upstream cannot be added or removed, because the old and the
+                new proxies would share one Service: create a second ProxyGroup'
+              rule: has(self.upstream) == has(oldSelf.upstream)
+            - message: 'config.proxyProtocol cannot be combined with upstream: enable
+                haproxy-protocol in Velocity, which forwards the addresses of players'
+              rule: '!has(self.upstream) || !has(self.config.proxyProtocol)'
+            - message: config.sessionServerLimits cannot be combined with upstream,
+                because Velocity calls the session server
+              rule: '!has(self.upstream) || !has(self.config.sessionServerLimits)'
+            - message: update.transferAddress cannot be combined with upstream, because
+                Velocity reconnects players to an entry of its try list
+              rule: '!has(self.upstream) || !has(self.update) || !has(self.update.transferAddress)'
           status:
             description: status is the observed state of the ProxyGroup.
             minProperties: 1

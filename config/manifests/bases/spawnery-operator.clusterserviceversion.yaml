@@ -337,6 +337,15 @@ spec:
         path: update
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          upstream puts the group behind a Velocity proxy with modern forwarding. The proxies then take
+          each player's name, UUID, skin and address from Velocity, and refuse all other logins. Instead
+          of transferring a player, they let Velocity reconnect the player to the next entry of its try
+          list. It can only be set when the group is created. If unset, players connect directly.
+        displayName: Upstream proxy
+        path: upstream
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       statusDescriptors:
       - description: address is the address that players connect to. It is unset while
           no proxy is reachable.

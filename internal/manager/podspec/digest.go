@@ -57,8 +57,8 @@ func Digest(in Inputs) string {
 func ProxyDigest(in ProxyInputs) string {
 	document := newSharedDigest(in.shared)
 	document.Image, document.HostPort, document.RestartedAt = in.image, in.hostPort, in.restartedAt
-	document.ConfigMaps = in.configMaps
 	document.LuckPermsSecret = in.luckPermsSecret
+	document.ConfigMaps, document.UpstreamSecret = in.configMaps, in.upstreamSecret
 	return document.sum()
 }
 
@@ -81,6 +81,8 @@ type digestDocument struct {
 	ConfigMaps  proxyConfigMaps `json:"configMaps,omitzero"`
 	RestartedAt string          `json:"restartedAt,omitempty"`
 	Server      *serverDigest   `json:"server,omitempty"`
+
+	UpstreamSecret string `json:"upstreamSecret,omitempty"`
 }
 
 // proxyConfigMaps holds the names of the ConfigMaps that a proxy mounts. Its JSON tags are part of

@@ -266,6 +266,7 @@ func proxyFieldChanges() map[string]struct {
 		"replicas":   {false, func(s *v1alpha1.ProxyGroupSpec) { s.Replicas += 3 }},
 		"image":      {true, func(s *v1alpha1.ProxyGroupSpec) { s.Image += "changed" }},
 		"expose":     {false, func(s *v1alpha1.ProxyGroupSpec) { s.Expose.NodePort.Port = 31234 }},
+		"upstream":   {true, func(s *v1alpha1.ProxyGroupSpec) { s.Upstream.SecretRef.Name = "velocity" }},
 		"routing": {false, func(s *v1alpha1.ProxyGroupSpec) {
 			s.Routing.FallbackGroups, s.Routing.Strategy = []string{"changed"}, v1alpha1.RoutingAdaptive
 		}},

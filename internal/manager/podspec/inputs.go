@@ -75,6 +75,8 @@ type ProxyInputs struct {
 	configMaps proxyConfigMaps
 	// luckPermsSecret is the name of the Secret for LuckPerms. It is empty if the Network sets none.
 	luckPermsSecret string
+	// upstreamSecret is the name of the upstream proxy's Secret. It is empty if players connect directly.
+	upstreamSecret string
 	// restartedAt is not rendered into the pod. It only changes the digest.
 	restartedAt string
 }
@@ -136,7 +138,8 @@ func ResolveProxy(network *v1alpha1.Network, group *v1alpha1.ProxyGroup) ProxyIn
 			Protocols: group.Spec.Config.Protocols.Name,
 			Messages:  group.Spec.Config.Messages.Name,
 		},
-		restartedAt: group.Annotations[v1alpha1.AnnotationRestartedAt],
+		upstreamSecret: group.Spec.Upstream.SecretRef.Name,
+		restartedAt:    group.Annotations[v1alpha1.AnnotationRestartedAt],
 	}
 }
 

@@ -101,6 +101,7 @@ func BuildProxyPod(in ProxyInputs, runtime ProxyRuntime) *corev1.Pod {
 		*mounts = append(*mounts, readOnly(source.volume, path.Join(proxyConfigDir, source.directory)))
 	}
 	mountLuckPerms(&pod.Spec, in.luckPermsSecret)
+	addUpstream(&pod.Spec, in.upstreamSecret)
 	applyScheduling(&pod.Spec, in.scheduling)
 	return pod
 }

@@ -255,6 +255,10 @@ func (s *ProxySession) Receive(message *agentv1alpha1.ProxyMessage) error {
 		return s.store.handleCloudRequest(s.proxy, body.CloudAsk, now)
 	case *agentv1alpha1.ProxyMessage_TicketUse:
 		return s.store.handleTicketUse(s.proxy, body.TicketUse, now)
+	case *agentv1alpha1.ProxyMessage_PutHandover:
+		return s.store.putHandover(s.proxy, body.PutHandover, now)
+	case *agentv1alpha1.ProxyMessage_TakeHandover:
+		return s.store.takeHandover(s.proxy, body.TakeHandover, now)
 	}
 	return nil
 }

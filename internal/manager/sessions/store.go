@@ -103,6 +103,8 @@ type Store struct {
 	queue requestQueue
 	// tickets holds the recently used tickets of each network.
 	tickets map[types.NamespacedName]*usedTickets
+	// handovers holds what proxies have left for the next login of a player.
+	handovers map[handoverKey]*handover
 	// transferDeadlines holds, for each server, the deadline for transferred players to return.
 	transferDeadlines map[types.NamespacedName]time.Time
 }
@@ -120,6 +122,7 @@ func New(cfg Config) *Store {
 		views:             map[types.NamespacedName]*directory{},
 		rules:             map[types.NamespacedName]*agentv1alpha1.JoinRules{},
 		queue:             requestQueue{busy: map[types.NamespacedName]bool{}, signal: make(chan struct{}, 1)},
+		handovers:         map[handoverKey]*handover{},
 		tickets:           map[types.NamespacedName]*usedTickets{},
 		transferDeadlines: map[types.NamespacedName]time.Time{},
 	}
@@ -163,6 +166,7 @@ func (s *Store) welcome() *agentv1alpha1.Welcome {
 			agentv1alpha1.CapabilityNetwork, agentv1alpha1.CapabilityBoosts, agentv1alpha1.CapabilityRetire,
 			agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityNewcomers, agentv1alpha1.CapabilityErrands,
 			agentv1alpha1.CapabilityCloud, agentv1alpha1.CapabilityTickets, agentv1alpha1.CapabilityRosterDeltas,
+			agentv1alpha1.CapabilityHandovers,
 		},
 		ReportIntervalSeconds: int32(ReportInterval / time.Second),
 	}

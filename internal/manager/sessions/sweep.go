@@ -45,6 +45,7 @@ func (s *Store) sweep() {
 		due.run(now)
 	}
 	s.expireTickets(now)
+	s.expireHandovers(now)
 	s.expireTransfers(now)
 	s.triggerForAgreements()
 }

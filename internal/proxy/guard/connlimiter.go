@@ -4,6 +4,7 @@ package guard
 
 import (
 	"fmt"
+	"math"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -82,20 +83,49 @@ type Permit struct {
 // connection. It is called if the connection has not finished its login and has to make room for a
 // newer connection.
 func (l *ConnLimiter) Acquire(from netip.Addr, evict func()) *Permit {
+	return l.acquire(from, l.limits.UnprovenPerAddress, evict)
+}
+
+// AcquireShared is like Acquire, for a peer that connects on behalf of many players. The limit per
+// address applies only when Reassign is called.
+func (l *ConnLimiter) AcquireShared(from netip.Addr, evict func()) *Permit {
+	return l.acquire(from, math.MaxInt, evict)
+}
+
+func (l *ConnLimiter) acquire(from netip.Addr, perAddress int, evict func()) *Permit {
 	permit := &Permit{limiter: l, prefix: PrefixOf(from), subnet: subnetOf(from), evict: evict}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.total >= l.limits.Total || l.perAddress[permit.prefix] >= l.limits.UnprovenPerAddress {
+	if l.total >= l.limits.Total || l.perAddress[permit.prefix] >= perAddress {
 		return nil
 	}
 	if l.unproven >= l.limits.Unproven && !l.makeRoom(permit.subnet) {
 		return nil
 	}
 	l.total++
-	l.unproven++
-	l.perAddress[permit.prefix]++
-	l.bySubnet[permit.subnet] = append(l.bySubnet[permit.subnet], permit)
+	permit.markUnproven()
 	return permit
+}
+
+func (p *Permit) markUnproven() {
+	p.proven = false
+	p.limiter.unproven++
+	p.limiter.perAddress[p.prefix]++
+	p.limiter.bySubnet[p.subnet] = append(p.limiter.bySubnet[p.subnet], p)
+}
+
+// Reassign counts an unproven connection against another address. It returns false if that address
+// exceeds its limit, or if the connection was evicted.
+func (p *Permit) Reassign(to netip.Addr) bool {
+	p.limiter.mu.Lock()
+	defer p.limiter.mu.Unlock()
+	if p.proven {
+		return false
+	}
+	p.markProven()
+	p.prefix, p.subnet = PrefixOf(to), subnetOf(to)
+	p.markUnproven()
+	return p.limiter.perAddress[p.prefix] <= p.limiter.limits.UnprovenPerAddress
 }
 
 // makeRoom finds the subnet with the most unproven (not logged in) connections and evicts its

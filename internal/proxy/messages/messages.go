@@ -32,6 +32,12 @@ const (
 	LoginElsewhere       Key = "spawnery.login.elsewhere"
 	LoginFull            Key = "spawnery.login.full"
 
+	UpstreamUntrusted Key = "spawnery.upstream.untrusted"
+	UpstreamMissing   Key = "spawnery.upstream.missing"
+	UpstreamSecret    Key = "spawnery.upstream.secret"
+	UpstreamInvalid   Key = "spawnery.upstream.invalid"
+	UpstreamReconnect Key = "spawnery.upstream.reconnect"
+
 	JoinFull        Key = "spawnery.join.full"
 	JoinDenied      Key = "spawnery.join.denied"
 	JoinNone        Key = "spawnery.join.none"

@@ -156,13 +156,13 @@ func (p *Player) waitForWorld(ctx context.Context) bool {
 		return true
 	case l := <-p.lost:
 		p.onServerLost(l)
-		if p.current == nil && p.clientState.currentPhase() == phaseHasRegistries {
+		if p.current == nil && p.needsNewConnection() {
 			// Call checkKick before giveUp transfers the player. It sets search.refused, which the
 			// ticket carries to the proxy that continues the search.
 			p.checkKick(ctx)
 			p.giveUp(ctx, errHasRegistries)
 		}
-	case req := <-p.transfers:
+	case req := <-p.transfersDuringSearch():
 		p.handleTransferRequest(ctx, req)
 	case <-ctx.Done():
 	}
@@ -259,7 +259,7 @@ func (p *Player) hold(ctx context.Context, group string, changed <-chan struct{}
 	select {
 	case <-ctx.Done():
 	case <-changed:
-	case req := <-p.transfers:
+	case req := <-p.transfersDuringSearch():
 		p.handleTransferRequest(ctx, req)
 	case <-timer.C():
 	}

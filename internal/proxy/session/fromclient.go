@@ -77,6 +77,9 @@ func (p *Player) handleWhileDisconnecting(f *protocol.Frame) {
 func (p *Player) handleClientPacket(f *protocol.Frame) error {
 	table := &p.handlers.playFromClient
 	if p.readState == protocol.StateConfiguration {
+		if p.isReplayed(f) {
+			return nil
+		}
 		table = &p.handlers.configFromClient
 	}
 	if handle := table.get(f.ID); handle != nil {

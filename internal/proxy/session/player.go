@@ -82,6 +82,8 @@ type Dependencies struct {
 	ReportForwarding func(server string, state agentv1alpha1.ForwardingState)
 	Held             *HeldPlayers
 	Transfers        *TransferCache
+	// Handovers is set only if the clients are connections of an upstream proxy.
+	Handovers Handovers
 	// Traffic counts the bytes of server connections. It is optional.
 	Traffic *guard.Traffic
 	Metrics Metrics
@@ -149,7 +151,7 @@ type Player struct {
 	disconnecting  chan struct{} // closed by the first call of Disconnect
 	done           chan struct{}
 	// pendingDisconnect holds the function that completes a disconnect after the client has closed
-	// its dialog.
+	// its dialog, or after its handover is stored.
 	pendingDisconnect atomic.Pointer[func()]
 }
 
@@ -210,13 +212,13 @@ var errSessionEnded = errors.New("the player has disconnected")
 
 // Run serves the player until they leave or ctx ends, and returns the cause.
 func (p *Player) Run(ctx context.Context) error {
-	p.running.Store(true)
 	ctx = logr.NewContext(ctx, p.log)
 	ctx, cancel := context.WithCancelCause(ctx)
 	stop := context.AfterFunc(ctx, func() { p.conn.Close() })
 	defer stop()
 
 	p.spawn = func(work func(context.Context)) { go work(ctx) }
+	p.running.Store(true)
 	coordinatorDone := make(chan struct{})
 	go func() {
 		defer close(coordinatorDone)
@@ -255,33 +257,44 @@ const (
 )
 
 // Disconnect sends the reason to the client. The session ends soon afterwards.
-func (p *Player) Disconnect(reason protocol.Text) {
+func (p *Player) Disconnect(reason protocol.Text) { p.disconnect(reason, nil) }
+
+func (p *Player) disconnect(reason protocol.Text, next *ticket.Ticket) {
 	p.disconnectOnce.Do(func() {
 		p.ending.Store(true)
 		close(p.disconnecting)
 		p.deps.Metrics.Disconnected(reason)
-		if !p.running.Load() {
-			// Run has not started, so the client is still in the login phase. The reason cannot be
-			// sent from here.
-			p.conn.Close()
-			return
-		}
-		if l := p.route.Swap(nil); l != nil {
-			l.disconnect()
-		}
-		if nc, ok := p.conn.NetConn().(*guard.Conn); ok {
-			nc.SetFinalTimeout(disconnectTimeout)
-			p.afterDialogClosed(nc, func() {
-				p.clientState.withLock(p, func(s *clientState) error { return s.sendDisconnect(p, reason) })
-				// Close only the write side, and let readClient read the remaining input. A full
-				// close with unread input would reset the connection, and the client could lose the
-				// reason.
-				_ = nc.CloseWrite()
-			})
-			return
-		}
-		p.conn.Close()
+		p.end(reason, next)
 	})
+}
+
+// end leaves the server and sends the reason. If next is set, an upstream proxy's next login of this
+// player continues with it.
+func (p *Player) end(reason protocol.Text, next *ticket.Ticket) {
+	p.ending.Store(true)
+	nc, guarded := p.conn.NetConn().(*guard.Conn)
+	if !p.running.Load() || !guarded {
+		// Before Run, the client is still in the login phase. The reason cannot be sent from here.
+		p.conn.Close()
+		return
+	}
+	if l := p.route.Swap(nil); l != nil {
+		l.disconnect()
+	}
+	send := func() {
+		nc.SetFinalTimeout(disconnectTimeout)
+		p.afterDialogClosed(nc, func() {
+			p.clientState.withLock(p, func(s *clientState) error { return s.sendDisconnect(p, reason) })
+			// Close only the write side, and let readClient read the remaining input. A full close
+			// with unread input would reset the connection, and the client could lose the reason.
+			_ = nc.CloseWrite()
+		})
+	}
+	if p.behindUpstream() {
+		p.afterHandover(reason, next, send)
+		return
+	}
+	send()
 }
 
 // sharedProbe lets concurrent callers of Alive share one keep-alive. With one keep-alive per

@@ -86,6 +86,17 @@ func (q *pendingQueries) take(key query) (querySender, bool) {
 	return sender, true
 }
 
+// redirect replaces the sender of a query. It returns false if the query is not pending.
+func (q *pendingQueries) redirect(key query, sender querySender) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	i := q.find(key)
+	if i >= 0 {
+		q.pending[i].sender = sender
+	}
+	return i >= 0
+}
+
 // peek returns the sender of a query and keeps it pending for further responses.
 func (q *pendingQueries) peek(key query) (querySender, bool) {
 	q.mu.Lock()

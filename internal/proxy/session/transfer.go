@@ -3,6 +3,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"strconv"
@@ -87,6 +88,10 @@ func (p *Player) initialSearch() *search {
 func (p *Player) handleTransferRequest(ctx context.Context, req TransferRequest) bool {
 	t := p.buildTicket()
 	t.Hops = req.Hops
+	if p.behindUpstream() {
+		p.failOver(ctx, t, messages.Text(messages.UpstreamReconnect))
+		return true
+	}
 	return p.transfer(ctx, t)
 }
 
@@ -99,6 +104,10 @@ func (p *Player) retryByTransfer(ctx context.Context) bool {
 	t := p.buildTicket()
 	t.Hops = p.Hops()
 	t.Retries = p.search.retries + 1
+	if p.behindUpstream() {
+		p.failOver(ctx, t, *cmp.Or(t.Reason, new(messages.Text(messages.JoinNone))))
+		return true
+	}
 	if p.search.hasReason && !p.clientState.hasEnteredWorld() {
 		t.PendingChat = append(t.PendingChat, p.search.reason)
 	}
@@ -221,7 +230,7 @@ func (p *Player) findPreviousServer(ctx context.Context) *placement.Place {
 // if the session has ended.
 func (p *Player) handlePendingTransfer(ctx context.Context) bool {
 	select {
-	case req := <-p.transfers:
+	case req := <-p.transfersDuringSearch():
 		return p.handleTransferRequest(ctx, req)
 	default:
 		return false

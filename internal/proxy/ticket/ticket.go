@@ -5,6 +5,7 @@
 package ticket
 
 import (
+	"bytes"
 	"crypto/hkdf"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -129,6 +130,22 @@ func (k key) sign(body []byte) []byte {
 	mac := hmac.New(sha256.New, k)
 	mac.Write(body)
 	return mac.Sum(nil)
+}
+
+// Encode encodes a ticket without a signature and without the player's identity. It is for tickets
+// that never leave the channel.
+func (t Ticket) Encode() ([]byte, error) {
+	t.Profile, t.Address = protocol.Profile{}, netip.Addr{}
+	return t.seal(nil)
+}
+
+// Decode decodes the result of Encode. It must not be used for data from a client.
+func Decode(encoded []byte) (*Ticket, error) {
+	var w wireTicket
+	if err := json.Unmarshal(bytes.TrimPrefix(encoded, []byte{0}), &w); err != nil {
+		return nil, fmt.Errorf("decoding a ticket: %w", err)
+	}
+	return w.ticket()
 }
 
 // seal encodes the ticket and signs it with every key, because during a secret rotation the next

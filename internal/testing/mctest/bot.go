@@ -38,6 +38,9 @@ type BotSettings struct {
 	// ModChannels makes the bot act like a Fabric client whose mods listen on these channels.
 	ModChannels []string
 
+	// Velocity is optional. It makes the bot act like Velocity in front of the player.
+	Velocity *Velocity
+
 	Clock clock.WithTicker
 
 	// WrapConn is optional. It replaces the bot's connection before the login.
@@ -90,6 +93,8 @@ type BotStats struct {
 	Packets  int
 	Bytes    int
 	Packs    int // resource packs pushed; the client reloads its resources for each
+	// Failovers holds the cause of each reconnect of a bot that acts like Velocity.
+	Failovers []string
 }
 
 // Bot simulates a Minecraft client. It responds to keep-alives and other requests, and follows
@@ -108,6 +113,7 @@ type Bot struct {
 	sentClientInfo bool // has sent its brand and client information
 	registered     bool // has registered its channels in this configuration phase
 	inBundle       bool
+	upstream       upstreamState
 
 	mu             sync.Mutex
 	changed        chan struct{} // closed and replaced at every change
@@ -186,13 +192,22 @@ func Join(ctx context.Context, settings BotSettings) (*Bot, error) {
 	return b, nil
 }
 
-func (b *Bot) run(ctx context.Context) {
+// serveConnection handles packets until the connection ends, and returns the cause.
+func (b *Bot) serveConnection(ctx context.Context) error {
 	err := b.startLogin()
 	for err == nil || writeFailed(err) {
 		// Keep reading after a failed write, because a disconnect reason may still be unread.
 		err = b.handleNextPacket(ctx)
 	}
 	_ = b.conn.Close()
+	return err
+}
+
+func (b *Bot) run(ctx context.Context) {
+	err := b.serveConnection(ctx)
+	for b.failOver(ctx, err) {
+		err = b.serveConnection(ctx)
+	}
 	b.mu.Lock()
 	if b.err == nil {
 		b.err = err
@@ -251,6 +266,13 @@ func (b *Bot) handleNextPacket(ctx context.Context) error {
 		if handled, err := b.settings.intercept(b, state, id, payload); handled || err != nil {
 			return err
 		}
+	}
+	return b.handlePacket(ctx, state, id, payload)
+}
+
+func (b *Bot) handlePacket(ctx context.Context, state protocol.State, id int32, payload []byte) error {
+	if err := b.actAsVelocity(state, id); err != nil {
+		return err
 	}
 	switch state {
 	case protocol.StateLogin:
@@ -406,7 +428,7 @@ func (b *Bot) Stats() BotStats {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	stats := b.stats
-	stats.Switches = slices.Clone(stats.Switches)
+	stats.Switches, stats.Failovers = slices.Clone(stats.Switches), slices.Clone(stats.Failovers)
 	return stats
 }
 
@@ -428,8 +450,9 @@ func (b *Bot) Leave() {
 	if b.err == nil {
 		b.err = ErrLeft
 	}
+	conn := b.conn
 	b.mu.Unlock()
-	_ = b.conn.Close()
+	_ = conn.Close()
 	<-b.done
 }
 

@@ -32,7 +32,7 @@ func (b *Bot) handleLogin(ctx context.Context, id int32, payload []byte) error {
 		if err != nil {
 			return err
 		}
-		return b.send(protocol.StateLogin, protocol.LoginPluginResponse, protocol.PluginResponse{ID: request.ID}.Payload())
+		return b.send(protocol.StateLogin, protocol.LoginPluginResponse, b.answerPluginRequest(request).Payload())
 	case protocol.LoginCookieRequest:
 		return b.handleCookieRequest(payload, protocol.StateLogin, protocol.LoginCookieResponse)
 	case protocol.LoginSuccess:
@@ -109,7 +109,9 @@ func (b *Bot) handleLoginSuccess(payload []byte) error {
 	b.mu.Lock()
 	b.profile = profile
 	b.mu.Unlock()
-	b.registries = make(map[string]struct{})
+	if b.registries == nil {
+		b.registries = make(map[string]struct{})
+	}
 	if err := b.advance(protocol.LoginAcknowledged, protocol.StateConfiguration); err != nil {
 		return err
 	}

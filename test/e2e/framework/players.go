@@ -44,6 +44,8 @@ type Players struct {
 	Address string
 	// Version is the Minecraft version of the clients. The default is 1.21.4.
 	Version Version
+	// Velocity is optional. It makes the bots act like Velocity in front of a player.
+	Velocity *mctest.Velocity
 
 	connections map[string]connection
 }
@@ -77,7 +79,7 @@ func (p *Players) JoinGroup(ctx context.Context, timeout time.Duration, name, gr
 // ConnectBots connects bots. It does not wait until they are on a server.
 func (p *Players) ConnectBots(ctx context.Context, names ...string) error {
 	for _, name := range names {
-		bot, err := mctest.Join(ctx, mctest.BotSettings{Address: p.Address, Name: name, Protocol: p.version().Protocol})
+		bot, err := mctest.Join(ctx, mctest.BotSettings{Address: p.Address, Name: name, Protocol: p.version().Protocol, Velocity: p.Velocity})
 		if err != nil {
 			return err
 		}

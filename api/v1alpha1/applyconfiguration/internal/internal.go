@@ -882,6 +882,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: update
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ProxyUpdate
+    - name: upstream
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Upstream
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ProxyGroupStatus
   map:
     fields:
@@ -1749,6 +1752,18 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.UpdateStrategy
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.Upstream
+  map:
+    fields:
+    - name: secretRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.LocalReference
+    - name: trustedCIDRs
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.UserPolicy
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Volume

@@ -14,8 +14,8 @@ type PermissionGroupApplyConfiguration struct {
 	// trustOfflineNames applies the permissions of this group even when the Network is in offline
 	// mode. In offline mode, any player can log in with any name. Defaults to false.
 	TrustOfflineNames *bool `json:"trustOfflineNames,omitempty"`
-	// players lists the members of the group by name or UUID. A group without members can still be
-	// inherited by other groups.
+	// players lists the members of the group by name or UUID. A name may start with Floodgate's
+	// prefix, a dot. A group without members can still be inherited by other groups.
 	Players []string `json:"players,omitempty"`
 	// permissions lists permission nodes, such as spawnery.cloud.read. A trailing * matches every
 	// node with that prefix. A leading - denies the node. If several entries match, the longest

@@ -22,6 +22,11 @@ type ProxyGroupSpecApplyConfiguration struct {
 	Image *string `json:"image,omitempty"`
 	// expose defines how players reach the proxies.
 	Expose *ExposeApplyConfiguration `json:"expose,omitempty"`
+	// upstream puts the group behind a Velocity proxy with modern forwarding. The proxies then take
+	// each player's name, UUID, skin and address from Velocity, and refuse all other logins. Instead
+	// of transferring a player, they let Velocity reconnect the player to the next entry of its try
+	// list. It can only be set when the group is created. If unset, players connect directly.
+	Upstream *UpstreamApplyConfiguration `json:"upstream,omitempty"`
 	// routing defines which servers the proxies send players to.
 	Routing *RoutingApplyConfiguration `json:"routing,omitempty"`
 	// config configures the server list entry, messages, limits and commands of the proxies.
@@ -79,6 +84,14 @@ func (b *ProxyGroupSpecApplyConfiguration) WithImage(value string) *ProxyGroupSp
 // If called multiple times, the Expose field is set to the value of the last call.
 func (b *ProxyGroupSpecApplyConfiguration) WithExpose(value *ExposeApplyConfiguration) *ProxyGroupSpecApplyConfiguration {
 	b.Expose = value
+	return b
+}
+
+// WithUpstream sets the Upstream field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Upstream field is set to the value of the last call.
+func (b *ProxyGroupSpecApplyConfiguration) WithUpstream(value *UpstreamApplyConfiguration) *ProxyGroupSpecApplyConfiguration {
+	b.Upstream = value
 	return b
 }
 

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package v1alpha1_test
+
+const upstreamIsImmutable = "spec: Invalid value: upstream cannot be added or removed, because the old and the new proxies would share one Service: create a second ProxyGroup"
+
+func upstreamRows() map[string]admissionRow {
+	return map[string]admissionRow{
+		"upstream needs a Secret": {
+			base:   "upstream proxygroup",
+			accept: `spec: {upstream: {secretRef: {name: other}}}`,
+			reject: `spec: {upstream: {secretRef: null}}`,
+			want:   "spec.upstream.secretRef: Required value",
+		},
+		"upstream needs ranges": {
+			base:   "upstream proxygroup",
+			accept: `spec: {upstream: {trustedCIDRs: ["2001:db8::/32"]}}`,
+			reject: `spec: {upstream: {trustedCIDRs: [10.0.0.1]}}`,
+			want:   `spec.upstream.trustedCIDRs[0]: Invalid value: "10.0.0.1": trustedCIDRs must be ranges of addresses such as 10.0.0.0/8`,
+		},
+		"upstream excludes the PROXY protocol": {
+			base:   "upstream proxygroup",
+			accept: `spec: {config: {rateLimits: {loginBurst: 5}}}`,
+			reject: `spec: {config: {proxyProtocol: {trustedCIDRs: [10.0.0.0/8]}}}`,
+			want:   "spec: Invalid value: config.proxyProtocol cannot be combined with upstream: enable haproxy-protocol in Velocity, which forwards the addresses of players",
+		},
+		"upstream excludes limits for the session server": {
+			base:   "upstream proxygroup",
+			accept: `spec: {config: {playerLimit: 5}}`,
+			reject: `spec: {config: {sessionServerLimits: {burst: 5}}}`,
+			want:   "spec: Invalid value: config.sessionServerLimits cannot be combined with upstream, because Velocity calls the session server",
+		},
+		"upstream excludes a transfer address": {
+			base:   "upstream proxygroup",
+			accept: `spec: {update: {transfer: Enabled, transfersPerSecond: 5}}`,
+			reject: `spec: {update: {transferAddress: play.example.org}}`,
+			want:   "spec: Invalid value: update.transferAddress cannot be combined with upstream, because Velocity reconnects players to an entry of its try list",
+		},
+	}
+}

@@ -1,0 +1,153 @@
+# Velocity with Geyser, Floodgate and ViaVersion in front of the sample network.
+# docs/guides/velocity.md explains it.
+#
+# This sample has not been run. It was checked against the sources of itzg/docker-mc-proxy 888fcd4,
+# Geyser 6e70ba2, Floodgate 8780fa4 and ViaVersion 03e0f23.
+#
+# Create Velocity's forwarding secret first:
+#   kubectl create secret generic velocity -n minecraft --from-literal=secret="$(openssl rand -hex 32)"
+apiVersion: spawnery.cloud/v1alpha1
+kind: ProxyGroup
+metadata:
+  name: inner
+  namespace: minecraft
+spec:
+  networkRef:
+    name: production
+  replicas: 2
+  expose:
+    type: ClusterIP
+    clusterIP:
+      address: play.example.org # Velocity's public address, for the status only
+  upstream:
+    secretRef:
+      name: velocity
+    trustedCIDRs: [10.0.0.0/8] # replace with your cluster's pod range
+  routing:
+    fallbackGroups: [hub]
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: velocity
+  namespace: minecraft
+data:
+  velocity.toml: |
+    config-version = "2.7"
+    bind = "0.0.0.0:25565"
+    motd = "<gold>A Spawnery network"
+    online-mode = true
+    player-info-forwarding-mode = "modern"
+    forwarding-secret-file = "/etc/velocity/secret"
+
+    # All entries lead to the same Service. Velocity needs a next entry to reconnect a player.
+    [servers]
+    network-1 = "inner-proxy:25565"
+    network-2 = "inner-proxy:25565"
+    network-3 = "inner-proxy:25565"
+    network-4 = "inner-proxy:25565"
+    try = ["network-1", "network-2", "network-3", "network-4"]
+
+    # Keep this table empty, and use the ProxyGroup's routing.forcedHosts.
+    [forced-hosts]
+
+    [advanced]
+    failover-on-unexpected-server-disconnect = true
+
+    [query]
+    enabled = false
+  viaversion.yml: |
+    # A ping would find the newest version that the proxies know, not the version of the servers.
+    velocity-ping-interval: -1
+    velocity-servers:
+      default: 775 # the protocol of your servers; 775 is 26.1
+---
+# Holds Floodgate's key and the data of the plugins.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: velocity
+  namespace: minecraft
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests:
+      storage: 2Gi
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: velocity
+  namespace: minecraft
+spec:
+  replicas: 1
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: velocity
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: velocity
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+      - name: velocity
+        image: itzg/mc-proxy:java25
+        env:
+        - {name: TYPE, value: VELOCITY}
+        - {name: MEMORY, value: 1g}
+        # The files from the ConfigMap replace those on the claim at every start.
+        - {name: SYNC_SKIP_NEWER_IN_DESTINATION, value: "false"}
+        - name: PLUGINS
+          value: "https://download.geysermc.org/v2/projects/geyser/versions/latest/builds/latest/downloads/velocity,\
+            https://download.geysermc.org/v2/projects/floodgate/versions/latest/builds/latest/downloads/velocity"
+        - {name: MODRINTH_PROJECTS, value: "viaversion,viabackwards"}
+        - {name: MINECRAFT_VERSION, value: "26.1.2"}
+        ports:
+        - {name: java, containerPort: 25565}
+        - {name: bedrock, containerPort: 19132, protocol: UDP}
+        readinessProbe:
+          tcpSocket: {port: java}
+        resources:
+          requests: {cpu: 500m, memory: 1536Mi}
+          limits: {memory: 1536Mi}
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop: [ALL]
+        volumeMounts:
+        - {name: data, mountPath: /server}
+        - {name: config, mountPath: /config/velocity.toml, subPath: velocity.toml}
+        - {name: config, mountPath: /config/plugins/viaversion/config.yml, subPath: viaversion.yml}
+        - {name: secret, mountPath: /etc/velocity, readOnly: true}
+      volumes:
+      - name: data
+        persistentVolumeClaim: {claimName: velocity}
+      - name: config
+        configMap: {name: velocity}
+      - name: secret
+        secret: {secretName: velocity}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: velocity
+  namespace: minecraft
+spec:
+  type: LoadBalancer
+  externalTrafficPolicy: Local # keeps the addresses of players
+  selector:
+    app.kubernetes.io/name: velocity
+  ports:
+  - {name: java, port: 25565, targetPort: java}
+  - {name: bedrock, port: 19132, targetPort: bedrock, protocol: UDP}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package podspec
+
+import (
+	"path"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+const (
+	volumeUpstream = "spawnery-upstream"
+	upstreamDir    = "/etc/spawnery/upstream"
+)
+
+// addUpstream mounts the upstream proxy's Secret in a proxy pod, if there is one. The mode is a flag
+// and not only a setting, so that a proxy image that does not know the mode fails to start.
+func addUpstream(pod *corev1.PodSpec, secret string) {
+	if secret == "" {
+		return
+	}
+	pod.Volumes = append(pod.Volumes, secretVolume(volumeUpstream, secret))
+	proxy := &pod.Containers[0]
+	proxy.VolumeMounts = append(proxy.VolumeMounts, readOnly(volumeUpstream, upstreamDir))
+	proxy.Args = append(proxy.Args, "--upstream-secret-file="+path.Join(upstreamDir, ForwardingSecretKey))
+}
