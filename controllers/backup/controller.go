@@ -80,7 +80,7 @@ func (r *Reconciler) recordUID(ctx context.Context, backup *v1alpha1.Backup) err
 	}
 	patch := client.MergeFromWithOptions(backup.DeepCopy(), client.MergeFromWithOptimisticLock{})
 	metav1.SetMetaDataAnnotation(&backup.ObjectMeta, v1alpha1.AnnotationOriginalUID, string(backup.UID))
-	if err := r.Client.Patch(ctx, backup, patch, client.FieldOwner("spawnery-backup")); err != nil {
+	if err := r.Client.Patch(ctx, backup, patch, runs.OfBackup(backup).FieldOwner()); err != nil {
 		return fmt.Errorf("record the UID: %w", err)
 	}
 	return nil

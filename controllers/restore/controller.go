@@ -121,7 +121,7 @@ func (r *Reconciler) releaseClaim(ctx context.Context, observed *observation, su
 	released := observed.claim.DeepCopy()
 	delete(released.Labels, v1alpha1.LabelRestoring)
 	patch := client.MergeFromWithOptions(observed.claim, client.MergeFromWithOptimisticLock{})
-	switch err := r.Client.Patch(ctx, released, patch, client.FieldOwner("spawnery-restore")); {
+	switch err := r.Client.Patch(ctx, released, patch, observed.Run.FieldOwner()); {
 	case err == nil:
 		return success, nil
 	case kube.RejectionReason(err) == "":

@@ -100,7 +100,7 @@ func (d *Driver) Launch(ctx context.Context, lock *Lock, observed *Observation, 
 		return Decision{}, err
 	}
 	if objects.Claim != nil {
-		if err := d.Client.Create(ctx, objects.Claim); err != nil {
+		if err := d.Client.Create(ctx, objects.Claim, run.FieldOwner()); err != nil {
 			return d.cancelStart(ctx, run, fmt.Errorf("create claim %s: %w", objects.Claim.Name, err))
 		}
 	}

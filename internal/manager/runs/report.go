@@ -6,14 +6,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
@@ -125,9 +123,8 @@ func (d *Driver) writeStatus(ctx context.Context, run *Run, next Status) error {
 	if equality.Semantic.DeepEqual(run.Status, next) {
 		return nil
 	}
-	owner := client.FieldOwner("spawnery-" + strings.ToLower(string(run.Kind)))
 	version := run.GetResourceVersion()
-	err := kube.ApplyStatus(ctx, d.Client, owner, run.Object, &run.Status, &next)
+	err := kube.ApplyStatus(ctx, d.Client, run.FieldOwner(), run.Object, &run.Status, &next)
 	switch {
 	case apierrors.IsConflict(err), err == nil && run.GetResourceVersion() == version:
 		return errOutdated

@@ -5,6 +5,7 @@
 package runs
 
 import (
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -44,6 +45,11 @@ func OfRestore(restore *v1alpha1.Restore) *Run {
 
 // PodName returns the name of the run's pod, whether it exists or not.
 func (r *Run) PodName() string { return podspec.RunPodName(r.Kind, r.Object) }
+
+// FieldOwner returns the field manager of the writes for the run.
+func (r *Run) FieldOwner() client.FieldOwner {
+	return client.FieldOwner("spawnery-" + strings.ToLower(string(r.Kind)))
+}
 
 // Over reports whether the run has ended or is being deleted.
 func (r *Run) Over() bool { return r.Status.Phase.Ended() || r.GetDeletionTimestamp() != nil }

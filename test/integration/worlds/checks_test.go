@@ -82,11 +82,53 @@ func (f fixture) sendPod(eventType watch.EventType, name string, phase corev1.Po
 
 func terminating(p *corev1.Pod) { p.DeletionTimestamp = new(metav1.NewTime(startTime)) }
 
+func withLabel(key string) func(*corev1.Pod) {
+	return func(p *corev1.Pod) { p.Labels = map[string]string{key: "name"} }
+}
+
+func onRestoredClaim(p *corev1.Pod) {
+	p.Spec.Volumes[0].PersistentVolumeClaim.ClaimName = restorePrefix + "1"
+}
+
+func withSnapshot(p *corev1.Pod) {
+	p.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: `{"snapshotID":"0"}`}}}}
+}
+
+func TestMonitorReportsViolationsOfRuns(t *testing.T) {
+	server, backup, restore := withLabel(podspec.LabelServer), withLabel(podspec.LabelBackup), withLabel(podspec.LabelRestore)
+	checkMonitor(t, map[string]monitorCase{
+		"accepts a server after a restore": {func(f fixture) {
+			f.sendPod(watch.Added, "restore", corev1.PodSucceeded, restore, onRestoredClaim, withSnapshot)
+			f.sendPod(watch.Added, "survival-0", "", server, onRestoredClaim)
+		}, ""},
+		"reports a server after a failed restore": {func(f fixture) {
+			f.sendPod(watch.Added, "restore", corev1.PodFailed, restore, onRestoredClaim)
+			f.sendPod(watch.Added, "survival-0", "", server, onRestoredClaim)
+		}, "has not succeeded"},
+		"reports a restore to another claim": {func(f fixture) { f.sendPod(watch.Added, "restore", "", restore) }, "existed before"},
+		"reports a server that starts during a backup": {func(f fixture) {
+			f.sendPod(watch.Added, "backup", "", backup)
+			f.sendPod(watch.Added, "survival-0", "", server)
+		}, "started during the backup"},
+		"reports a backup without an agent beside a server": {func(f fixture) {
+			f.sendPod(watch.Added, "survival-0", "", server)
+			f.sendPod(watch.Added, "backup", "", backup)
+		}, "without turning autosave off"},
+		"reports a second pod of a run": {func(f fixture) {
+			f.sendPod(watch.Added, "first", corev1.PodFailed, backup)
+			f.sendPod(watch.Added, "second", "", backup)
+		}, "second pod"},
+	})
+}
+
+// monitorCase sends events, and names a part of the expected violation. An empty want expects none.
+type monitorCase struct {
+	send func(fixture)
+	want string
+}
+
 func TestMonitorReportsViolations(t *testing.T) {
-	tests := map[string]struct {
-		send func(fixture)
-		want string
-	}{
+	checkMonitor(t, map[string]monitorCase{
 		"accepts a normal life cycle": {func(f fixture) {
 			f.sendClaim(watch.Added)
 			f.sendPod(watch.Added, "survival-0", corev1.PodPending)
@@ -134,7 +176,11 @@ func TestMonitorReportsViolations(t *testing.T) {
 		}, ""},
 		"reports a claim that is missing at the end": {func(f fixture) { f.sendClaim(watch.Added); f.checkFinalClaims(startTime, nil) }, "is missing at the end"},
 		"reports a failed watch":                     {func(f fixture) { f.watchFailed(startTime) }, "watch failed"},
-	}
+	})
+}
+
+func checkMonitor(t *testing.T, tests map[string]monitorCase) {
+	t.Helper()
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			f := fixture{newMonitor(startTime, newCounters())}

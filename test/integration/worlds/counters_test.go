@@ -21,6 +21,11 @@ const (
 	worldsSwapped      counter = "servers started on another ordinal's claim"
 	formerPods         counter = "pods of a former workload"
 	rivalsCreated      counter = "claims handed to a second group"
+	warmBackups        counter = "backups of a running world"
+	coldBackups        counter = "backups of a stopped world"
+	restoresStarted    counter = "restores"
+	runsFailed         counter = "runs that failed or were killed"
+	worldsRestored     counter = "servers started on a restored claim"
 	proxyGroupsCreated counter = "ProxyGroups created"
 	lobbiesCreated     counter = "Ephemeral groups created"
 	managersStarted    counter = "managers started"
@@ -36,6 +41,7 @@ var allCounters = []counter{
 	claimsCreated, claimsGrown, podsCreated, worldsReused, proxyGroupsCreated, lobbiesCreated, managersStarted,
 	crashes, failedRequests, lostResponses, staleCaches, uninstalls, crdDeletions,
 	worldsImported, worldsSwapped, formerPods, rivalsCreated,
+	warmBackups, coldBackups, restoresStarted, runsFailed, worldsRestored,
 }
 
 // counters holds the value of each counter, summed over all trials.

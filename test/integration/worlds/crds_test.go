@@ -46,6 +46,7 @@ func (t *trial) reinstallCRDs() {
 	}
 	for _, list := range []client.ObjectList{
 		&v1alpha1.NetworkList{}, &v1alpha1.ProxyGroupList{}, &v1alpha1.ScaleBoostList{}, &v1alpha1.ServerGroupList{}, &v1alpha1.ServerList{},
+		&v1alpha1.BackupList{}, &v1alpha1.RestoreList{},
 	} {
 		t.eventually(func() error { return t.userClient.List(t.ctx, list, client.InNamespace(t.namespace)) }).
 			Should(Succeed(), "waiting until the API server serves %T", list)

@@ -6,5 +6,5 @@
 //
 // The API server, the garbage collector, the namespace controller and the manager with its
 // generated permissions are real. The scheduler, the kubelet, the volume provisioner, the volume
-// resizer and the agents are fakes. The manager's clock runs faster than the cluster's clock.
+// resizer, the agents and restic are fakes. The manager's clock runs faster than the cluster's clock.
 package worlds

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -123,7 +124,7 @@ func (t *trial) finishImports(group *v1alpha1.ServerGroup) {
 		t.recordAction(err, "delete ServerGroup %s", rivalName)
 	}
 	for _, pod := range t.listPods() {
-		if pod.Labels[podspec.LabelGroup] != groupName && len(mountedClaims(&pod)) > 0 && pod.DeletionTimestamp == nil {
+		if pod.Labels[podspec.LabelGroup] != groupName && !podspec.IsRunPod(&pod) && len(mountedClaims(&pod)) > 0 && pod.DeletionTimestamp == nil {
 			t.recordAction(t.userClient.Delete(t.ctx, &pod), "delete pod %s of another workload", pod.Name)
 		}
 	}
@@ -135,7 +136,7 @@ func (t *trial) finishImports(group *v1alpha1.ServerGroup) {
 		}
 	}
 	for _, entry := range group.Spec.Storage.ExistingClaims {
-		if !exists[entry.Name] {
+		if !exists[entry.Name] && !strings.HasPrefix(entry.Name, restorePrefix) {
 			t.createImportedClaim(entry.Name)
 		}
 	}

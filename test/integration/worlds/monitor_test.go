@@ -30,16 +30,18 @@ type monitor struct {
 	mu       sync.Mutex
 	start    time.Time
 	// claims and pods hold the last observed state. mounted holds the claims that any pod has mounted.
-	claims   map[string]*corev1.PersistentVolumeClaim
-	pods     map[types.UID]*corev1.Pod
-	mounted  map[string]bool
-	lines    []string
-	problems []string
+	claims  map[string]*corev1.PersistentVolumeClaim
+	pods    map[types.UID]*corev1.Pod
+	mounted map[string]bool
+	// restored holds the claims whose restore has succeeded, and runsStarted the runs that had a pod.
+	restored, runsStarted map[string]bool
+	lines                 []string
+	problems              []string
 }
 
 func newMonitor(start time.Time, counters *counters) *monitor {
 	return &monitor{
-		start: start, counters: counters, mounted: map[string]bool{},
+		start: start, counters: counters, mounted: map[string]bool{}, restored: map[string]bool{}, runsStarted: map[string]bool{},
 		claims: map[string]*corev1.PersistentVolumeClaim{}, pods: map[types.UID]*corev1.Pod{},
 	}
 }
@@ -144,8 +146,7 @@ func fieldManagers(claim *corev1.PersistentVolumeClaim) []string {
 	return names
 }
 
-// observePod records a watch event of a pod. It is a violation if two live pods mount the same
-// claim.
+// observePod records a watch event of a pod and checks it for violations.
 func (m *monitor) observePod(now time.Time, eventType watch.EventType, pod *corev1.Pod) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -158,14 +159,23 @@ func (m *monitor) observePod(now time.Time, eventType watch.EventType, pod *core
 		return
 	}
 	if before == nil {
+		m.checkNewPod(now, pod)
 		m.countNewPod(pod)
 	}
 	m.pods[pod.UID] = pod.DeepCopy()
-	if isFinished(pod) {
-		return
+	switch {
+	case !isFinished(pod) && !isBackup(pod):
+		m.checkSharedClaims(now, pod)
+	case isFinished(pod) && (before == nil || !isFinished(before)):
+		m.observeRunEnd(pod)
 	}
+}
+
+// checkSharedClaims records a violation if another live pod, except that of a backup, mounts a claim
+// of the pod.
+func (m *monitor) checkSharedClaims(now time.Time, pod *corev1.Pod) {
 	for _, other := range m.pods {
-		if other.UID == pod.UID || isFinished(other) {
+		if other.UID == pod.UID || isFinished(other) || isBackup(other) {
 			continue
 		}
 		for _, claim := range mountedClaims(pod) {
@@ -178,6 +188,9 @@ func (m *monitor) observePod(now time.Time, eventType watch.EventType, pod *core
 
 // countNewPod counts a new pod, and the kind of claim that it mounts.
 func (m *monitor) countNewPod(pod *corev1.Pod) {
+	if m.countRun(pod) {
+		return
+	}
 	m.counters.increment(podsCreated)
 	for _, claim := range mountedClaims(pod) {
 		if m.mounted[claim] {
@@ -188,6 +201,8 @@ func (m *monitor) countNewPod(pod *corev1.Pod) {
 		case pod.Labels[podspec.LabelClaim] == "":
 		case strings.HasPrefix(claim, importPrefix):
 			m.counters.increment(worldsImported)
+		case strings.HasPrefix(claim, restorePrefix):
+			m.counters.increment(worldsRestored)
 		default:
 			m.counters.increment(worldsSwapped)
 		}

@@ -118,6 +118,8 @@ func (n *fakeNode) startPod(ctx context.Context, pod *corev1.Pod) {
 		}
 		if current.Labels[podspec.LabelRole] == string(podspec.RoleServer) {
 			n.startAgent(ctx, current)
+		} else if podspec.IsRunPod(current) {
+			n.finishRun(ctx, current)
 		}
 		return
 	}

@@ -38,6 +38,9 @@ func (t *trial) restore() {
 		t.startManager()
 		t.repair()
 		err := t.checkGroupRunning()
+		if err == nil {
+			err = t.checkRunsEnded()
+		}
 		if err != nil {
 			t.triggerReconcile()
 		}
@@ -65,6 +68,7 @@ func (t *trial) repair() {
 	}
 	t.resolveConflicts(&group)
 	t.finishImports(&group)
+	t.abandonFailedRestores(&group)
 }
 
 // resolveConflicts deletes the Servers and pods that block the group, and adds the operator's label

@@ -61,6 +61,11 @@ func steps() []step {
 		{8, (*trial).swapClaims},
 		{2, (*trial).resetClaims},
 		{3, (*trial).createRival},
+		{8, (*trial).backUp},
+		{3, (*trial).backUpStoppedWorld},
+		{7, (*trial).restoreWorld},
+		{3, (*trial).restoreOverClaim},
+		{5, (*trial).deleteRun},
 		{1, (*trial).uninstall},
 		{3, (*trial).restartManager},
 		{10, (*trial).crashManager},
@@ -364,7 +369,7 @@ func (t *trial) failRequests() {
 }
 
 func (t *trial) delayWatch() {
-	resource, _ := pick(t, []string{"pods", "servers", "persistentvolumeclaims", "servergroups", "networks"})
+	resource, _ := pick(t, []string{"pods", "servers", "persistentvolumeclaims", "servergroups", "networks", "backups", "restores"})
 	delay := time.Duration(100+t.random.IntN(900)) * time.Millisecond
 	if t.manager != nil {
 		t.counters.increment(staleCaches)

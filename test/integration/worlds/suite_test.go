@@ -95,7 +95,7 @@ var _ = BeforeSuite(func(ctx SpecContext) {
 			testCluster.roles = append(testCluster.roles, object)
 		}
 	}
-	for _, name := range []string{"networks", "proxygroups", "scaleboosts", "servergroups", "servers"} {
+	for _, name := range []string{"backups", "restores", "networks", "proxygroups", "scaleboosts", "servergroups", "servers"} {
 		file := filepath.Join(crdDir, "spawnery.cloud_"+name+".yaml")
 		testCluster.crds = append(testCluster.crds, testenv.ReadManifests(GinkgoTB(), file)...)
 	}

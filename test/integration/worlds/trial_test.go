@@ -31,6 +31,9 @@ const (
 	minSteps, maxSteps = 5, 14
 	// trialsPerUninstall makes every tenth trial uninstall the operator. Other trials may do so too.
 	trialsPerUninstall = 10
+	// trialsPerRun does the same for each of: a backup of a running world, one of a stopped world, and
+	// a restore.
+	trialsPerRun = 5
 )
 
 // trial is one random sequence of steps, with separate namespaces and a separate manager.
@@ -61,6 +64,9 @@ type trial struct {
 
 	uninstalled, crdsDeleted                            bool
 	managerStarts, groupsCreated, serverCopies, imports int
+	// runs counts the Backups and Restores.
+	runs          int
+	runsTriggered time.Time
 
 	// done is closed when the trial has ended. Only then may other goroutines read the failures
 	// field.
@@ -182,22 +188,34 @@ func (t *trial) setUp() {
 	t.waitForGroup(1500 * time.Millisecond)
 }
 
-// takeSteps takes the random steps. In some trials, the middle step is not random: it deletes the
-// CRDs or uninstalls the operator.
 func (t *trial) takeSteps() {
 	count := minSteps + t.random.IntN(maxSteps-minSteps+1)
 	for i := range count {
 		t.restartCrashedManager()
-		switch {
-		case i == count/2 && t.deletesCRDs:
-			t.deleteCRDs()
-		case i == count/2 && t.seed%trialsPerUninstall == 0:
-			t.uninstall()
-		default:
-			t.takeRandomStep()
-		}
+		t.takeStep(i, count)
 		t.triggerReconcile()
 		t.pause()
+	}
+}
+
+// takeStep takes step i of count. Some trials have a step that is not random, so that a run with
+// enough trials covers it.
+func (t *trial) takeStep(i, count int) {
+	first, middle, last := i == 0, i == count/2, i == count-1
+	switch {
+	case middle && t.deletesCRDs:
+		t.deleteCRDs()
+	case middle && t.seed%trialsPerUninstall == 0:
+		t.uninstall()
+	case first && t.seed%trialsPerRun == 1:
+		t.waitForGroup(time.Second)
+		t.backUp()
+	case first && t.seed%trialsPerRun == 2:
+		t.backUpStoppedWorld()
+	case last && t.seed%trialsPerRun == 3:
+		t.restoreWorld()
+	default:
+		t.takeRandomStep()
 	}
 }
 
@@ -237,7 +255,7 @@ func (t *trial) waitForGroup(limit time.Duration) {
 	}
 }
 
-// triggerReconcile annotates the Network, the group and its Servers, so that they are reconciled.
+// triggerReconcile annotates the Network, the group, its Servers and the runs, so that they are reconciled.
 // Requeue timers use real time, so they would fire too late for deadlines on the manager's
 // fastClock.
 func (t *trial) triggerReconcile() {
@@ -247,6 +265,7 @@ func (t *trial) triggerReconcile() {
 	for _, server := range t.listServers() {
 		_ = t.userClient.Patch(t.ctx, &server, patch)
 	}
+	t.triggerRuns(patch)
 }
 
 // cleanUp deletes the trial's objects to reduce the load on the API server. It keeps the claims, so
@@ -254,7 +273,9 @@ func (t *trial) triggerReconcile() {
 func (t *trial) cleanUp() {
 	t.stopManager()
 	inNamespace := client.InNamespace(t.namespace)
-	for _, kind := range []client.Object{&v1alpha1.ServerGroup{}, &v1alpha1.ProxyGroup{}, &v1alpha1.Network{}, &v1alpha1.Server{}} {
+	for _, kind := range []client.Object{
+		&v1alpha1.ServerGroup{}, &v1alpha1.ProxyGroup{}, &v1alpha1.Network{}, &v1alpha1.Server{}, &v1alpha1.Backup{}, &v1alpha1.Restore{},
+	} {
 		_ = t.userClient.DeleteAllOf(t.ctx, kind, inNamespace)
 	}
 	t.removeFinalizers()

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/runs"
+)
+
+// observeRunningWorld describes a new Backup of a claim with a ready server.
+func observeRunningWorld(claim string) *observation {
+	repository := v1alpha1.BackupRepository{SecretRef: v1alpha1.LocalReference{Name: "restic"}}
+	group := &v1alpha1.ServerGroup{ObjectMeta: metav1.ObjectMeta{Name: "survival"}}
+	group.Spec.Backup = v1alpha1.BackupPolicy{Repository: repository, Keep: 7}
+	group.Spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(1)), Name: "old", SubPath: "mc"}}
+	backup := &v1alpha1.Backup{ObjectMeta: metav1.ObjectMeta{UID: "1", Annotations: map[string]string{v1alpha1.AnnotationOriginalUID: "1"}}}
+	backup.Spec = v1alpha1.BackupSpec{GroupRef: v1alpha1.GroupReference{Name: "survival"}, ClaimName: claim}
+	o := &observation{
+		Observation: &runs.Observation{Run: runs.OfBackup(backup), Claim: claim, Group: group, Repository: repository},
+		backup:      backup, claim: podspec.BuildDataClaim(group, 0), server: &v1alpha1.Server{},
+		serverPod: &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "survival-0"}, Status: corev1.PodStatus{
+			PodIP: "10.0.0.9", Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}},
+		}},
+	}
+	o.claim.Status.Phase = corev1.ClaimBound
+	o.describeWorld()
+	return o
+}
+
+func TestDecideBeforeTheStart(t *testing.T) {
+	oncePod := func(o *observation) { o.claim.Spec.AccessModes[0] = corev1.ReadWriteOncePod }
+	for name, tt := range map[string]struct {
+		change func(*observation)
+		want   string
+	}{
+		"a ready server is backed up":         {func(*observation) {}, "Pending PodStarting"},
+		"a Server without a pod is no wait":   {func(o *observation) { o.serverPod, o.server.DeletionTimestamp = nil, &metav1.Time{} }, "Pending PodStarting"},
+		"a draining server is waited for":     {func(o *observation) { o.server.Status.Phase = v1alpha1.ServerDraining }, "Pending WaitingForServer"},
+		"a terminating pod is waited for":     {func(o *observation) { o.serverPod.DeletionTimestamp = &metav1.Time{} }, "Pending WaitingForServer"},
+		"a first start is waited for":         {func(o *observation) { o.claim.Status.Phase = corev1.ClaimPending }, "Pending WaitingForServer"},
+		"ReadWriteOncePod fails if in use":    {oncePod, "Failed ClaimNotUsable: claim survival-0-data has the access mode ReadWriteOncePod"},
+		"ReadWriteOncePod works if stopped":   {func(o *observation) { oncePod(o); o.serverPod = nil }, "Pending PodStarting"},
+		"a deleted claim fails":               {func(o *observation) { o.claim.DeletionTimestamp = &metav1.Time{} }, "Failed ClaimNotUsable"},
+		"no repository fails":                 {func(o *observation) { o.Repository = v1alpha1.BackupRepository{} }, "Failed RepositoryNotConfigured"},
+		"a repository on its own claim fails": {func(o *observation) { o.Repository.ClaimName = o.Claim }, "Failed RepositoryNotConfigured"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := observeRunningWorld("survival-0-data")
+			tt.change(o)
+			decision := decide(o)
+			if got := string(decision.Phase) + " " + decision.Reason + ": " + decision.Message; !strings.HasPrefix(got, tt.want) {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestAClaimIsBackedUpAsTheWorldOfItsOrdinal(t *testing.T) {
+	for claim, want := range map[string]struct {
+		ordinal int32
+		subPath string
+	}{"survival-0-data": {0, ""}, "old": {1, "mc"}, "survival-1-data": {-1, ""}, "creative-0-data": {-1, ""}} {
+		inputs := podInputs(observeRunningWorld(claim))
+		if got := ptr.Deref(inputs.Job.World.Ordinal, -1); got != want.ordinal || inputs.SubPath != want.subPath {
+			t.Errorf("claim %s has ordinal %d and subPath %q, want %+v", claim, got, inputs.SubPath, want)
+		}
+	}
+}
+
+func TestOnlyABackupToTheGroupsRepositoryRemovesSnapshots(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change func(*observation)
+		want   int32
+	}{
+		"the same repository with another image": {func(o *observation) { o.Repository.Image = "mine" }, 7},
+		"another Secret":                         {func(o *observation) { o.Repository.SecretRef.Name = "other" }, 0},
+		"another claim":                          {func(o *observation) { o.Repository.ClaimName = "other" }, 0},
+		"no group":                               {func(o *observation) { o.Group = nil }, 0},
+		"a Backup from Git":                      {func(o *observation) { o.backup.Labels = map[string]string{"kustomize.toolkit.fluxcd.io/name": "x"} }, 0},
+	} {
+		o := observeRunningWorld("old")
+		tt.change(o)
+		if got := podInputs(o).Job.Keep; got != tt.want {
+			t.Errorf("%s: keep is %d, want %d", name, got, tt.want)
+		}
+	}
+}

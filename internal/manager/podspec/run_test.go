@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package podspec_test
+
+import (
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+func newRun(kind podspec.Kind) podspec.Run {
+	return podspec.Run{
+		Kind: kind, Owner: &metav1.ObjectMeta{Namespace: "minecraft", Name: "nightly", UID: "run-uid"},
+		Repository: v1alpha1.BackupRepository{SecretRef: v1alpha1.LocalReference{Name: "restic"}},
+		Claim:      "old", OperatorImage: operatorImage,
+	}
+}
+
+func runPod(t *testing.T, run podspec.Run, group string) *corev1.Pod {
+	t.Helper()
+	pod, err := podspec.BuildRunPod(run, group)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return pod
+}
+
+func TestRunObjectsAreGolden(t *testing.T) {
+	network, group := load[v1alpha1.Network](t, "network"), load[v1alpha1.ServerGroup](t, "survival")
+	server, err := podspec.BuildServerPod(podspec.ResolveServer(network, group), podspec.Runtime{
+		Server: serverOf(group), OperatorImage: operatorImage, StopToken: "a-stop-token",
+		ExistingClaim: v1alpha1.ExistingClaim{Name: "old", SubPath: "games/mc"},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	server.UID, server.Spec.NodeName, server.Status.PodIP = "server-uid", "node1", "fd00::9"
+	server.Spec.SecurityContext.RunAsUser = new(int64(4711))
+
+	beside := newRun(podspec.KindBackup)
+	beside.Network, beside.Group, beside.Server = network, group, server
+	beside.Repository.ClaimName, beside.Job = "repository", job.Spec{Exclude: []string{"$(RESTIC_PASSWORD)"}}
+	restore := &v1alpha1.Restore{ObjectMeta: metav1.ObjectMeta{Namespace: "minecraft", Name: "rescued", UID: "run-uid"}}
+	restore.Spec.GroupRef.Name = group.Name
+	golden(t, "runs", runPod(t, beside, group.Name), runPod(t, newRun(podspec.KindRestore), group.Name), podspec.BuildRestoredClaim(restore, group))
+}
+
+func TestRunPodNameIsAHostNameAndDiffersForEachObject(t *testing.T) {
+	for _, name := range []string{"a", strings.Repeat("a", 63), strings.Repeat("a", 45) + "." + strings.Repeat("b", 17)} {
+		first := podspec.RunPodName(podspec.KindRestore, &metav1.ObjectMeta{Name: name, UID: "1"})
+		second := podspec.RunPodName(podspec.KindRestore, &metav1.ObjectMeta{Name: name, UID: "2"})
+		if problems := validation.IsDNS1123Label(first); len(problems) > 0 || first == second {
+			t.Errorf("the pods of %q are %q and %q: %v", name, first, second, problems)
+		}
+	}
+}

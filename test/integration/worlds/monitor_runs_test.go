@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package worlds
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+func isBackup(pod *corev1.Pod) bool  { return pod.Labels[podspec.LabelBackup] != "" }
+func isRestore(pod *corev1.Pod) bool { return pod.Labels[podspec.LabelRestore] != "" }
+
+// pausesAutosave reports whether the pod of a backup was given an agent.
+func pausesAutosave(pod *corev1.Pod) bool {
+	var spec job.Spec
+	for _, container := range pod.Spec.Containers {
+		for _, variable := range container.Env {
+			if variable.Name == job.Variable {
+				_ = json.Unmarshal([]byte(variable.Value), &spec)
+			}
+		}
+	}
+	return spec.Agent != nil
+}
+
+// checkNewPod checks a new pod against the backups and restores. It uses only the events of pods,
+// because those of claims arrive in no fixed order with them.
+func (m *monitor) checkNewPod(now time.Time, pod *corev1.Pod) {
+	if isBackup(pod) || isRestore(pod) {
+		run := pod.Labels[podspec.LabelBackup] + pod.Labels[podspec.LabelRestore]
+		if m.runsStarted[run] {
+			m.addViolation(now, "run %s got a second pod", run)
+		}
+		m.runsStarted[run] = true
+	}
+	for _, claim := range mountedClaims(pod) {
+		switch ofRestore := strings.HasPrefix(claim, restorePrefix); {
+		case isRestore(pod) && (!ofRestore || m.mounted[claim]):
+			m.addViolation(now, "pod %s restores to claim %s, which existed before", pod.Name, claim)
+		case !isRestore(pod) && ofRestore && !m.restored[claim]:
+			m.addViolation(now, "pod %s mounts claim %s, whose restore has not succeeded", pod.Name, claim)
+		}
+		for _, other := range m.pods {
+			if !isFinished(other) && slices.Contains(mountedClaims(other), claim) {
+				m.checkOverlap(now, pod, other)
+			}
+		}
+	}
+}
+
+// checkOverlap checks a new pod against a live pod on the same claim.
+func (m *monitor) checkOverlap(now time.Time, pod, other *corev1.Pod) {
+	switch {
+	case isBackup(other) && other.DeletionTimestamp == nil:
+		m.addViolation(now, "pod %s started during the backup in pod %s", pod.Name, other.Name)
+	case isBackup(pod) && !isBackup(other) && other.Labels[podspec.LabelServer] != "" && !pausesAutosave(pod):
+		m.addViolation(now, "pod %s copies the world of %s without turning autosave off", pod.Name, other.Name)
+	}
+}
+
+// observeRunEnd records the end of the pod of a run.
+func (m *monitor) observeRunEnd(pod *corev1.Pod) {
+	succeeded := slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
+		exit := status.State.Terminated
+		return exit != nil && exit.ExitCode == 0 && strings.Contains(exit.Message, "snapshotID")
+	})
+	switch {
+	case !isBackup(pod) && !isRestore(pod):
+	case !succeeded:
+		m.counters.increment(runsFailed)
+	case isRestore(pod):
+		m.restored[mountedClaims(pod)[0]] = true
+	}
+}
+
+// countRun counts the new pod of a run, and reports whether it is one.
+func (m *monitor) countRun(pod *corev1.Pod) bool {
+	switch {
+	case isRestore(pod):
+		m.counters.increment(restoresStarted)
+		m.mounted[mountedClaims(pod)[0]] = true
+	case isBackup(pod) && pausesAutosave(pod):
+		m.counters.increment(warmBackups)
+	case isBackup(pod):
+		m.counters.increment(coldBackups)
+	default:
+		return false
+	}
+	return true
+}
