@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -111,14 +112,14 @@ func (o *observation) describeSuccess(success runs.Decision) string {
 		switch {
 		case entry.Name != o.Claim:
 		case entry.SubPath != "":
-			return message + fmt.Sprintf("The world is at the root of the claim, so remove subPath from its entry in ServerGroup %s", o.Run.Group)
+			return message + "The world is at the root of the claim, so remove subPath from its entry in ServerGroup " + o.Run.Group
 		default:
 			return message + fmt.Sprintf("ServerGroup %s gives it to ordinal %d", o.Run.Group, *entry.Ordinal)
 		}
 	}
 	ordinal := "ORDINAL"
 	if source := o.restore.Spec.Source.Ordinal; source != nil {
-		ordinal = fmt.Sprint(*source)
+		ordinal = strconv.Itoa(int(*source))
 	}
 	return message + fmt.Sprintf("To use it, add this entry to spec.storage.existingClaims of ServerGroup %s: {ordinal: %s, name: %s}", o.Run.Group, ordinal, o.Claim)
 }

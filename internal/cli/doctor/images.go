@@ -16,6 +16,10 @@ func checkImages(facts *Facts, namespace *Namespace, found *findings) {
 	seen := map[[2]string]bool{}
 	for i := range namespace.Pods.Items {
 		pod := &namespace.Pods.Items[i]
+		if podspec.IsRunPod(pod) {
+			// Its Backup or Restore reports the image.
+			continue
+		}
 		kind := "ServerGroup"
 		if pod.Labels[podspec.LabelRole] == string(podspec.RoleProxy) {
 			kind = "ProxyGroup"

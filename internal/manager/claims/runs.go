@@ -63,7 +63,9 @@ func (m Mount) CheckSource(claim *corev1.PersistentVolumeClaim) Problem {
 		detail = "holds no complete world, because Restore " + claim.Labels[v1alpha1.LabelRestoring] + " has not succeeded"
 	case claim.DeletionTimestamp != nil:
 		detail = "is being deleted, and Kubernetes starts no new pod on it. Copy the files out of a pod that still mounts it"
-	case claim.Status.Phase != corev1.ClaimBound:
+	case claim.Status.Phase == corev1.ClaimLost:
+		detail = "has lost its volume"
+	case !m.Existing && isBlank(claim):
 		detail = "is not bound to a volume, so it holds no world"
 	case claim.Spec.VolumeMode != nil && *claim.Spec.VolumeMode == corev1.PersistentVolumeBlock:
 		detail = "has volumeMode Block, and a world needs a file system"
@@ -71,4 +73,10 @@ func (m Mount) CheckSource(claim *corev1.PersistentVolumeClaim) Problem {
 		return Problem{}
 	}
 	return Problem{v1alpha1.ReasonClaimNotUsable, "claim " + claim.Name + " " + detail}
+}
+
+// isBlank reports whether a claim has no volume yet, and would get an empty one. A claim that a user
+// made may instead bind to a volume with a world, when its first pod is scheduled.
+func isBlank(claim *corev1.PersistentVolumeClaim) bool {
+	return claim.Status.Phase == corev1.ClaimPending && claim.Spec.VolumeName == "" && claim.Spec.DataSource == nil && claim.Spec.DataSourceRef == nil
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// rejectedRetryDelay is the delay before a rejected write is tried again.
+// rejectedRetryDelay is the delay before a start is tried again that only the API server can refuse.
 const rejectedRetryDelay = 30 * time.Second
 
 // errOutdated means that the run has changed or is gone since it was read.
@@ -83,7 +83,9 @@ func (d *Driver) Launch(ctx context.Context, lock *Lock, observed *Observation, 
 		return Queue("another pod is being created on claim " + observed.Claim + " or for the repository"), nil
 	}
 	if name := observed.Repository.ClaimName; name != "" && observed.RepositoryClaim == nil {
-		return Block(v1alpha1.ReasonClaimNotFound, fmt.Sprintf("claim %s of the repository does not exist; create it", name)), nil
+		decision := Block(v1alpha1.ReasonClaimNotFound, fmt.Sprintf("claim %s of the repository does not exist; create it", name))
+		decision.Recheck = rejectedRetryDelay
+		return decision, nil
 	}
 	run := observed.Run
 	objects.Pod.OperatorImage = d.Image

@@ -107,9 +107,6 @@ var _ = Describe("A Backup", Label("backup"), func() {
 
 	It("copies an orphaned claim without its group, once no other pod can write to it", func() {
 		f.createExistingClaim("old", "gone")
-		claim := get[corev1.PersistentVolumeClaim]("old")
-		claim.Status.Phase = corev1.ClaimBound
-		Expect(f.Client.Status().Update(f.ctx, claim)).To(Succeed())
 		pod := f.createPodOnClaim("files", "old")
 		r := createBackup("orphan", ofClaim("old"), func(b *v1alpha1.Backup) { b.Spec.GroupRef.Name, b.Spec.Repository = "gone", testRepository })
 		Expect(r.succeeded()).To(HavePrefix("Unknown ClaimInUse: claim old is mounted by pod files"))
@@ -125,7 +122,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 
 	It("fails at once if there is nothing to copy, or if it is a copy of an earlier Backup", func() {
 		f.createExistingClaim("theirs", "creative")
-		f.createExistingClaim("unbound", "survival")
+		f.createExistingClaim("survival-1-data", "survival")
 		earlier := createBackup("earlier", ofClaim("missing"))
 		Expect(earlier.succeeded()).To(HavePrefix("False ClaimNotFound"))
 		for name, tt := range map[string]struct {
@@ -134,7 +131,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		}{
 			"group":   {func(b *v1alpha1.Backup) { b.Spec.GroupRef.Name = "typo" }, "False GroupNotFound"},
 			"theirs":  {ofClaim("theirs"), "False ClaimNotOurs"},
-			"unbound": {ofClaim("unbound"), "False ClaimNotUsable: claim unbound is not bound"},
+			"unbound": {ofClaim("survival-1-data"), "False ClaimNotUsable: claim survival-1-data is not bound"},
 			"copy":    {func(b *v1alpha1.Backup) { b.Annotations = get[v1alpha1.Backup]("earlier").Annotations }, "False CopiedObject"},
 			"world": {func(b *v1alpha1.Backup) {
 				b.Spec.Repository = v1alpha1.BackupRepository{SecretRef: testRepository.SecretRef, ClaimName: "theirs"}

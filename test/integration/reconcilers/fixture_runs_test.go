@@ -11,6 +11,7 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -125,4 +126,14 @@ func (r run) exit(result job.Result) {
 		phase, exit.ExitCode = corev1.PodFailed, 1
 	}
 	r.setStatus(resticIn(phase, corev1.ContainerState{Terminated: exit}))
+}
+
+// expectHealth checks what Flux and Argo CD make of the run.
+func (r run) expectHealth(want kstatus.Status) {
+	GinkgoHelper()
+	object := f.getUnstructured(r.object, r.object.GetName())
+	result, err := kstatus.Compute(object)
+	Expect(err).NotTo(HaveOccurred())
+	Expect(result.Status).To(Equal(want))
+	expectArgoAgrees(object, result)
 }

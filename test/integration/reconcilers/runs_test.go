@@ -10,6 +10,7 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
@@ -86,12 +87,16 @@ var _ = DescribeTableSubtree("The run of", Label("backup"), func(create func(str
 		f.runPod(first.podName())
 		f.restartManager()
 		first.expect("Unknown Running")
+		first.expectHealth(kstatus.InProgressStatus)
 
 		f.removePod(first.podName())
 		f.restartManager()
 		first.expect("False Interrupted: pod " + first.podName() + " was deleted")
+		first.expectHealth(kstatus.FailedStatus)
 		Expect(first.reconcile().hasPod()).To(BeFalse())
 		second.expect("Unknown PodStarting")
+		second.exit(goodResult)
+		second.reconcile().expectHealth(kstatus.CurrentStatus)
 	})
 },
 	Entry("a Backup", func(name string, repository v1alpha1.BackupRepository) run {

@@ -33,13 +33,7 @@ func pausesAutosave(pod *corev1.Pod) bool {
 // checkNewPod checks a new pod against the backups and restores. It uses only the events of pods,
 // because those of claims arrive in no fixed order with them.
 func (m *monitor) checkNewPod(now time.Time, pod *corev1.Pod) {
-	if isBackup(pod) || isRestore(pod) {
-		run := pod.Labels[podspec.LabelBackup] + pod.Labels[podspec.LabelRestore]
-		if m.runsStarted[run] {
-			m.addViolation(now, "run %s got a second pod", run)
-		}
-		m.runsStarted[run] = true
-	}
+	m.checkFirstPod(now, pod)
 	for _, claim := range mountedClaims(pod) {
 		switch ofRestore := strings.HasPrefix(claim, restorePrefix); {
 		case isRestore(pod) && (!ofRestore || m.mounted[claim]):
@@ -53,6 +47,14 @@ func (m *monitor) checkNewPod(now time.Time, pod *corev1.Pod) {
 			}
 		}
 	}
+}
+
+func (m *monitor) checkFirstPod(now time.Time, pod *corev1.Pod) {
+	run := pod.Labels[podspec.LabelBackup] + pod.Labels[podspec.LabelRestore]
+	if run != "" && m.runsStarted[run] {
+		m.addViolation(now, "run %s got a second pod", run)
+	}
+	m.runsStarted[run] = true
 }
 
 // checkOverlap checks a new pod against a live pod on the same claim.

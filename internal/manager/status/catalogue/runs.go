@@ -23,7 +23,7 @@ func backupConditions() []Entry {
 		isFalse(v1alpha1.ReasonGroupNotFound, "The group does not exist or is not Persistent."),
 		isFalse(v1alpha1.ReasonClaimNotFound, "The claim of the world does not exist."),
 		isFalse(v1alpha1.ReasonClaimNotOurs, "The claim is not managed by the operator, or belongs to another group."),
-		isFalse(v1alpha1.ReasonClaimNotUsable, "The claim is not bound, is being deleted, is not completely restored, or is `ReadWriteOncePod` and has a server."),
+		isFalse(v1alpha1.ReasonClaimNotUsable, "The claim has no volume, is being deleted, is not completely restored, or is `ReadWriteOncePod` and has a server."),
 		isFalse(v1alpha1.ReasonCopiedObject, "The object is a copy of an earlier Backup, for example from a restored namespace. It does not run."),
 		isFalse(v1alpha1.ReasonAutosaveNotPaused, "The game's autosave could not be turned off, or did not stay off until the copy had ended."),
 		isFalse(v1alpha1.ReasonWorldUnreadable, "Files of the world could not be read."),
