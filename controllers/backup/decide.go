@@ -142,8 +142,8 @@ func podInputs(o *observation) podspec.Run {
 	inputs := o.PodInputs()
 	inputs.Server, inputs.SubPath = o.serverPod, o.mount.SubPath
 	inputs.Job = job.Spec{
-		World:   job.World{Namespace: o.backup.Namespace, Group: o.Run.Group, Ordinal: o.ordinal, Claim: o.Claim},
-		Exclude: policy.Exclude,
+		World:    job.World{Namespace: o.backup.Namespace, Group: o.Run.Group, Ordinal: o.ordinal, Claim: o.Claim},
+		ClaimUID: string(o.claim.UID), Exclude: policy.Exclude,
 	}
 	own := policy.Repository.SecretRef == o.Repository.SecretRef && policy.Repository.ClaimName == o.Repository.ClaimName
 	if own && !gitops.Tracks(o.backup) {

@@ -38,6 +38,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		Expect(r.job()).To(Equal(job.Spec{
 			Name: "nightly", World: job.World{Namespace: f.namespace, Group: "survival", Ordinal: new(int32(0)), Claim: claimName},
 			Agent: &job.Agent{Address: "10.0.0.9:9357", Token: job.AgentToken("hook")}, Keep: 3, Exclude: []string{"logs"},
+			ClaimUID: string(f.claim().UID),
 		}))
 
 		r.exit(goodResult)
@@ -111,7 +112,9 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		r := createBackup("orphan", ofClaim("old"), func(b *v1alpha1.Backup) { b.Spec.GroupRef.Name, b.Spec.Repository = "gone", testRepository })
 		Expect(r.succeeded()).To(HavePrefix("Unknown ClaimInUse: claim old is mounted by pod files"))
 		f.releasePod(pod)
-		Expect(r.reconcile().job()).To(Equal(job.Spec{Name: "orphan", World: job.World{Namespace: f.namespace, Group: "gone", Claim: "old"}}))
+		Expect(r.reconcile().job()).To(Equal(job.Spec{
+			Name: "orphan", World: job.World{Namespace: f.namespace, Group: "gone", Claim: "old"}, ClaimUID: string(get[corev1.PersistentVolumeClaim]("old").UID),
+		}))
 
 		By("losing its Backup")
 		f.delete(r.object)
