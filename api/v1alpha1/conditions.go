@@ -33,6 +33,10 @@ const (
 	// ConditionStorageResize indicates whether a group's PersistentVolumeClaims have the desired
 	// size.
 	ConditionStorageResize = "StorageResize"
+	// ConditionBackedUp indicates whether the last backup of each world of a group has succeeded.
+	ConditionBackedUp = "BackedUp"
+	// ConditionRestartScheduled indicates whether the scheduled restarts of a group take place.
+	ConditionRestartScheduled = "RestartScheduled"
 	// ConditionNamespacePrepared indicates whether the namespace has the ServiceAccounts and the
 	// ConfigMap that pods need to connect to the manager.
 	ConditionNamespacePrepared = "NamespacePrepared"
@@ -186,6 +190,19 @@ const (
 	ReasonLuckPermsKeyRefused    = "LuckPermsKeyRefused"
 	ReasonLuckPermsNoEvents      = "LuckPermsNoEvents"
 	ReasonLuckPermsUnsupported   = "LuckPermsUnsupported"
+)
+
+// Reasons of the BackedUp and RestartScheduled conditions, and of a Server that waits for a backup.
+const (
+	ReasonInvalidSchedule   = "InvalidSchedule"
+	ReasonBackedUp          = "BackedUp"
+	ReasonNoBackupYet       = "NoBackupYet"
+	ReasonBackupFailed      = "BackupFailed"
+	ReasonBackupOverdue     = "BackupOverdue"
+	ReasonImageAwaitsBackup = "ImageAwaitsBackup"
+	ReasonScheduled         = "Scheduled"
+	ReasonRestarting        = "Restarting"
+	ReasonRestartMissed     = "RestartMissed"
 )
 
 // Reasons of the other conditions of Networks.

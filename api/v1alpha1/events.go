@@ -13,6 +13,8 @@ const (
 	EventServerTakenBack = "ServerTakenBack"
 	// EventServerDeleted records that a Server was deleted.
 	EventServerDeleted = "ServerDeleted"
+	// EventBackupCreated records that a Backup was created for spec.backup.
+	EventBackupCreated = "BackupCreated"
 	// EventBoostAdded records that a boost was created on request.
 	EventBoostAdded = "BoostAdded"
 	// EventBoostEnded records that a boost was ended on request.

@@ -160,7 +160,7 @@ type WorldBackupStatus struct {
 	// +kubebuilder:validation:MaxLength=512
 	Image string `json:"image,omitempty"`
 
-	// lastSuccessfulTime is the time at which the last successful backup started.
+	// lastSuccessfulTime is the time at which the last successful backup ended.
 	//
 	// +optional
 	LastSuccessfulTime *metav1.Time `json:"lastSuccessfulTime,omitempty"`

@@ -89,6 +89,12 @@ func updateStrategyRows() map[string]admissionRow {
 			reject: `spec: {update: {maxUnavailable: 1}}`,
 			want:   "spec: Invalid value: update is only allowed for type Ephemeral",
 		},
+		"ephemeral group forbids scheduledRestart": {
+			base:   "ephemeral",
+			accept: `spec: {scheduledRestart: null}`,
+			reject: `spec: {scheduledRestart: {schedule: "0 5 * * *"}}`,
+			want:   "spec: Invalid value: scheduledRestart is only allowed for type Persistent",
+		},
 		"update strategy is an enum": {
 			base:   "ephemeral",
 			accept: `spec: {update: {strategy: RollingUpdate, maxUnavailable: 2, maxStaleSeconds: 3600, minAvailable: 1}}`,

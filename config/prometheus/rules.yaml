@@ -139,3 +139,40 @@ spec:
           The {{ $labels.certificate }} certificate of the manager in namespace {{ $labels.namespace }} has less than 28 days left.
           After it has expired, agents and proxies cannot connect to the manager.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerycertificateexpires
+    - alert: SpawneryBackupFailed
+      expr: |
+        max by (namespace, group, ordinal) (
+          spawnery_world_backup_last_failure_timestamp_seconds > spawnery_world_backup_last_success_timestamp_seconds
+        )
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: The last backup of {{ $labels.group }}-{{ $labels.ordinal }} in {{ $labels.namespace }} failed
+        description: >-
+          The last backup of ordinal {{ $labels.ordinal }} of {{ $labels.group }} in namespace {{ $labels.namespace }} failed.
+          The group's condition BackedUp gives the cause.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerybackupfailed
+    # The manager computes the due time from the schedule, so this fits any schedule and a world without a backup.
+    - alert: SpawneryBackupOverdue
+      expr: time() - min by (namespace, group, ordinal) (spawnery_world_backup_due_timestamp_seconds > 0) > 2 * 3600
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: The backup of {{ $labels.group }}-{{ $labels.ordinal }} in {{ $labels.namespace }} is overdue
+        description: >-
+          A scheduled backup of ordinal {{ $labels.ordinal }} of {{ $labels.group }} in namespace {{ $labels.namespace }} was due
+          more than two hours ago, and no backup has succeeded since.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerybackupoverdue
+    - alert: SpawneryScheduleInvalid
+      expr: max by (namespace, group, field) (spawnery_servergroup_invalid_schedule) == 1
+      for: 15m
+      labels:
+        severity: warning
+      annotations:
+        summary: A schedule of {{ $labels.group }} in {{ $labels.namespace }} is invalid
+        description: >-
+          The schedule or the time zone in spec.{{ $labels.field }} of {{ $labels.group }} in namespace {{ $labels.namespace }}
+          is invalid, so it is never due.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryscheduleinvalid

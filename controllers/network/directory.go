@@ -58,6 +58,9 @@ func buildGroupEntry(group *v1alpha1.ServerGroup) *agentv1alpha1.DirectoryGroup 
 	} else {
 		entry.MinServers, entry.MaxServers = ptr.Deref(group.Spec.Scaling.MinReplicas, 0), group.Spec.Scaling.MaxReplicas
 	}
+	if restart := &group.Status.ScheduledRestart; restart.AnnouncedTime != nil {
+		entry.RestartingServer, entry.RestartTime = restart.AnnouncedServer, timestamppb.New(restart.AnnouncedTime.Time)
+	}
 	if until := group.Status.PinnedUntil; until != nil {
 		entry.PinnedUntil = timestamppb.New(until.Time)
 	}

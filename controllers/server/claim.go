@@ -61,21 +61,23 @@ func (r *Reconciler) observeClaim(ctx context.Context, server *v1alpha1.Server, 
 	if observed.mount.Existing {
 		observed.claimProblem = cmp.Or(observed.claimProblem, claims.CheckVolume(claim))
 	}
-	if !observed.claimProblem.Found() && wasBlocked {
-		if observed.claimProblem, err = live.CheckUsers(ctx, r.Live, observed.mount); err != nil {
-			return err
-		}
+	if !observed.claimProblem.Found() {
+		observed.claimProblem, err = r.checkImage(ctx, observed.group, observed.mount)
+	}
+	if err == nil && !observed.claimProblem.Found() && wasBlocked {
+		observed.claimProblem, err = live.CheckUsers(ctx, r.Live, observed.mount)
 	}
 	if observed.claimProblem.Found() {
 		observed.podState = phase.PodClaimUnavailable
 	}
-	return nil
+	return err
 }
 
 // waitForClaim reports a problem with a claim. It polls, because the cache lacks unlabelled claims
 // and foreign pods.
 func waitForClaim(problem claims.Problem) result.Outcome {
-	if problem.Reason == v1alpha1.ReasonClaimInUse || problem.Reason == v1alpha1.ReasonClaimBeingBackedUp {
+	switch problem.Reason {
+	case v1alpha1.ReasonClaimInUse, v1alpha1.ReasonClaimBeingBackedUp, v1alpha1.ReasonImageAwaitsBackup:
 		return result.Wait(nameConflictPollInterval, problem.Reason, problem.Message)
 	}
 	return result.Wait(rejectedRetryDelay, problem.Reason, problem.Message)

@@ -39,7 +39,7 @@ func (r *Reconciler) observeClaims(ctx context.Context, group *v1alpha1.ServerGr
 		if mount.Claim != podspec.CurrentClaim(object, observed.pods[types.UID(object.Status.PodUID)]) {
 			server.Spec = model.SpecOld
 			observed.claims.Changed = append(observed.claims.Changed, object.Name)
-		} else if !mount.Existing || !needsRestart(server) {
+		} else if !mount.Existing || !needsRestart(group, observed, server) {
 			continue
 		}
 		problem, err := r.checkClaim(ctx, mount)
@@ -60,8 +60,9 @@ func required(group *v1alpha1.ServerGroup, server *model.Server) bool {
 		!server.Leaving() && (hasPod || server.Phase != v1alpha1.ServerPending)
 }
 
-func needsRestart(server *model.Server) bool {
-	return server.Spec == model.SpecOld || server.Node == model.NodeDeparting || server.Resize == model.ResizePending
+func needsRestart(group *v1alpha1.ServerGroup, observed *observation, server *model.Server) bool {
+	return server.Spec == model.SpecOld || server.Node == model.NodeDeparting || server.Resize == model.ResizePending ||
+		mayRestartOnSchedule(group, server, observed.now)
 }
 
 func addProblem(state *ordinals.Claims, server string, problem claims.Problem) {

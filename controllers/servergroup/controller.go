@@ -110,6 +110,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 	// outcome of act, so that a problem with the Servers takes precedence in the status.
 	policyOutcome := r.reconcilePolicy(ctx, group, observed)
 	outcome := result.Join(r.act(ctx, group, observed, decided), policyOutcome, r.protect(ctx, group, observed), r.reconcileService(ctx, group, observed))
+	backupOutcome, refusal := r.reconcileBackups(ctx, group, observed, &decided.Backups)
+	outcome, observed.backupRefusal = result.Join(outcome, backupOutcome), refusal
 	due, err := r.report(ctx, group, observed, decided, outcome)
 	if err != nil {
 		return ctrl.Result{}, err

@@ -20,6 +20,7 @@ func (r *Reconciler) decide(group *v1alpha1.ServerGroup, observed observation) p
 		Stranded:            observed.stranded,
 		Standby:             observed.standbyServers(),
 		Claims:              observed.claims,
+		Schedules:           observed.schedules,
 		Boosts:              observed.boosts,
 		Waiting:             observed.waiting,
 		Channel:             observed.channel,

@@ -13,4 +13,5 @@ var (
 	retiredEvent   = status.Event{Reason: v1alpha1.EventServerRetired, Action: v1alpha1.EventActionRetire}
 	unretiredEvent = status.Event{Reason: v1alpha1.EventServerTakenBack, Action: v1alpha1.EventActionTakeBack}
 	deletedEvent   = status.Event{Reason: v1alpha1.EventServerDeleted, Action: v1alpha1.EventActionDelete}
+	backupEvent    = status.Event{Reason: v1alpha1.EventBackupCreated, Action: v1alpha1.EventActionCreate}
 )

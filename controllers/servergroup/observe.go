@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -52,6 +53,12 @@ type observation struct {
 	stranded []string
 	// claims describes the claims that the next pods of a Persistent group would mount.
 	claims ordinals.Claims
+	// backups and schedules are empty unless the group has spec.backup or spec.scheduledRestart.
+	backups                                       []v1alpha1.Backup
+	schedules                                     plan.Schedules
+	invalidBackupSchedule, invalidRestartSchedule error
+	// backupRefusal is set after the API server has refused a Backup in this reconcile.
+	backupRefusal string
 	// outdated is a message that names the agents that are too old for the manager, or is empty.
 	outdated string
 	pending  expectations.Pending
@@ -74,6 +81,9 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ServerGroup, s
 		return observed, err
 	}
 	if err := r.observeClaims(ctx, group, &observed); err != nil {
+		return observed, err
+	}
+	if err := r.observeSchedules(ctx, group, &observed); err != nil {
 		return observed, err
 	}
 	boostObjects, err := kube.ListBoosts(ctx, r.Client, group.Namespace, group.Name)

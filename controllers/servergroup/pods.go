@@ -35,6 +35,8 @@ func (o observation) podView(server *v1alpha1.Server) model.PodState {
 	switch uid := types.UID(server.Status.PodUID); {
 	case uid == "" && observe.PodNameTaken(server):
 		return model.PodNameInUse
+	case uid == "" && observe.AwaitsBackup(server):
+		return model.PodAwaitsBackup
 	case uid == "" && observe.ClaimUnavailable(server):
 		return model.PodClaimUnavailable
 	case uid == "":

@@ -48,7 +48,10 @@ func (r *Reconciler) report(
 		reportResize(conditions, observed)
 	}
 	reportHealth(conditions, group, observed, decided)
+	reportRestarts(conditions, observed, decided)
 	status := buildStatus(group, observed, decided)
+	status.Backup = reportBackups(conditions, group, observed, decided)
+	status.ScheduledRestart = restartStatus(group, observed, decided, outcome)
 	status.Conditions = conditions.List()
 	if equality.Semantic.DeepEqual(previous, status) {
 		return 0, outcome.Err

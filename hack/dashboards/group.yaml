@@ -89,3 +89,13 @@ rows:
     queries:
     - legend: '{{outcome}}'
       expr: 60 * sum by (outcome) (rate(spawnery_drains_total{SCOPE, role="server"}[$__rate_interval]))
+- title: Backups
+  graphs:
+  - title: Worlds without a current backup
+    description: Worlds whose last backup failed, and worlds whose scheduled backup has not succeeded yet. Both are 0 without spec.backup.
+    queries:
+    - legend: failed
+      expr: >-
+        count((spawnery_world_backup_last_failure_timestamp_seconds{SCOPE} > 0)
+        >= spawnery_world_backup_last_success_timestamp_seconds{SCOPE}) or vector(0)
+    - {legend: due, expr: 'count(spawnery_world_backup_due_timestamp_seconds{SCOPE} > 0) or vector(0)'}

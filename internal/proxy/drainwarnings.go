@@ -26,17 +26,21 @@ const (
 // reminders are the remaining times at which a warning is repeated.
 var reminders = []time.Duration{time.Minute, 30 * time.Second, 10 * time.Second}
 
-// deadline is the time at which a drain disconnects its remaining players.
+// deadline is the time at which a drain disconnects its remaining players, or at which a scheduled
+// restart starts a drain.
 type deadline struct {
 	at time.Time
 	// server is empty for the drain of the proxy.
 	server  string
 	horizon time.Duration
+	restart bool
 }
 
 // countdown tracks the warnings of one player for one drain.
 type countdown struct {
 	server string
+	// restartAt is zero unless the countdown is for a scheduled restart.
+	restartAt time.Time
 	// quietUntil is the earliest time for the next warning.
 	quietUntil time.Time
 	// warnedAt is zero before the first warning.
@@ -44,6 +48,19 @@ type countdown struct {
 }
 
 type countdowns map[*session.Player]countdown
+
+// newCountdown starts the warnings of a player. No one is moved before a scheduled restart, so its
+// first warning needs no grace.
+func (d deadline) newCountdown(now time.Time) countdown {
+	if d.restart {
+		return countdown{server: d.server, restartAt: d.at}
+	}
+	return countdown{server: d.server, quietUntil: now.Add(warningGrace)}
+}
+
+func (c countdown) sameAs(other countdown) bool {
+	return c.server == other.server && c.restartAt.Equal(other.restartAt)
+}
 
 // due reports whether the player must be warned now.
 func (c countdown) due(end deadline, now time.Time) bool {
@@ -53,12 +70,16 @@ func (c countdown) due(end deadline, now time.Time) bool {
 	}
 	// A reminder that closely follows the previous warning is skipped.
 	previous := end.at.Sub(c.warnedAt.Add(warningGrace))
-	return c.warnedAt.IsZero() || slices.ContainsFunc(reminders, func(mark time.Duration) bool { return left <= mark && mark < previous })
+	marks := reminders
+	if end.restart {
+		marks = restartReminders
+	}
+	return c.warnedAt.IsZero() || slices.ContainsFunc(marks, func(mark time.Duration) bool { return left <= mark && mark < previous })
 }
 
 // warnPlayers sends the warnings that are due. It returns the countdowns for the next call.
 func (p *Proxy) warnPlayers(before countdowns, now time.Time) countdowns {
-	ofProxy, ofServers := p.proxyDeadline(), p.serverDeadlines()
+	ofProxy, ofServers := p.proxyDeadline(), p.serverDeadlines(now)
 	if ofProxy.at.IsZero() && len(ofServers) == 0 {
 		return nil
 	}
@@ -74,8 +95,8 @@ func (p *Proxy) warnPlayers(before countdowns, now time.Time) countdowns {
 			continue
 		}
 		state, known := before[player]
-		if !known || state.server != end.server {
-			state = countdown{server: end.server, quietUntil: now.Add(warningGrace)}
+		if fresh := end.newCountdown(now); !known || !state.sameAs(fresh) {
+			state = fresh
 		}
 		if state.due(end, now) {
 			player.QueueChat(end.warning(now))
@@ -101,9 +122,10 @@ func (p *Proxy) proxyDeadline() deadline {
 	return end
 }
 
-// serverDeadlines returns the deadlines of the draining servers. An older manager sends none.
-func (p *Proxy) serverDeadlines() map[string]deadline {
-	deadlines := map[string]deadline{}
+// serverDeadlines returns the deadlines of the draining servers and of the announced restarts. An
+// older manager sends none.
+func (p *Proxy) serverDeadlines(now time.Time) map[string]deadline {
+	deadlines := p.restartDeadlines(now)
 	for _, server := range p.store.View().Moving() {
 		if at := server.GetDrainDeadline(); at != nil {
 			deadlines[server.GetName()] = deadline{at: at.AsTime(), server: server.GetName(), horizon: warningHorizon}
@@ -120,6 +142,9 @@ func (d deadline) warning(now time.Time) protocol.Text {
 	remaining := messages.Text(key, protocol.Plain(strconv.Itoa(int(left.Round(unit)/unit))))
 	if d.server == "" {
 		return messages.Text(messages.DrainProxy, remaining)
+	}
+	if d.restart {
+		return messages.Text(messages.DrainRestart, protocol.Plain(d.server), remaining)
 	}
 	return messages.Text(messages.DrainServer, protocol.Plain(d.server), remaining)
 }

@@ -312,3 +312,65 @@ tests:
           After it has expired, agents and proxies cannot connect to the manager.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerycertificateexpires
   - {eval_time: 62m, alertname: SpawneryCertificateExpires}
+
+- name: a failed backup alerts until a later one succeeds, also if it was the first
+  interval: 1m
+  input_series:
+  - series: spawnery_world_backup_last_failure_timestamp_seconds{namespace="minecraft",group="survival",ordinal="0"}
+    values: 0x4 300x40
+  - series: spawnery_world_backup_last_success_timestamp_seconds{namespace="minecraft",group="survival",ordinal="0"}
+    values: 0x19 1200x25
+  - series: spawnery_world_backup_last_failure_timestamp_seconds{namespace="minecraft",group="survival",ordinal="1"}
+    values: 0x45
+  - series: spawnery_world_backup_last_success_timestamp_seconds{namespace="minecraft",group="survival",ordinal="1"}
+    values: 0x45
+  alert_rule_test:
+  - {eval_time: 8m, alertname: SpawneryBackupFailed}
+  - eval_time: 12m
+    alertname: SpawneryBackupFailed
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: minecraft, group: survival, ordinal: "0"}
+      exp_annotations:
+        summary: The last backup of survival-0 in minecraft failed
+        description: The last backup of ordinal 0 of survival in namespace minecraft failed. The group's condition BackedUp gives the cause.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerybackupfailed
+  - {eval_time: 21m, alertname: SpawneryBackupFailed}
+
+- name: a backup is overdue two hours after its time, and one that is not due is not
+  interval: 1m
+  input_series:
+  - series: spawnery_world_backup_due_timestamp_seconds{namespace="minecraft",group="survival",ordinal="0"}
+    values: 0x9 600x140 0x20
+  - series: spawnery_world_backup_due_timestamp_seconds{namespace="minecraft",group="survival",ordinal="1"}
+    values: 0x9 600x20 0x140
+  alert_rule_test:
+  - {eval_time: 130m, alertname: SpawneryBackupOverdue}
+  - eval_time: 140m
+    alertname: SpawneryBackupOverdue
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: minecraft, group: survival, ordinal: "0"}
+      exp_annotations:
+        summary: The backup of survival-0 in minecraft is overdue
+        description: >-
+          A scheduled backup of ordinal 0 of survival in namespace minecraft was due more than two hours ago,
+          and no backup has succeeded since.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerybackupoverdue
+  - {eval_time: 155m, alertname: SpawneryBackupOverdue}
+
+- name: an invalid schedule alerts with its field
+  interval: 1m
+  input_series:
+  - series: spawnery_servergroup_invalid_schedule{namespace="minecraft",group="survival",field="backup"}
+    values: 1x20
+  - series: spawnery_servergroup_invalid_schedule{namespace="minecraft",group="survival",field="scheduledRestart"}
+    values: 0x20
+  alert_rule_test:
+  - {eval_time: 10m, alertname: SpawneryScheduleInvalid}
+  - eval_time: 16m
+    alertname: SpawneryScheduleInvalid
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: minecraft, group: survival, field: backup}
+      exp_annotations:
+        summary: A schedule of survival in minecraft is invalid
+        description: The schedule or the time zone in spec.backup of survival in namespace minecraft is invalid, so it is never due.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryscheduleinvalid

@@ -2999,7 +2999,7 @@ spec:
                           type: string
                         lastSuccessfulTime:
                           description: lastSuccessfulTime is the time at which the
-                            last successful backup started.
+                            last successful backup ended.
                           format: date-time
                           type: string
                         ordinal:

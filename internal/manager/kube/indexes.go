@@ -36,6 +36,7 @@ func RegisterIndexes(ctx context.Context, indexer client.FieldIndexer) error {
 		addIndex(ctx, indexer, byNetwork, func(o *v1alpha1.JoinRule) string { return o.Spec.NetworkRef.Name }),
 		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.Server) string { return o.Spec.GroupRef.Name }),
 		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.ScaleBoost) string { return o.Spec.GroupRef.Name }),
+		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.Backup) string { return o.Spec.GroupRef.Name }),
 		addIndex(ctx, indexer, byPodUID, func(o *v1alpha1.Server) string { return o.Status.PodUID }),
 		addIndex(ctx, indexer, byStartingWorld, func(o *v1alpha1.Server) string { return strconv.FormatBool(isStartingWorld(o)) }),
 		addIndex(ctx, indexer, byRoleAndGroup, func(o *corev1.Pod) string {
@@ -112,6 +113,16 @@ func ListGroupServers(ctx context.Context, reader client.Reader, namespace, grou
 	var list v1alpha1.ServerList
 	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list servers of group %s: %w", group, err)
+	}
+	return list.Items, nil
+}
+
+// ListGroupBackups returns the Backups of one group. They share memory with the cache and must not be
+// modified.
+func ListGroupBackups(ctx context.Context, reader client.Reader, namespace, group string) ([]v1alpha1.Backup, error) {
+	var list v1alpha1.BackupList
+	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list backups of group %s: %w", group, err)
 	}
 	return list.Items, nil
 }

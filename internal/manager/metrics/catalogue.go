@@ -4,7 +4,7 @@
 // scrape. A Recorder holds what the caches do not show: plans and past transitions.
 //
 // No label identifies a server, a pod, a claim or a player, so the number of series depends only on
-// the number of groups.
+// the number of groups. The exception is the backups, which have series for each world.
 package metrics
 
 import (
@@ -145,6 +145,7 @@ func All() []*Metric {
 		serversMetric, floorMetric, ceilingMetric, withheldMetric, boostedMetric, pinnedMetric,
 		overdueMetric, readyMetric, failedServersMetric, failuresMetric, degradedMetric,
 		waitingOrdinalsMetric, orphansMetric, orphanBytesMetric,
+		backupSuccessMetric, backupFailureMetric, backupDueMetric, invalidScheduleMetric,
 	}
 }
 

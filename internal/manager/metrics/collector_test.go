@@ -234,9 +234,9 @@ func TestWithheldServersHaveOneCause(t *testing.T) {
 
 // docs/reference/metrics.md gives these numbers.
 func TestNumberOfSeriesDependsOnlyOnGroups(t *testing.T) {
-	const want = 3 + 2 + 9 + 52 + 55 // the manager, the Network, edge, hub and survival
+	const want = 3 + 2 + 9 + 52 + 55 + 2 + 3 // the manager, the Network, edge, hub, survival, its schedules and its world
 	for _, servers := range []int{0, 1, 100} {
-		cluster := builder(t).WithObjects(hub(), persistent("survival", 1),
+		cluster := builder(t).WithObjects(hub(), withSchedules(),
 			&v1alpha1.Network{ObjectMeta: named("production")}, &v1alpha1.ProxyGroup{ObjectMeta: named("edge")})
 		recorder := &Recorder{}
 		recorder.RecordPlan(hubKey, Plan{})

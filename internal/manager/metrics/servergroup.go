@@ -61,6 +61,7 @@ func (t *serverTotals) collect(out output, past record) {
 	out.setEach(drainsMetric, past.drains, string(podspec.RoleServer))
 	out.setEach(failedServersMetric, past.failures)
 	out.setStartTimes(past.starts)
+	collectSchedules(out, status)
 	if !past.planned {
 		// A new leader has not reconciled the group yet. A gap is more truthful than zeros.
 		return

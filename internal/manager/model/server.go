@@ -49,6 +49,9 @@ const (
 	PodNameInUse
 	// PodClaimUnavailable means that the pod cannot be created yet because its claim cannot be mounted.
 	PodClaimUnavailable
+	// PodAwaitsBackup means that the pod cannot be created until its world is backed up. Unlike
+	// the wait for a claim, this one is short, so a rollout stops no other world meanwhile.
+	PodAwaitsBackup
 )
 
 // PodReadiness indicates whether a server's pod is known to be unready.
@@ -187,7 +190,7 @@ func (s *Server) Leaving() bool {
 // Current reports whether the server has its group's current spec. A server without a pod is
 // current, because its pod will be created from the latest spec.
 func (s *Server) Current() bool {
-	noPod := s.Pod == PodNone || s.Pod == PodNameInUse || s.Pod == PodClaimUnavailable
+	noPod := s.Pod == PodNone || s.Pod == PodNameInUse || s.Pod == PodClaimUnavailable || s.Pod == PodAwaitsBackup
 	return s.Spec == SpecCurrent || (s.Phase == v1alpha1.ServerPending && noPod)
 }
 

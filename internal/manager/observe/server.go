@@ -184,6 +184,12 @@ func ClaimUnavailable(server *v1alpha1.Server) bool {
 		v1alpha1.ReasonClaimBeingBackedUp, v1alpha1.ReasonClaimNotRestored)
 }
 
+// AwaitsBackup reports whether the last reconcile of the Server found that its pod must wait for a
+// backup of its world.
+func AwaitsBackup(server *v1alpha1.Server) bool {
+	return hasAcceptedReason(server, v1alpha1.ReasonImageAwaitsBackup, v1alpha1.ReasonClaimBeingBackedUp)
+}
+
 // hasAcceptedReason reports whether the Accepted condition has one of the given reasons.
 func hasAcceptedReason(server *v1alpha1.Server, reasons ...string) bool {
 	accepted := apimeta.FindStatusCondition(server.Status.Conditions, v1alpha1.ConditionAccepted)

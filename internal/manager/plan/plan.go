@@ -13,9 +13,11 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/cron"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/nodedrain"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
@@ -48,7 +50,8 @@ type Input struct {
 	// node could run a replacement. Standby names the servers that have podspec.AnnotationStandby.
 	Stranded, Standby []string
 	// Claims describes the claims that the next pods of a persistent group would mount.
-	Claims ordinals.Claims
+	Claims    ordinals.Claims
+	Schedules Schedules
 }
 
 // Creation describes one Server to create.
@@ -79,6 +82,11 @@ type Plan struct {
 	// NodeWait explains why the next server cannot move off its leaving node yet. It is empty if no
 	// server is waiting.
 	NodeWait string
+	// Backups and Restarts are the next steps for spec.backup and spec.scheduledRestart. BackupTimes
+	// and RestartTimes are the new positions in their schedules.
+	Backups                   backups.Plan
+	Restarts                  ordinals.Restarts
+	BackupTimes, RestartTimes cron.Position
 	// Floor is the number of Ready servers that the group needs to be Available.
 	Floor int
 	// Note summarizes the decision in one line.
@@ -166,6 +174,8 @@ func (p *Plan) planPersistent(in Input) {
 		Retention:      time.Duration(ptr.Deref(in.Group.Spec.FailedRetentionSeconds, 0)) * time.Second,
 		InvalidSpec:    in.InvalidSpec,
 		Claims:         in.Claims,
+		Backups:        p.planBackups(in),
+		Schedule:       p.advanceRestarts(in),
 
 		LastFailureAt: p.Failures.Streak.LastFailureAt,
 	})
@@ -175,7 +185,9 @@ func (p *Plan) planPersistent(in Input) {
 	if removal := sizePlan.Removal; removal != nil {
 		p.Remove = append(p.Remove, *removal)
 	}
-	p.Note, p.Recheck, p.NodeWait = sizePlan.Note, sizePlan.Recheck, sizePlan.NodeWait
+	p.Backups.Request(sizePlan.AwaitsBackup)
+	p.Note, p.NodeWait, p.Restarts = sizePlan.Note, sizePlan.NodeWait, sizePlan.Restarts
+	p.Recheck = model.Earliest(sizePlan.Recheck, p.Backups.Recheck, p.BackupTimes.Next)
 	p.Floor, p.Unready = replicas, sizePlan.Unready
 	p.Rollout.Note = sizePlan.Update.Note
 	p.Rollout.Progress = rollout.Progress{
@@ -183,6 +195,9 @@ func (p *Plan) planPersistent(in Input) {
 	}
 	if note := p.Rollout.Note; note != "" {
 		p.Note += "; update: " + note
+	}
+	if note := p.Restarts.Note; note != "" {
+		p.Note += "; scheduled restart: " + note
 	}
 }
 

@@ -87,6 +87,8 @@ func serverFieldChanges() map[string]fieldChange {
 		"update":                        runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Update.MaxUnavailable = 7 }),
 		"replicas":                      runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Replicas = new(int32(7)) }),
 		"storage":                       runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Storage.Size = new(resource.MustParse("99Gi")) }),
+		"scheduledRestart":              runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.ScheduledRestart.Schedule = "@daily" }),
+		"backup":                        runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Backup.Schedule = "@daily" }),
 		"drain":                         runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Drain.TimeoutSeconds = 4321 }),
 		"startupDeadlineSeconds":        runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.StartupDeadlineSeconds = 4321 }),
 		"slowRetrySeconds":              runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.SlowRetrySeconds = 600 }),

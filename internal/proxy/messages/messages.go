@@ -65,10 +65,11 @@ const (
 	Lost            Key = "spawnery.lost"
 	Shutdown        Key = "spawnery.shutdown"
 
-	DrainServer Key = "spawnery.drain.server"
-	DrainProxy  Key = "spawnery.drain.proxy"
-	TimeSeconds Key = "spawnery.time.seconds"
-	TimeMinutes Key = "spawnery.time.minutes"
+	DrainServer  Key = "spawnery.drain.server"
+	DrainProxy   Key = "spawnery.drain.proxy"
+	DrainRestart Key = "spawnery.drain.restart"
+	TimeSeconds  Key = "spawnery.time.seconds"
+	TimeMinutes  Key = "spawnery.time.minutes"
 
 	LoginBanned             Key = "spawnery.login.banned"
 	LoginNotAllowed         Key = "spawnery.login.allowlist"

@@ -50,6 +50,7 @@ var _ = Describe(alertsPage, Label("docs"), func() {
 		Expect(c.run(page.block("lastDecision"))).To(MatchRegexp(`\S`))
 		Expect(c.run(page.block("describe servergroup"))).To(ContainSubstring("MinimumReplicas"))
 		c.diagnoseOperator(page)
+		c.diagnoseBackups(page)
 		page.expectAllUsedInOrder()
 	})
 })
@@ -83,6 +84,18 @@ func (c *cluster) diagnoseOperator(page *page) {
 	Expect(c.run(page.block("drainStartedAt"))).To(MatchRegexp(`^(\S+ since \S+\n)*$`))
 	Expect(c.run(page.block("auth can-i"))).To(Equal("yes\n"))
 	Expect(c.gaugeSeries("spawnery_certificate_expiration_timestamp_seconds")).To(MatchRegexp(`"ca"} \d{10}\n.*"serving"} \d{10}$`))
+}
+
+// diagnoseBackups runs the page's commands for backups and schedules.
+func (c *cluster) diagnoseBackups(page *page) {
+	GinkgoHelper()
+	c.patchGroup("survival", func(survival *v1alpha1.ServerGroup) {
+		survival.Spec.Backup = v1alpha1.BackupPolicy{Repository: v1alpha1.BackupRepository{SecretRef: v1alpha1.LocalReference{Name: "restic"}}}
+		survival.Spec.ScheduledRestart.Schedule = "nightly"
+	})
+	Eventually(c.run).WithArguments(page.block("BackedUp")).Should(HavePrefix("NoBackupYet: survival-0"))
+	Expect(c.run(page.block("lastSuccessfulTime"))).To(Equal("survival-0-data: \nsurvival-1-data: \n"))
+	Expect(c.run(page.block("InvalidSchedule"))).To(HavePrefix(`spec.scheduledRestart.schedule "nightly" is invalid`))
 }
 
 // expectKnownFlags runs a command that needs the logs or metrics of a pod. No kubelet serves them

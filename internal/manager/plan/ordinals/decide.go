@@ -34,6 +34,8 @@ type Input struct {
 	// spec is valid.
 	InvalidSpec string
 	Claims      Claims
+	Backups     Backups
+	Schedule    Schedule
 }
 
 // Plan lists the changes to a persistent group.
@@ -52,6 +54,9 @@ type Plan struct {
 	Duplicates []int
 	// Update is the progress of a rollout.
 	Update Update
+	// AwaitsBackup names the server that is deleted as soon as its world is backed up, or is empty.
+	AwaitsBackup string
+	Restarts     Restarts
 	// Unready has one message for each ordinal below Replicas that is not Ready.
 	Unready []string
 	// Recheck is the time at which the plan must be computed again, because a deadline expires. It
@@ -74,7 +79,7 @@ type Update struct {
 // Ordinals below Replicas are required, and the others are surplus. Surplus ordinals are deleted
 // first, starting with the highest. They are deleted even if they have players, because no other
 // server can replace them and the drain moves the players. A required ordinal is deleted only to
-// recreate it on another claim or node, with a new spec, or with a larger file system.
+// recreate it on another claim or node, with a new spec, with a larger file system, or on schedule.
 func DecidePersistentSize(in Input) Plan {
 	in.Servers = slices.SortedFunc(slices.Values(in.Servers), func(a, b model.Server) int {
 		return cmp.Or(cmp.Compare(a.Ordinal, b.Ordinal), cmp.Compare(a.Name, b.Name))
@@ -89,6 +94,7 @@ func DecidePersistentSize(in Input) Plan {
 	syncState, syncDeadline := model.LeaderSyncState(in.Servers, in.LeaderSince, in.Now)
 	switch {
 	case in.Channel == model.ChannelDegraded:
+		plan.restartOnSchedule(&in, serverCounts)
 		plan.Unready = describeUnready(&in, serverCounts)
 		plan.Note = "most agents are unreachable, so no server is created or removed"
 		return plan
@@ -102,6 +108,8 @@ func DecidePersistentSize(in Input) Plan {
 	} else {
 		plan.Recheck = model.Earliest(plan.Recheck, syncDeadline)
 	}
+	plan.awaitBackup(&in)
+	plan.restartOnSchedule(&in, serverCounts)
 	plan.Unready = describeUnready(&in, serverCounts)
 	plan.Note = note(&in, &plan)
 	return plan

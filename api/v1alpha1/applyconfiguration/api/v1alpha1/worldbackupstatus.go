@@ -21,7 +21,7 @@ type WorldBackupStatusApplyConfiguration struct {
 	// image is the only image that may start on the world without another backup. It is set only with
 	// beforeImageChange, and is unset while the world's last image is unknown.
 	Image *string `json:"image,omitempty"`
-	// lastSuccessfulTime is the time at which the last successful backup started.
+	// lastSuccessfulTime is the time at which the last successful backup ended.
 	LastSuccessfulTime *v1.Time `json:"lastSuccessfulTime,omitempty"`
 	// lastFailureTime is the time at which a backup last failed.
 	LastFailureTime *v1.Time `json:"lastFailureTime,omitempty"`

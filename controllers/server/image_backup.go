@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
+)
+
+// checkImage enforces backup.beforeImageChange before a pod is created. The group makes the backup,
+// and then names the image in its status. The spec and the status come from one object, so a stale
+// cache cannot allow a new image. A claim that does not exist yet needs no backup.
+func (r *Reconciler) checkImage(ctx context.Context, group *v1alpha1.ServerGroup, mount claims.Mount) (claims.Problem, error) {
+	allowed := func(world v1alpha1.WorldBackupStatus) bool {
+		return world.ClaimName == mount.Claim && world.Image == group.Spec.Image
+	}
+	if !ptr.Deref(group.Spec.Backup.BeforeImageChange, false) || slices.ContainsFunc(group.Status.Backup.Worlds, allowed) {
+		return claims.Problem{}, nil
+	}
+	if claim, err := live.Claim(ctx, r.Live, mount.Namespace, mount.Claim); claim == nil {
+		return claims.Problem{}, err
+	}
+	return claims.Problem{Reason: v1alpha1.ReasonImageAwaitsBackup, Message: fmt.Sprintf(
+		"the world on claim %s must be backed up before image %s starts on it. A failed backup is repeated, and the condition "+
+			"BackedUp of ServerGroup %s gives its cause. %s", mount.Claim, group.Spec.Image, group.Name, backups.HowToSkip)}, nil
+}

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servergroup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+)
+
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=backups,verbs=get;list;watch;create;delete
+
+// reconcileBackups creates and deletes Backups. Its outcome has no reason, because a problem with
+// backups does not affect the servers. The returned string is the API server's refusal of a Backup.
+func (r *Reconciler) reconcileBackups(ctx context.Context, group *v1alpha1.ServerGroup, observed observation, decided *backups.Plan) (result.Outcome, string) {
+	var errs []error
+	for i := range observed.backups {
+		if backup := &observed.backups[i]; slices.Contains(decided.Delete, backup.Name) {
+			errs = append(errs, kube.DeleteChild(ctx, r.Client, backup))
+		}
+	}
+	outcome := result.FromError(errors.Join(errs...))
+	for _, creation := range decided.Create {
+		backup := buildBackup(group, creation)
+		switch err := r.Client.Create(ctx, backup, fieldOwner); {
+		case err == nil:
+			backupEvent.Record(ctx, r.Events, group, backup, backupNotes[creation.Trigger])
+		case apierrors.IsAlreadyExists(err):
+			// The cache will show the Backup soon.
+		case kube.IsRejected(err):
+			return result.Join(outcome, result.Wait(rejectedRetryDelay, "", "")), fmt.Sprintf("Backup %s could not be created: %v", backup.Name, err)
+		default:
+			return result.Join(outcome, result.Retry(fmt.Errorf("create backup %s: %w", backup.Name, err))), ""
+		}
+	}
+	return outcome, ""
+}
+
+var backupNotes = map[v1alpha1.BackupTrigger]string{
+	v1alpha1.TriggerSchedule:    "backup.schedule is due",
+	v1alpha1.TriggerImageChange: "backup.beforeImageChange requires a backup before the group's image starts on this world",
+}
+
+// buildBackup builds a Backup without an owner, so that it still names its snapshot after the group
+// was deleted by mistake.
+func buildBackup(group *v1alpha1.ServerGroup, creation backups.Creation) *v1alpha1.Backup {
+	labels := podspec.ManagedLabels()
+	labels[podspec.LabelNetwork] = group.Spec.NetworkRef.Name
+	labels[podspec.LabelGroup] = group.Name
+	labels[v1alpha1.LabelBackupTrigger] = string(creation.Trigger)
+	return &v1alpha1.Backup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: group.Namespace, Name: creation.Name, Labels: labels},
+		Spec:       v1alpha1.BackupSpec{GroupRef: v1alpha1.GroupReference{Name: group.Name}, Ordinal: new(int32(creation.Ordinal))},
+	}
+}
+
+// reportBackups sets the condition BackedUp, and returns status.backup.
+func reportBackups(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation, decided plan.Plan) v1alpha1.BackupPolicyStatus {
+	if !hasBackupPolicy(group) {
+		return v1alpha1.BackupPolicyStatus{}
+	}
+	switch summary := decided.Backups.Summary; {
+	case observed.invalidBackupSchedule != nil:
+		conditions.False(v1alpha1.ConditionBackedUp, v1alpha1.ReasonInvalidSchedule, "spec.backup."+observed.invalidBackupSchedule.Error())
+	case observed.backupRefusal != "":
+		conditions.False(v1alpha1.ConditionBackedUp, v1alpha1.ReasonBackupFailed, observed.backupRefusal)
+	case summary.Reason == v1alpha1.ReasonBackedUp:
+		conditions.True(v1alpha1.ConditionBackedUp, summary.Reason, summary.Message)
+	default:
+		conditions.False(v1alpha1.ConditionBackedUp, summary.Reason, summary.Message)
+	}
+	built := v1alpha1.BackupPolicyStatus{
+		LastSuccessfulTime: observe.ToAPITime(decided.Backups.Summary.Oldest),
+		LastScheduleTime:   observe.ToAPITime(decided.BackupTimes.Last),
+		NextScheduleTime:   observe.ToAPITime(decided.BackupTimes.Next),
+	}
+	for i := range decided.Backups.Records {
+		built.Worlds = append(built.Worlds, worldStatus(&decided.Backups.Records[i]))
+	}
+	return built
+}
+
+func groupForBackup(_ context.Context, object client.Object) []reconcile.Request {
+	backup, ok := object.(*v1alpha1.Backup)
+	if !ok {
+		return nil
+	}
+	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: backup.Namespace, Name: backup.Spec.GroupRef.Name}}}
+}

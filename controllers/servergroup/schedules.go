@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servergroup
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/cron"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+)
+
+// observeSchedules reads what the backups and the scheduled restarts depend on. An invalid schedule is
+// reported, and affects nothing else.
+func (r *Reconciler) observeSchedules(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation) error {
+	backup, restart := &group.Spec.Backup, &group.Spec.ScheduledRestart
+	if !hasBackupPolicy(group) && restart.Schedule == "" {
+		return nil
+	}
+	if backup.Schedule != "" {
+		observed.schedules.Backup, observed.invalidBackupSchedule = cron.Parse(backup.Schedule, backup.TimeZone)
+	}
+	if restart.Schedule != "" {
+		observed.schedules.Restart, observed.invalidRestartSchedule = cron.Parse(restart.Schedule, restart.TimeZone)
+	}
+	if observed.network == nil {
+		observed.schedules.Blocker = "Network " + group.Spec.NetworkRef.Name + " is missing or not accepted"
+	}
+	return r.observeBackups(ctx, group, observed)
+}
+
+// mayRestartOnSchedule reports whether the schedule could delete a server in this reconcile. It
+// excludes a server that waits for its players, because that can take days and the check of its claim
+// calls the API server.
+func mayRestartOnSchedule(group *v1alpha1.ServerGroup, server *model.Server, now time.Time) bool {
+	if ptr.Deref(group.Spec.ScheduledRestart.OnlyWhenEmpty, false) && server.MayHavePlayers(now) {
+		return false
+	}
+	state := &group.Status.ScheduledRestart
+	becomesDue := state.NextScheduleTime != nil && !now.Before(state.NextScheduleTime.Time)
+	return becomesDue || (ptr.Deref(state.InProgress, false) && server.ReadySince.Before(observe.FromAPITime(state.LastScheduleTime)))
+}
+
+// reportRestarts sets the condition RestartScheduled.
+func reportRestarts(conditions *status.Conditions, observed observation, decided plan.Plan) {
+	restarts, times := decided.Restarts, decided.RestartTimes
+	switch {
+	case observed.invalidRestartSchedule != nil:
+		conditions.False(v1alpha1.ConditionRestartScheduled, v1alpha1.ReasonInvalidSchedule, "spec.scheduledRestart."+observed.invalidRestartSchedule.Error())
+	case observed.schedules.Restart == nil:
+	case restarts.Note != "":
+		conditions.True(v1alpha1.ConditionRestartScheduled, v1alpha1.ReasonRestarting, restarts.Note)
+	case len(restarts.Missed) > 0:
+		conditions.False(v1alpha1.ConditionRestartScheduled, v1alpha1.ReasonRestartMissed, fmt.Sprintf(
+			"%s: the restart for %s was skipped, because it could not start within an hour. The manager was not running, "+
+				"another server was not Ready, or a backup had not ended. The next restart is due at %s",
+			summarizeNames(restarts.Missed), model.FormatTime(times.Last), model.FormatTime(times.Next)))
+	default:
+		conditions.True(v1alpha1.ConditionRestartScheduled, v1alpha1.ReasonScheduled, "the next restart is due at "+model.FormatTime(times.Next))
+	}
+}
+
+func restartStatus(group *v1alpha1.ServerGroup, observed observation, decided plan.Plan, outcome result.Outcome) v1alpha1.ScheduledRestartStatus {
+	if observed.schedules.Restart == nil {
+		return v1alpha1.ScheduledRestartStatus{}
+	}
+	built := v1alpha1.ScheduledRestartStatus{
+		LastScheduleTime: observe.ToAPITime(decided.RestartTimes.Last),
+		NextScheduleTime: observe.ToAPITime(decided.RestartTimes.Next),
+		LastRestartTime:  group.Status.ScheduledRestart.LastRestartTime,
+		AnnouncedServer:  decided.Restarts.Announced.Server,
+		AnnouncedTime:    observe.ToAPITime(decided.Restarts.Announced.Time),
+	}
+	if decided.Restarts.InProgress {
+		built.InProgress = new(true)
+	}
+	if decided.Restarts.Deletes && outcome.Err == nil {
+		built.LastRestartTime = observe.ToAPITime(observed.now)
+	}
+	return built
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package metrics
+
+import (
+	"strconv"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+// These are the values of the field label.
+const (
+	fieldBackup  = "backup"
+	fieldRestart = "scheduledRestart"
+)
+
+var (
+	ordinalLabel = Label{Name: "ordinal"}
+
+	backupSuccessMetric = perGroup(Gauge, "spawnery_world_backup_last_success_timestamp_seconds",
+		"Unix time at which the last successful backup of a world ended, or 0. Only groups with spec.backup have it.", ordinalLabel)
+	backupFailureMetric = perGroup(Gauge, "spawnery_world_backup_last_failure_timestamp_seconds",
+		"Unix time at which a backup of a world last failed, or 0.", ordinalLabel)
+	backupDueMetric = perGroup(Gauge, "spawnery_world_backup_due_timestamp_seconds",
+		"Unix time since which a scheduled backup of a world is due and has not succeeded, or 0.", ordinalLabel)
+	invalidScheduleMetric = perGroup(Gauge, "spawnery_servergroup_invalid_schedule",
+		"1 if the schedule or the time zone in a field of the group's spec is invalid, otherwise 0. Only groups that set the field have it.",
+		enum("field", fieldBackup, fieldRestart))
+)
+
+// collectSchedules sends the series about a group's backups and scheduled restarts.
+func collectSchedules(out output, status *v1alpha1.ServerGroupStatus) {
+	for i := range status.Backup.Worlds {
+		world := &status.Backup.Worlds[i]
+		ordinal := strconv.FormatInt(valueOf(world.Ordinal), 10)
+		out.set(backupSuccessMetric, unixOrZero(world.LastSuccessfulTime), ordinal)
+		out.set(backupFailureMetric, unixOrZero(world.LastFailureTime), ordinal)
+		out.set(backupDueMetric, unixOrZero(world.DueSince), ordinal)
+	}
+	for field, conditionType := range map[string]string{fieldBackup: v1alpha1.ConditionBackedUp, fieldRestart: v1alpha1.ConditionRestartScheduled} {
+		if condition := apimeta.FindStatusCondition(status.Conditions, conditionType); condition != nil {
+			out.set(invalidScheduleMetric, oneIf(condition.Reason == v1alpha1.ReasonInvalidSchedule), field)
+		}
+	}
+}
+
+func unixOrZero(t *metav1.Time) int64 {
+	if t == nil {
+		return 0
+	}
+	return t.Unix()
+}

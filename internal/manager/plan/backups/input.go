@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package backups decides which Backups a persistent group creates and deletes, and which image may
+// start on each of its worlds.
+package backups
+
+import (
+	"time"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+// Input is the observed state of a group that has spec.backup.
+type Input struct {
+	Now      time.Time
+	Replicas int
+	// Keep is the number of successful Backups to keep for each world.
+	Keep int
+	// Due is the last time at which the schedule was due, and PreviousDue is its value in the group's
+	// status. They are zero if there is no such time.
+	Due, PreviousDue time.Time
+	// Image is the group's image. It is empty unless beforeImageChange is set.
+	Image string
+	// Revision identifies the group's current spec in the names of Backups.
+	Revision string
+	// Worlds is sorted by ordinal.
+	Worlds []World
+	// Running names, by server name, a Backup that has not ended, in any repository.
+	Running map[string]string
+}
+
+// World is an ordinal that has a claim.
+type World struct {
+	Ordinal int
+	// Server is the name that the ordinal's Server has, if it exists.
+	Server string
+	// Claim is the claim that the ordinal's pod mounts, or that its next pod would mount.
+	Claim   string
+	Content Content
+	Pod     Pod
+	// Record is the world's entry in the group's status, or the zero value.
+	Record Record
+	// Backups are the Backups of the ordinal or the claim that use the group's repository.
+	Backups []Backup
+}
+
+// Content indicates whether a claim may hold a world.
+type Content uint8
+
+const (
+	// ContentWorld means that the claim may hold a world.
+	ContentWorld Content = iota
+	// ContentEmpty means that no game has run on the claim yet.
+	ContentEmpty
+)
+
+// Pod describes the server pod on a world.
+type Pod uint8
+
+const (
+	// PodNone means that the world has no pod.
+	PodNone Pod = iota
+	// PodCurrent means that the pod has the group's current spec, and therefore its image.
+	PodCurrent
+	// PodOther means that the pod may have another image.
+	PodOther
+	// PodStopping means that the pod may have another image, and that its Server is deleted.
+	PodStopping
+)
+
+// Record is what a group remembers about a world. v1alpha1.WorldBackupStatus explains the fields.
+type Record struct {
+	Ordinal                                int
+	Claim, Image                           string
+	LastSuccess, LastFailure, LastSchedule time.Time
+	DueSince, StoppedAt                    time.Time
+}
+
+// Failing reports whether the last backup that ended has failed.
+func (r *Record) Failing() bool { return r.LastFailure.After(r.LastSuccess) }
+
+// Backup is a Backup object.
+type Backup struct {
+	Name string
+	// Trigger is empty unless the operator created the Backup.
+	Trigger v1alpha1.BackupTrigger
+	Phase   v1alpha1.RunPhase
+	// Claim is empty until the Backup has found its claim.
+	Claim string
+	// CompletedAt comes from the manager's clock, as the due times do.
+	CompletedAt time.Time
+	// Message is the reason and the message of the condition Succeeded.
+	Message string
+}
+
+// Creation describes a Backup to create.
+type Creation struct {
+	Name    string
+	Ordinal int
+	Trigger v1alpha1.BackupTrigger
+}

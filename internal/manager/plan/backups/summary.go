@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backups
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+)
+
+// overdueAfter is how long a scheduled backup may take. The alert SpawneryBackupOverdue uses it too.
+const overdueAfter = 2 * time.Hour
+
+// Summary describes the backups of all worlds.
+type Summary struct {
+	// Reason and Message are those of the condition BackedUp.
+	Reason, Message string
+	// Oldest is the last good backup of the required world that has gone longest without one. It is
+	// zero if such a world has none.
+	Oldest time.Time
+}
+
+// summarize reports the most serious problem, for the lowest ordinal that has it.
+func (p *Plan) summarize(in *Input) {
+	for i := range p.Records {
+		record := &p.Records[i]
+		if deadline := record.DueSince.Add(overdueAfter); in.Now.Before(deadline) {
+			p.Recheck = model.Earliest(p.Recheck, deadline)
+		}
+		if record.Ordinal < in.Replicas && (i == 0 || record.LastSuccess.Before(p.Summary.Oldest)) {
+			p.Summary.Oldest = record.LastSuccess
+		}
+	}
+	p.Summary.Reason, p.Summary.Message = describe(in, p.Records, p.Summary.Oldest)
+}
+
+// describe returns the reason and the message of the condition.
+func describe(in *Input, records []Record, oldest time.Time) (string, string) {
+	if i := slices.IndexFunc(records, func(r Record) bool { return r.Failing() }); i >= 0 {
+		return v1alpha1.ReasonBackupFailed, describeFailure(&in.Worlds[i], &records[i])
+	}
+	if i := slices.IndexFunc(records, func(r Record) bool { return !r.DueSince.IsZero() && !in.Now.Before(r.DueSince.Add(overdueAfter)) }); i >= 0 {
+		return v1alpha1.ReasonBackupOverdue, fmt.Sprintf("the backup of %s has been due since %s%s",
+			in.Worlds[i].Server, model.FormatTime(records[i].DueSince), describeUnfinished(&in.Worlds[i]))
+	}
+	if i := slices.IndexFunc(records, func(r Record) bool { return r.Ordinal < in.Replicas && r.LastSuccess.IsZero() }); i >= 0 {
+		return v1alpha1.ReasonNoBackupYet, in.Worlds[i].Server + " has no backup yet" + describeUnfinished(&in.Worlds[i])
+	}
+	if oldest.IsZero() {
+		return v1alpha1.ReasonNoBackupYet, "no ordinal below replicas has a world yet"
+	}
+	return v1alpha1.ReasonBackedUp, "each world has a backup from " + model.FormatTime(oldest) + " or later"
+}
+
+func describeFailure(world *World, record *Record) string {
+	message := fmt.Sprintf("the last backup of %s failed at %s", world.Server, model.FormatTime(record.LastFailure))
+	if failed := newestFirst(world, v1alpha1.RunFailed); len(failed) > 0 {
+		message += fmt.Sprintf(". Backup %s reports %s", failed[0].Name, failed[0].Message)
+	}
+	return message
+}
+
+func describeUnfinished(world *World) string {
+	switch backup := unfinished(world); {
+	case backup == nil:
+		return ""
+	case backup.Message == "":
+		return ". Backup " + backup.Name + " has not started"
+	default:
+		return fmt.Sprintf(". Backup %s reports %s", backup.Name, backup.Message)
+	}
+}

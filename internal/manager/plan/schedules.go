@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/internal/manager/cron"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
+)
+
+// Schedules is the input for the backups and the scheduled restarts of a persistent group.
+type Schedules struct {
+	// Backup and Restart are nil if the schedule is unset or invalid.
+	Backup, Restart *cron.Schedule
+	// Worlds is empty unless the group has spec.backup. Revision is backups.Input.Revision.
+	Worlds   []backups.World
+	Revision string
+	// Running names, by server name, a Backup that has not ended, in any repository.
+	Running map[string]string
+	// Blocker explains why the group cannot delete or create servers, or is empty.
+	Blocker string
+}
+
+// planBackups plans the Backups of a persistent group, and returns those that keep servers running.
+func (p *Plan) planBackups(in Input) ordinals.Backups {
+	policy, status := &in.Group.Spec.Backup, &in.Group.Status.Backup
+	previous := cron.Position{Last: observe.FromAPITime(status.LastScheduleTime), Next: observe.FromAPITime(status.NextScheduleTime)}
+	if in.Schedules.Backup != nil {
+		p.BackupTimes = in.Schedules.Backup.Advance(previous, in.Now)
+	}
+	backupInput := backups.Input{
+		Now: in.Now, Replicas: int(ptr.Deref(in.Group.Spec.Replicas, 0)), Keep: int(policy.Keep),
+		Due: p.BackupTimes.Last, PreviousDue: previous.Last, Revision: in.Schedules.Revision, Worlds: in.Schedules.Worlds,
+		Running: in.Schedules.Running,
+	}
+	if ptr.Deref(policy.BeforeImageChange, false) {
+		backupInput.Image = in.Group.Spec.Image
+	}
+	p.Backups = backups.Decide(backupInput)
+	return ordinals.Backups{Holds: p.Backups.Holds, Running: p.Backups.Running}
+}
+
+// advanceRestarts moves the schedule of the restarts to the current time. A due time counts only while
+// it belongs to the schedule, so an edit also ends the restarts that are in progress.
+func (p *Plan) advanceRestarts(in Input) ordinals.Schedule {
+	if in.Schedules.Restart == nil {
+		return ordinals.Schedule{}
+	}
+	spec, status := &in.Group.Spec.ScheduledRestart, &in.Group.Status.ScheduledRestart
+	previous := cron.Position{Last: observe.FromAPITime(status.LastScheduleTime), Next: observe.FromAPITime(status.NextScheduleTime)}
+	if !in.Schedules.Restart.Includes(previous.Last) {
+		previous.Last = time.Time{}
+	}
+	p.RestartTimes = in.Schedules.Restart.Advance(previous, in.Now)
+	last := p.RestartTimes.Last
+	justDue := last.After(previous.Last) && in.Now.Before(last.Add(ordinals.RestartWindow))
+	return ordinals.Schedule{
+		Last: last, Next: p.RestartTimes.Next,
+		InProgress:    justDue || ptr.Deref(status.InProgress, false),
+		LastRestart:   observe.FromAPITime(status.LastRestartTime),
+		Warning:       time.Duration(ptr.Deref(spec.WarningSeconds, 0)) * time.Second,
+		OnlyWhenEmpty: ptr.Deref(spec.OnlyWhenEmpty, false),
+		Announced:     ordinals.Announcement{Server: status.AnnouncedServer, Time: observe.FromAPITime(status.AnnouncedTime)},
+		Blocker:       in.Schedules.Blocker,
+	}
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package catalogue
+
+import "github.com/spawnery/spawnery-operator/api/v1alpha1"
+
+// schedules returns the entries of the conditions for spec.backup and spec.scheduledRestart.
+func schedules(kind string) []Entry {
+	const invalid = "The schedule or its time zone is invalid. The message names the field. The servers keep running."
+	return append(
+		entries(kind, v1alpha1.ConditionBackedUp,
+			isTrue(v1alpha1.ReasonBackedUp, "The last backup of each world has succeeded. The condition is absent without `spec.backup`."),
+			isFalse(v1alpha1.ReasonNoBackupYet, "A world has no backup yet. The first scheduled backup is made at the schedule's next time."),
+			isFalse(v1alpha1.ReasonBackupFailed, "The last backup of a world has failed, or the API server refused the Backup. The message gives the cause. "+
+				"A scheduled backup is not repeated before the schedule's next time. A backup before a new image is repeated after 1 to 32 minutes."),
+			isFalse(v1alpha1.ReasonBackupOverdue, "A scheduled backup has been due for two hours. The message says what its Backup waits for."),
+			isFalse(v1alpha1.ReasonInvalidSchedule, invalid),
+		),
+		entries(kind, v1alpha1.ConditionRestartScheduled,
+			isTrue(v1alpha1.ReasonScheduled, "No restart is due. The message gives the next time. The condition is absent without `spec.scheduledRestart`."),
+			isTrue(v1alpha1.ReasonRestarting, "A restart is announced or due. The message names the next server, and its time or what it waits for."),
+			isFalse(v1alpha1.ReasonRestartMissed, "A restart could not start within an hour and was skipped. The message names the servers."),
+			isFalse(v1alpha1.ReasonInvalidSchedule, invalid),
+		)...)
+}
