@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/configmaps"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
+	"github.com/spawnery/spawnery-operator/internal/proxy/luckperms"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
@@ -35,6 +36,7 @@ type metrics struct {
 	switches    *prometheus.HistogramVec
 	seats       *prometheus.HistogramVec
 	plugins     *prometheus.CounterVec
+	luckPerms   *luckperms.Metrics
 }
 
 // These are the values of the outcome label of spawnery_proxy_logins_total.
@@ -214,6 +216,7 @@ func newMetrics(p *Proxy) *metrics {
 			return 0
 		}),
 	)
+	m.luckPerms = luckperms.NewMetrics(m.registry)
 	m.initSeries()
 	return m
 }

@@ -52,7 +52,8 @@ type Config struct {
 	// for use after a restart. It also holds the socket for the kubectl plugin. It is optional.
 	StateDir string
 	// ConfigDir is the path under which the user's ConfigMaps are mounted, in the subdirectories
-	// favicon, protocols and messages. It is optional.
+	// favicon, protocols and messages. The subdirectory luckperms holds the Secret for LuckPerms. It is
+	// optional.
 	ConfigDir string
 	// SessionServer is the base URL of the service that authenticates players.
 	SessionServer string
@@ -93,6 +94,7 @@ type Proxy struct {
 	held              session.HeldPlayers
 	grants            *grants.Checker
 	permissionSources *grants.Sources
+	luckPerms         luckPermsLink
 	forwarding        forwardingProblems
 	secrets           atomic.Pointer[keyring]
 	upstreamSecrets   atomic.Pointer[[][]byte]
@@ -154,16 +156,18 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 		cloudRequests: channel.NewTracker[agentv1alpha1.ProxyMessage, agentv1alpha1.CloudAnswer](config.Clock),
 	}
 	p.relay, p.plugins = newRelayClient(config.Clock), newPluginHandler(p)
-	p.permissionSources = grants.NewSources(config.Clock, log, config.Permissions...)
+	p.metrics = newMetrics(p)
+	p.permissionSources = grants.NewSources(config.Clock, log, p.sourcesWithLuckPerms()...)
 	resolver := grants.NewChecker(store, log, p.permissionSources)
 	access := groupAccess{Checker: resolver, store: store, clock: config.Clock}
 	p.grants, p.console = resolver, commands.NewConsole(store, access, p, config.Clock)
-	p.metrics = newMetrics(p)
 	finder := placement.NewFinder(config.Clock, store, agents)
 	finder.OnSeatRequest = p.metrics.observeSeatRequest
 	p.world = &session.Dependencies{
 		Clock: config.Clock, Log: log, Store: store, Finder: finder, Traffic: &p.serverTraffic, Metrics: p.metrics,
 		Secrets: p.mountedSecrets, Tickets: tickets, Commands: p.console, Grants: access, Localizer: texts, Plugins: p.plugins,
+		KeepCommandTrees: p.luckPerms.client != nil,
+
 		Held: &p.held, Transfers: session.NewTransferCache(), OnChange: p.requestReport, ReportForwarding: p.recordForwarding, MoveSlots: make(chan struct{}, maxConcurrentMoves),
 	}
 	if err := p.initSecrets(); err != nil {
@@ -214,6 +218,7 @@ func (p *Proxy) Run(ctx context.Context) error {
 	tasks.Go(func() error { p.announceEvents(serving); return nil })
 	tasks.Go(func() error { p.runTransfers(serving); return nil })
 	tasks.Go(func() error { p.watchSecrets(serving); return nil })
+	tasks.Go(func() error { p.runLuckPerms(serving); return nil })
 	tasks.Go(func() error {
 		p.configMaps.Watch(serving, p.config.Clock, p.configMapSettings, p.requestReport)
 		return nil

@@ -224,7 +224,7 @@ func TestInfoAndStatus(t *testing.T) {
 		},
 		{Name: "survival", Type: "Persistent", MinServers: 1, MaxServers: 1, JoinPermission: &agentv1alpha1.JoinPermission{Node: "spawnery.join.survival", Mode: agentv1alpha1.JoinMode_JOIN_MODE_DENY_ONLY}},
 	}})
-	grants := "Only the Network's permissions apply here, not those from a server's permission plugin."
+	grants := "A server's permission plugin applies here only if it is LuckPerms and the Network sets luckPerms."
 	for line, want := range map[string][]string{
 		"cloud info lobby": {
 			"lobby: 20 players, 9 free seats, 3 servers", "  Display name: Lobby, type: ephemeral, servers: 1 to 8",

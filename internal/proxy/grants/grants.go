@@ -7,6 +7,7 @@ package grants
 
 import (
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/go-logr/logr"
@@ -67,13 +68,30 @@ func (c *Checker) Has(player permissions.Player, node string) bool {
 // grants are in memory. External sources delay a player by at most half a second in total, for any
 // number of checks.
 func (c *Checker) Check(player permissions.Player, node string) permissions.Decision {
-	if decision := c.currentRules().Check(player, node); decision != permissions.Unknown {
+	return c.check(queryOf(player, node))
+}
+
+func (c *Checker) check(query Query) permissions.Decision {
+	if decision := c.currentRules().Check(query.Player, query.Node); decision != permissions.Unknown {
 		return decision
 	}
 	if c.sources.enabled() {
-		c.prefetchRestrictions(player)
+		c.prefetchRestrictions(query.Player)
 	}
-	return c.sources.check(player, node)
+	return c.sources.check(query)
+}
+
+// groupPrefixes start the permissions that end with the name of a group.
+var groupPrefixes = []string{JoinFull, "spawnery.maintenance.bypass.", "spawnery.queue.priority."}
+
+// queryOf returns the query for a permission, with the group that its name ends with, if any.
+func queryOf(player permissions.Player, node string) Query {
+	for _, prefix := range groupPrefixes {
+		if group, ok := strings.CutPrefix(node, prefix); ok {
+			return Query{Player: player, Node: node, Group: group}
+		}
+	}
+	return Query{Player: player, Node: node}
 }
 
 // commandNodes are the permissions that decide which commands a player has.
@@ -89,11 +107,11 @@ var commandNodes = []string{
 // (waitBudget), and a denial would arrive too late.
 func (c *Checker) prefetchRestrictions(player permissions.Player) {
 	for _, node := range commandNodes {
-		c.prefetch(player, node)
+		c.prefetch(queryOf(player, node))
 	}
 	for _, group := range c.store.View().Groups() {
 		if permission := group.GetJoinPermission(); permission != nil {
-			c.prefetch(player, permission.GetNode())
+			c.prefetch(Query{Player: player, Node: permission.GetNode(), Group: group.GetName()})
 		}
 	}
 }
@@ -111,17 +129,18 @@ func (c *Checker) Privilege(player permissions.Player, group string) routing.Pri
 // nor denied, the player is refused only if the group requires the permission.
 func (c *Checker) MayJoin(player permissions.Player, group string) bool {
 	permission := c.store.View().Group(group).GetJoinPermission()
+	query := Query{Player: player, Node: permission.GetNode(), Group: group}
 	switch permission.GetMode() {
 	case agentv1alpha1.JoinMode_JOIN_MODE_UNSPECIFIED:
 		return true
 	case agentv1alpha1.JoinMode_JOIN_MODE_DENY_ONLY:
-		return c.Check(player, permission.GetNode()) != permissions.Denied
+		return c.check(query) != permissions.Denied
 	case agentv1alpha1.JoinMode_JOIN_MODE_REQUIRED:
 	}
-	decision := c.Check(player, permission.GetNode())
+	decision := c.check(query)
 	if decision == permissions.Unknown {
 		c.hintOnce.Do(func() {
-			c.log.Info("a player lacks the permission to join a group; grant it in the Network, because the proxy cannot see the grants of server plugins",
+			c.log.Info("a player lacks the permission to join a group; grant it in the Network, or in LuckPerms if the Network sets luckPerms; otherwise the proxy cannot see the grants of server plugins",
 				"player", player.Name, "group", group, "permission", permission.GetNode())
 		})
 	}
@@ -133,7 +152,7 @@ func (c *Checker) MayJoin(player permissions.Player, group string) bool {
 func (c *Checker) Joinable(player permissions.Player, groups []string) []string {
 	if c.sources.enabled() {
 		for _, group := range groups {
-			c.prefetch(player, JoinFull+group)
+			c.prefetch(queryOf(player, JoinFull+group))
 		}
 	}
 	allowed := make([]string, 0, len(groups))
@@ -146,9 +165,9 @@ func (c *Checker) Joinable(player permissions.Player, groups []string) []string 
 }
 
 // prefetch starts an external lookup of a permission that the Network does not set.
-func (c *Checker) prefetch(player permissions.Player, node string) {
-	if c.currentRules().Check(player, node) == permissions.Unknown {
-		c.sources.startLookup(player, node)
+func (c *Checker) prefetch(query Query) {
+	if c.currentRules().Check(query.Player, query.Node) == permissions.Unknown {
+		c.sources.startLookup(query)
 	}
 }
 

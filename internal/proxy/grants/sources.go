@@ -24,6 +24,30 @@ type Source interface {
 	Check(ctx context.Context, player permissions.Player, node string) (permissions.Decision, error)
 }
 
+// Query is a check of one permission of one player.
+type Query struct {
+	Player permissions.Player
+	Node   string
+	// Group is the ServerGroup that the permission is about. It is empty for a permission that
+	// applies to the whole network.
+	Group string
+}
+
+// Answer is the result of a Query.
+type Answer struct {
+	Decision permissions.Decision
+	// Expires is the time from which the source must be asked again. It is optional.
+	Expires time.Time
+}
+
+// ScopedSource is a Source whose answers can depend on the group and can expire.
+type ScopedSource interface {
+	Source
+	// CheckScoped is called instead of Check, with the same rules. Answer.Expires also applies to an
+	// error.
+	CheckScoped(ctx context.Context, query Query) (Answer, error)
+}
+
 const (
 	// waitBudget is the total time that one player may wait for lookups within one cacheTTL. All
 	// lookups of the player share this time, because dozens of permissions are checked at once.
@@ -31,7 +55,7 @@ const (
 	// lookupTimeout limits one lookup. It is shorter than waitBudget, so that the result of one source
 	// still counts if another source hangs.
 	lookupTimeout = 400 * time.Millisecond
-	// cacheTTL is the time for which a result is cached.
+	// cacheTTL is the longest time for which a result is cached.
 	cacheTTL = 10 * time.Second
 	// failureLogInterval is the minimum time between log lines for the same cause.
 	failureLogInterval = 10 * time.Minute
@@ -58,13 +82,22 @@ type Sources struct {
 type playerCache struct {
 	created time.Time
 	budget  time.Duration // the remaining wait budget
-	lookups map[string]*lookup
+	lookups map[Query]*lookup
 }
 
 // lookup is a running or finished query for one permission of one player.
 type lookup struct {
-	done     chan struct{}
-	decision permissions.Decision // valid after done is closed
+	done   chan struct{}
+	answer Answer // valid after done is closed
+}
+
+func (l *lookup) expired(now time.Time) bool {
+	select {
+	case <-l.done:
+		return !l.answer.Expires.IsZero() && !now.Before(l.answer.Expires)
+	default:
+		return false
+	}
 }
 
 // NewSources returns a Sources that queries the sources in list. Earlier sources take precedence.
@@ -79,19 +112,31 @@ func (s *Sources) Start(ctx context.Context) {
 	}
 }
 
+// Forget drops the results and the running lookups of the player with this UUID, or of all players
+// if it is empty. The wait budgets stay as they are.
+func (s *Sources) Forget(uuid string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for player, cache := range s.caches {
+		if uuid == "" || player.UUID == uuid {
+			clear(cache.lookups)
+		}
+	}
+}
+
 // enabled reports whether lookups are possible.
 func (s *Sources) enabled() bool { return s != nil && s.spawn != nil }
 
 // check returns the result of a lookup, or Unknown if the player's wait budget runs out. A late
 // result is cached for the next check.
-func (s *Sources) check(player permissions.Player, node string) permissions.Decision {
+func (s *Sources) check(query Query) permissions.Decision {
 	if !s.enabled() {
 		return permissions.Unknown
 	}
-	cache, entry, left := s.startLookup(player, node)
+	cache, entry, left := s.startLookup(query)
 	select {
 	case <-entry.done:
-		return entry.decision
+		return entry.answer.Decision
 	default:
 	}
 	if left <= 0 {
@@ -103,7 +148,7 @@ func (s *Sources) check(player permissions.Player, node string) permissions.Deci
 	defer s.chargeWait(cache, start)
 	select {
 	case <-entry.done:
-		return entry.decision
+		return entry.answer.Decision
 	case <-timer.C():
 		return permissions.Unknown
 	}
@@ -111,23 +156,23 @@ func (s *Sources) check(player permissions.Player, node string) permissions.Deci
 
 // startLookup returns the cached lookup of a permission, or starts it. It also returns the player's
 // cache and remaining wait budget.
-func (s *Sources) startLookup(player permissions.Player, node string) (*playerCache, *lookup, time.Duration) {
+func (s *Sources) startLookup(query Query) (*playerCache, *lookup, time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.clock.Now()
-	cache := s.caches[player]
+	cache := s.caches[query.Player]
 	if cache == nil || now.Sub(cache.created) >= cacheTTL {
 		maps.DeleteFunc(s.caches, func(_ permissions.Player, old *playerCache) bool { return now.Sub(old.created) >= cacheTTL })
-		cache = &playerCache{created: now, budget: waitBudget, lookups: map[string]*lookup{}}
-		s.caches[player] = cache
+		cache = &playerCache{created: now, budget: waitBudget, lookups: map[Query]*lookup{}}
+		s.caches[query.Player] = cache
 	}
-	entry := cache.lookups[node]
-	if entry == nil {
+	entry := cache.lookups[query]
+	if entry == nil || entry.expired(now) {
 		entry = &lookup{done: make(chan struct{})}
-		cache.lookups[node] = entry
+		cache.lookups[query] = entry
 		s.spawn(func(ctx context.Context) {
 			defer close(entry.done)
-			entry.decision = s.queryAll(ctx, player, node)
+			entry.answer = s.queryAll(ctx, query)
 		})
 	}
 	return cache, entry, cache.budget
@@ -141,30 +186,43 @@ func (s *Sources) chargeWait(cache *playerCache, since time.Time) {
 
 // queryAll queries all sources concurrently. It returns the decision of the first source in the
 // list that grants or denies the permission.
-func (s *Sources) queryAll(ctx context.Context, player permissions.Player, node string) permissions.Decision {
+func (s *Sources) queryAll(ctx context.Context, query Query) Answer {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
-	decisions := make([]chan permissions.Decision, len(s.list))
+	answers := make([]chan Answer, len(s.list))
 	for i, source := range s.list {
-		decisions[i] = make(chan permissions.Decision, 1)
-		go func() {
-			decision, err := source.Check(ctx, player, node)
-			if err != nil {
-				s.logFailure(ctx, err)
-				decision = permissions.Unknown
-			}
-			decisions[i] <- decision
-		}()
+		answers[i] = make(chan Answer, 1)
+		go func() { answers[i] <- s.query(ctx, source, query) }()
 	}
-	for _, result := range decisions {
-		decision := <-result
+	var combined Answer
+	for _, result := range answers {
+		answer := <-result
+		if !answer.Expires.IsZero() && (combined.Expires.IsZero() || answer.Expires.Before(combined.Expires)) {
+			combined.Expires = answer.Expires
+		}
 		// A grant counts only for an authenticated player, because in offline mode a player can
 		// choose any name.
-		if decision == permissions.Denied || decision == permissions.Granted && player.Authentication == permissions.Authenticated {
-			return decision
+		if answer.Decision == permissions.Denied || answer.Decision == permissions.Granted && query.Player.Authentication == permissions.Authenticated {
+			combined.Decision = answer.Decision
+			break
 		}
 	}
-	return permissions.Unknown
+	return combined
+}
+
+func (s *Sources) query(ctx context.Context, source Source, query Query) Answer {
+	var answer Answer
+	var err error
+	if scoped, ok := source.(ScopedSource); ok {
+		answer, err = scoped.CheckScoped(ctx, query)
+	} else {
+		answer.Decision, err = source.Check(ctx, query.Player, query.Node)
+	}
+	if err != nil {
+		s.logFailure(ctx, err)
+		answer.Decision = permissions.Unknown
+	}
+	return answer
 }
 
 // logFailure logs an error once per root cause. It compares root causes because the wrapping errors

@@ -3,7 +3,6 @@
 package session
 
 import (
-	"bytes"
 	"fmt"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -192,30 +191,4 @@ func (p *Player) onStoreCookie(_ *link, f *protocol.Frame) error {
 		return nil
 	}
 	return p.relayToClient(f)
-}
-
-// onCommandTree edits the server's command tree in two steps. It removes the wrapper that mods put
-// around their own argument types, and it adds the proxy commands that the player may use. A step
-// that cannot parse the tree leaves it unchanged.
-func (p *Player) onCommandTree(_ *link, f *protocol.Frame) error {
-	payload, err := f.Payload()
-	if err != nil {
-		return err
-	}
-	tree, err := protocol.UnwrapModArguments(p.client.Protocol.Number, payload)
-	if err != nil {
-		tree = payload
-	}
-	if literals := p.deps.Commands.Literals(p.identity); len(literals) > 0 {
-		if extended, err := protocol.InjectCommands(tree, literals...); err == nil {
-			tree = extended
-		}
-	}
-	if bytes.Equal(tree, payload) {
-		return p.relayToClient(f)
-	}
-	if err := p.conn.QueuePacket(f.ID, tree); err != nil {
-		return p.clientFailed(err)
-	}
-	return nil
 }

@@ -72,6 +72,8 @@ type Dependencies struct {
 	Tickets  *ticket.Authority
 	Commands Commands
 	Grants   Grants
+	// KeepCommandTrees enables Player.RefreshCommands.
+	KeepCommandTrees bool
 	// Localizer is optional.
 	Localizer Localizer
 	Plugins   Plugins
@@ -121,6 +123,7 @@ type Player struct {
 	queries     pendingQueries
 	clientInfo  clientInfo
 	clientState clientState
+	commandTree commandTree
 	pack        topPack
 	chatQueue   sendQueue[protocol.Text] // chat lines from QueueChat
 	route       atomic.Pointer[link]     // the server that receives the client's packets
