@@ -42,7 +42,7 @@ func newHTTPClient(config Config) *http.Client {
 // requests, so that nobody waits for an API that is down.
 type connection struct {
 	endpoint endpoint
-	ctx      context.Context //nolint:containedctx // Requests are shared, and outlive the check that starts them.
+	ctx      context.Context // Requests are shared, so they outlive the check that starts them.
 	close    context.CancelCauseFunc
 	failures atomic.Int32 // failed requests in a row
 }

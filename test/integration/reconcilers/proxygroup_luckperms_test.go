@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package reconcilers
+
+import (
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	"google.golang.org/protobuf/types/known/timestamppb"
+	corev1 "k8s.io/api/core/v1"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+var _ = Describe("The LuckPermsConnected condition of a ProxyGroup", Label("proxygroup"), func() {
+	It("follows the worst report, and exists only while the Network sets luckPerms", func() {
+		edit("production", func(n *v1alpha1.Network) { n.Spec.LuckPerms.SecretRef.Name = "permissions" })
+		f.createProxyGroup(2, exposeClusterIP())
+		f.runProxies()
+		names := f.proxyNames()
+		condition := func(states ...agentv1alpha1.LuckPermsState) string {
+			for i, state := range states {
+				f.reportConfigProblems(names[i]) // This opens the session.
+				Expect(f.proxies[get[corev1.Pod](names[i]).UID].Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{
+					Report: &agentv1alpha1.ProxyReport{
+						SampledAt: timestamppb.New(f.clock.Now()), LuckPerms: &agentv1alpha1.LuckPermsStatus{State: state, Cause: "the cause"},
+					},
+				}})).To(Succeed())
+			}
+			f.reconcileUntilStable(proxyGroupKind, "front")
+			return f.proxyGroupCondition("LuckPermsConnected")
+		}
+		const connected = agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_CONNECTED
+		Expect(condition(connected, agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_UNSPECIFIED)).To(HavePrefix("True LuckPermsConnected"))
+		for state, pattern := range map[agentv1alpha1.LuckPermsState]string{
+			agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_NO_EVENTS:      "NoEvents: .*the cause; update",
+			agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_UNREACHABLE:    "Unreachable: .*the cause; .*Secret permissions",
+			agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_KEY_REFUSED:    "KeyRefused: .*the cause; .*Secret permissions",
+			agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_SECRET_INVALID: "SecretInvalid: .*Secret permissions: the cause",
+		} {
+			Expect(condition(connected, state)).To(MatchRegexp("^False LuckPerms" + pattern))
+		}
+		Expect(f.proxyGroupCondition("Available")).To(HavePrefix("True"))
+
+		By("sending the report of an old proxy")
+		f.reportConfigProblems(names[0])
+		Expect(condition()).To(HavePrefix("False LuckPermsUnsupported"))
+
+		By("restarting the manager")
+		f.restartManager()
+		Expect(condition()).To(HavePrefix("False LuckPermsUnsupported"))
+
+		By("removing the field")
+		edit("production", func(n *v1alpha1.Network) { n.Spec.LuckPerms = v1alpha1.LuckPerms{} })
+		f.reconcileUntilStable(proxyGroupKind, "front")
+		Expect(get[v1alpha1.ProxyGroup]("front").Status.Conditions).NotTo(ContainElement(HaveField("Type", "LuckPermsConnected")))
+	})
+})
