@@ -59,6 +59,7 @@ func (c *Client) CheckScoped(ctx context.Context, query grants.Query) (grants.An
 	return grants.Answer{Decision: answer.value, Expires: answer.expires}, nil
 }
 
+//nolint:contextcheck // Requests are shared, so they use the context of the connection.
 func (c *Client) resolve(ctx context.Context, query grants.Query, at freshness) result[permissions.Decision] {
 	id, permission := query.Player.UUID, strings.ToLower(query.Node)
 	player := c.users.get(ctx, id, at, func() result[user] { return c.loadUser(id) })

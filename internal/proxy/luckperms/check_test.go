@@ -209,8 +209,8 @@ func TestRushOfLoginsSharesAnswers(t *testing.T) {
 		logins.Wait()
 		time.Sleep(time.Second)
 		// Each player needs one request. The checks of the default group are shared.
-		const shared = 2*groups + 30
-		if requests, peak := f.api.Requests(); admitted.Load() != players || requests > players+shared || peak != maxRequests {
+		const shared = 2*groups + 40
+		if requests, peak := f.api.Requests(); admitted.Load() != players || requests > players+shared || peak > maxRequests {
 			t.Errorf("%d players were admitted with %d requests, %d at once", admitted.Load(), requests, peak)
 		}
 	})

@@ -52,7 +52,8 @@ type Config struct {
 type Client struct {
 	config Config
 	http   *http.Client
-	slots  chan struct{} // has one element for each running request
+	// userSlots and groupSlots have one element for each running request.
+	userSlots, groupSlots chan struct{}
 
 	current atomic.Pointer[connection]
 	status  atomic.Pointer[agentv1alpha1.LuckPermsStatus]
@@ -65,7 +66,10 @@ type Client struct {
 
 // New returns a Client, which answers while Run runs.
 func New(config Config) *Client {
-	c := &Client{config: config, http: newHTTPClient(config), slots: make(chan struct{}, maxRequests)}
+	c := &Client{
+		config: config, http: newHTTPClient(config),
+		userSlots: make(chan struct{}, maxUserRequests), groupSlots: make(chan struct{}, maxGroupRequests),
+	}
 	c.status.Store(&agentv1alpha1.LuckPermsStatus{})
 	return c
 }
@@ -98,6 +102,8 @@ func (c *Client) Run(ctx context.Context) {
 }
 
 // connect uses the API with the current content of the Secret. It returns why it has stopped.
+//
+//nolint:contextcheck // The context of the connection derives from ctx.
 func (c *Client) connect(ctx context.Context) error {
 	target, err := readEndpoint(c.config.Dir)
 	if err != nil {

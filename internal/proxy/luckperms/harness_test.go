@@ -100,7 +100,7 @@ func (f *fixture) start() {
 	listener := pipes{conns: make(chan net.Conn), done: ctx.Done()}
 	server := &http.Server{Handler: f.api}
 	go func() { _ = server.Serve(listener) }()
-	f.t.Cleanup(func() { server.Close() })
+	f.t.Cleanup(func() { _ = server.Close() })
 	log := funcr.New(func(_, line string) {
 		f.mu.Lock()
 		defer f.mu.Unlock()

@@ -9,13 +9,17 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"strings"
 	"sync/atomic"
 	"time"
 )
 
 const (
-	// maxRequests limits the concurrent requests. LuckPerms has ten database connections by default.
-	maxRequests = 8
+	// maxUserRequests and maxGroupRequests limit the concurrent requests. LuckPerms has ten database
+	// connections by default. All logins wait for the checks of groups, so those do not queue behind
+	// the requests for users.
+	maxUserRequests, maxGroupRequests = 6, 4
+	maxRequests                       = maxUserRequests + maxGroupRequests
 	// queueTimeout limits the wait for one of those requests to end.
 	queueTimeout = 3 * time.Second
 	// requestTimeout limits one request. It is longer than a player waits, so that a late answer is
@@ -69,16 +73,20 @@ func (c *Client) call(path string, body, into any) error {
 	if conn == nil || conn.ctx.Err() != nil {
 		return errNotConnected
 	}
+	slots := c.userSlots
+	if strings.HasPrefix(path, groupPath("")) {
+		slots = c.groupSlots
+	}
 	timer := c.config.Clock.NewTimer(queueTimeout)
 	defer timer.Stop()
 	select {
-	case c.slots <- struct{}{}:
+	case slots <- struct{}{}:
 	case <-timer.C():
 		return errBusy
 	case <-conn.ctx.Done():
 		return errNotConnected
 	}
-	defer func() { <-c.slots }()
+	defer func() { <-slots }()
 	err := c.send(conn, path, body, into)
 	conn.record(err)
 	return err

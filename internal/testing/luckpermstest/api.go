@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/google/uuid"
 	"k8s.io/utils/clock"
@@ -140,6 +139,3 @@ func writeJSON(w http.ResponseWriter, value any) {
 		panic(http.ErrAbortHandler)
 	}
 }
-
-// pingInterval is the time between two pings on an event stream.
-const pingInterval = 10 * time.Second

@@ -6,9 +6,13 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 )
+
+// pingInterval is the time between two pings on an event stream.
+const pingInterval = 10 * time.Second
 
 // CutStreams ends all event streams.
 func (a *API) CutStreams() {
@@ -55,12 +59,12 @@ func (a *API) serveEvents(w http.ResponseWriter, r *http.Request) {
 		case <-r.Context().Done():
 			return
 		case <-pings.C():
-			fmt.Fprintf(w, "event: ping\ndata: %d\n\n", count)
+			_, _ = fmt.Fprintf(w, "event: ping\ndata: %d\n\n", count)
 		case data, open := <-stream:
 			if !open {
 				return
 			}
-			fmt.Fprintf(w, "event: message\ndata: %s\n\n", data)
+			_, _ = fmt.Fprintf(w, "event: message\ndata: %s\n\n", data)
 		}
 	}
 }

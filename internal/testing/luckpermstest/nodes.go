@@ -90,7 +90,7 @@ func (a *API) decide(holder Holder, permission string, contexts []Context) (Node
 		return node, true
 	}
 	parts := strings.Split(permission, ".")
-	for i := len(parts) - 1; i >= 0; i-- {
+	for i := range slices.Backward(parts) {
 		if node, found := nodes[strings.Join(append(parts[:i], "*"), ".")]; found {
 			return node, true
 		}
