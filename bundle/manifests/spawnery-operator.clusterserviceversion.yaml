@@ -318,7 +318,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-26T19:35:51Z"
+    createdAt: "2026-12-26T19:52:51Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -945,8 +945,8 @@ spec:
       - description: |-
           joinPermission restricts which players may join this group, whether a proxy picks the server
           or the player is sent there by name. The proxies check it against the Network's permissions
-          at each join. A change needs no restart and does not affect players who have already joined.
-          If unset, all players may join.
+          and luckPerms at each join. A change needs no restart and does not affect players who have
+          already joined. If unset, all players may join.
         displayName: Join permission
         path: joinPermission
         x-descriptors:

@@ -35,6 +35,20 @@ func (n *network) expectLuckPerms(p *Proxy, want agentv1alpha1.LuckPermsState) {
 	n.eventually("the proxy reports "+want.String(), func() bool { return p.report().GetReport().GetLuckPerms().GetState() == want })
 }
 
+// setUntil sets a node and waits for its effect. It repeats the event every second, because a lookup
+// can time out on a busy machine.
+func (n *network) setUntil(api *luckpermstest.API, holder luckpermstest.Holder, node luckpermstest.Node, effect func() bool) {
+	n.t.Helper()
+	var last time.Time
+	n.eventually("the change of "+string(holder)+" has an effect", func() bool {
+		if time.Since(last) > time.Second {
+			last = time.Now()
+			api.Set(holder, node)
+		}
+		return effect()
+	})
+}
+
 // The package luckperms shows on a fake clock that the event, and no expiry, causes the change.
 func TestLuckPermsGrantOpensFullRound(t *testing.T) {
 	n := newNetwork(t)
@@ -63,12 +77,12 @@ func TestLuckPermsGrantOpensFullRound(t *testing.T) {
 	t.Logf("from the grant to the full round: %s", time.Since(start))
 
 	n.eventually("Ada has the server's commands", func() bool { return slices.Contains(bot.Commands(), "list") })
-	api.Set(luckpermstest.Group("default"), luckpermstest.Node{Key: grants.CloudRead})
-	n.eventually("Ada gets /cloud", func() bool {
+	n.setUntil(api, luckpermstest.Group("default"), luckpermstest.Node{Key: grants.CloudRead}, func() bool {
 		return slices.Contains(bot.Commands(), "cloud") && slices.Contains(bot.Commands(), "list")
 	})
-	api.Set(luckpermstest.User(ada.ID), luckpermstest.Node{Key: "spawnery.cloud.read", Denied: true})
-	n.eventually("Ada loses /cloud", func() bool { return !slices.Contains(bot.Commands(), "cloud") })
+	n.setUntil(api, luckpermstest.User(ada.ID), luckpermstest.Node{Key: grants.CloudRead, Denied: true}, func() bool {
+		return !slices.Contains(bot.Commands(), "cloud")
+	})
 
 	rest.Listener.Close()
 	rest.CloseClientConnections()

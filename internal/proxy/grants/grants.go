@@ -82,7 +82,7 @@ func (c *Checker) check(query Query) permissions.Decision {
 }
 
 // groupPrefixes start the permissions that end with the name of a group.
-var groupPrefixes = []string{JoinFull, "spawnery.maintenance.bypass.", "spawnery.queue.priority."}
+var groupPrefixes = []string{JoinFull, MaintenanceBypass + ".", "spawnery.queue.priority."}
 
 // queryOf returns the query for a permission, with the group that its name ends with, if any.
 func queryOf(player permissions.Player, node string) Query {

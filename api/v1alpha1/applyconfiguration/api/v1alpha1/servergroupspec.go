@@ -37,8 +37,8 @@ type ServerGroupSpecApplyConfiguration struct {
 	DisplayName *string `json:"displayName,omitempty"`
 	// joinPermission restricts which players may join this group, whether a proxy picks the server
 	// or the player is sent there by name. The proxies check it against the Network's permissions
-	// at each join. A change needs no restart and does not affect players who have already joined.
-	// If unset, all players may join.
+	// and luckPerms at each join. A change needs no restart and does not affect players who have
+	// already joined. If unset, all players may join.
 	JoinPermission *JoinPermissionApplyConfiguration `json:"joinPermission,omitempty"`
 	// scaling configures autoscaling. It is required for an Ephemeral group and not allowed for a
 	// Persistent group.
