@@ -232,7 +232,7 @@ func addedResponse(sender staffRequest, rule *v1alpha1.JoinRule, kept []string) 
 func (h *Handler) removeRules(ctx context.Context, sender staffRequest, change *agentv1alpha1.RuleChange) (*agentv1alpha1.CloudAnswer, error) {
 	subject, invalid := parseSubject(change)
 	if invalid != nil {
-		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, invalid.Error()), nil //nolint:nilerr // the response carries the error
+		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, invalid.Error()), nil
 	}
 	current, err := h.readRules(ctx, sender, subject)
 	if err != nil {

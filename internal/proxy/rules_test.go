@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
+	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
 	"github.com/spawnery/spawnery-operator/internal/proxy/joinrules"
 )
@@ -84,6 +86,21 @@ func TestBanRefusesTransferredPlayer(t *testing.T) {
 	}
 	defer after.Leave()
 	n.expectDisconnect(after, messageBanned)
+}
+
+func TestBanAppliesBehindVelocity(t *testing.T) {
+	u := behindVelocity(newNetwork(t))
+	u.addServer("lobby-a", serverOptions{})
+	u.startNextProxy()
+	eve := u.forward(".Eve")
+	u.waitForServer(eve)
+	u.manager.store.SetDirectory(types.NamespacedName{Namespace: "minecraft", Name: "production"}, sessions.Directory{
+		Rules:   &agentv1alpha1.JoinRules{Rules: []*agentv1alpha1.JoinRule{{Type: joinrules.Ban, Players: []string{".eve"}}}},
+		Servers: u.current().store.View().All(), Groups: u.current().store.View().Groups(),
+	})
+	u.expectDisconnect(eve, messageBanned)
+	u.expectDisconnect(u.forward(".Eve"), messageBanned)
+	u.waitForServer(u.forward("Eve"))
 }
 
 func TestAllowlistRefusesLoginsAndRemovesPlayers(t *testing.T) {

@@ -54,8 +54,13 @@ func (s *Store) ProxiesWithoutRules(network types.NamespacedName) []string {
 }
 
 func (s *Store) proxiesWithoutRules(network types.NamespacedName) []string {
+	ns, ok := s.namespaces[network.Namespace]
+	if !ok {
+		return nil
+	}
+	// A proxy counts before its first report, because its Hello already triggers the Network.
 	var names []string
-	for p := range s.proxiesIn(network.Namespace) {
+	for _, p := range ns.proxies {
 		if p.connected() && p.pod.Network == network.Name && !p.enforcesRules() {
 			names = append(names, p.pod.Pod.Name)
 		}

@@ -15,8 +15,8 @@ func rulesHello() *agentv1alpha1.Hello {
 	return &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityJoinRules}}
 }
 
-func banOf(player string) *agentv1alpha1.JoinRules {
-	return &agentv1alpha1.JoinRules{Rules: []*agentv1alpha1.JoinRule{{Players: []string{player}}}}
+func banOfEve() *agentv1alpha1.JoinRules {
+	return &agentv1alpha1.JoinRules{Rules: []*agentv1alpha1.JoinRule{{Players: []string{"Eve"}}}}
 }
 
 func TestRulesAreSentBeforeTheDirectoryAndOnlyOnChange(t *testing.T) {
@@ -26,11 +26,11 @@ func TestRulesAreSentBeforeTheDirectoryAndOnlyOnChange(t *testing.T) {
 	f.proxyOrder(session)
 	// A new manager must not clear a proxy's saved rules before it has read the Network.
 	f.wantIdle(anyOrder(session.pick))
-	f.SetDirectory(network, Directory{Rules: banOf("Eve")})
-	if first, second := f.proxyOrder(session), f.proxyOrder(session); !proto.Equal(first.GetJoinRules(), banOf("Eve")) || second.GetDirectory() == nil {
+	f.SetDirectory(network, Directory{Rules: banOfEve()})
+	if first, second := f.proxyOrder(session), f.proxyOrder(session); !proto.Equal(first.GetJoinRules(), banOfEve()) || second.GetDirectory() == nil {
 		t.Fatalf("orders = %v and %v, want the rules and then the directory", first, second)
 	}
-	f.SetDirectory(network, Directory{Rules: banOf("Eve")})
+	f.SetDirectory(network, Directory{Rules: banOfEve()})
 	f.wantIdle(anyOrder(session.pick))
 	f.SetDirectory(network, Directory{})
 	if got := f.proxyOrder(session); !proto.Equal(got.GetJoinRules(), &agentv1alpha1.JoinRules{}) {
@@ -41,7 +41,7 @@ func TestRulesAreSentBeforeTheDirectoryAndOnlyOnChange(t *testing.T) {
 func TestOldProxyGetsNoRulesAndIsNamed(t *testing.T) {
 	f := newFixture(t)
 	old, current := f.OpenProxy(proxyPod("old"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("new"), rulesHello())
-	f.SetDirectory(old.proxy.network(), Directory{Rules: banOf("Eve")})
+	f.SetDirectory(old.proxy.network(), Directory{Rules: banOfEve()})
 	f.proxyOrder(old)
 	if got := f.proxyOrder(old); got.GetDirectory() == nil {
 		t.Errorf("order = %v, want the directory", got)

@@ -32,7 +32,7 @@ func (p *Player) deniedText(group string) protocol.Text {
 
 // searchFailureText returns the disconnect message of a failed search.
 func (p *Player) searchFailureText(noPlace *placement.NoPlaceError) protocol.Text {
-	if noPlace.Reason == placement.NotPermitted && !p.search.hasReason {
+	if noPlace.Reason == placement.NotPermitted && !p.search.hasReason && p.underMaintenance(noPlace.Group) {
 		return p.deniedText(noPlace.Group)
 	}
 	return p.search.failureMessage(noPlace, p.groupName(noPlace.Group))
