@@ -29,7 +29,9 @@ func buildDirectory(observed observation) sessions.Directory {
 	for i := range observed.serverGroups {
 		group := &observed.serverGroups[i]
 		groups[group.Name] = group
-		directory.Groups = append(directory.Groups, buildGroupEntry(group))
+		entry := buildGroupEntry(group)
+		entry.MaxQueueLength = maxQueueLength(observed.rules, group.Name)
+		directory.Groups = append(directory.Groups, entry)
 	}
 	for _, server := range observed.servers {
 		if inDirectory(server.Server) {

@@ -119,7 +119,7 @@ func (p *Proxy) listPlayers(request admin.Request) []admin.Player {
 		list[i] = admin.Player{
 			Name: player.Profile().Name, UUID: player.Profile().ID.String(),
 			Server: at.Server, Group: view.Server(at.Server).GetGroup(),
-			ConnectingTo: at.Destination, WaitingFor: at.WaitingFor, Spectator: at.Spectator, Stuck: at.Stuck,
+			ConnectingTo: at.Destination, WaitingFor: at.AwaitedGroup(), Spectator: at.Spectator, Stuck: at.Stuck,
 		}
 		if request.Addresses {
 			list[i].Address = player.Address().String()
@@ -145,7 +145,7 @@ func (p *Proxy) sendPlayer(ctx context.Context, request admin.Request) error {
 	p.log.Info("an administrator sends a player", "player", player.Profile().Name, "to", request.To)
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
-	err := player.Switch(ctx, request.To)
+	err := player.SwitchPastQueue(ctx, request.To)
 	if _, waiting := errors.AsType[*session.WaitingError](err); err == nil || waiting {
 		return nil
 	}

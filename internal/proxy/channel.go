@@ -112,6 +112,8 @@ func (p *Proxy) dispatchOrder(ctx context.Context, order *agentv1alpha1.ProxyOrd
 		p.store.SetRules(order.JoinRules)
 	case *agentv1alpha1.ProxyOrder_HandoverAnswer:
 		p.handovers.tracker.Deliver(order.HandoverAnswer.GetId(), order.HandoverAnswer)
+	case *agentv1alpha1.ProxyOrder_Queues:
+		p.world.Queues.Apply(order.Queues)
 	case *agentv1alpha1.ProxyOrder_CloudAnswer:
 		p.cloudRequests.Deliver(order.CloudAnswer.GetId(), order.CloudAnswer)
 	case *agentv1alpha1.ProxyOrder_Welcome:
@@ -138,7 +140,7 @@ func (p *Proxy) requestReport() {
 // report builds a full report of this proxy's state.
 func (p *Proxy) report() *agentv1alpha1.ProxyMessage {
 	view := p.store.View()
-	counts := newPlayerCounts(view)
+	counts := newPlayerCounts(view, p.config.Clock.Now())
 	for _, player := range p.roster.all() {
 		counts.count(player.Profile(), player.Address(), player.Location())
 	}

@@ -25,6 +25,7 @@ const connectTimeout = 5 * time.Second
 var capabilities = []string{
 	agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
 	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityJoinRules,
+	agentv1alpha1.CapabilityQueues,
 }
 
 // connectOrders remembers the manager's recent orders to move a player to another server.
@@ -97,7 +98,11 @@ func (p *Proxy) connect(ctx context.Context, order *agentv1alpha1.ConnectOrder) 
 	}
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
-	err := player.Switch(ctx, order.GetTo())
+	move := player.Switch
+	if order.GetSkipQueue() {
+		move = player.SwitchPastQueue
+	}
+	err := move(ctx, order.GetTo())
 	if _, refused := errors.AsType[*session.SwitchError](err); refused {
 		return &agentv1alpha1.ConnectResult{Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED, Detail: err.Error()}
 	}

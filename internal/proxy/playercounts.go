@@ -7,13 +7,19 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
+	"github.com/spawnery/spawnery-operator/internal/proxy/queue"
 	"github.com/spawnery/spawnery-operator/internal/proxy/session"
 )
+
+// namedPositions is the number of players at the head of a queue whose demand is reported by name. The
+// others cannot get a seat before the next report, and their names would make every report long.
+const namedPositions = 200
 
 // playerCounts collects the roster, the held players and the drain progress for a report.
 type playerCounts struct {
@@ -21,6 +27,9 @@ type playerCounts struct {
 	view   *directory.View
 	demand map[demandKey][]string // names of the held players, by demandKey
 	moving map[string]*agentv1alpha1.MoveProgress
+	// farBack holds the demand of the players who are not near the head of their queue.
+	farBack map[demandKey]bool
+	now     time.Time
 }
 
 // demandKey groups held players. All players with the same key count as one waiting player when the
@@ -34,9 +43,9 @@ type demandKey struct {
 	name string
 }
 
-func newPlayerCounts(view *directory.View) *playerCounts {
+func newPlayerCounts(view *directory.View, now time.Time) *playerCounts {
 	c := &playerCounts{
-		report: &agentv1alpha1.ProxyReport{}, view: view,
+		report: &agentv1alpha1.ProxyReport{}, view: view, now: now, farBack: map[demandKey]bool{},
 		demand: map[demandKey][]string{}, moving: map[string]*agentv1alpha1.MoveProgress{},
 	}
 	for _, server := range view.Moving() {
@@ -46,17 +55,17 @@ func newPlayerCounts(view *directory.View) *playerCounts {
 }
 
 func (c *playerCounts) count(profile protocol.Profile, from netip.Addr, state session.Location) {
-	c.report.Roster = append(c.report.Roster, &agentv1alpha1.RosterEntry{
+	entry := &agentv1alpha1.RosterEntry{
 		Player: &agentv1alpha1.Player{Uuid: profile.ID[:], Name: profile.Name},
 		Server: state.Server, Destination: state.Destination, Watches: state.Spectator,
-	})
+	}
+	c.report.Roster = append(c.report.Roster, entry)
+	if state.Queue != nil {
+		entry.Queue = state.Queue.Report(c.now)
+	}
 	// A player with a destination has a seat and no longer counts as waiting.
-	if state.WaitingFor != "" && state.Destination == "" {
-		key := demandKey{group: state.WaitingFor, from: guard.PrefixOf(from)}
-		if c.view.Settings.GetOnlineMode() {
-			key = demandKey{group: state.WaitingFor, name: profile.Name}
-		}
-		c.demand[key] = append(c.demand[key], profile.Name)
+	if state.AwaitedGroup() != "" && state.Destination == "" {
+		c.countDemand(profile.Name, from, state)
 	}
 	if progress := c.moving[state.Server]; progress != nil {
 		progress.Remaining++
@@ -64,6 +73,30 @@ func (c *playerCounts) count(profile protocol.Profile, from netip.Addr, state se
 			progress.WithoutSeat++
 		}
 	}
+}
+
+// countDemand counts a waiting player. A queued player without a server can wait for two groups: the
+// group of the queue, and a fallback group.
+func (c *playerCounts) countDemand(name string, from netip.Addr, state session.Location) {
+	key := demandKey{from: guard.PrefixOf(from)}
+	if c.view.Settings.GetOnlineMode() {
+		key = demandKey{name: name}
+	}
+	farBack := state.Queue != nil && isFarBack(state.Queue.Status())
+	for _, key.group = range slices.Compact([]string{state.AwaitedGroup(), state.WaitingFor}) {
+		switch {
+		case key.group == "":
+		case farBack:
+			c.farBack[key] = true
+		default:
+			c.demand[key] = append(c.demand[key], name)
+		}
+	}
+}
+
+// isFarBack counts a player whose position is not known yet as the last.
+func isFarBack(status queue.Status) bool {
+	return cmp.Or(status.Position, status.Length) > namedPositions
 }
 
 // waiting returns the held players for the report, with one entry for each demandKey. An entry
@@ -74,6 +107,15 @@ func (c *playerCounts) waiting() []*agentv1alpha1.WaitingPlayers {
 	for key, names := range c.demand {
 		slices.Sort(names)
 		list = append(list, &agentv1alpha1.WaitingPlayers{Group: key.group, Players: 1, Names: names})
+	}
+	unnamed := map[string]int32{}
+	for key := range c.farBack {
+		if c.demand[key] == nil {
+			unnamed[key.group]++
+		}
+	}
+	for group, players := range unnamed {
+		list = append(list, &agentv1alpha1.WaitingPlayers{Group: group, Players: players})
 	}
 	slices.SortFunc(list, func(a, b *agentv1alpha1.WaitingPlayers) int {
 		return cmp.Or(cmp.Compare(a.GetGroup(), b.GetGroup()), slices.Compare(a.GetNames(), b.GetNames()))

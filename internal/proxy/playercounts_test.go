@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/netip"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/testing/protocmp"
@@ -34,7 +35,7 @@ func TestHeldPlayersCountOncePerAddressInOfflineMode(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			store := directory.NewStore()
 			store.SetSettings(&agentv1alpha1.ProxySettings{OnlineMode: test.online})
-			c := newPlayerCounts(store.View())
+			c := newPlayerCounts(store.View(), time.Time{})
 			for i, from := range test.from {
 				profile := protocol.Profile{Name: fmt.Sprint("Name", i)}
 				c.count(profile, netip.MustParseAddr(from), session.Location{WaitingFor: "lobby"})
@@ -51,7 +52,7 @@ func TestHeldPlayersCountOncePerAddressInOfflineMode(t *testing.T) {
 }
 
 func TestPlayerWithSeatIsNotCountedAsWaiting(t *testing.T) {
-	c := newPlayerCounts(directory.NewStore().View())
+	c := newPlayerCounts(directory.NewStore().View(), time.Time{})
 	c.count(protocol.Profile{Name: "Ada"}, netip.MustParseAddr("192.0.2.1"), session.Location{WaitingFor: "lobby"})
 	c.count(protocol.Profile{Name: "Ben"}, netip.MustParseAddr("192.0.2.1"), session.Location{WaitingFor: "lobby", Destination: "lobby-a"})
 	c.count(protocol.Profile{Name: "Cyd"}, netip.MustParseAddr("192.0.2.2"), session.Location{WaitingFor: "lobby", Destination: "lobby-a"})

@@ -27,6 +27,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
+	"github.com/spawnery/spawnery-operator/internal/proxy/queue"
 	"github.com/spawnery/spawnery-operator/internal/proxy/session"
 	"github.com/spawnery/spawnery-operator/internal/proxy/ticket"
 )
@@ -169,6 +170,7 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 		KeepCommandTrees: p.luckPerms.client != nil,
 
 		Held: &p.held, Transfers: session.NewTransferCache(), OnChange: p.requestReport, ReportForwarding: p.recordForwarding, MoveSlots: make(chan struct{}, maxConcurrentMoves),
+		Queues: queue.New(config.Clock, p.requestReport), QueuePriority: p.hasQueuePriority,
 	}
 	if err := p.initSecrets(); err != nil {
 		return nil, err

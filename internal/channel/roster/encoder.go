@@ -24,6 +24,8 @@ type Encoder struct {
 type sentEntry struct {
 	uuid, server, destination string
 	spectator                 bool
+	// queue is nil unless the player is in a queue.
+	queue *agentv1alpha1.QueueEntry
 	// sequence identifies the last report that had this player.
 	sequence uint64
 }
@@ -69,7 +71,7 @@ func (e *Encoder) advance(entries []*agentv1alpha1.RosterEntry) *agentv1alpha1.R
 		if !sent.equals(entry) {
 			sent = &sentEntry{
 				uuid: string(entry.GetPlayer().GetUuid()), server: entry.GetServer(),
-				destination: entry.GetDestination(), spectator: entry.GetWatches(),
+				destination: entry.GetDestination(), spectator: entry.GetWatches(), queue: entry.GetQueue(),
 			}
 			e.sent[name] = sent
 			delta.Changed = append(delta.Changed, entry)
@@ -88,5 +90,10 @@ func (e *Encoder) advance(entries []*agentv1alpha1.RosterEntry) *agentv1alpha1.R
 
 func (s *sentEntry) equals(entry *agentv1alpha1.RosterEntry) bool {
 	return s != nil && s.server == entry.GetServer() && s.destination == entry.GetDestination() &&
-		s.spectator == entry.GetWatches() && s.uuid == string(entry.GetPlayer().GetUuid())
+		s.spectator == entry.GetWatches() && s.uuid == string(entry.GetPlayer().GetUuid()) && sameQueueEntry(s.queue, entry.GetQueue())
+}
+
+// sameQueueEntry ignores the time waited. An ID is never used for another group or priority.
+func sameQueueEntry(a, b *agentv1alpha1.QueueEntry) bool {
+	return a.GetId() == b.GetId() && a.GetServer() == b.GetServer() && a.GetNumber() == b.GetNumber()
 }

@@ -55,6 +55,7 @@ func TestEveryFieldOfAnEntryIsCompared(t *testing.T) {
 		func(e *entry) { e.Server = "b" },
 		func(e *entry) { e.Destination = "b" },
 		func(e *entry) { e.Watches = true },
+		func(e *entry) { e.Queue = &agentv1alpha1.QueueEntry{Id: 1} },
 	}
 	ada := on("Ada", "a")
 	// The player and the player's name are the two fields without a change.
@@ -66,6 +67,18 @@ func TestEveryFieldOfAnEntryIsCompared(t *testing.T) {
 	for i, change := range changes {
 		change(ada)
 		wantEncoded(t, e, entries{ada}, &delta{Sequence: uint64(i + 1), Players: 1, Changed: entries{ada}})
+	}
+}
+
+func TestQueuedPlayerIsSentAgainOnlyWithNews(t *testing.T) {
+	queued := func(queue *agentv1alpha1.QueueEntry) entries {
+		return entries{{Player: &agentv1alpha1.Player{Name: "Ada"}, Queue: queue}}
+	}
+	e := NewEncoder(supportsDeltas)
+	wantEncoded(t, e, queued(&agentv1alpha1.QueueEntry{Id: 1, WaitedMicroseconds: 1}), nil)
+	wantEncoded(t, e, queued(&agentv1alpha1.QueueEntry{Id: 1, WaitedMicroseconds: 2}), &delta{Sequence: 1, Players: 1})
+	for i, news := range []*agentv1alpha1.QueueEntry{{Id: 1, Number: 7}, {Id: 1, Number: 7, Server: "a"}, nil} {
+		wantEncoded(t, e, queued(news), &delta{Sequence: uint64(i + 2), Players: 1, Changed: queued(news)})
 	}
 }
 

@@ -103,6 +103,7 @@ var (
 
 	playersMetric        = perGroup(Gauge, "spawnery_servergroup_players", "Players on the group's servers.")
 	waitingPlayersMetric = perGroup(Gauge, "spawnery_servergroup_waiting_players", "Players who wait at the proxies for a seat in the group.")
+	queueLengthMetric    = perGroup(Gauge, "spawnery_servergroup_queue_length", "Players in the group's queue, on all proxies. It is 0 if the group has no queue.")
 	freeSeatsMetric      = perGroup(Gauge, "spawnery_servergroup_free_seats", "Seats that the proxies can send players to.")
 	playableSeatsMetric  = perGroup(Gauge, "spawnery_servergroup_playable_seats", "Playable seats of the Ready servers, free or taken.")
 	spareSeatsMetric     = perGroup(Gauge, "spawnery_servergroup_spare_seats",
@@ -141,7 +142,7 @@ func All() []*Metric {
 	return []*Metric{
 		leaderMetric, certificateMetric, networkPlayersMetric, channelDegradedMetric, peersMetric, drainsMetric,
 		proxyPlayersMetric, proxiesMetric, readyProxiesMetric,
-		playersMetric, waitingPlayersMetric, freeSeatsMetric, playableSeatsMetric, spareSeatsMetric,
+		playersMetric, waitingPlayersMetric, queueLengthMetric, freeSeatsMetric, playableSeatsMetric, spareSeatsMetric,
 		serversMetric, floorMetric, ceilingMetric, withheldMetric, boostedMetric, pinnedMetric,
 		overdueMetric, readyMetric, failedServersMetric, failuresMetric, degradedMetric,
 		waitingOrdinalsMetric, orphansMetric, orphanBytesMetric,

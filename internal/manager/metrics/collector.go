@@ -32,6 +32,8 @@ type Sessions interface {
 	Server(pod types.UID) sessions.ServerState
 	// Proxy returns the state of the proxy in a pod.
 	Proxy(pod types.UID) sessions.ProxyState
+	// QueueLength returns the number of players in the queue of a ServerGroup.
+	QueueLength(group types.NamespacedName) int
 }
 
 // Collector computes the metrics on each scrape, so a series disappears with its object. A standby
@@ -102,6 +104,7 @@ func (c *Collector) collectServerGroups(ctx context.Context, out output) error {
 	}
 	for name, totals := range groups {
 		totals.collect(out.forObject(name), c.Recorder.snapshot(groupKey{podspec.RoleServer, name}))
+		out.forObject(name).set(queueLengthMetric, int64(c.Sessions.QueueLength(name)))
 	}
 	return nil
 }

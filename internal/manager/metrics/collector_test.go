@@ -74,6 +74,8 @@ func (fakeSessions) Server(pod types.UID) sessions.ServerState {
 	return sessions.ServerState{Freshness: sessions.Fresh}
 }
 
+func (fakeSessions) QueueLength(group types.NamespacedName) int { return len(group.Name) }
+
 func (s fakeSessions) Proxy(pod types.UID) sessions.ProxyState {
 	state := s.Server(pod)
 	return sessions.ProxyState{Connected: state.Connected, Freshness: state.Freshness}
@@ -184,6 +186,7 @@ func TestServerGroupIsMeasured(t *testing.T) {
 		`spawnery_servergroup_pinned{group="hub",namespace="minecraft"} 1`,
 		`spawnery_servergroup_playable_seats{group="hub",namespace="minecraft"} 20`,
 		`spawnery_servergroup_players{group="hub",namespace="minecraft"} 30`,
+		`spawnery_servergroup_queue_length{group="hub",namespace="minecraft"} 3`,
 		`spawnery_servergroup_servers{group="hub",namespace="minecraft",phase="Draining"} 3`,
 		`spawnery_servergroup_servers{group="hub",namespace="minecraft",phase="Pending"} 1`,
 		`spawnery_servergroup_servers{group="hub",namespace="minecraft",phase="Ready"} 2`,
@@ -234,7 +237,7 @@ func TestWithheldServersHaveOneCause(t *testing.T) {
 
 // docs/reference/metrics.md gives these numbers.
 func TestNumberOfSeriesDependsOnlyOnGroups(t *testing.T) {
-	const want = 3 + 2 + 9 + 52 + 55 + 2 + 3 // the manager, the Network, edge, hub, survival, its schedules and its world
+	const want = 3 + 2 + 9 + 53 + 56 + 2 + 3 // the manager, the Network, edge, hub, survival, its schedules and its world
 	for _, servers := range []int{0, 1, 100} {
 		cluster := builder(t).WithObjects(hub(), withSchedules(),
 			&v1alpha1.Network{ObjectMeta: named("production")}, &v1alpha1.ProxyGroup{ObjectMeta: named("edge")})

@@ -119,7 +119,7 @@ func (s *Store) planMoves(request Request) ([]plannedMove, *agentv1alpha1.CloudA
 			moves = append(moves, plannedMove{entry.proxy, &pendingConnect{
 				order: &agentv1alpha1.ConnectOrder{
 					Id:     fmt.Sprintf("%s/%s/%d", request.Proxy.UID, request.Cloud.GetId(), len(moves)),
-					Player: entry.identity(), From: entry.server.name, To: spec.GetTo(),
+					Player: entry.identity(), From: entry.server.name, To: spec.GetTo(), SkipQueue: true,
 				},
 				result: make(chan *agentv1alpha1.ConnectResult, 1),
 			}})

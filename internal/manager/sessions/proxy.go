@@ -78,6 +78,7 @@ type proxy struct {
 	outbox outbox
 	relay  relayQueue
 	cloud  cloudRequests
+	queued queuedPlayers
 }
 
 // ProxySession is one session of a proxy.
@@ -87,6 +88,7 @@ type ProxySession struct {
 	settings  *agentv1alpha1.ProxySettings
 	directory directoryCursor
 	rules     *agentv1alpha1.JoinRules
+	queues    queueCursor
 	// outboxPosition is the position in the proxy's outbox up to which this session has read.
 	outboxPosition int
 	// toList are the rosters that Next must add to the order that was just picked.
@@ -181,11 +183,18 @@ func (s *ProxySession) pick(now time.Time) (*agentv1alpha1.ProxyOrder, time.Dura
 	if order := s.pickPlayerOrder(now); order != nil {
 		return order, 0
 	}
-	order, wait := s.pickDirectory(now)
-	if order != nil {
-		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Directory{Directory: order}}, 0
+	order, wait := s.pickDirectoryOrQueues(now)
+	return order, min(wait, resendWait, evictionWait, ResyncInterval-now.Sub(s.resyncedAt))
+}
+
+// pickDirectoryOrQueues returns the directory first, because the queues refer to its groups.
+func (s *ProxySession) pickDirectoryOrQueues(now time.Time) (*agentv1alpha1.ProxyOrder, time.Duration) {
+	directory, wait := s.pickDirectory(now)
+	if directory != nil {
+		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Directory{Directory: directory}}, 0
 	}
-	return nil, min(wait, resendWait, evictionWait, ResyncInterval-now.Sub(s.resyncedAt))
+	order, queuesWait := s.pickQueues(now)
+	return order, min(wait, queuesWait)
 }
 
 // pickPlayerOrder returns the next order that concerns individual players, or nil. These orders

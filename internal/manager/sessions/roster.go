@@ -28,7 +28,7 @@ type rosterEntry struct {
 	// server and destination are nil if the report leaves them empty.
 	server, destination *place
 	name, uuid          string
-	spectator           bool
+	spectator, queued   bool
 	// seen is used by diff, and is guarded by the roster's lock alone.
 	seen bool
 	// position is the index in server.entries, and next is the player's entry on another proxy. Both
@@ -131,8 +131,9 @@ func (r *proxyRoster) list(limit int) []*agentv1alpha1.RosterEntry {
 	return list
 }
 
+// equals is false for a queued player, whose queue entry is stored elsewhere.
 func (e *rosterEntry) equals(other *agentv1alpha1.RosterEntry) bool {
-	return e != nil && e.server.getName() == other.GetServer() && e.destination.getName() == other.GetDestination() &&
+	return e != nil && !e.queued && other.GetQueue() == nil && e.server.getName() == other.GetServer() && e.destination.getName() == other.GetDestination() &&
 		e.spectator == other.GetWatches() && e.name == other.GetPlayer().GetName() && e.uuid == string(other.GetPlayer().GetUuid())
 }
 

@@ -40,6 +40,7 @@ func (s *Store) updateRoster(p *proxy, changes []rosterChange, now time.Time) ro
 	}
 	p.roster.version++
 	p.roster.mu.Unlock()
+	s.updateQueues(p, changes, now)
 	if p.roster.size() != players {
 		s.triggerForProxy(p.pod)
 	}
@@ -76,6 +77,7 @@ func (u *rosterUpdate) add(pl *player, from *agentv1alpha1.RosterEntry) {
 		server:      u.store.getOrCreatePlace(p.namespace, from.GetServer()),
 		destination: u.store.getOrCreatePlace(p.namespace, from.GetDestination()),
 		name:        from.GetPlayer().GetName(), uuid: string(from.GetPlayer().GetUuid()), spectator: from.GetWatches(),
+		queued: from.GetQueue() != nil,
 	}
 	pl.entries, p.roster.byKey[pl.key] = entry, entry
 	if entry.uuid != "" {

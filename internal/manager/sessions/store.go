@@ -101,6 +101,8 @@ type Store struct {
 	// rules has an entry for each directory.
 	rules map[types.NamespacedName]*agentv1alpha1.JoinRules
 	queue requestQueue
+	// queues holds the queues that have players, by group.
+	queues map[types.NamespacedName]*groupQueue
 	// tickets holds the recently used tickets of each network.
 	tickets map[types.NamespacedName]*usedTickets
 	// handovers holds what proxies have left for the next login of a player.
@@ -123,6 +125,7 @@ func New(cfg Config) *Store {
 		rules:             map[types.NamespacedName]*agentv1alpha1.JoinRules{},
 		queue:             requestQueue{busy: map[types.NamespacedName]bool{}, signal: make(chan struct{}, 1)},
 		handovers:         map[handoverKey]*handover{},
+		queues:            map[types.NamespacedName]*groupQueue{},
 		tickets:           map[types.NamespacedName]*usedTickets{},
 		transferDeadlines: map[types.NamespacedName]time.Time{},
 	}

@@ -113,6 +113,9 @@ func (c *Console) isEnabled(name string) bool {
 	if name == cloudCommand {
 		return true
 	}
+	if name == queueCommand {
+		return c.hasQueues()
+	}
 	return slices.Contains(enabledCommands(c.store.View().Settings), name)
 }
 

@@ -36,6 +36,7 @@ func (c *Console) playerCommands() []command {
 		{glistCommand, func(player permissions.Player) bool { return c.mayUse(player, glistCommand) }, c.glist, c.suggestGlist},
 		{hubCommand, allowAll, c.hub, noArguments},
 		{lobbyCommand, allowAll, c.hub, noArguments},
+		{queueCommand, allowAll, showOrLeaveQueue, suggestLeave},
 	}
 }
 

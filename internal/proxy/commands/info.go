@@ -18,7 +18,7 @@ import (
 const usageInfo = "/cloud info <group or server>"
 
 // info shows the details of a group or a server.
-func (c *Console) info(_ Caller, arguments []string) Reply {
+func (c *Console) info(caller Caller, arguments []string) Reply {
 	if len(arguments) != 1 {
 		return usage(usageInfo)
 	}
@@ -27,7 +27,7 @@ func (c *Console) info(_ Caller, arguments []string) Reply {
 		return replyWith(infoServer(server)...)
 	}
 	if group := view.Group(name); group != nil {
-		return replyWith(append(infoGroup(view, group), messages.Text(messages.CommandGrants))...)
+		return replyWith(append(slices.Concat(infoGroup(view, group), infoQueue(caller, group)), messages.Text(messages.CommandGrants))...)
 	}
 	return replyWith(messages.Text(messages.JoinUnknown, protocol.Plain(name)))
 }

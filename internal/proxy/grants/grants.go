@@ -36,6 +36,8 @@ const (
 	// JoinFull, followed by a group's name, allows a player to join that group's servers when their
 	// playable seats are taken.
 	JoinFull = "spawnery.join.full."
+	// QueuePriority, followed by a group's name, puts a player before the others in that group's queue.
+	QueuePriority = "spawnery.queue.priority."
 	// JoinLimit allows a player to log in while the network is full.
 	JoinLimit = "spawnery.join.limit"
 )

@@ -53,6 +53,13 @@ const (
 	WakeStarting  Key = "spawnery.wake.starting"
 	WakeCancelled Key = "spawnery.wake.cancelled"
 
+	QueueJoined      Key = "spawnery.queue.joined"
+	QueuePosition    Key = "spawnery.queue.position"
+	QueueLeft        Key = "spawnery.queue.left"
+	QueueClosed      Key = "spawnery.queue.closed"
+	QueueNone        Key = "spawnery.queue.none"
+	CommandInfoQueue Key = "spawnery.command.info.queue"
+
 	Hold            Key = "spawnery.hold"
 	HoldWaited      Key = "spawnery.hold.waited"
 	HoldLeave       Key = "spawnery.hold.leave"

@@ -14,7 +14,7 @@ func (f *Finder) rank(view *directory.View, r Request) routing.Ranking {
 	request := routing.Request{Kind: r.Kind, Strategy: r.strategy, Exclude: r.Exclude}
 	if r.Kind == routing.ByName {
 		if server := view.Server(r.Server); server != nil && admitsPlayers(server) {
-			request.Groups = []routing.Group{{Name: server.GetGroup(), Servers: []routing.Server{f.toRoutingServer(server)}}}
+			request.Groups = []routing.Group{{Name: server.GetGroup(), Servers: []routing.Server{f.toRoutingServer(server, r)}}}
 		}
 		return routing.Rank(request)
 	}
@@ -22,7 +22,7 @@ func (f *Finder) rank(view *directory.View, r Request) routing.Ranking {
 		group := routing.Group{Name: name, Privilege: r.privilege(name), Staying: int(view.Group(name).GetStayingServers())}
 		for _, server := range view.Servers(name) {
 			if admitsPlayers(server) {
-				group.Servers = append(group.Servers, f.toRoutingServer(server))
+				group.Servers = append(group.Servers, f.toRoutingServer(server, r))
 			}
 		}
 		request.Groups = append(request.Groups, group)
@@ -54,7 +54,7 @@ func admitsPlayers(s *agentv1alpha1.DirectoryServer) bool {
 	return false
 }
 
-func (f *Finder) toRoutingServer(s *agentv1alpha1.DirectoryServer) routing.Server {
+func (f *Finder) toRoutingServer(s *agentv1alpha1.DirectoryServer, r Request) routing.Server {
 	server := routing.Server{
 		Name:    s.GetName(),
 		Seats:   seating.Seats{Slots: int(s.GetSlots()), Playable: int(s.GetPlayableSlots())},
@@ -63,6 +63,9 @@ func (f *Finder) toRoutingServer(s *agentv1alpha1.DirectoryServer) routing.Serve
 	}
 	if s.Players == nil {
 		server.Counts = seating.CountsUnknown
+	}
+	if r.HasTurn && server.Players >= server.Seats.Playable {
+		server.Players, server.Counts = 0, seating.CountsUnknown
 	}
 	if s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME {
 		server.Door = seating.DoorClosed

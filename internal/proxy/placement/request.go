@@ -23,6 +23,9 @@ type Request struct {
 	Server string
 	// Exclude lists servers to skip.
 	Exclude []string
+	// HasTurn is set for the head of a queue. Servers that look full are then asked too, because the
+	// counts may be out of date. The player gets only a playable seat, even with routing.ByName.
+	HasTurn bool
 	// Privilege returns the player's privilege in a group. It is optional.
 	Privilege func(group string) routing.Privilege
 
@@ -38,7 +41,7 @@ func (r Request) privilege(group string) routing.Privilege {
 
 // way converts the request's join kind to the corresponding value of the seat protocol.
 func (r Request) way() seats.Way {
-	if r.Kind == routing.ByChoice {
+	if r.Kind == routing.ByChoice || r.HasTurn {
 		return seats.ByChoice
 	}
 	return seats.ByName

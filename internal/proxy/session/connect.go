@@ -143,7 +143,7 @@ func (p *Player) switchTo(ctx context.Context, l *link) error {
 	p.clearHoldDialog()
 	p.endHold()
 	p.attach(l)
-	p.updateLocation(func(loc *Location) { *loc = Location{Server: l.name, Spectator: l.place.Spectator()} })
+	p.updateLocation(func(loc *Location) { *loc = Location{Server: l.name, Spectator: l.place.Spectator(), Queue: loc.Queue} })
 	// Start the server reader after the location is updated. The server's first packet may be a
 	// plugin message that queries the player's location.
 	go p.readServer(ctx, l)

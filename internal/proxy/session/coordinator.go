@@ -32,7 +32,9 @@ const (
 // that would double the stack size of every player.
 func (p *Player) coordinate(ctx context.Context) {
 	defer p.leaveCurrent()
+	defer p.leaveQueue()
 	p.search = p.initialSearch()
+	p.resumeQueue()
 	p.reportDeniedGroups()
 	for p.runSearch(ctx) {
 		for p.search == nil {
@@ -43,6 +45,10 @@ func (p *Player) coordinate(ctx context.Context) {
 				p.handleMove(ctx, req)
 			case <-p.wait.due():
 				p.continueWait(ctx)
+			case <-p.queued.due():
+				p.continueQueue(ctx)
+			case <-p.queued.changed():
+				p.continueQueue(ctx)
 			case l := <-p.lost:
 				p.onServerLost(l)
 			case req := <-p.transfers:
@@ -123,20 +129,29 @@ func (p *Player) runSearch(ctx context.Context) bool {
 			continue
 		}
 		noPlace, ok := errors.AsType[*placement.NoPlaceError](err)
-		if !ok {
+		if !ok || !p.waitForSeat(ctx, noPlace, changed) {
 			return false
 		}
-		if p.searchHasFailed(ctx, noPlace) {
-			p.Disconnect(p.searchFailureText(noPlace))
-			return false
-		}
-		if !p.beginHold() {
-			p.Disconnect(p.search.holdFullMessage(p.groupName(noPlace.Group)))
-			return false
-		}
-		p.hold(ctx, noPlace.Group, changed)
 	}
 	return false
+}
+
+// waitForSeat holds a player who got no seat until the next search is due. It returns false if it has
+// disconnected the player instead.
+func (p *Player) waitForSeat(ctx context.Context, noPlace *placement.NoPlaceError, changed <-chan struct{}) bool {
+	switch {
+	case p.queued != nil:
+		p.holdInQueue(ctx, noPlace)
+	case p.searchHasFailed(ctx, noPlace):
+		p.Disconnect(p.searchFailureText(noPlace))
+		return false
+	case !p.beginHold():
+		p.Disconnect(p.search.holdFullMessage(p.groupName(noPlace.Group)))
+		return false
+	default:
+		p.hold(ctx, noPlace.Group, changed)
+	}
+	return true
 }
 
 // waitForWorld waits until the player is in the world of the attached server, which ends the
@@ -187,9 +202,14 @@ func (p *Player) findPlace(ctx context.Context) (*placement.Place, error) {
 		return nil, &placement.NoPlaceError{Reason: placement.NotPermitted, Group: groups[0]}
 	}
 	request.Exclude = p.search.excluded(now)
-	place, err := p.deps.Finder.Find(ctx, request)
-	if err == nil || now.Before(p.search.deadline) || request.Kind != routing.ByChoice {
+	place, err := p.findOrQueue(ctx, view, request)
+	if err == nil || now.Before(p.search.deadline) || request.Kind != routing.ByChoice || p.queued != nil {
 		return place, err
+	}
+	// A spectator seat would let the player pass a queue.
+	request.Groups = slices.DeleteFunc(request.Groups, func(group string) bool { return hasQueue(view, group) })
+	if len(request.Groups) == 0 {
+		return nil, err
 	}
 	request.Kind = routing.ByNeed
 	return p.deps.Finder.Find(ctx, request)

@@ -35,10 +35,16 @@ func (p *Player) showHoldDialog(group string, now time.Time) {
 	if !supportsDialogs(proto) || waited < dialogDelay || now.Sub(s.dialogShownAt) < dialogRefreshInterval {
 		return
 	}
+	p.sendHoldDialog(group, messages.Text(messages.HoldWaited, seconds(waited), seconds(s.holdTimeout)), now)
+}
+
+// sendHoldDialog shows the dialog with a line about the progress of the wait.
+func (p *Player) sendHoldDialog(group string, progress protocol.Text, now time.Time) {
+	proto, s := p.client.Protocol, p.search
 	s.dialogShownAt = now
 	notice := protocol.Notice{
 		Title:  p.localize(messages.Text(messages.Hold, p.groupName(group))),
-		Body:   []protocol.Text{p.localize(messages.Text(messages.HoldWaited, seconds(waited), seconds(s.holdTimeout)))},
+		Body:   []protocol.Text{p.localize(progress)},
 		Button: p.localize(messages.Text(messages.HoldLeave)),
 		Action: leaveAction,
 	}

@@ -2,10 +2,16 @@
 
 package session
 
-import "sync"
+import (
+	"math"
+	"sync"
+)
 
 // defaultMaxHeld limits the number of held players if the settings have no maxHeld.
 const defaultMaxHeld = 200
+
+// unlimitedHeld is the limit for the players of a queue that was turned off.
+const unlimitedHeld = math.MaxInt
 
 // HeldPlayers counts the players who wait for a seat. Their number is limited, because each costs a
 // connection and one search per second, and an attacker could connect many bots.

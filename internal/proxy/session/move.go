@@ -29,6 +29,8 @@ type moveRequest struct {
 	target    string            // used in logs and messages
 	slots     chan struct{}     // semaphore for concurrent moves; optional
 	setStuck  func(noSeat bool) // reports whether the move found no seat; optional
+	// skipsQueue is set if staff sent the player.
+	skipsQueue bool
 }
 
 var (
@@ -65,8 +67,16 @@ func (p *Player) MoveOff(server string) {
 // Switch moves the player to a server, or to any server of a group. If it returns a *SwitchError,
 // the player was not moved. If it returns a *WaitingError, the player may be moved later.
 func (p *Player) Switch(ctx context.Context, target string) error {
-	view := p.deps.Store.View()
-	req := moveRequest{target: target}
+	return p.requestSwitch(ctx, moveRequest{target: target})
+}
+
+// SwitchPastQueue is Switch for a player whom staff sends. The player does not wait in a queue.
+func (p *Player) SwitchPastQueue(ctx context.Context, target string) error {
+	return p.requestSwitch(ctx, moveRequest{target: target, skipsQueue: true})
+}
+
+func (p *Player) requestSwitch(ctx context.Context, req moveRequest) error {
+	view, target := p.deps.Store.View(), req.target
 	switch {
 	case view.Server(target) != nil:
 		if p.Location().Server == target {
@@ -137,7 +147,11 @@ func (p *Player) deniedError(group string) error {
 // handleMove moves a player who is in a world and reports the result.
 func (p *Player) handleMove(ctx context.Context, req moveRequest) {
 	start, view := p.deps.Clock.Now(), p.deps.Store.View()
-	err := p.move(ctx, req)
+	err := p.moveOrQueue(ctx, view, req)
+	if _, queued := errors.AsType[*WaitingError](err); queued || errors.Is(err, errQueueFull) {
+		req.done <- err
+		return
+	}
 	if waiting := p.waitForGroup(view, req, err); waiting != nil {
 		req.done <- waiting
 		return
@@ -183,6 +197,7 @@ func (p *Player) move(ctx context.Context, req moveRequest) error {
 		return err
 	}
 	p.completeWait(l.place.Server.GetGroup())
+	p.completeQueue(req, l.place.Server.GetGroup())
 	// Start a search, so that the player gets another server if the new server fails before the
 	// player is in its world.
 	p.search = p.beginSearch(routing.ByNeed)

@@ -28,6 +28,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
+	"github.com/spawnery/spawnery-operator/internal/proxy/queue"
 	"github.com/spawnery/spawnery-operator/internal/proxy/routing"
 	"github.com/spawnery/spawnery-operator/internal/proxy/ticket"
 )
@@ -91,6 +92,9 @@ type Dependencies struct {
 	Metrics Metrics
 	// MoveSlots is a semaphore that limits concurrent moves off draining servers.
 	MoveSlots chan struct{}
+	Queues    *queue.Queues
+	// QueuePriority reports whether a player comes before the others in a group's queue.
+	QueuePriority func(player permissions.Player, group string) bool
 }
 
 // Location describes where a player is.
@@ -106,6 +110,16 @@ type Location struct {
 	Spectator bool
 	// Stuck is set while the player must leave Server but no other server has a free seat.
 	Stuck bool
+	// Queue is set while the player is in the queue of a group.
+	Queue *queue.Entry
+}
+
+// AwaitedGroup returns the group of the player's queue, or else WaitingFor.
+func (l Location) AwaitedGroup() string {
+	if l.Queue != nil {
+		return l.Queue.Group()
+	}
+	return l.WaitingFor
 }
 
 // Player is the session of one player.
@@ -138,6 +152,7 @@ type Player struct {
 	search     *search    // owned by the coordinator
 	lastSearch *search    // owned by the coordinator; the last successful search
 	wait       *groupWait // owned by the coordinator; nil unless a move waits for a sleeping group
+	queued     *queueWait // owned by the coordinator; nil unless the player is in a queue
 	held       bool       // owned by the coordinator; counted in Dependencies.Held
 
 	locale atomic.Pointer[string] // nil until the client sends it

@@ -46,9 +46,10 @@ type search struct {
 	retries     int // transfers during this search
 	// reason is the disconnect message if no seat is found. It comes from the last server that
 	// refused the player or was lost.
-	reason    protocol.Text
-	hasReason bool // whether reason is set
-	refused   bool // a server refused this particular player, for example by a ban
+	reason     protocol.Text
+	hasReason  bool // whether reason is set
+	refused    bool // a server refused this particular player, for example by a ban
+	queueEnded bool // the player lost their place in a queue or found it full, and joins no other
 	// kickedBy is the server that last kicked the player. It is empty if there was no kick, or once
 	// checkKick has examined the kick.
 	kickedBy string

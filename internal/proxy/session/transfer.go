@@ -139,6 +139,10 @@ func (p *Player) buildTicket() ticket.Ticket {
 	if p.wait != nil {
 		t.PendingChat = append(t.PendingChat, p.waitCancelledText())
 	}
+	if p.queued != nil {
+		place := p.queued.entry.Request()
+		t.Queue = &ticket.QueuePlace{Group: place.Group, Server: place.Server, Number: place.Number}
+	}
 	return t
 }
 
@@ -152,6 +156,7 @@ func (p *Player) transfer(ctx context.Context, t ticket.Ticket) bool {
 		return false
 	}
 	p.deps.Transfers.add(t.Profile.ID, t, p.deps.Clock.Now())
+	p.leaveQueue()
 	p.leaveCurrent()
 	if p.clientState.currentPhase() == phaseAwaitingAck {
 		if err := p.toConfiguration(ctx); err != nil {

@@ -34,6 +34,7 @@ func (p *Player) behindUpstream() bool { return p.deps.Handovers != nil }
 // failOver makes Velocity reconnect the player, and returns when the session has ended. Velocity
 // shows the reason in the chat, or as the disconnect message if it has no entry left.
 func (p *Player) failOver(ctx context.Context, t ticket.Ticket, reason protocol.Text) {
+	p.leaveQueue()
 	p.leaveCurrent()
 	if err := p.settlePhase(ctx); err != nil {
 		p.log.Info("the client may not survive the failover", "cause", err.Error())

@@ -37,16 +37,21 @@ func (w *groupWait) due() <-chan time.Time {
 	return w.retry.C()
 }
 
-// WaitingError means that the player was not moved yet, but waits for a group to start a server.
-// The player has been told.
+// WaitingError means that the player was not moved yet, but waits for a group to start a server
+// or in its queue. The player is told.
 type WaitingError struct {
 	Group string
 	// Seconds is the time until the wait ends.
 	Seconds int
+	// Queued is set if the player is in the group's queue, which has no time limit.
+	Queued bool
 }
 
 // Error implements error.
 func (e *WaitingError) Error() string {
+	if e.Queued {
+		return fmt.Sprintf("the player is in the queue of group %s, and will be moved in turn", e.Group)
+	}
 	return fmt.Sprintf("group %s is starting; the player will be moved if a server is ready within %d seconds", e.Group, e.Seconds)
 }
 

@@ -83,10 +83,21 @@ type Ticket struct {
 	Hops int
 	// Retries counts the transfers during one search for a seat.
 	Retries int
+	// Queue is the player's place in the queue of a group. It is optional.
+	Queue *QueuePlace
 
 	// ID and Expires are set by Seal.
 	ID      uuid.UUID
 	Expires time.Time
+}
+
+// QueuePlace is a place in the queue of a group.
+type QueuePlace struct {
+	Group string `json:"group"`
+	// Server is empty if any server of the group will do.
+	Server string `json:"server,omitempty"`
+	// Number is 0 if no manager has assigned one.
+	Number int64 `json:"number,omitempty"`
 }
 
 // wireTicket is the JSON form of a ticket. Proxies of different versions exchange it.
@@ -107,6 +118,7 @@ type wireTicket struct {
 	PendingChat   []string            `json:"landing,omitempty"`
 	Hops          int                 `json:"hops,omitempty"`
 	Retries       int                 `json:"refusals,omitempty"`
+	Queue         *QueuePlace         `json:"queue,omitempty"`
 }
 
 type key []byte
@@ -170,7 +182,7 @@ func (t Ticket) encodeAndSign(keys []key) ([]byte, error) {
 		ID: t.ID, Expires: t.Expires.UnixMilli(), Network: t.Network, Address: t.Address,
 		UUID: t.Profile.ID, Name: t.Profile.Name, Properties: t.Profile.Properties,
 		Authenticated: t.Authentication == permissions.Authenticated,
-		Server:        t.Server, Groups: t.Groups, Avoid: t.Avoid, Refused: t.Refused, Hops: t.Hops, Retries: t.Retries,
+		Server:        t.Server, Groups: t.Groups, Avoid: t.Avoid, Refused: t.Refused, Hops: t.Hops, Retries: t.Retries, Queue: t.Queue,
 	}
 	if t.Reason != nil {
 		w.Reason = t.Reason.JSON(textProtocol)
@@ -242,7 +254,7 @@ func (w wireTicket) ticket() (*Ticket, error) {
 	t := &Ticket{
 		Profile: protocol.Profile{ID: w.UUID, Name: w.Name, Properties: w.Properties},
 		Network: w.Network, Address: w.Address, Server: w.Server, Groups: w.Groups, Avoid: w.Avoid,
-		Refused: w.Refused, Hops: w.Hops, Retries: w.Retries, ID: w.ID, Expires: time.UnixMilli(w.Expires),
+		Refused: w.Refused, Hops: w.Hops, Retries: w.Retries, Queue: w.Queue, ID: w.ID, Expires: time.UnixMilli(w.Expires),
 	}
 	if w.Authenticated {
 		t.Authentication = permissions.Authenticated

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package sessions
+
+import (
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"k8s.io/apimachinery/pkg/types"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/queue"
+)
+
+const (
+	// queuePollInterval is how often a session looks for changes while players are queued.
+	queuePollInterval = 100 * time.Millisecond
+	// queueHeartbeat is the longest time between two Queues orders.
+	queueHeartbeat = 2 * time.Second
+	// queueHead is the number of positions that proxies learn at once. They learn the others every
+	// allPositionsInterval, because all positions change whenever a player is served.
+	queueHead            = 100
+	allPositionsInterval = 10 * time.Second
+	// queueRestoreTime is how long a new manager waits for the other proxies' players before it
+	// serves a queue. Proxies reconnect within about a second.
+	queueRestoreTime = 3 * time.Second
+)
+
+// groupQueue is the queue of a group. It exists while it has entries.
+type groupQueue struct {
+	queue.Queue
+
+	length   int
+	servedAt time.Time
+	// restoredAt is when the first report of a proxy last added an entry.
+	restoredAt time.Time
+}
+
+// queuedPlayers holds the queue entries of one proxy.
+type queuedPlayers struct {
+	proxy queue.Proxy
+	byKey map[string]queuedPlayer
+	// lastNumber is the highest number of all entries so far.
+	lastNumber int64
+}
+
+type queuedPlayer struct {
+	group types.NamespacedName
+	entry *queue.Entry
+}
+
+// updateQueues applies the changes of a roster to the queues.
+//
+// A new entry's number is the time at which the player joined, on the manager's clock. The proxy only
+// contributes how long ago that was. It reports the number from then on, so the order survives a
+// restart of the manager. Numbers never go back within a proxy, even if a report was slow.
+func (s *Store) updateQueues(p *proxy, changes []rosterChange, now time.Time) {
+	for _, change := range changes {
+		p.queued.lastNumber = max(p.queued.lastNumber, change.to.GetQueue().GetNumber())
+	}
+	earliest := p.queued.lastNumber + 1
+	for _, change := range changes {
+		reported := change.to.GetQueue()
+		known, isKnown := p.queued.byKey[change.key]
+		if isKnown && !known.matches(reported) {
+			s.dequeue(p, change.key)
+			isKnown = false
+		}
+		if reported == nil {
+			continue
+		}
+		if !isKnown {
+			known = s.enqueue(p, change, max(earliest, now.UnixMicro()-max(0, reported.GetWaitedMicroseconds())))
+			if p.arrivedAt.IsZero() {
+				s.queues[known.group].restoredAt = now
+			}
+		}
+		known.entry.Server, known.entry.Confirmed = reported.GetServer(), reported.GetNumber() != 0
+		known.entry.Seated = s.directories[p.network()].entry(change.to.GetDestination()).GetGroup() == reported.GetGroup()
+	}
+}
+
+// matches reports whether a report describes the same entry. A proxy reports another number if
+// another manager has assigned one in the meantime.
+func (q queuedPlayer) matches(reported *agentv1alpha1.QueueEntry) bool {
+	return reported != nil && reported.GetId() == q.entry.ID && reported.GetGroup() == q.group.Name &&
+		reported.GetPriority() == q.entry.Priority && (reported.GetNumber() == q.entry.Number || reported.GetNumber() == 0 && !q.entry.Confirmed)
+}
+
+// enqueue adds the entry of a change. It gets the given number unless it has one.
+func (s *Store) enqueue(p *proxy, change rosterChange, number int64) queuedPlayer {
+	reported := change.to.GetQueue()
+	if reported.GetNumber() != 0 {
+		number = reported.GetNumber()
+	}
+	if p.queued.byKey == nil {
+		p.queued.byKey, p.queued.proxy.Name = map[string]queuedPlayer{}, string(p.pod.UID)
+	}
+	added := queuedPlayer{
+		group: types.NamespacedName{Namespace: p.pod.Pod.Namespace, Name: reported.GetGroup()},
+		entry: &queue.Entry{Key: queue.Key{Priority: reported.GetPriority(), Number: number, Proxy: &p.queued.proxy, ID: reported.GetId()}},
+	}
+	p.queued.byKey[change.key], p.queued.lastNumber = added, max(p.queued.lastNumber, number)
+	if s.queues[added.group] == nil {
+		s.queues[added.group] = &groupQueue{}
+		// Sessions poll only while a queue has entries.
+		for _, other := range p.namespace.proxies {
+			other.notify()
+		}
+	}
+	s.queues[added.group].Add(added.entry)
+	return added
+}
+
+func (s *Store) dequeue(p *proxy, key string) {
+	removed := p.queued.byKey[key]
+	delete(p.queued.byKey, key)
+	q := s.queues[removed.group]
+	if q.Remove(removed.entry); len(q.Entries()) == 0 {
+		delete(s.queues, removed.group)
+	}
+}
+
+// serveQueue updates the positions and turns of a queue, unless another session has just done so.
+func (s *Store) serveQueue(q *groupQueue, from *proxy, group string, now time.Time) {
+	if now.Sub(q.servedAt) < queuePollInterval/2 {
+		return
+	}
+	for _, p := range from.namespace.proxies {
+		p.queued.proxy.Silent = freshness(p.sampledAt, now) != Fresh
+	}
+	free := map[string]int{}
+	for _, server := range s.directories[from.network()].servers {
+		if server.GetGroup() == group && now.Sub(q.restoredAt) >= queueRestoreTime {
+			free[server.GetName()] = s.seatsForQueue(from.namespace, server)
+		}
+	}
+	q.length, q.servedAt = q.Serve(free, now), now
+}
+
+// seatsForQueue returns the free playable seats of a server. It has none while its players are being
+// transferred between proxies, because they return to their seats.
+//
+// The report that takes a player out of the queue also shows the player on the server. So the rosters
+// are counted too, because the directory would offer that seat again for a moment.
+func (s *Store) seatsForQueue(ns *namespace, server *agentv1alpha1.DirectoryServer) int {
+	_, transferring := s.transferDeadlines[types.NamespacedName{Namespace: ns.name, Name: server.GetName()}]
+	if transferring || server.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_OPEN || server.Players == nil {
+		return 0
+	}
+	presence := ns.places[server.GetName()].presence()
+	return max(0, int(server.GetPlayableSlots())-max(int(server.GetPlayers()), presence.Online+presence.Incoming))
+}
+
+// placesOf returns the places of a proxy's players up to a position, and those that the proxy needs
+// regardless of their position.
+func (q *groupQueue) placesOf(p *proxy, upTo int) []*agentv1alpha1.QueuePlace {
+	var places []*agentv1alpha1.QueuePlace
+	for _, entry := range q.Entries() {
+		if entry.Proxy != &p.queued.proxy || entry.Position() == 0 || entry.Position() > upTo && entry.Confirmed && !entry.HasTurn() {
+			continue
+		}
+		place := &agentv1alpha1.QueuePlace{Id: entry.ID, Position: int32(entry.Position()), Turn: entry.HasTurn()}
+		if !entry.Confirmed {
+			place.Number = entry.Number
+		}
+		places = append(places, place)
+	}
+	return places
+}
+
+// queueCursor records the last Queues order that was sent to a session.
+type queueCursor struct {
+	sent                    *agentv1alpha1.Queues
+	sentAt, allAt, polledAt time.Time
+}
+
+// pickQueues returns the state of the queues if it has changed or is due, or else how long to wait.
+func (s *ProxySession) pickQueues(now time.Time) (*agentv1alpha1.ProxyOrder, time.Duration) {
+	dir, cursor := s.store.directories[s.proxy.network()], &s.queues
+	hasQueue := func(group *agentv1alpha1.DirectoryGroup) bool { return group.GetMaxQueueLength() > 0 }
+	if dir == nil || !slices.ContainsFunc(dir.groups, hasQueue) || !slices.Contains(s.proxy.capabilities, agentv1alpha1.CapabilityQueues) {
+		return nil, ResyncInterval
+	}
+	if wait := queuePollInterval - now.Sub(cursor.polledAt); wait > 0 {
+		return nil, wait
+	}
+	cursor.polledAt = now
+	all := now.Sub(cursor.allAt) >= allPositionsInterval
+	state, idle := s.queueStates(dir, now, all)
+	heartbeat := queueHeartbeat - now.Sub(cursor.sentAt)
+	switch {
+	case heartbeat <= 0 || !proto.Equal(state, cursor.sent):
+		cursor.sent, cursor.sentAt = state, now
+		if all {
+			cursor.allAt = now
+		}
+		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Queues{Queues: state}}, 0
+	case idle:
+		cursor.polledAt = time.Time{}
+		return nil, heartbeat
+	}
+	return nil, queuePollInterval
+}
+
+// queueStates returns the state of the queues for this session's proxy, and whether they are all empty.
+func (s *ProxySession) queueStates(dir *directory, now time.Time, all bool) (*agentv1alpha1.Queues, bool) {
+	states, idle := &agentv1alpha1.Queues{}, true
+	for _, group := range dir.groups {
+		if group.GetMaxQueueLength() == 0 {
+			continue
+		}
+		state := &agentv1alpha1.QueueState{Group: group.GetName()}
+		if q := s.store.queues[types.NamespacedName{Namespace: s.proxy.pod.Pod.Namespace, Name: group.GetName()}]; q != nil {
+			s.store.serveQueue(q, s.proxy, group.GetName(), now)
+			upTo := queueHead
+			if all {
+				upTo = q.length
+			}
+			state.Length, state.Places, idle = int32(q.length), q.placesOf(s.proxy, upTo), false
+		}
+		states.Queues = append(states.Queues, state)
+	}
+	return states, idle
+}
+
+// QueueLength returns the number of players in the queue of a group, on the proxies that report.
+func (s *Store) QueueLength(group types.NamespacedName) int {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	length, now := 0, s.clock.Now()
+	if s.queues[group] == nil {
+		return 0
+	}
+	for p := range s.proxiesIn(group.Namespace) {
+		if freshness(p.sampledAt, now) != Fresh {
+			continue
+		}
+		for _, queued := range p.queued.byKey {
+			if queued.group == group {
+				length++
+			}
+		}
+	}
+	return length
+}

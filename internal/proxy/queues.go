@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package proxy
+
+import (
+	"github.com/spawnery/spawnery-operator/internal/proxy/grants"
+	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
+)
+
+// hasQueuePriority reports whether a player comes before the others in a group's queue.
+func (p *Proxy) hasQueuePriority(player permissions.Player, group string) bool {
+	return p.grants.Has(player, grants.QueuePriority+group)
+}
