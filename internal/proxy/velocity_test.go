@@ -133,6 +133,9 @@ func TestRealVelocityWithNpmClient(t *testing.T) {
 	}
 	_ = client.Send("/cloud list")
 	expect(1, "chat", "survival-0")
+	// Velocity passes on its own commands if the player lacks the permission for them there.
+	_ = client.Send("/send")
+	expect(1, "chat", "<player|current|all>")
 	v.trySwitch(v.current(), ada.Name, "survival")
 	expect(1, "chat", mctest.WelcomePrefix+"survival-0")
 	for i := range 3 {
