@@ -221,7 +221,7 @@ func TestUpstreamLimitsApplyToForwardedAddress(t *testing.T) {
 	}
 	// A slow machine may earn a token between two logins, so join until one is refused.
 	for i := 0; ; i++ {
-		b := u.forward(fmt.Sprint("same", i))
+		b := u.forward(fmt.Sprint("same", i), func(s *mctest.BotSettings) { s.Velocity.Entries = 1 })
 		if _, err := b.WaitServer(u.ctx); err != nil {
 			if got := u.waitForDisconnect(b); !strings.Contains(got, "Too many logins from your IP address") {
 				t.Errorf("disconnect reason = %q, want the rate limit", got)

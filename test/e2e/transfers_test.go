@@ -132,11 +132,7 @@ func createSecondNetwork(ctx context.Context, namespace string, lobbies int) (*f
 	kubectl(ctx, "apply", "-f", "testdata/"+namespace+".yaml")
 	DeferCleanup(deleteNetwork, namespace)
 	DeferCleanup(expectNoProtocolViolations, namespace)
-	DeferCleanup(func(ctx SpecContext) {
-		if CurrentSpecReport().Failed() {
-			dumpState(ctx, namespace)
-		}
-	})
+	DeferCleanup(dumpStateAfterFailure, namespace)
 	network := cluster.InNamespace(namespace)
 	names, err := network.WaitForSize(ctx, hub, lobbies, timeout)
 	Expect(err).NotTo(HaveOccurred())
@@ -150,6 +146,12 @@ func createSecondNetwork(ctx context.Context, namespace string, lobbies int) (*f
 		return err
 	}).Should(Succeed(), "the Service must lead to a proxy")
 	return newPlayers(address), names
+}
+
+func dumpStateAfterFailure(ctx context.Context, namespace string) {
+	if CurrentSpecReport().Failed() {
+		dumpState(ctx, namespace)
+	}
 }
 
 // deleteNetwork deletes a network's proxies and then its namespace. If the namespace were deleted
