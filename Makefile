@@ -65,7 +65,7 @@ lint-scripts: ## Check shell with ShellCheck, JavaScript with ESLint and Java wi
 
 .PHONY: test-unit
 test-unit: tools ## Run the unit tests, and those of concurrent packages with the race detector.
-	@hack/debian-packages.sh gcc libc6-dev
+	@hack/debian-packages.sh gcc libc6-dev restic
 	@hack/run-tests.sh unit
 	@hack/run-tests.sh race
 

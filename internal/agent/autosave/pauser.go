@@ -5,6 +5,7 @@
 package autosave
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -173,7 +174,7 @@ func (p *Pauser) renew(ctx context.Context, id string) error {
 	case p.pause.id != id:
 		return fmt.Errorf("%w: the agent has restarted, or has begun another pause", errBroken)
 	case !p.pause.active:
-		return p.pause.broken
+		return cmp.Or(p.pause.broken, fmt.Errorf("%w: it was released", errBroken))
 	}
 	p.pause.renewedAt = p.cfg.Clock.Now()
 	checkCtx, cancel := context.WithTimeout(ctx, switchTimeout)

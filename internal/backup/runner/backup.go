@@ -58,7 +58,8 @@ func (r *run) backup(ctx context.Context) (job.Result, error) {
 		if err := b.prepare(ctx, world); err != nil {
 			return err
 		}
-		return b.whilePaused(ctx, func(ctx context.Context) (err error) {
+		return b.whilePaused(ctx, func(ctx context.Context) error {
+			var err error
 			best, err = b.copyUntilStable(ctx)
 			return err
 		})

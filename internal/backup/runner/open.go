@@ -7,9 +7,16 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+)
+
+const (
+	// keyHint is the variable that names the key which restic tries first.
+	keyHint   = "RESTIC_KEY_HINT"
+	hexDigits = "0123456789abcdef"
 )
 
 // open checks that the repository exists and that the password opens it. It writes nothing.
@@ -70,10 +77,13 @@ func (r *run) openOrCreate(ctx context.Context) error {
 		return err
 	}
 	r.restic = unhinted
-	if err := r.removeForeignKeys(ctx); err != nil {
+	switch err := r.open(ctx); {
+	case failureOf(err) == job.RepositoryNotFound:
 		return cmp.Or(initErr, err)
+	case err != nil:
+		return err
 	}
-	return nil
+	return r.removeForeignKeys(ctx)
 }
 
 func (r *run) isEmpty(ctx context.Context) (bool, error) {
@@ -81,46 +91,46 @@ func (r *run) isEmpty(ctx context.Context) (bool, error) {
 	return err == nil && len(bytes.TrimSpace(ids)) == 0, err
 }
 
-// removeForeignKeys opens a new repository, and removes the keys of the runs that lost the race to
-// initialize it. restic gives up at the first such key, also for the owner.
+// removeForeignKeys removes the keys of the runs that lost the race to initialize the repository.
+// restic gives up at the first such key, also for the owner.
 func (r *run) removeForeignKeys(ctx context.Context) error {
-	unhinted := r.restic
-	err := r.connect(ctx, unhinted)
-	if resticError(err).ForeignKey == "" {
-		return err
-	}
-	if r.restic, err = r.findKey(ctx, err); err != nil {
+	list, err := r.command(ctx, "list", "keys", "--no-lock")
+	keys := strings.Fields(string(list))
+	if len(keys) < 2 {
 		return err
 	}
 	// Once there are snapshots, a key may be the only way to read some of them.
 	if empty, err := r.isEmpty(ctx); !empty {
 		return err
 	}
-	for previous := ""; ; {
-		key := resticError(r.connect(ctx, unhinted)).ForeignKey
-		if key == "" || key == previous {
-			return nil
+	for _, key := range keys {
+		foreign := resticError(r.connect(ctx, r.restic.With(keyHint, key))).ForeignKey
+		if foreign == "" || !strings.HasPrefix(key, foreign) {
+			continue
 		}
-		previous = key
-		// Another run may have removed the key. If the key stays, this run works with its hint.
+		// Another run may have removed the key. If the key stays, open finds the right one.
 		_ = r.awaitLock(ctx, r.Limits.ShortLock, func() error {
 			_, err := r.command(ctx, "key", "remove", key)
 			return err
 		})
 	}
+	return nil
 }
 
 // findKey returns a client that skips foreign keys. Keys cannot be listed without opening the
 // repository, but restic first tries the key whose ID starts with a hint (internal/repository/key.go).
 func (r *run) findKey(ctx context.Context, cause error) (restic.Client, error) {
 	r.progress.step("Looking for the repository's key, because several backups created it at once")
-	for digits := 1; digits <= 2; digits++ {
-		for prefix := range 1 << (4 * digits) {
-			client := r.restic.With("RESTIC_KEY_HINT", fmt.Sprintf("%0*x", digits, prefix))
+	// A hint must match only one key. So the search also needs longer hints, first near the known key.
+	foreign := resticError(cause).ForeignKey
+	for _, prefix := range append([]string{"", foreign[:1], foreign[:2]}, strings.Split(hexDigits, "")...) {
+		for _, digit := range hexDigits {
+			client := r.restic.With(keyHint, prefix+string(digit))
 			if err := r.connect(ctx, client); resticError(err).ForeignKey == "" {
 				return client, err
 			}
 		}
 	}
-	return r.restic, cause
+	return r.restic, fail(job.ResticFailed, "No key opens the repository's configuration. "+
+		"If the repository has no snapshots yet, delete it. Details: %v", cause)
 }

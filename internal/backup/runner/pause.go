@@ -84,7 +84,7 @@ func (p pause) begin(ctx context.Context) error {
 		}
 		if err := p.sleep(ctx, p.Limits.Interval); err != nil {
 			// The agent may have granted the pause just before the request was cancelled.
-			p.send(context.WithoutCancel(ctx), http.MethodDelete, unlockTimeout)
+			p.send(context.WithoutCancel(ctx), http.MethodDelete, pauseRequestTimeout)
 			return err
 		}
 	}

@@ -45,6 +45,19 @@ func (r *run) retain(ctx context.Context, all catalog, made snapshot) {
 // surplus returns the snapshots of made's world that are no longer needed: good copies beyond keep,
 // earlier copies that are not good, and the receipts of neither a kept nor a newer copy.
 func (c catalog) surplus(made snapshot, keep int) catalog {
+	kept := c.keptCopies(made, keep)
+	return c.filter(func(s snapshot) bool {
+		if s.isReceipt() {
+			return s.Hostname == receiptPrefix+made.Hostname && !kept[s.tag(copyKey)]
+		}
+		// A newer copy without a receipt may belong to a backup that is still running.
+		settled := s.receipt != nil || s.Time.Before(made.Time)
+		return s.isOwn() && s.Hostname == made.Hostname && settled && !kept[s.tag(copyKey)]
+	})
+}
+
+// keptCopies returns the values of the tag copy that stay.
+func (c catalog) keptCopies(made snapshot, keep int) map[string]bool {
 	kept := map[string]bool{made.tag(copyKey): true}
 	claims := []string{made.tag(claimUIDKey)}
 	for i, s := range c.good(made.Hostname) {
@@ -59,12 +72,5 @@ func (c catalog) surplus(made snapshot, keep int) catalog {
 	if larger, ok := c.muchLarger(made); ok {
 		kept[larger.tag(copyKey)] = true
 	}
-	return c.filter(func(s snapshot) bool {
-		if s.isReceipt() {
-			return s.Hostname == receiptPrefix+made.Hostname && !kept[s.tag(copyKey)]
-		}
-		// A newer copy without a receipt may belong to a backup that is still running.
-		settled := s.receipt != nil || s.Time.Before(made.Time)
-		return s.isOwn() && s.Hostname == made.Hostname && settled && !kept[s.tag(copyKey)]
-	})
+	return kept
 }

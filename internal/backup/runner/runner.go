@@ -64,7 +64,7 @@ func DefaultLimits() Limits {
 }
 
 // unlockTimeout limits the removal of the run's own lock after an interruption.
-const unlockTimeout = 5 * time.Second
+const unlockTimeout = 10 * time.Second
 
 // remoteLocation matches the locations that restic does not take for a directory.
 var remoteLocation = regexp.MustCompile(`^(s3|b2|gs|azure|swift|rest|sftp|rclone):`)
@@ -96,7 +96,7 @@ func execute(ctx context.Context, cfg Config, work func(*run, context.Context) (
 	default:
 		result = describe(err)
 	}
-	if ctx.Err() != nil && r.mayHoldLock {
+	if (ctx.Err() != nil || result.Failure == job.AutosaveNotPaused) && r.mayHoldLock {
 		// restic can miss its lock when it is interrupted. Only this host can tell that it is stale.
 		unlockCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), unlockTimeout)
 		defer cancel()

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+)
+
+func TestRestoreRefusesBeforeWriting(t *testing.T) {
+	source := newFixture(t)
+	made := source.backUp()
+	for name, test := range map[string]struct {
+		arrange     func(*fixture)
+		want        job.Failure
+		wantMessage string
+	}{
+		"a claim with files": {func(f *fixture) { tree{".hidden": "x"}.write(f.t, f.WorldDir) }, job.ClaimNotEmpty, `".hidden"`},
+		"a small claim":      {func(f *fixture) { f.Spec.CapacityBytes = made.SizeBytes - 1 }, job.ClaimTooSmall, "has 18 B, but the claim has room for 17 B"},
+		"another ordinal":    {func(f *fixture) { f.Spec.World.Ordinal = new(int32(1)) }, job.SnapshotNotFound, "games/smp/0 (" + made.SnapshotID[:8]},
+		"an earlier time":    {func(f *fixture) { f.Spec.Before = made.SnapshotTime.Add(-time.Second) }, job.SnapshotNotFound, "or earlier"},
+		"an unknown ID":      {func(f *fixture) { f.Spec.SnapshotID = "0123456789" }, job.SnapshotNotFound, "source.snapshotID"},
+		"no repository":      {func(f *fixture) { f.RepositoryDir = f.t.TempDir() }, job.RepositoryNotFound, "no repository"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t)
+			f.WorldDir, f.RepositoryDir = t.TempDir(), source.RepositoryDir
+			test.arrange(f)
+			world, repository := readTree(t, f.WorldDir), readTree(t, f.RepositoryDir)
+			f.expect(Restore(t.Context(), f.Config), test.want, test.wantMessage)
+			if !maps.Equal(world, readTree(t, f.WorldDir)) || !maps.Equal(repository, readTree(t, f.RepositoryDir)) {
+				t.Error("the restore has changed the claim or the repository")
+			}
+		})
+	}
+}
+
+func TestRestoreSelectsByOrdinalAndTimeDespiteLock(t *testing.T) {
+	f := newFixture(t)
+	made := f.backUp()
+	f.holdLock("key", "passwd")
+	f.Spec.World.Claim, f.Spec.Before = "another-claim", made.SnapshotTime.Truncate(time.Second)
+	f.WorldDir = t.TempDir()
+	must(t, os.Mkdir(filepath.Join(f.WorldDir, lostAndFound), 0o700))
+	f.expect(Restore(t.Context(), f.Config), "", "")
+	if got := readTree(t, f.WorldDir); !maps.Equal(got, smallWorld) {
+		t.Errorf("files = %v, want %v", got, smallWorld)
+	}
+}
+
+func TestRestorePutsSnapshotOfAnotherToolAtTheRoot(t *testing.T) {
+	f := newFixture(t)
+	// This directory has the name of the path's first element.
+	top := strings.Split(f.WorldDir, "/")[1]
+	tree{top + "/a": "a"}.write(t, f.WorldDir)
+	must(t, f.plainRestic("backup", f.WorldDir).Run())
+	f.Spec.SnapshotID = f.ids("snapshots")[0]
+	result, got := f.restore()
+	if want := readTree(t, f.WorldDir); f.expect(result, "", "").SizeBytes != 19 || !maps.Equal(got, want) {
+		t.Errorf("restored %+v with %v, want 19 bytes in %v", result, got, want)
+	}
+}
+
+func TestRestoreNoticesDamagedData(t *testing.T) {
+	f := newFixture(t)
+	f.backUp()
+	output, err := f.plainRestic("find", "--show-pack-id", "--blob", fmt.Sprintf("%x", sha256.Sum256([]byte("chunks")))).Output()
+	must(t, err)
+	_, pack, found := strings.Cut(string(output), "belongs to pack ")
+	if !found {
+		t.Fatalf("restic find printed %s", output)
+	}
+	path := filepath.Join(f.RepositoryDir, "data", pack[:2], pack[:64])
+	content, err := os.ReadFile(path)
+	must(t, err)
+	content[20] ^= 1
+	must(t, os.Remove(path))
+	must(t, os.WriteFile(path, content, 0o600))
+	result, _ := f.restore()
+	f.expect(result, job.VerificationFailed, "restic check")
+}

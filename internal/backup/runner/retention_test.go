@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+)
+
+// history builds a catalog from copies in the order of their age, oldest first. A copy is
+// "ID[:option...]" with the options bad, large, old-claim, other-world and foreign. Its receipt has
+// the ID in lower case.
+func history(copies string) catalog {
+	var all catalog
+	for i, description := range strings.Fields(copies) {
+		id, options, _ := strings.Cut(description, ":")
+		choose := func(option, with, without string) string {
+			if strings.Contains(options, option) {
+				return with
+			}
+			return without
+		}
+		host, at := choose("other-world", "games/smp/1", "games/smp/0"), time.Unix(int64(i), 0)
+		all = append(all, snapshot{ID: id, Time: at, Hostname: host, Tags: []string{
+			choose("foreign", "mine", ownTag), "copy=" + id, "claim-uid=" + choose("old-claim", "1", "2"),
+		}})
+		if !strings.Contains(options, "bad") {
+			all = append(all, snapshot{ID: strings.ToLower(id), Time: at, Hostname: receiptPrefix + host, Tags: []string{
+				receiptTag, "copy=" + id, "bytes=" + choose("large", "201", "100"),
+			}})
+		}
+	}
+	return all.linked()
+}
+
+func TestRetention(t *testing.T) {
+	// Each history has the new backup N.
+	for name, test := range map[string]struct {
+		copies string
+		keep   int
+		want   string
+	}{
+		"removes the oldest with their receipts": {"A B C N", 2, "BbAa"},
+		"keeps all good copies with 0":           {"A B:bad N", 0, "B"},
+		"does not count bad copies":              {"A B:bad C:bad N", 2, "CB"},
+		"leaves other worlds and tools alone":    {"A:other-world B:other-world,bad C:foreign,bad N", 1, ""},
+		"leaves a running backup alone":          {"N B:bad", 1, ""},
+		"keeps itself if a clock was ahead":      {"A N B", 1, "Aa"},
+		"keeps the last copy of an old claim":    {"A:old-claim B:old-claim C N", 1, "CcAa"},
+		"keeps the last much larger copy":        {"A:large B:large C N", 1, "CcAa"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			all := history(test.copies)
+			var ids []string
+			for _, s := range all.surplus(all.filter(func(s snapshot) bool { return s.ID == "N" })[0], test.keep) {
+				ids = append(ids, s.ID)
+			}
+			if got := strings.Join(ids, ""); got != test.want {
+				t.Errorf("removed %q, want %q", got, test.want)
+			}
+		})
+	}
+}
+
+func TestNewlyGeneratedWorldIsReported(t *testing.T) {
+	f := newFixture(t)
+	f.Spec.Keep = 1
+	played := f.backUp()
+	f.WorldDir = t.TempDir()
+	tree{"world/level.dat": "new"}.write(t, f.WorldDir)
+	f.expect(Backup(t.Context(), f.Config), "", "had 18 B in snapshot "+played.SnapshotID[:8])
+	result, _ := f.restore()
+	f.expect(result, "", "had 18 B in snapshot "+played.SnapshotID[:8])
+}
+
+func TestResultFitsIntoTerminationMessage(t *testing.T) {
+	message := shorten("line\n\x1b[2K" + strings.Repeat("<ä", 5000))
+	document, err := json.Marshal(job.Result{Message: message})
+	if err != nil || len(document) > 3000 || !strings.HasPrefix(message, "line  [2K<ä") {
+		t.Errorf("the result has %d bytes (%v): %.40q", len(document), err, message)
+	}
+}
+
+func TestProgressShowsPercentAndBytes(t *testing.T) {
+	log := &lines{}
+	p := &progress{output: log}
+	p.step("Copying")
+	p.observe([]byte(`{"message_type":"status","total_bytes":4096,"bytes_done":1024}`))
+	p.observe([]byte(`not JSON`))
+	p.print()
+	if want := "Copying\nCopying: 25% (1.0 KiB of 4.0 KiB)\n"; log.String() != want {
+		t.Errorf("log = %q, want %q", log, want)
+	}
+}
