@@ -95,11 +95,11 @@ func TestBanAppliesBehindVelocity(t *testing.T) {
 	eve := u.forward(".Eve")
 	u.waitForServer(eve)
 	u.manager.store.SetDirectory(types.NamespacedName{Namespace: "minecraft", Name: "production"}, sessions.Directory{
-		Rules:   &agentv1alpha1.JoinRules{Rules: []*agentv1alpha1.JoinRule{{Type: joinrules.Ban, Players: []string{".eve"}}}},
+		Rules:   &agentv1alpha1.JoinRules{Rules: []*agentv1alpha1.JoinRule{{Type: joinrules.Ban, Players: []string{".eve", ".mallory"}}}},
 		Servers: u.current().store.View().All(), Groups: u.current().store.View().Groups(),
 	})
 	u.expectDisconnect(eve, messageBanned)
-	u.expectDisconnect(u.forward(".Eve"), messageBanned)
+	u.expectDisconnect(u.forward(".Mallory"), messageBanned)
 	u.waitForServer(u.forward("Eve"))
 }
 
