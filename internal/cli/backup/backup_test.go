@@ -38,7 +38,7 @@ func TestEachLogLineIsShownOnce(t *testing.T) {
 	const one, two, three = "2026-10-09T15:00:00.1Z one\n", "2026-10-09T15:00:00.25Z two words\n", "2026-10-09T15:00:01Z three\n"
 	var r run
 	var got []string
-	for _, log := range []string{"", one + two, "unable to retrieve container logs", one + two, two + three} {
+	for _, log := range []string{"", one + two, "unable to retrieve container logs", one + two, two + three, three + "2026-10-09T15:00:04Z three\n"} {
 		got = append(got, r.newLines(log)...)
 	}
 	if diff := cmp.Diff([]string{"one", "two words", "three"}, got); diff != "" {
@@ -49,6 +49,8 @@ func TestEachLogLineIsShownOnce(t *testing.T) {
 func TestNextStep(t *testing.T) {
 	group := &v1alpha1.ServerGroup{Spec: v1alpha1.ServerGroupSpec{Replicas: new(int32(2))}}
 	group.Spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(1)), Name: "old", SubPath: "it's"}}
+	waiting := &v1alpha1.ServerGroup{}
+	waiting.Spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(3)), Name: "new"}}
 	for name, row := range map[string]struct {
 		step nextStep
 		want []string
@@ -59,9 +61,10 @@ func TestNextStep(t *testing.T) {
 		"replaces the ordinal's entry with its subPath": {nextStep{group: group, ordinal: new(int32(1))}, []string{
 			"existingClaims:\n    - {ordinal: 1, name: \"new\"}\n\n", "Its claim old is kept",
 		}},
-		"explains a stopped ordinal":      {nextStep{group: group, ordinal: new(int32(2))}, []string{"smp-2 starts when replicas is at least 3"}},
-		"does not guess the ordinal":      {nextStep{group: group}, []string{"{ordinal: ORDINAL, name: \"new\"}"}},
-		"warns if the group has to exist": {nextStep{ordinal: new(int32(0))}, []string{"An ordinal without an entry gets an empty world"}},
+		"needs no change if the group names the claim": {nextStep{group: waiting}, []string{"already gives the claim to smp-3"}},
+		"explains a stopped ordinal":                   {nextStep{group: group, ordinal: new(int32(2))}, []string{"smp-2 starts when replicas is at least 3"}},
+		"does not guess the ordinal":                   {nextStep{group: group}, []string{"{ordinal: ORDINAL, name: \"new\"}"}},
+		"warns if the group has to exist":              {nextStep{ordinal: new(int32(0))}, []string{"An ordinal without an entry gets an empty world"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			row.step.name, row.step.claim = "smp", "new"

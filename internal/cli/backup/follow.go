@@ -39,9 +39,11 @@ type run struct {
 	// podLabel is the label that holds the run's name on its pod.
 	podLabel string
 
-	// shown is the last state that was printed, and logged is the time of the last printed log line.
-	shown  string
-	logged time.Time
+	// shown is the last state that was printed.
+	shown string
+	// lastLine is the newest log line that was read, and logged is its time.
+	lastLine string
+	logged   time.Time
 }
 
 func backupRun(b *v1alpha1.Backup) *run {
@@ -150,7 +152,8 @@ func (f *follower) poll(ctx context.Context, r *run) error {
 	case apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err):
 		return fmt.Errorf("%w; %s goes on", err, r)
 	case err == nil:
-		if !r.phase.Ended() {
+		// The message of a success may hold a warning. That of a failure becomes the command's error.
+		if *r.phase != v1alpha1.RunFailed {
 			f.show(r, explain(*r.conditions))
 		}
 		f.showLog(ctx, r)
@@ -169,7 +172,7 @@ func (f *follower) show(r *run, state string) {
 
 // showLog prints the new lines of the run's pod. They are an extra, so no error is reported.
 func (f *follower) showLog(ctx context.Context, r *run) {
-	if f.logsDenied || *r.phase == "" || *r.phase == v1alpha1.RunPending {
+	if f.logsDenied || *r.phase != v1alpha1.RunRunning {
 		return
 	}
 	log, err := f.readLog(ctx, r)
@@ -193,14 +196,20 @@ func (f *follower) readLog(ctx context.Context, r *run) (string, error) {
 }
 
 // newLines returns the lines of a log with timestamps that no earlier call returned, without the timestamps.
+// It drops a line that only repeats the one before.
 func (r *run) newLines(log string) []string {
 	var lines []string
 	before := r.logged
 	for line := range strings.Lines(log) {
 		stamp, text, _ := strings.Cut(strings.TrimRight(line, "\r\n"), " ")
-		if at, err := time.Parse(time.RFC3339Nano, stamp); err == nil && at.After(before) {
-			lines, r.logged = append(lines, text), at
+		at, err := time.Parse(time.RFC3339Nano, stamp)
+		if err != nil || !at.After(before) {
+			continue
 		}
+		if text != r.lastLine {
+			lines = append(lines, text)
+		}
+		r.lastLine, r.logged = text, at
 	}
 	return lines
 }

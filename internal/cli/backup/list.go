@@ -96,7 +96,7 @@ func (o *listOptions) table(backups []v1alpha1.Backup, now time.Time) string {
 		backup, status := &backups[i], &backups[i].Status
 		var size, cause string
 		if status.Phase == v1alpha1.RunSucceeded {
-			size = describeSize(status.SizeBytes)
+			size, cause = describeSize(status.SizeBytes), warningIn(explain(status.Conditions))
 		} else {
 			cause = explain(status.Conditions)
 		}
@@ -117,6 +117,14 @@ func (o *listOptions) table(backups []v1alpha1.Backup, now time.Time) string {
 	}
 	_ = table.Flush()
 	return text.String()
+}
+
+// warningIn returns what follows the first sentence in the message of a successful Backup, or "".
+func warningIn(message string) string {
+	if _, warning, found := strings.Cut(message, ". "); found {
+		return "Warning: " + warning
+	}
+	return ""
 }
 
 // worldOf returns the name of the server or of the claim that a Backup selects.

@@ -28,6 +28,11 @@ type nextStep struct {
 }
 
 func (n nextStep) text() string {
+	for _, entry := range n.current() {
+		if entry.Name == n.claim && entry.SubPath == "" {
+			return fmt.Sprintf("ServerGroup %s already gives the claim to %s.\n", n.name, podspec.PersistentServerName(n.name, *entry.Ordinal))
+		}
+	}
 	if n.ordinal == nil {
 		return fmt.Sprintf("No server uses the claim yet. Add this entry to the manifest of ServerGroup %s, in place of any other\n"+
 			"entry of that ordinal. Replace ORDINAL with the number of the server that gets the world.\n\n%s    - {ordinal: ORDINAL, name: %q}\n",
@@ -51,14 +56,19 @@ func (n nextStep) text() string {
 	return text + fmt.Sprintf("%s is then drained and restarted. Its claim %s is kept, so you can undo the change.\n", server, old)
 }
 
+func (n nextStep) current() []v1alpha1.ExistingClaim {
+	if n.group == nil {
+		return nil
+	}
+	return n.group.Spec.Storage.ExistingClaims
+}
+
 // entries returns the whole new list, because a manifest and a merge patch both replace it.
 func (n nextStep) entries() []v1alpha1.ExistingClaim {
 	entries := []v1alpha1.ExistingClaim{{Ordinal: n.ordinal, Name: n.claim}}
-	if n.group != nil {
-		for _, entry := range n.group.Spec.Storage.ExistingClaims {
-			if !ptr.Equal(entry.Ordinal, n.ordinal) {
-				entries = append(entries, entry)
-			}
+	for _, entry := range n.current() {
+		if !ptr.Equal(entry.Ordinal, n.ordinal) {
+			entries = append(entries, entry)
 		}
 	}
 	slices.SortFunc(entries, func(a, b v1alpha1.ExistingClaim) int { return cmp.Compare(*a.Ordinal, *b.Ordinal) })

@@ -86,6 +86,8 @@ func commandFor(problem *Problem) string {
 	switch {
 	case slices.Contains([]string{ReasonNoStatus, reasonStatusOutdated, ReasonDeletionPending}, problem.Reason):
 		return "kubectl spawnery doctor"
+	case problem.Kind == KindServerGroup && (problem.Reason == v1alpha1.ReasonBackupFailed || problem.Reason == v1alpha1.ReasonBackupOverdue):
+		return "kubectl spawnery backups " + problem.Name
 	case problem.Kind == KindNetwork || problem.Kind == KindScaleBoost:
 		return "kubectl describe " + resource + "." + v1alpha1.GroupName + "/" + problem.Name
 	}

@@ -168,10 +168,12 @@ var _ = Describe("backups", func() {
 		Expect(n.as(ctx, "viewer", "backups", "-o", "json")).To(ContainSubstring(`"items": []`))
 		n.addBackup(ctx, "first", 0, succeeded+fmt.Sprintf(`,"snapshotTime":%q`, time.Now().Add(-20*time.Hour).Format(time.RFC3339)))
 		n.addBackup(ctx, "second", 1, runState(v1alpha1.RunFailed, "RepositoryFull", "free\nspace"))
+		n.addBackup(ctx, "third", 1, runState(v1alpha1.RunSucceeded, "Completed", "claim a.b is saved (1.0 MiB). Files kept changing."))
 
 		Expect(n.as(ctx, "viewer", "backups", "survival")).To(MatchRegexp(`^NAME +WORLD +AGE +PHASE +SIZE +SNAPSHOT +CAUSE\n` +
 			`first +survival-0 +20h +Succeeded +3.0 MiB +4f1c9a2e +-\n` +
-			`second +survival-1 +\w+ +Failed +- +- +RepositoryFull: free space\n$`))
+			`second +survival-1 +\w+ +Failed +- +- +RepositoryFull: free space\n` +
+			`third .* Succeeded .* Warning: Files kept changing.\n$`))
 		Expect(n.as(ctx, "viewer", "backups", "survival-0", "-o", "yaml")).To(And(
 			ContainSubstring("kind: Backup\n"), ContainSubstring(snapshotID), Not(ContainSubstring("second"))))
 		Expect(n.as(ctx, "viewer", "backups", "hub")).To(BeEmpty())
@@ -181,7 +183,7 @@ var _ = Describe("backups", func() {
 })
 
 var _ = Describe("status of a group with backups", func() {
-	It("shows the age of the oldest last backup", func(ctx SpecContext) {
+	It("shows the age of the last good backup, and a failed one", func(ctx SpecContext) {
 		n := newBackupNetwork(ctx, env.Namespace(GinkgoTB()))
 		group := n.patchSurvival(ctx, "{}")
 		setRunStatus(ctx, group, `"observedGeneration":2,"backup":{"nextScheduleTime":"2030-01-01T04:00:00Z"}`)
@@ -192,6 +194,11 @@ var _ = Describe("status of a group with backups", func() {
 		Expect(n.as(ctx, "viewer", "status")).To(ContainSubstring("backups: last good one 20h ago, next at"))
 		Expect(n.as(ctx, "viewer", "status", "-o", "json")).To(ContainSubstring(`"lastSuccessfulTime": %q`, last))
 		Expect(n.as(ctx, "viewer", "status", "hub")).NotTo(ContainSubstring("backups"))
+
+		setRunStatus(ctx, group, `"conditions":[{"type":"BackedUp","status":"False","reason":"BackupFailed","message":"the repository is full",`+
+			`"lastTransitionTime":"2026-01-01T00:00:00Z"}]`)
+		Expect(n.as(ctx, "viewer", "status")).To(ContainSubstring(
+			"Warning: ServerGroup survival: BackupFailed\n  the repository is full\n  Run: kubectl spawnery backups survival -n "))
 	})
 })
 
