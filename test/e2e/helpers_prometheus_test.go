@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -115,15 +114,8 @@ type prometheusServer string
 // startPrometheus starts a Prometheus that scrapes the cluster's pods until the spec ends.
 func startPrometheus(ctx context.Context) prometheusServer {
 	GinkgoHelper()
-	install := exec.CommandContext(ctx, filepath.Join(repoRoot, "hack/prometheus.sh"))
-	install.Env = append(os.Environ(), "BIN=bin")
-	output, err := install.CombinedOutput()
-	Expect(err).NotTo(HaveOccurred(), "%s", output)
-
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
-	Expect(err).NotTo(HaveOccurred())
-	Expect(listener.Close()).To(Succeed())
-	folder, address := GinkgoT().TempDir(), listener.Addr().String()
+	installProgram(ctx, "hack/prometheus.sh")
+	folder, address := GinkgoT().TempDir(), fmt.Sprintf("127.0.0.1:%d", freePorts(ctx, "127.0.0.1", 1)[0])
 	process, err := gexec.Start(exec.Command(filepath.Join(repoRoot, "bin/prometheus"), "--config.file="+writePrometheusConfig(folder),
 		"--storage.tsdb.path="+filepath.Join(folder, "data"), "--web.listen-address="+address, "--log.level=warn"), GinkgoWriter, GinkgoWriter)
 	Expect(err).NotTo(HaveOccurred())

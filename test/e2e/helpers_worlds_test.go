@@ -54,6 +54,7 @@ type persistentGroup struct {
 	overlay      []v1alpha1.ConfigOverlay
 
 	existingClaims []v1alpha1.ExistingClaim
+	backup         *v1alpha1.BackupPolicy
 }
 
 // manifest returns the ServerGroup without empty fields, like a manifest that a user writes.
@@ -90,6 +91,9 @@ func (p persistentGroup) manifest() map[string]any {
 	}
 	if p.overlay != nil {
 		spec["configOverlay"] = p.overlay
+	}
+	if p.backup != nil {
+		spec["backup"] = p.backup
 	}
 	if p.env != nil {
 		spec["env"] = p.env

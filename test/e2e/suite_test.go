@@ -69,6 +69,7 @@ const slowLabel = "slow"
 const (
 	orderContent SpecPriority = -1 - iota
 	orderActions
+	orderBackups
 	orderDrains
 	orderProxyRollout
 	orderGames
