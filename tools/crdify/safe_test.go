@@ -82,6 +82,11 @@ var safeChanges = []string{
 	"ProxyGroup ^.spec: rule added: !has(self.upstream) || !has(self.config.sessionServerLimits)",
 	"ProxyGroup ^.spec: rule added: !has(self.upstream) || !has(self.update) || !has(self.update.transferAddress)",
 
+	// The new pattern only adds an alternative, for Floodgate's names.
+	"Network ^.spec.permissions.items.players.items: pattern: pattern changed : " +
+		`"^([A-Za-z0-9_]{1,16}|[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12})$" -> ` +
+		`"^([A-Za-z0-9_]{1,16}|[.][A-Za-z0-9_]{1,15}|[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12})$"`,
+
 	// In 0.1.0, replicas has a minimum of 1.
 	"ScaleBoost ^.spec: rule added: self.mode != 'Add' || self.replicas >= 1",
 }
