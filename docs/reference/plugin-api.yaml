@@ -326,7 +326,8 @@ paths:
         with the reason. Returns 404 if the player is not on this server or the
         target does not exist. The move is recorded as an event on the group. If
         the target is a sleeping group, the response is 503, and the proxy moves
-        the player when a server is ready.
+        the player when a server is ready. The same applies if the player has
+        joined the queue of a full group.
       parameters:
         - $ref: "#/components/parameters/Key"
       requestBody:
