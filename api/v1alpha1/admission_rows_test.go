@@ -105,7 +105,7 @@ func createRows() map[string]admissionRow {
 	for _, part := range []map[string]admissionRow{
 		networkRows(), proxyGroupRows(), routingRows(), proxyBoundsRows(), proxyProtocolRows(), upstreamRows(), proxyConfigMapRows(), rateLimitRows(), joinPermissionRows(), groupTypeRows(), groupNumberRows(),
 		updateStrategyRows(), gameServerRows(), environmentRows(), claimAnnotationRows(), existingClaimRows(), templateRows(),
-		agentResourcesRows(),
+		agentResourcesRows(), scheduleRows(),
 		podExtensionRows(),
 		portRows(), policyRows(), serverRows(), boostRows(), proxyUpdateRows(), maximumRows(),
 	} {

@@ -31,14 +31,14 @@ type Plan struct {
 	// Recheck is the time at which the plan must be computed again. It is zero if there is none.
 	Recheck time.Time
 
-	// onRequest has the Backups that would end the holds.
-	onRequest map[string]Creation
+	// OnRequest has, by server name, the Backups that Request may add to Create.
+	OnRequest map[string]Creation
 }
 
 // Decide plans the backups of all worlds. A world has at most one Backup of the operator that has not
 // ended.
 func Decide(in Input) Plan {
-	plan := Plan{Holds: map[string]string{}, Running: map[string]string{}, onRequest: map[string]Creation{}}
+	plan := Plan{Holds: map[string]string{}, Running: map[string]string{}, OnRequest: map[string]Creation{}}
 	maps.Copy(plan.Running, in.Running)
 	for i := range in.Worlds {
 		world := &in.Worlds[i]
@@ -55,7 +55,7 @@ func Decide(in Input) Plan {
 // Request adds the Backup that ends the hold of a server, unless that Backup has to wait. Call it when
 // the server is the next to stop, so that the backup is recent when the new image starts.
 func (p *Plan) Request(server string) {
-	if creation, ok := p.onRequest[server]; ok && !p.creates(creation.Ordinal) {
+	if creation, ok := p.OnRequest[server]; ok && !p.creates(creation.Ordinal) {
 		p.Create = append(p.Create, creation)
 	}
 }

@@ -74,7 +74,7 @@ func (p *Plan) attempt(in *Input, world *World, last Backup, number int) {
 	case world.Pod == PodNone:
 		p.create(world, next.Name, next.Trigger)
 	default:
-		p.onRequest[world.Server] = next
+		p.OnRequest[world.Server] = next
 	}
 	p.Holds[world.Server] = hold + ". " + HowToSkip
 }
