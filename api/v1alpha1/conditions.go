@@ -135,6 +135,7 @@ const (
 	ReasonClaimTooSmall           = "ClaimTooSmall"
 	ReasonClaimNotEmpty           = "ClaimNotEmpty"
 	ReasonVerificationFailed      = "VerificationFailed"
+	ReasonWorldEmpty              = "WorldEmpty"
 	ReasonWorldUnreadable         = "WorldUnreadable"
 	ReasonAutosaveNotPaused       = "AutosaveNotPaused"
 	ReasonInterrupted             = "Interrupted"

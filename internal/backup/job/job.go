@@ -85,6 +85,7 @@ const (
 	ClaimTooSmall           Failure = "ClaimTooSmall"
 	ClaimNotEmpty           Failure = "ClaimNotEmpty"
 	VerificationFailed      Failure = "VerificationFailed"
+	WorldEmpty              Failure = "WorldEmpty"
 	WorldUnreadable         Failure = "WorldUnreadable"
 	AutosaveNotPaused       Failure = "AutosaveNotPaused"
 	Interrupted             Failure = "Interrupted"

@@ -84,13 +84,15 @@ func (b *backup) scan() (files, error) {
 	switch {
 	case err != nil:
 		return nil, unreadable(err)
+	case len(world) == 0 && isEmpty(b.WorldDir):
+		return nil, fail(job.WorldEmpty, "The claim has no files to back up. Start the server or restore its world.")
 	case len(world) == 0:
-		return nil, errEmptyWorld
+		return nil, errNothingToCopy
 	}
 	return world, nil
 }
 
-var errEmptyWorld = fail(job.WorldUnreadable, "The claim has no files to back up. Start the server or restore its world, and check backup.exclude.")
+var errNothingToCopy = fail(job.WorldUnreadable, "The claim is not empty, but has no files to copy. Check backup.exclude. Links are not followed.")
 
 func unreadable(err error) error {
 	return fail(job.WorldUnreadable, "A file of the world cannot be read. "+
@@ -170,7 +172,7 @@ func (b *backup) copyOnce(ctx context.Context) (pass, error) {
 	summary.copyID = copyID
 	b.added += summary.Added
 	if err == nil && summary.Files == 0 {
-		err = errEmptyWorld
+		err = errNothingToCopy
 	}
 	return summary, err
 }

@@ -224,6 +224,14 @@ func TestKeysOfLostInitializationsAreRemoved(t *testing.T) {
 	}
 }
 
+// withOnly replaces the world's files.
+func withOnly(files tree) func(*fixture) {
+	return func(f *fixture) {
+		f.WorldDir = f.t.TempDir()
+		files.write(f.t, f.WorldDir)
+	}
+}
+
 func TestBackupExplainsFailures(t *testing.T) {
 	// onServer puts the repository on a REST server that answers every request with status.
 	onServer := func(status int) func(*fixture) {
@@ -256,7 +264,8 @@ func TestBackupExplainsFailures(t *testing.T) {
 		}, job.RepositoryNotConfigured, "RESTIC_REPOSITORY"},
 		"wrong credentials":       {onServer(http.StatusUnauthorized), job.RepositoryAccessDenied, "credentials"},
 		"an unavailable server":   {onServer(http.StatusServiceUnavailable), job.RepositoryUnreachable, "NetworkPolicies"},
-		"an empty world":          {func(f *fixture) { f.WorldDir = f.t.TempDir() }, job.WorldUnreadable, "no files"},
+		"an empty world":          {withOnly(tree{"lost+found/a": "a"}), job.WorldEmpty, "no files"},
+		"only a link":             {withOnly(tree{"world": "-> /elsewhere"}), job.WorldUnreadable, "no files"},
 		"everything excluded":     {func(f *fixture) { f.Spec.Exclude = []string{"*"} }, job.WorldUnreadable, "no files"},
 		"a released agent":        {withAgent(http.StatusNotFound), job.AutosaveNotPaused, "Restart the server to update its agent"},
 		"another pod's agent":     {withAgent(http.StatusForbidden), job.AutosaveNotPaused, "token"},

@@ -44,6 +44,21 @@ func scan(root string, patterns excludes) (files, error) {
 	return found, err
 }
 
+// isEmpty reports whether root certainly holds nothing but directories and lostAndFound.
+func isEmpty(root string) bool {
+	return fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case !entry.IsDir():
+			return fs.ErrExist
+		case name == lostAndFound:
+			return fs.SkipDir
+		}
+		return nil
+	}) == nil
+}
+
 func (f files) add(name, relative string) error {
 	if err := unix.Access(name, unix.R_OK); err != nil {
 		return &fs.PathError{Op: "read", Path: name, Err: err}

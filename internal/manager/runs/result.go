@@ -32,6 +32,7 @@ var reasonOfFailure = map[job.Failure]string{
 	job.ClaimTooSmall:           v1alpha1.ReasonClaimTooSmall,
 	job.ClaimNotEmpty:           v1alpha1.ReasonClaimNotEmpty,
 	job.VerificationFailed:      v1alpha1.ReasonVerificationFailed,
+	job.WorldEmpty:              v1alpha1.ReasonWorldEmpty,
 	job.WorldUnreadable:         v1alpha1.ReasonWorldUnreadable,
 	job.AutosaveNotPaused:       v1alpha1.ReasonAutosaveNotPaused,
 	job.Interrupted:             v1alpha1.ReasonInterrupted,

@@ -26,6 +26,7 @@ func backupConditions() []Entry {
 		isFalse(v1alpha1.ReasonClaimNotUsable, "The claim has no volume, is being deleted, is not completely restored, or is `ReadWriteOncePod` and has a server."),
 		isFalse(v1alpha1.ReasonCopiedObject, "The object is a copy of an earlier Backup, for example from a restored namespace. It does not run."),
 		isFalse(v1alpha1.ReasonAutosaveNotPaused, "The game's autosave could not be turned off, or did not stay off until the copy had ended."),
+		isFalse(v1alpha1.ReasonWorldEmpty, "The claim has no files, so there is nothing to back up."),
 		isFalse(v1alpha1.ReasonWorldUnreadable, "Files of the world could not be read."),
 		isFalse(v1alpha1.ReasonRepositoryFull, "The repository has no space left."),
 	}, runFailures())...)
