@@ -19,6 +19,14 @@ func updateRows() map[string]admissionRow {
 			reject: `spec: {networkRef: {name: other}}`,
 			want:   "spec.networkRef: Invalid value: networkRef is immutable",
 		},
+		"a backup is immutable": {
+			base: "backup", accept: `metadata: {labels: {keep: "yes"}}`, reject: `spec: {ordinal: 1}`,
+			want: "spec: Invalid value: spec is immutable; create another Backup",
+		},
+		"a restore is immutable": {
+			base: "restore", accept: `metadata: {labels: {keep: "yes"}}`, reject: `spec: {claimName: other}`,
+			want: "spec: Invalid value: spec is immutable; create another Restore",
+		},
 		"upstream cannot be added": {
 			base:   "proxygroup",
 			accept: `spec: {replicas: 2}`,
@@ -106,7 +114,7 @@ func createRows() map[string]admissionRow {
 		networkRows(), proxyGroupRows(), routingRows(), proxyBoundsRows(), proxyProtocolRows(), upstreamRows(), proxyConfigMapRows(), rateLimitRows(), joinPermissionRows(), groupTypeRows(), groupNumberRows(),
 		updateStrategyRows(), gameServerRows(), environmentRows(), claimAnnotationRows(), existingClaimRows(), templateRows(),
 		agentResourcesRows(), scheduleRows(),
-		podExtensionRows(),
+		podExtensionRows(), runRows(), backupRows(), restoreRows(), joinRuleRows(),
 		portRows(), policyRows(), serverRows(), boostRows(), proxyUpdateRows(), maximumRows(),
 	} {
 		maps.Copy(rows, part)

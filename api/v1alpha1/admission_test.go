@@ -77,6 +77,15 @@ spec:
 	"boost": `
 kind: ScaleBoost
 spec: {groupRef: {name: hub}, replicas: 2}`,
+	"backup": `
+kind: Backup
+spec: {groupRef: {name: survival}, ordinal: 0}`,
+	"restore": `
+kind: Restore
+spec: {groupRef: {name: survival}, source: {ordinal: 0}}`,
+	"rule": `
+kind: JoinRule
+spec: {networkRef: {name: production}, type: Maintenance}`,
 }
 
 // TestOnAPIServer runs all tests that need an API server against one shared instance.

@@ -330,7 +330,7 @@ func TestProxyDigestChangesWithNetworkFields(t *testing.T) {
 		before := podspec.ProxyDigest(podspec.ResolveProxy(network, group))
 		choice.change(network, nil)
 		after := podspec.ProxyDigest(podspec.ResolveProxy(network, group))
-		want := choice.affectsPod && path != "defaults.user" && path != "defaults.agentResources"
+		want := path == "luckPerms" || choice.affectsPod && path != "defaults.user" && path != "defaults.agentResources"
 		if changed := before != after; changed != want {
 			t.Errorf("%s: the digest changed: %t, want %t", path, changed, want)
 		}
