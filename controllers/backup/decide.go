@@ -25,6 +25,9 @@ const (
 	urgentStartTimeout = 2 * time.Minute
 	// serverTurn is how long after a backup the next one leaves the claim to a server that has waited.
 	serverTurn = 30 * time.Second
+	// restartWait is how long a blocked backup leaves the claim to a server that is about to get a pod.
+	// It is shorter than runs.BlockedTimeout, so a world whose server stays away is still backed up.
+	restartWait = 5 * time.Minute
 	// startPollInterval is the delay between two checks whether a server has begun to wait.
 	startPollInterval = 15 * time.Second
 )
@@ -34,7 +37,7 @@ func decide(o *observation) runs.Decision {
 	if o.Started() {
 		return decideStarted(o)
 	}
-	for _, rule := range []func() runs.Decision{o.checkRequest, o.CheckRepository, o.checkClaim, o.awaitServer, o.yieldToServer} {
+	for _, rule := range []func() runs.Decision{o.checkRequest, o.CheckRepository, o.checkClaim, o.awaitServer, o.awaitRestart, o.yieldToServer} {
 		if decision := rule(); decision.Made() {
 			return decision
 		}
@@ -71,8 +74,7 @@ func (o *observation) checkClaim() runs.Decision {
 	return runs.Decision{}
 }
 
-// awaitServer waits while a game may write to the world and its agent cannot be relied on. A Server
-// without a pod is no reason to wait.
+// awaitServer waits while a game may write to the world and its agent cannot be relied on.
 func (o *observation) awaitServer() runs.Decision {
 	switch pod := o.serverPod; {
 	case pod == nil:
@@ -91,7 +93,19 @@ func isStopping(server *v1alpha1.Server) bool {
 
 func (o *observation) waitForServer(state string) runs.Decision {
 	return runs.Block(v1alpha1.ReasonWaitingForServer, fmt.Sprintf(
-		"server %s %s. The backup starts when that server is ready or its pod is gone", o.serverPod.Name, state))
+		"server %s %s. The backup starts when that server is ready or stays stopped", o.serverPod.Name, state))
+}
+
+// awaitRestart leaves the claim to a server between two pods. Otherwise the world would stay down for
+// the whole copy. Before an image change, the server needs the backup first.
+func (o *observation) awaitRestart() runs.Decision {
+	since := o.Run.Status.BlockedSince
+	if !o.expectsServerPod() || o.beforeImageChange() || since != nil && o.Now.Sub(since.Time) >= restartWait {
+		return runs.Decision{}
+	}
+	return runs.Block(v1alpha1.ReasonWaitingForServer, fmt.Sprintf("server %s is about to start, and a copy would delay it. "+
+		"The backup starts when that server is ready, or if it has no pod after %.0f minutes",
+		podspec.PersistentServerName(o.Run.Group, *o.ordinal), restartWait.Minutes()))
 }
 
 // yieldToServer keeps a series of backups from delaying a server again and again.
@@ -143,7 +157,7 @@ func podInputs(o *observation) podspec.Run {
 	inputs.Server, inputs.SubPath = o.serverPod, o.mount.SubPath
 	inputs.Job = job.Spec{
 		World:    job.World{Namespace: o.backup.Namespace, Group: o.Run.Group, Ordinal: o.ordinal, Claim: o.Claim},
-		ClaimUID: string(o.claim.UID), Exclude: policy.Exclude,
+		ClaimUID: string(o.claim.UID), Exclude: policy.Exclude, BeforeImageChange: o.beforeImageChange(),
 	}
 	own := policy.Repository.SecretRef == o.Repository.SecretRef && policy.Repository.ClaimName == o.Repository.ClaimName
 	if own && !gitops.Tracks(o.backup) {

@@ -42,7 +42,7 @@ func TestDecideBeforeTheStart(t *testing.T) {
 		want   string
 	}{
 		"a ready server is backed up":         {func(*observation) {}, "Pending PodStarting"},
-		"a Server without a pod is no wait":   {func(o *observation) { o.serverPod, o.server.DeletionTimestamp = nil, &metav1.Time{} }, "Pending PodStarting"},
+		"a scaled-down world is no wait":      {func(o *observation) { o.serverPod, o.server.DeletionTimestamp = nil, &metav1.Time{} }, "Pending PodStarting"},
 		"a draining server is waited for":     {func(o *observation) { o.server.Status.Phase = v1alpha1.ServerDraining }, "Pending WaitingForServer"},
 		"a terminating pod is waited for":     {func(o *observation) { o.serverPod.DeletionTimestamp = &metav1.Time{} }, "Pending WaitingForServer"},
 		"a first start is waited for":         {func(o *observation) { o.claim.Status.Phase = corev1.ClaimPending }, "Pending WaitingForServer"},
@@ -60,6 +60,49 @@ func TestDecideBeforeTheStart(t *testing.T) {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}
 		})
+	}
+}
+
+func makeImageBackup(o *observation) {
+	o.backup.Name = "survival-0-image-abcdef-1"
+	o.backup.Labels = map[string]string{v1alpha1.LabelBackupTrigger: string(v1alpha1.TriggerImageChange)}
+}
+
+func TestABackupLetsARestartFinish(t *testing.T) {
+	refused := func(reason string) func(*observation) {
+		return func(o *observation) {
+			o.server.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAccepted, Status: metav1.ConditionFalse, Reason: reason}}
+		}
+	}
+	for name, tt := range map[string]struct {
+		change func(*observation)
+		waits  bool
+	}{
+		"a new Server":           {func(*observation) {}, true},
+		"no Server":              {func(o *observation) { o.server = nil }, true},
+		"a terminating Server":   {func(o *observation) { o.server.Status.Phase = v1alpha1.ServerTerminating }, true},
+		"a pod that is not gone": {refused(v1alpha1.ReasonPodNameTerminating), true},
+		"a blocked Server":       {refused(v1alpha1.ReasonImageAwaitsBackup), false},
+		"a failed Server":        {func(o *observation) { o.server.Status.Phase = v1alpha1.ServerFailed }, false},
+		"a deleted group":        {func(o *observation) { o.Group.DeletionTimestamp = &metav1.Time{} }, false},
+		"an image change":        {makeImageBackup, false},
+		"the end of the wait":    {func(o *observation) { o.Run.Status.BlockedSince = &metav1.Time{Time: o.Now.Add(-restartWait)} }, false},
+	} {
+		o := observeRunningWorld("survival-0-data")
+		o.serverPod, o.Group.Spec.Replicas = nil, new(int32(1))
+		tt.change(o)
+		if got := decide(o); got.Start == tt.waits || (got.Reason == v1alpha1.ReasonWaitingForServer) != tt.waits {
+			t.Errorf("%s: got %+v, want a wait: %t", name, got, tt.waits)
+		}
+	}
+}
+
+func TestOnlyABackupBeforeAnImageChangeIsTagged(t *testing.T) {
+	o := observeRunningWorld("survival-0-data")
+	plain := podInputs(o).Job
+	makeImageBackup(o)
+	if tagged := podInputs(o).Job; plain.BeforeImageChange || !tagged.BeforeImageChange {
+		t.Errorf("got %+v and %+v, want only the second tagged", plain, tagged)
 	}
 }
 

@@ -10,12 +10,15 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 )
@@ -124,4 +127,28 @@ func (o *observation) serverWaits() bool {
 	}
 	accepted := apimeta.FindStatusCondition(o.server.Status.Conditions, v1alpha1.ConditionAccepted)
 	return accepted != nil && accepted.Reason == v1alpha1.ReasonClaimBeingBackedUp
+}
+
+// expectsServerPod reports whether the ordinal has no pod, and nothing is known to keep it from
+// getting one.
+func (o *observation) expectsServerPod() bool {
+	switch {
+	case o.serverPod != nil, o.ordinal == nil, o.Group == nil, o.Group.DeletionTimestamp != nil, *o.ordinal >= ptr.Deref(o.Group.Spec.Replicas, 0):
+		return false
+	case o.server == nil, isStopping(o.server):
+		return true
+	}
+	return cmp.Or(o.server.Status.Phase, v1alpha1.ServerPending) == v1alpha1.ServerPending && !isBlocked(o.server)
+}
+
+// isBlocked reports whether a Server waits for more than the end of its previous pod.
+func isBlocked(server *v1alpha1.Server) bool {
+	accepted := apimeta.FindStatusCondition(server.Status.Conditions, v1alpha1.ConditionAccepted)
+	return accepted != nil && accepted.Status == metav1.ConditionFalse && accepted.Reason != v1alpha1.ReasonPodNameTerminating
+}
+
+// beforeImageChange reports whether the operator created the Backup for backup.beforeImageChange.
+func (o *observation) beforeImageChange() bool {
+	return o.ordinal != nil && v1alpha1.TriggerImageChange == backups.TriggerOf(
+		o.backup.Name, podspec.PersistentServerName(o.Run.Group, *o.ordinal), o.backup.Labels[v1alpha1.LabelBackupTrigger])
 }

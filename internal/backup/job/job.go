@@ -52,6 +52,8 @@ type Spec struct {
 	// Keep is the number of this world's snapshots to keep after a backup. With 0, all are kept.
 	Keep    int32    `json:"keep,omitempty"`
 	Exclude []string `json:"exclude,omitempty"`
+	// BeforeImageChange tags the snapshot, so that it outlasts Keep. Such a backup removes nothing.
+	BeforeImageChange bool `json:"beforeImageChange,omitempty"`
 
 	// SnapshotID selects the snapshot to restore. If it is empty, the newest snapshot of World is
 	// restored that is not newer than Before.

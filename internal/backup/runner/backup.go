@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -40,6 +41,8 @@ type backup struct {
 
 	host     string
 	excludes excludes
+	// earlier holds the world's snapshots from before the copy.
+	earlier catalog
 	// added sums the new data of all passes.
 	added int64
 }
@@ -106,6 +109,7 @@ func (b *backup) prepare(ctx context.Context, world files) error {
 	if err != nil {
 		return err
 	}
+	b.earlier = all
 	var since time.Time
 	if good := all.good(b.host); len(good) > 0 && good[0].tag(claimUIDKey) == b.Spec.ClaimUID {
 		since = good[0].Time
@@ -125,7 +129,8 @@ func (b *backup) hostFlags() []string {
 }
 
 // copyUntilStable copies the world until no file changes during a pass. It returns the last pass that
-// has read all files. A file that is renamed during a pass makes that pass incomplete.
+// has read all files, and in which no terrain was written. A file that is renamed during a pass makes
+// that pass incomplete.
 func (b *backup) copyUntilStable(ctx context.Context) (pass, error) {
 	b.progress.step("Copying the world")
 	before, err := b.scan()
@@ -133,10 +138,10 @@ func (b *backup) copyUntilStable(ctx context.Context) (pass, error) {
 		return pass{}, err
 	}
 	var best pass
-	var copyErr error
+	var flaw error
 	for range maxPasses {
-		var current pass
-		if current, copyErr = b.copyOnce(ctx); copyErr != nil && !resticError(copyErr).Incomplete {
+		current, copyErr := b.copyOnce(ctx)
+		if copyErr != nil && !resticError(copyErr).Incomplete {
 			return pass{}, copyErr
 		}
 		after, err := b.scan()
@@ -144,7 +149,7 @@ func (b *backup) copyUntilStable(ctx context.Context) (pass, error) {
 			return pass{}, err
 		}
 		current.changed, before = after.changedSince(before), after
-		if copyErr == nil {
+		if flaw = current.check(copyErr, after); flaw == nil {
 			if best = current; len(best.changed) == 0 {
 				break
 			}
@@ -152,9 +157,21 @@ func (b *backup) copyUntilStable(ctx context.Context) (pass, error) {
 		b.progress.step("Copying the files that changed meanwhile")
 	}
 	if best.copyID == "" {
-		return pass{}, unreadable(copyErr)
+		return pass{}, flaw
 	}
 	return best, nil
+}
+
+// check returns why a pass is no good copy, or nil. after lists the files at its end.
+func (p pass) check(copyErr error, after files) error {
+	if copyErr != nil {
+		return unreadable(copyErr)
+	}
+	if at := slices.IndexFunc(p.changed, after.holdsTerrain); at >= 0 {
+		return fail(job.AutosaveNotPaused, "Region files such as %s kept changing, so the copy may be damaged and does not count. "+
+			"Stop the plugin or program that saves this world, add the world to backup.exclude, or back it up while its server is stopped.", p.changed[at])
+	}
+	return nil
 }
 
 // copyOnce writes one snapshot. The relative path puts the world's files at the snapshot's root.
@@ -180,6 +197,7 @@ func (b *backup) copyOnce(ctx context.Context) (pass, error) {
 // confirm writes the receipt of a good pass. It returns the world's snapshots, and that of the pass.
 func (b *backup) confirm(ctx context.Context, good pass) (catalog, snapshot, error) {
 	tags := fmt.Sprintf("%s,%s=%s,%s=%d", receiptTag, copyKey, good.copyID, bytesKey, good.Bytes)
+	tags = strings.Join(append([]string{tags}, b.earlier.keepsTags(b.host, good.Bytes)...), ",")
 	err := b.awaitLock(ctx, b.Limits.Lock, func() error {
 		b.progress.step("Marking the snapshot as good")
 		_, err := b.restic.Run(ctx, restic.Command{

@@ -130,6 +130,7 @@ func TestFilesThatChangeAreCopiedAgain(t *testing.T) {
 	}{
 		"once":            {`[ -e player.dat ] || echo new >player.dat`, "", 2},
 		"always":          {`echo more >>player.dat`, "may be inconsistent: player.dat (1 in all)", maxPasses},
+		"no terrain":      {`mkdir -p poi; echo more >>poi/r.0.0.mca; touch world/region/r.1.0.mca`, "poi/r.0.0.mca, world/region/r.1.0.mca", maxPasses},
 		"a log":           {`mkdir -p logs; echo more >>logs/latest.log`, "", 1},
 		"an excluded one": {`echo more >>world/map.tmp`, "", 1},
 	} {
@@ -145,6 +146,15 @@ func TestFilesThatChangeAreCopiedAgain(t *testing.T) {
 				t.Errorf("snapshots = %v, want the last pass and its receipt", ids)
 			}
 		})
+	}
+}
+
+func TestCopyOfChangingTerrainDoesNotCount(t *testing.T) {
+	f := newFixture(t)
+	f.setenv("BEFORE_COPY", `echo more >>world/region/r.0.0.mca`)
+	f.expect(Backup(t.Context(), f.Config), job.AutosaveNotPaused, "world/region/r.0.0.mca kept changing")
+	if ids := f.ids("snapshots"); len(ids) != maxPasses {
+		t.Errorf("snapshots = %v, want one for each pass and no receipt", ids)
 	}
 }
 

@@ -24,6 +24,10 @@ const (
 	copyKey       = "copy"
 	bytesKey      = "bytes"
 	claimUIDKey   = "claim-uid"
+	// imageChangeTag marks a copy that was made before another image started on the world.
+	imageChangeTag = "before-image-change"
+	// keepsKey on a receipt names a copy that stays until the owner removes it. It may repeat.
+	keepsKey = "keeps"
 )
 
 // snapshot is an entry of restic's list.
@@ -109,9 +113,14 @@ func (c catalog) good(host string) catalog {
 // muchLarger returns the newest good copy that is older than s and more than twice as large. Such a
 // copy suggests that s holds a newly generated world.
 func (c catalog) muchLarger(s snapshot) (snapshot, bool) {
-	for _, other := range c.good(s.Hostname) {
-		if other.Time.Before(s.Time) && other.bytes() > 2*s.bytes() {
-			return other, true
+	return c.good(s.Hostname).filter(func(other snapshot) bool { return other.Time.Before(s.Time) }).overTwice(s.bytes())
+}
+
+// overTwice returns the newest good copy that has more than twice that many bytes.
+func (c catalog) overTwice(bytes int64) (snapshot, bool) {
+	for _, s := range c {
+		if s.bytes() > 2*bytes {
+			return s, true
 		}
 	}
 	return snapshot{}, false
@@ -141,5 +150,8 @@ func tagsOf(spec job.Spec, copyID string) string {
 	add("claim", spec.World.Claim)
 	add(claimUIDKey, spec.ClaimUID)
 	add("backup", spec.Name)
+	if spec.BeforeImageChange {
+		tags = append(tags, imageChangeTag)
+	}
 	return strings.Join(tags, ",")
 }

@@ -100,6 +100,14 @@ func (f files) changedSince(before files) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return strings.HasPrefix(name, "logs/") || path.Ext(name) == ".log" })
 }
 
+// holdsTerrain reports whether a file is a region file with blocks. Paper neither saves nor unloads
+// chunks while autosave is off, unless a plugin saves the world (PaperMC/Paper 6c8d413, patch 0001 and
+// CraftWorld.save). Empty region files and those in poi and entities do not count, because a game
+// without Paper's chunk system may write them at any time.
+func (f files) holdsTerrain(name string) bool {
+	return path.Ext(name) == ".mca" && path.Base(path.Dir(name)) == "region" && f[name] != nil && f[name].Size() > 0
+}
+
 // excludes are restic's patterns, anchored at the world's directory. restic matches absolute paths,
 // so without the anchor, the pattern "world" would exclude the mount path and with it everything.
 type excludes []exclude

@@ -4,6 +4,7 @@ package runner
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,8 +13,8 @@ import (
 )
 
 // history builds a catalog from copies in the order of their age, oldest first. A copy is
-// "ID[:option...]" with the options bad, large, old-claim, other-world and foreign. Its receipt has
-// the ID in lower case.
+// "ID[:option...]" with the options bad, large, image, old-claim, other-world and foreign. Its
+// receipt has the ID in lower case.
 func history(copies string) catalog {
 	var all catalog
 	for i, description := range strings.Fields(copies) {
@@ -26,7 +27,7 @@ func history(copies string) catalog {
 		}
 		host, at := choose("other-world", "games/smp/1", "games/smp/0"), time.Unix(int64(i), 0)
 		all = append(all, snapshot{ID: id, Time: at, Hostname: host, Tags: []string{
-			choose("foreign", "mine", ownTag), "copy=" + id, "claim-uid=" + choose("old-claim", "1", "2"),
+			choose("foreign", "mine", ownTag), "copy=" + id, "claim-uid=" + choose("old-claim", "1", "2"), choose("image", imageChangeTag, ""),
 		}})
 		if !strings.Contains(options, "bad") {
 			all = append(all, snapshot{ID: strings.ToLower(id), Time: at, Hostname: receiptPrefix + host, Tags: []string{
@@ -44,14 +45,15 @@ func TestRetention(t *testing.T) {
 		keep   int
 		want   string
 	}{
-		"removes the oldest with their receipts": {"A B C N", 2, "BbAa"},
-		"keeps all good copies with 0":           {"A B:bad N", 0, "B"},
-		"does not count bad copies":              {"A B:bad C:bad N", 2, "CB"},
-		"leaves other worlds and tools alone":    {"A:other-world B:other-world,bad C:foreign,bad N", 1, ""},
-		"leaves a running backup alone":          {"N B:bad", 1, ""},
-		"keeps itself if a clock was ahead":      {"A N B", 1, "Aa"},
-		"keeps the last copy of an old claim":    {"A:old-claim B:old-claim C N", 1, "CcAa"},
-		"keeps the last much larger copy":        {"A:large B:large C N", 1, "CcAa"},
+		"removes the oldest with their receipts":  {"A B C N", 2, "BbAa"},
+		"keeps all good copies with 0":            {"A B:bad N", 0, "B"},
+		"does not count bad copies":               {"A B:bad C:bad N", 2, "CB"},
+		"leaves other worlds and tools alone":     {"A:other-world B:other-world,bad C:foreign,bad N", 1, ""},
+		"leaves a running backup alone":           {"N B:bad", 1, ""},
+		"keeps itself if a clock was ahead":       {"A N B", 1, "Aa"},
+		"keeps the last copy of an old claim":     {"A:old-claim B:old-claim C N", 1, "CcAa"},
+		"keeps three from before an image change": {"A:image B:image C:image,bad D:image E:image F N", 1, "FfCAa"},
+		"keeps the last much larger copy":         {"A:large B:large C N", 1, "CcAa"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			all := history(test.copies)
@@ -75,6 +77,30 @@ func TestNewlyGeneratedWorldIsReported(t *testing.T) {
 	f.expect(Backup(t.Context(), f.Config), "", "had 18 B in snapshot "+played.SnapshotID[:8])
 	result, _ := f.restore()
 	f.expect(result, "", "had 18 B in snapshot "+played.SnapshotID[:8])
+
+	// The second of these backups no longer finds the receipt that first kept the snapshot.
+	smallWorld.write(t, f.WorldDir)
+	f.backUp()
+	f.backUp()
+	if ids := f.ids("snapshots"); len(ids) != 4 || !slices.Contains(ids, played.SnapshotID) {
+		t.Errorf("snapshots = %v, want the announced one and the newest after the world has grown", ids)
+	}
+}
+
+func TestBackupBeforeAnImageChangeRemovesNothingAndStays(t *testing.T) {
+	f := newFixture(t)
+	f.Spec.Keep = 1
+	f.backUp()
+	f.Spec.BeforeImageChange = true
+	tagged := f.backUp()
+	if ids := f.ids("snapshots"); len(ids) != 4 {
+		t.Errorf("snapshots = %v, want both backups", ids)
+	}
+	f.Spec.BeforeImageChange = false
+	f.backUp()
+	if ids := f.ids("snapshots"); len(ids) != 4 || !slices.Contains(ids, tagged.SnapshotID) {
+		t.Errorf("snapshots = %v, want the tagged one and the newest", ids)
+	}
 }
 
 func TestResultFitsIntoTerminationMessage(t *testing.T) {

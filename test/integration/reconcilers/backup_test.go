@@ -27,9 +27,10 @@ var _ = Describe("A Backup", Label("backup"), func() {
 
 	It("waits for a starting server, copies its world beside it, and records the snapshot", func() {
 		f.enforcePodSecurity("restricted")
-		f.reconcileUntilStable(serverKind, "survival-0")
 		r := createBackup("nightly")
-		Expect(r.succeeded()).To(HavePrefix("Unknown WaitingForServer: server survival-0 is starting"))
+		Expect(r.succeeded()).To(HavePrefix("Unknown WaitingForServer: server survival-0 is about to start"))
+		f.reconcileUntilStable(serverKind, "survival-0")
+		r.expect("Unknown WaitingForServer: server survival-0 is starting")
 		Expect(get[v1alpha1.Backup]("nightly").Status.ClaimName).To(Equal(claimName))
 
 		f.startServer("survival-0", 2)
@@ -62,6 +63,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 	})
 
 	It("keeps a server from starting during the copy, also with a stale cache, and lets it go before the next copy", func() {
+		expectNoServerPod()
 		f.cache.freeze(&corev1.Pod{})
 		first, second := createBackup("first"), createBackup("second")
 		Expect(first.job().Agent).To(BeNil())
@@ -78,6 +80,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 	})
 
 	It("gives up sooner if its pod does not start and a server waits", func() {
+		expectNoServerPod()
 		r := createBackup("nightly")
 		f.expectWaitForClaim("survival-0", "ClaimBeingBackedUp")
 		f.clock.Step(2 * time.Minute)
@@ -86,6 +89,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 	})
 
 	It("does not start while a server's pod is being created on the claim, or from an outdated copy of itself", func() {
+		expectNoServerPod()
 		reconciler := &backup.Reconciler{Driver: runs.Driver{
 			Client: f.cache, Live: f.Client, Events: f.events, Clock: f.clock, Image: "operator", ClaimLocks: &claims.Locks{},
 		}}

@@ -67,6 +67,13 @@ func createStoppedWorld() {
 	f.reconcileUntilStable(serverGroupKind, "survival")
 }
 
+// expectNoServerPod scales the group to zero, so that a Backup does not wait for a pod of survival-0.
+// That Server stays, and can start, until the group is reconciled.
+func expectNoServerPod() {
+	GinkgoHelper()
+	edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Replicas = new(int32(0)) })
+}
+
 func (r run) reconcile() run {
 	GinkgoHelper()
 	f.reconcile(r.object, r.object.GetName())

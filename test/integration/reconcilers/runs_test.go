@@ -23,6 +23,7 @@ var commonFailures = []job.Failure{
 
 var _ = DescribeTableSubtree("The run of", Label("backup"), func(create func(string, v1alpha1.BackupRepository) run, failures ...job.Failure) {
 	BeforeEach(createStoppedWorld)
+	BeforeEach(expectNoServerPod)
 
 	It("explains why its pod does not start, and gives up", func() {
 		r := create("slow", testRepository)
@@ -101,7 +102,7 @@ var _ = DescribeTableSubtree("The run of", Label("backup"), func(create func(str
 },
 	Entry("a Backup", func(name string, repository v1alpha1.BackupRepository) run {
 		return createBackup(name, func(b *v1alpha1.Backup) { b.Spec.Repository = repository })
-	}, job.AutosaveNotPaused, job.WorldUnreadable, job.RepositoryFull),
+	}, job.AutosaveNotPaused, job.WorldEmpty, job.WorldUnreadable, job.RepositoryFull),
 	Entry("a Restore", func(name string, repository v1alpha1.BackupRepository) run {
 		return createRestore(name, func(r *v1alpha1.Restore) { r.Spec.Repository = repository })
 	}, job.SnapshotNotFound, job.ClaimTooSmall, job.ClaimNotEmpty, job.VerificationFailed),
