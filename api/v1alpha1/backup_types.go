@@ -159,6 +159,14 @@ type BackupStatus struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Backed-up claim"
 	ClaimName string `json:"claimName,omitempty"`
+
+	// repository names the Secret of the repository that is used, and after a slash its claim, if it has one.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=507
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Used repository"
+	Repository string `json:"repository,omitempty"`
 }
 
 // Backup copies one world to a restic repository, once. Players stay connected. Deleting a Backup

@@ -53,6 +53,15 @@ type BackupRepository struct {
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 }
 
+// Key identifies the repository by the name of its Secret. If it has a claim, a slash and the claim's
+// name follow.
+func (r *BackupRepository) Key() string {
+	if r.ClaimName == "" {
+		return r.SecretRef.Name
+	}
+	return r.SecretRef.Name + "/" + r.ClaimName
+}
+
 // BackupPolicy defines where and when the worlds of a Persistent group are backed up.
 type BackupPolicy struct {
 	// repository is the restic repository. The first backup initializes it. Several groups can share
@@ -62,8 +71,9 @@ type BackupPolicy struct {
 	Repository BackupRepository `json:"repository,omitzero"`
 
 	// schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world
-	// gets a Backup. A missed time is caught up once. The world of an ordinal that replicas no longer
-	// includes gets one last backup. If unset, backups are made only on request.
+	// gets a Backup. A missed time is caught up once, and a failed backup is repeated up to four times.
+	// The world of an ordinal that replicas no longer includes gets one last backup. If unset, backups
+	// are made only on request.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -89,8 +99,9 @@ type BackupPolicy struct {
 	Keep int32 `json:"keep,omitempty"`
 
 	// beforeImageChange backs up each world before a server starts on it with another value of
-	// spec.image. A running server is replaced only after its backup has succeeded. A world whose last
-	// image is unknown, such as an imported or a restored one, is backed up too. Defaults to false.
+	// spec.image. A running server is replaced only after its backup has succeeded, unless its world can
+	// be backed up only while it is stopped. A world whose last image is unknown is backed up too. A
+	// change of the claim alone causes no backup. Defaults to false.
 	//
 	// +optional
 	BeforeImageChange *bool `json:"beforeImageChange,omitempty"`
@@ -136,7 +147,7 @@ type BackupPolicyStatus struct {
 }
 
 // WorldBackupStatus summarizes the backups of one world in the group's repository. It remains when
-// the Backup objects are deleted.
+// the Backup objects are deleted, and starts anew with another claim or repository.
 type WorldBackupStatus struct {
 	// ordinal is the ordinal of the world.
 	//
@@ -151,6 +162,20 @@ type WorldBackupStatus struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	ClaimName string `json:"claimName,omitempty"`
+
+	// claimUID is the UID of that claim.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=128
+	ClaimUID string `json:"claimUID,omitempty"`
+
+	// repository names the Secret of the repository, and after a slash its claim, if it has one.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=507
+	Repository string `json:"repository,omitempty"`
 
 	// image is the only image that may start on the world without another backup. It is set only with
 	// beforeImageChange, and is unset while the world's last image is unknown.

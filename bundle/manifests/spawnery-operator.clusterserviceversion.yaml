@@ -318,7 +318,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-26T19:52:51Z"
+    createdAt: "2026-12-26T20:13:01Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -412,6 +412,10 @@ spec:
           when the backup has ended.
         displayName: Pod
         path: podName
+      - description: repository names the Secret of the repository that is used, and
+          after a slash its claim, if it has one.
+        displayName: Used repository
+        path: repository
       - description: sizeBytes is the total size of the snapshot's files.
         displayName: Size in bytes
         path: sizeBytes

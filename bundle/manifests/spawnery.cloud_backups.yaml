@@ -271,6 +271,12 @@ spec:
                 maxLength: 63
                 minLength: 1
                 type: string
+              repository:
+                description: repository names the Secret of the repository that is
+                  used, and after a slash its claim, if it has one.
+                maxLength: 507
+                minLength: 1
+                type: string
               sizeBytes:
                 description: sizeBytes is the total size of the snapshot's files.
                 format: int64

@@ -132,6 +132,7 @@ func decideStarted(o *observation) runs.Decision {
 		warning := decision.Message
 		decision.Message = fmt.Sprintf("claim %s is saved as %s", o.Claim, runs.Describe(decision.Result))
 		if warning != "" {
+			// The group quotes everything after the first sentence.
 			decision.Message += ". " + warning
 		}
 	case decision.Phase == v1alpha1.RunFailed || o.Pod == nil:

@@ -9,6 +9,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -113,12 +114,16 @@ func (o observation) worldOf(group *v1alpha1.ServerGroup, ordinal int32, owned m
 	if claim == nil {
 		return world, false
 	}
+	world.ClaimUID, world.Repository = string(claim.UID), group.Spec.Backup.Repository.Key()
+	if claim.Annotations[v1alpha1.AnnotationRestoreUID] != "" {
+		world.RestoredAt = claim.CreationTimestamp.Time
+	}
 	if world.Claim == podspec.DataClaimName(name) && existing == "" && o.isUnused(claim, &world) {
 		world.Content = backups.ContentEmpty
 	}
 	for i := range o.backups {
 		if backup := &o.backups[i]; isBackupOf(backup, ordinal, world.Claim) && countsForGroup(backup) {
-			world.Backups = append(world.Backups, backupOf(backup, name))
+			world.Backups = append(world.Backups, backupOf(backup, &world, claim))
 		}
 	}
 	return world, true
@@ -169,14 +174,20 @@ func countsForGroup(backup *v1alpha1.Backup) bool {
 	return backup.Spec.Repository.SecretRef.Name == "" && !isCopy
 }
 
-func backupOf(object *v1alpha1.Backup, server string) backups.Backup {
+func backupOf(object *v1alpha1.Backup, world *backups.World, claim *corev1.PersistentVolumeClaim) backups.Backup {
+	otherRepository := object.Status.Repository != "" && object.Status.Repository != world.Repository
 	backup := backups.Backup{
-		Name: object.Name, Trigger: backups.TriggerOf(object.Name, server, object.Labels[v1alpha1.LabelBackupTrigger]),
+		Name: object.Name, Trigger: backups.TriggerOf(object.Name, world.Server, object.Labels[v1alpha1.LabelBackupTrigger]),
 		Phase: object.Status.Phase, Claim: object.Status.ClaimName,
+		Obsolete:    otherRepository || object.CreationTimestamp.Before(&claim.CreationTimestamp),
 		CompletedAt: observe.FromAPITime(object.Status.CompletedAt),
 	}
 	if condition := apimeta.FindStatusCondition(object.Status.Conditions, v1alpha1.ConditionSucceeded); condition != nil {
-		backup.Message = condition.Reason + ": " + condition.Message
+		backup.Reason, backup.Message = condition.Reason, condition.Reason+": "+condition.Message
+		if backup.Phase == v1alpha1.RunSucceeded {
+			// The first sentence describes the snapshot.
+			_, backup.Warning, _ = strings.Cut(condition.Message, ". ")
+		}
 	}
 	return backup
 }
@@ -186,7 +197,7 @@ func recordOf(group *v1alpha1.ServerGroup, ordinal int32) backups.Record {
 	for _, world := range group.Status.Backup.Worlds {
 		if ptr.Equal(world.Ordinal, &ordinal) {
 			return backups.Record{
-				Ordinal: int(ordinal), Claim: world.ClaimName, Image: world.Image,
+				Ordinal: int(ordinal), Claim: world.ClaimName, ClaimUID: world.ClaimUID, Repository: world.Repository, Image: world.Image,
 				LastSuccess: observe.FromAPITime(world.LastSuccessfulTime), LastFailure: observe.FromAPITime(world.LastFailureTime),
 				LastSchedule: observe.FromAPITime(world.LastScheduleTime),
 				DueSince:     observe.FromAPITime(world.DueSince), StoppedAt: observe.FromAPITime(world.StoppedAt),
@@ -198,7 +209,7 @@ func recordOf(group *v1alpha1.ServerGroup, ordinal int32) backups.Record {
 
 func worldStatus(record *backups.Record) v1alpha1.WorldBackupStatus {
 	return v1alpha1.WorldBackupStatus{
-		Ordinal: new(int32(record.Ordinal)), ClaimName: record.Claim, Image: record.Image,
+		Ordinal: new(int32(record.Ordinal)), ClaimName: record.Claim, ClaimUID: record.ClaimUID, Repository: record.Repository, Image: record.Image,
 		LastSuccessfulTime: observe.ToAPITime(record.LastSuccess), LastFailureTime: observe.ToAPITime(record.LastFailure),
 		LastScheduleTime: observe.ToAPITime(record.LastSchedule),
 		DueSince:         observe.ToAPITime(record.DueSince), StoppedAt: observe.ToAPITime(record.StoppedAt),

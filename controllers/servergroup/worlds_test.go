@@ -56,3 +56,25 @@ func TestWorldOfAnOrdinal(t *testing.T) {
 		})
 	}
 }
+
+func TestBackupOfAWorld(t *testing.T) {
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Unix(1000, 0)}}
+	for name, tt := range map[string]struct {
+		created    int64
+		repository string
+		obsolete   bool
+	}{
+		"the same claim and repository": {1000, "restic", false},
+		"an earlier claim":              {999, "restic", true},
+		"another repository":            {1000, "restic/local", true},
+	} {
+		object := &v1alpha1.Backup{Status: v1alpha1.BackupStatus{
+			Phase: v1alpha1.RunSucceeded, Repository: tt.repository,
+			Conditions: []metav1.Condition{{Type: v1alpha1.ConditionSucceeded, Message: "claim a.b is saved as snapshot 1. It shrank. Check it."}},
+		}}
+		object.CreationTimestamp = metav1.Unix(tt.created, 0)
+		if got := backupOf(object, &backups.World{Repository: "restic"}, claim); got.Obsolete != tt.obsolete || got.Warning != "It shrank. Check it." {
+			t.Errorf("%s: got %+v, want the warning and obsolete: %t", name, got, tt.obsolete)
+		}
+	}
+}

@@ -173,8 +173,9 @@ spec:
                   beforeImageChange:
                     description: |-
                       beforeImageChange backs up each world before a server starts on it with another value of
-                      spec.image. A running server is replaced only after its backup has succeeded. A world whose last
-                      image is unknown, such as an imported or a restored one, is backed up too. Defaults to false.
+                      spec.image. A running server is replaced only after its backup has succeeded, unless its world can
+                      be backed up only while it is stopped. A world whose last image is unknown is backed up too. A
+                      change of the claim alone causes no backup. Defaults to false.
                     type: boolean
                   exclude:
                     description: |-
@@ -276,8 +277,9 @@ spec:
                   schedule:
                     description: |-
                       schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world
-                      gets a Backup. A missed time is caught up once. The world of an ordinal that replicas no longer
-                      includes gets one last backup. If unset, backups are made only on request.
+                      gets a Backup. A missed time is caught up once, and a failed backup is repeated up to four times.
+                      The world of an ordinal that replicas no longer includes gets one last backup. If unset, backups
+                      are made only on request.
                     maxLength: 128
                     minLength: 1
                     type: string
@@ -2967,11 +2969,16 @@ spec:
                     items:
                       description: |-
                         WorldBackupStatus summarizes the backups of one world in the group's repository. It remains when
-                        the Backup objects are deleted.
+                        the Backup objects are deleted, and starts anew with another claim or repository.
                       properties:
                         claimName:
                           description: claimName is the claim that holds the world.
                           maxLength: 253
+                          minLength: 1
+                          type: string
+                        claimUID:
+                          description: claimUID is the UID of that claim.
+                          maxLength: 128
                           minLength: 1
                           type: string
                         dueSince:
@@ -3008,6 +3015,12 @@ spec:
                           maximum: 999
                           minimum: 0
                           type: integer
+                        repository:
+                          description: repository names the Secret of the repository,
+                            and after a slash its claim, if it has one.
+                          maxLength: 507
+                          minLength: 1
+                          type: string
                         stoppedAt:
                           description: |-
                             stoppedAt is set while replicas does not include the ordinal, and its server has stopped. The

@@ -98,6 +98,10 @@ spec:
           when the backup has ended.
         displayName: Pod
         path: podName
+      - description: repository names the Secret of the repository that is used, and
+          after a slash its claim, if it has one.
+        displayName: Used repository
+        path: repository
       - description: sizeBytes is the total size of the snapshot's files.
         displayName: Size in bytes
         path: sizeBytes

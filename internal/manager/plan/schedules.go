@@ -42,7 +42,7 @@ func (p *Plan) planBackups(in Input) ordinals.Backups {
 		backupInput.Image = in.Group.Spec.Image
 	}
 	p.Backups = backups.Decide(backupInput)
-	return ordinals.Backups{Holds: p.Backups.Holds, Running: p.Backups.Running}
+	return ordinals.Backups{Holds: p.Backups.Holds, Running: p.Backups.Running, Existing: in.Schedules.Running}
 }
 
 // advanceRestarts moves the schedule of the restarts to the current time. A due time counts only while

@@ -43,6 +43,9 @@ func (d *Driver) Report(ctx context.Context, observed *Observation, claim string
 	if outcome.Made() {
 		next, conditions := observed.nextStatus(outcome.Decision)
 		next.ClaimName = claim
+		if run := observed.Run; run.Kind == podspec.KindBackup && run.Status.StartedAt == nil {
+			next.Repository = observed.Repository.Key()
+		}
 		writeErr := d.writeStatus(ctx, observed.Run, next)
 		if writeErr == nil {
 			conditions.RecordEvents(d.Events, observed.Run.Object)

@@ -16,7 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// Status is the status of a run. A Restore has the same fields, except addedBytes.
+// Status is the status of a run. A Restore has the same fields, except addedBytes and repository.
 type Status = v1alpha1.BackupStatus
 
 // Run is a Backup or a Restore.

@@ -48,6 +48,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		Expect(status).To(And(
 			HaveField("Phase", v1alpha1.RunSucceeded), HaveField("SnapshotID", goodResult.SnapshotID), HaveField("Conditions", HaveLen(1)),
 			HaveField("AddedBytes", HaveValue(BeEquivalentTo(100))), HaveField("BlockedSince", BeNil()), HaveField("CompletedAt", Not(BeNil())),
+			HaveField("Repository", testRepository.SecretRef.Name),
 		))
 		Expect(r.hasPod()).To(BeFalse())
 		Expect(f.takeEvents()).To(ContainSubstring("Normal Completed"))

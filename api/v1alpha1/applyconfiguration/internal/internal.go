@@ -155,6 +155,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: podName
       type:
         scalar: string
+    - name: repository
+      type:
+        scalar: string
     - name: sizeBytes
       type:
         scalar: numeric
@@ -1808,6 +1811,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: claimName
       type:
         scalar: string
+    - name: claimUID
+      type:
+        scalar: string
     - name: dueSince
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -1826,6 +1832,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: ordinal
       type:
         scalar: numeric
+    - name: repository
+      type:
+        scalar: string
     - name: stoppedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time

@@ -6,14 +6,19 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 )
 
-// keepFailed is the number of failed Backups to keep for each world.
-const keepFailed = 3
+const (
+	// keepFailed is the number of failed Backups to keep for each world.
+	keepFailed = 3
+	// scheduledAttempts is the most Backups that a world gets for one due time.
+	scheduledAttempts = 5
+)
 
 // Plan lists the changes to the Backups of a group.
 type Plan struct {
@@ -80,16 +85,31 @@ func unfinished(world *World) *Backup {
 	return nil
 }
 
-// updateRecord adds the Backups that have ended to a world's record. An ordinal that was given another
-// claim gets a new record.
-func updateRecord(in *Input, world *World) Record {
-	record := world.Record
-	if record.Claim != world.Claim {
-		record = Record{Ordinal: world.Ordinal, Claim: world.Claim, LastSchedule: in.PreviousDue}
+// currentRecord returns a world's record, or a new one if its claim or the repository has changed. The
+// image is carried over, so that a failing repository blocks neither a restore nor the way back.
+func currentRecord(in *Input, world *World) Record {
+	old := world.Record
+	sameClaim := old.Claim == world.Claim && old.ClaimUID == world.ClaimUID
+	if sameClaim && old.Repository == world.Repository {
+		return old
 	}
+	record := Record{
+		Ordinal: world.Ordinal, Claim: world.Claim, ClaimUID: world.ClaimUID, Repository: world.Repository,
+		Image: old.Image, LastSchedule: in.PreviousDue,
+	}
+	if !sameClaim && world.Pod == PodNone && in.Now.Before(world.RestoredAt.Add(maxRestoreAge)) {
+		record.Image = in.Image
+	}
+	return record
+}
+
+// updateRecord adds the Backups that have ended to a world's record.
+func updateRecord(in *Input, world *World) Record {
+	record := currentRecord(in, world)
 	for _, backup := range world.Backups {
 		switch {
-		case backup.Claim != "" && backup.Claim != world.Claim:
+		case !backup.describes(world):
+		case backup.Trigger == v1alpha1.TriggerImageChange && backup.Reason == v1alpha1.ReasonWorldEmpty:
 		case backup.Phase == v1alpha1.RunSucceeded:
 			record.LastSuccess = latest(record.LastSuccess, backup.CompletedAt)
 		case backup.Phase == v1alpha1.RunFailed:
@@ -119,6 +139,7 @@ func (p *Plan) schedule(in *Input, world *World, record *Record) {
 		record.DueSince = time.Time{}
 	}
 	if !record.LastSchedule.Before(in.Due) {
+		p.retryScheduled(in, world, record)
 		return
 	}
 	// More backups of an unchanged world would only push its older snapshots out of the repository.
@@ -132,9 +153,27 @@ func (p *Plan) schedule(in *Input, world *World, record *Record) {
 	name := scheduledName(world.Server, in.Due)
 	if slices.ContainsFunc(world.Backups, func(b Backup) bool { return b.Name == name }) {
 		record.LastSchedule = in.Due
+		p.retryScheduled(in, world, record)
 		return
 	}
 	p.create(world, name, v1alpha1.TriggerSchedule)
+}
+
+// retryScheduled repeats the failed Backup of the last due time, unless another one has succeeded since.
+func (p *Plan) retryScheduled(in *Input, world *World, record *Record) {
+	name := scheduledName(world.Server, in.Due)
+	last, number := lastNumbered(world, name+"-")
+	if at := slices.IndexFunc(world.Backups, func(b Backup) bool { return b.Name == name }); at >= 0 && number == 0 {
+		last, number = world.Backups[at], 1
+	}
+	if last.Phase != v1alpha1.RunFailed || number >= scheduledAttempts || !record.LastSuccess.Before(in.Due) {
+		return
+	}
+	if retryAt := last.CompletedAt.Add(retryDelay(world, number)); in.Now.Before(retryAt) {
+		p.Recheck = model.Earliest(p.Recheck, retryAt)
+		return
+	}
+	p.create(world, name+"-"+strconv.Itoa(number+1), v1alpha1.TriggerSchedule)
 }
 
 // oldest returns the names of the operator's Backups in a phase, except for the newest keep.

@@ -240,13 +240,17 @@ func TestImageOfAStoppedWorld(t *testing.T) {
 		want      []string
 		wantImage string
 	}{
-		"another image":    {func(*group) {}, []string{"image-00000b-1"}, "a"},
-		"the same image":   {func(g *group) { g.Image = "a" }, nil, "a"},
-		"an unknown image": {func(g *group) { g.world.Record = backups.Record{} }, []string{"image-00000b-1"}, ""},
-		"another claim":    {func(g *group) { g.Image, g.world.Claim = "a", "imported" }, []string{"image-00000b-1"}, ""},
-		"an empty claim":   {func(g *group) { g.world.Content = backups.ContentEmpty }, nil, "b"},
-		"scaled to zero":   {func(g *group) { g.Replicas = 0 }, nil, "a"},
-		"turned off":       {func(g *group) { g.Image = "" }, nil, ""},
+		"another image":                {func(*group) {}, []string{"image-00000b-1"}, "a"},
+		"the same image":               {func(g *group) { g.Image = "a" }, nil, "a"},
+		"an unknown image":             {func(g *group) { g.world.Record = backups.Record{} }, []string{"image-00000b-1"}, ""},
+		"another claim":                {func(g *group) { g.Image, g.world.Claim = "a", "imported" }, nil, "a"},
+		"another claim and image":      {func(g *group) { g.world.Claim = "imported" }, []string{"image-00000b-1"}, "a"},
+		"another repository and image": {func(g *group) { g.world.Repository, g.world.RestoredAt = "other", g.Now }, []string{"image-00000b-1"}, "a"},
+		"a restored claim":             {func(g *group) { g.world.Claim, g.world.RestoredAt = "restored", g.Now }, nil, "b"},
+		"an old restored claim":        {func(g *group) { g.world.Claim, g.world.RestoredAt = "restored", g.Now.Add(-day) }, []string{"image-00000b-1"}, "a"},
+		"an empty claim":               {func(g *group) { g.world.Content = backups.ContentEmpty }, nil, "b"},
+		"scaled to zero":               {func(g *group) { g.Replicas = 0 }, nil, "a"},
+		"turned off":                   {func(g *group) { g.Image = "" }, nil, ""},
 		"a backup of another claim": {func(g *group) {
 			g.world.Backups = []backups.Backup{{Name: "survival-0-image-00000b-1", Phase: v1alpha1.RunSucceeded, Claim: "other", CompletedAt: g.Now}}
 		}, []string{"image-00000b-2"}, "a"},
@@ -257,5 +261,96 @@ func TestImageOfAStoppedWorld(t *testing.T) {
 			g.expect(tt.want...)
 			g.expectImage(tt.wantImage)
 		})
+	}
+}
+
+func (g *group) last() *backups.Backup { return &g.world.Backups[len(g.world.Backups)-1] }
+
+func (g *group) fail(reason string) {
+	g.end(v1alpha1.RunFailed)
+	g.last().Reason = reason
+}
+
+func TestServerThatPreventsItsBackupIsNotHeld(t *testing.T) {
+	for _, reason := range []string{v1alpha1.ReasonAutosaveNotPaused, v1alpha1.ReasonClaimNotUsable} {
+		g := changeImage(t, backups.PodOther)
+		g.expect("image-00000b-1")
+		g.fail(reason)
+		g.expect()
+		if hold := g.plan.Holds[server]; hold != "" {
+			t.Errorf("after %s, the server is still held: %s", reason, hold)
+		}
+		g.world.Pod = backups.PodNone
+		g.expect("image-00000b-2")
+		g.fail(reason)
+		g.expect()
+		g.expectImage("a")
+	}
+}
+
+func TestClaimWithoutFilesAllowsANewImage(t *testing.T) {
+	g := changeImage(t, backups.PodNone)
+	g.expect("image-00000b-1")
+	g.fail(v1alpha1.ReasonWorldEmpty)
+	g.expect()
+	g.expectImage("b")
+	g.expectSummary(v1alpha1.ReasonNoBackupYet, "")
+}
+
+func TestFailedScheduledBackupIsRepeated(t *testing.T) {
+	g := newGroup(t)
+	name := g.nextDay()
+	g.expect(name)
+	for i, minutes := range []int{1, 2, 4, 8} {
+		g.end(v1alpha1.RunFailed)
+		g.expect()
+		g.wait(time.Duration(minutes) * time.Minute)
+		if !g.plan.Recheck.Equal(g.Now) {
+			t.Errorf("recheck at %s, want %s", g.plan.Recheck, g.Now)
+		}
+		g.expect(fmt.Sprint(name, "-", i+2))
+	}
+	g.end(v1alpha1.RunFailed)
+	g.wait(time.Hour)
+	g.expect()
+
+	g.expect(g.nextDay())
+	g.end(v1alpha1.RunFailed)
+	g.world.Backups = append(g.world.Backups, backups.Backup{Name: "by-hand"})
+	g.end(v1alpha1.RunSucceeded)
+	g.expect()
+}
+
+func TestAnotherRepositoryOrClaimNeedsNewBackups(t *testing.T) {
+	for _, change := range []func(*backups.World){
+		func(w *backups.World) { w.Repository = "other" },
+		func(w *backups.World) { w.ClaimUID = "other" },
+	} {
+		g := newGroup(t)
+		g.Replicas, g.world.Pod = 0, backups.PodNone
+		g.expect(g.nextDay())
+		g.end(v1alpha1.RunSucceeded)
+		g.expect()
+		change(g.world)
+		g.last().Obsolete = true
+		g.expect()
+		if at := g.world.Record.LastSuccess; !at.IsZero() {
+			t.Errorf("the backup from %s still counts", at)
+		}
+		g.expect(g.nextDay())
+	}
+}
+
+func TestWarningOfTheLastBackupIsQuoted(t *testing.T) {
+	g := newGroup(t)
+	g.expect(g.nextDay())
+	g.end(v1alpha1.RunSucceeded)
+	g.last().Warning = "It shrank."
+	g.expect(g.nextDay())
+	g.expectSummary(v1alpha1.ReasonBackedUp, "or later. Backup survival-0-20270102-0400 warns: It shrank.")
+	g.end(v1alpha1.RunSucceeded)
+	g.expect()
+	if strings.Contains(g.plan.Summary.Message, "warns") {
+		t.Errorf("an old warning remains: %s", g.plan.Summary.Message)
 	}
 }

@@ -15,6 +15,9 @@ import (
 const (
 	// maxAge is how long after its end a backup still allows a new image. The game may have run since.
 	maxAge = time.Hour
+	// maxRestoreAge is how long a restored claim that is new to the group counts as equal to its snapshot.
+	// An older one may have been played on, for example before its group was created again.
+	maxRestoreAge = 24 * time.Hour
 	// The delay before the next attempt doubles from firstRetryDelay up to a limit. The limit is lower
 	// while the world is down.
 	firstRetryDelay      = time.Minute
@@ -34,25 +37,35 @@ func (p *Plan) guardImage(in *Input, world *World, record *Record) {
 	if record.Image == in.Image || world.Ordinal >= in.Replicas {
 		return
 	}
-	last, number := lastAttempt(in, world)
-	if !allowsImage(in, world, last) {
+	// Any edit of the group starts a new series, so a corrected repository is tried at once.
+	last, number := lastNumbered(world, attemptPrefix(world.Server, in.Revision))
+	switch allowed := allowsImage(in, world, last); {
+	case !allowed && world.Pod != PodNone && needsStop(last):
+		// The server is not held. Its next pod waits for a backup of the stopped world.
+	case !allowed:
 		p.attempt(in, world, last, number)
-	} else if world.Pod != PodOther {
+	case world.Pod != PodOther:
 		// While the old server may keep running, the backup can still become too old.
 		record.Image = in.Image
 	}
 }
 
 func allowsImage(in *Input, world *World, backup Backup) bool {
-	return backup.Phase == v1alpha1.RunSucceeded && backup.Claim == world.Claim && in.Now.Before(backup.CompletedAt.Add(maxAge))
+	safe := backup.Phase == v1alpha1.RunSucceeded || backup.Reason == v1alpha1.ReasonWorldEmpty
+	return safe && !backup.Obsolete && backup.Claim == world.Claim && in.Now.Before(backup.CompletedAt.Add(maxAge))
 }
 
-// lastAttempt returns the last Backup for the current spec and its number, or zero values. Any edit of
-// the group starts a new series, so a corrected repository is tried at once.
-func lastAttempt(in *Input, world *World) (Backup, int) {
+// needsStop reports whether a Backup failed for a cause that may last as long as the server runs, such
+// as an old agent, a game that cannot pause autosave, or a ReadWriteOncePod claim.
+func needsStop(backup Backup) bool {
+	return backup.Reason == v1alpha1.ReasonAutosaveNotPaused || backup.Reason == v1alpha1.ReasonClaimNotUsable
+}
+
+// lastNumbered returns the Backup with the highest number after a prefix and that number, or zero values.
+func lastNumbered(world *World, prefix string) (Backup, int) {
 	last, number := Backup{}, 0
 	for _, backup := range world.Backups {
-		suffix, ok := strings.CutPrefix(backup.Name, attemptPrefix(world.Server, in.Revision))
+		suffix, ok := strings.CutPrefix(backup.Name, prefix)
 		if n, err := strconv.Atoi(suffix); ok && err == nil && n > number {
 			last, number = backup, n
 		}
@@ -68,6 +81,9 @@ func (p *Plan) attempt(in *Input, world *World, last Backup, number int) {
 	switch retryAt := last.CompletedAt.Add(retryDelay(world, number)); {
 	case unfinished(world) != nil:
 		hold += ", and Backup " + unfinished(world).Name + " has not ended"
+	case world.Pod == PodNone && number == 1 && needsStop(last):
+		// The server has stopped for this attempt, so a delay would only keep the world down.
+		p.create(world, next.Name, next.Trigger)
 	case last.Phase == v1alpha1.RunFailed && in.Now.Before(retryAt):
 		hold += fmt.Sprintf(", and Backup %s failed; the next attempt is at %s. See the condition BackedUp", last.Name, model.FormatTime(retryAt))
 		p.Recheck = model.Earliest(p.Recheck, retryAt)

@@ -35,12 +35,16 @@ type World struct {
 	// Server is the name that the ordinal's Server has, if it exists.
 	Server string
 	// Claim is the claim that the ordinal's pod mounts, or that its next pod would mount.
-	Claim   string
-	Content Content
-	Pod     Pod
+	Claim, ClaimUID string
+	// Repository is the key of the group's repository.
+	Repository string
+	// RestoredAt is the time at which a Restore created the claim, or zero.
+	RestoredAt time.Time
+	Content    Content
+	Pod        Pod
 	// Record is the world's entry in the group's status, or the zero value.
 	Record Record
-	// Backups are the Backups of the ordinal or the claim that use the group's repository.
+	// Backups are the Backups of the ordinal or the claim that name no repository of their own.
 	Backups []Backup
 }
 
@@ -71,7 +75,7 @@ const (
 // Record is what a group remembers about a world. v1alpha1.WorldBackupStatus explains the fields.
 type Record struct {
 	Ordinal                                int
-	Claim, Image                           string
+	Claim, ClaimUID, Repository, Image     string
 	LastSuccess, LastFailure, LastSchedule time.Time
 	DueSince, StoppedAt                    time.Time
 }
@@ -87,10 +91,19 @@ type Backup struct {
 	Phase   v1alpha1.RunPhase
 	// Claim is empty until the Backup has found its claim.
 	Claim string
+	// Obsolete is true if the Backup used another repository, or an earlier claim with the same name.
+	Obsolete bool
 	// CompletedAt comes from the manager's clock, as the due times do.
 	CompletedAt time.Time
 	// Message is the reason and the message of the condition Succeeded.
 	Message string
+	// Reason is the reason alone. Warning is the warning of a successful Backup, if it has one.
+	Reason, Warning string
+}
+
+// describes reports whether the Backup says something about the world in the group's repository.
+func (b *Backup) describes(world *World) bool {
+	return !b.Obsolete && (b.Claim == "" || b.Claim == world.Claim)
 }
 
 // Creation describes a Backup to create.

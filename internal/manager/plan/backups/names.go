@@ -16,7 +16,7 @@ const RevisionLength = 6
 
 // The names are deterministic, so that a stale cache or a restart creates no Backup twice.
 var suffixes = map[v1alpha1.BackupTrigger]*regexp.Regexp{
-	v1alpha1.TriggerSchedule:    regexp.MustCompile(`^-[0-9]{8}-[0-9]{4}$`),
+	v1alpha1.TriggerSchedule:    regexp.MustCompile(`^-[0-9]{8}-[0-9]{4}(-[0-9])?$`),
 	v1alpha1.TriggerImageChange: regexp.MustCompile(`^-image-[0-9a-f]{` + strconv.Itoa(RevisionLength) + `}-[0-9]+$`),
 }
 

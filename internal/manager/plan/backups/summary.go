@@ -52,13 +52,33 @@ func describe(in *Input, records []Record, oldest time.Time) (string, string) {
 	if oldest.IsZero() {
 		return v1alpha1.ReasonNoBackupYet, "no ordinal below replicas has a world yet"
 	}
-	return v1alpha1.ReasonBackedUp, "each world has a backup from " + model.FormatTime(oldest) + " or later"
+	return v1alpha1.ReasonBackedUp, "each world has a backup from " + model.FormatTime(oldest) + " or later" + describeWarning(in)
+}
+
+// describeWarning quotes the first warning among the last successful Backups of the worlds.
+func describeWarning(in *Input) string {
+	for i := range in.Worlds {
+		if last := newest(&in.Worlds[i], v1alpha1.RunSucceeded); last.Warning != "" {
+			return fmt.Sprintf(". Backup %s warns: %s", last.Name, last.Warning)
+		}
+	}
+	return ""
+}
+
+// newest returns the last Backup in a phase that describes the world, or the zero value.
+func newest(world *World, phase v1alpha1.RunPhase) Backup {
+	for _, backup := range newestFirst(world, phase) {
+		if backup.describes(world) {
+			return backup
+		}
+	}
+	return Backup{}
 }
 
 func describeFailure(world *World, record *Record) string {
 	message := fmt.Sprintf("the last backup of %s failed at %s", world.Server, model.FormatTime(record.LastFailure))
-	if failed := newestFirst(world, v1alpha1.RunFailed); len(failed) > 0 {
-		message += fmt.Sprintf(". Backup %s reports %s", failed[0].Name, failed[0].Message)
+	if failed := newest(world, v1alpha1.RunFailed); failed.Name != "" {
+		message += fmt.Sprintf(". Backup %s reports %s", failed.Name, failed.Message)
 	}
 	return message
 }

@@ -12,8 +12,20 @@ import (
 type Backups struct {
 	// Holds explains, by server name, why the next pod would have to wait for a backup.
 	Holds map[string]string
-	// Running names, by server name, a Backup that has not ended.
+	// Running names, by server name, a Backup that has not ended or is about to be created.
 	Running map[string]string
+	// Existing is Running without the Backups that are about to be created.
+	Existing map[string]string
+}
+
+// backupBlocker explains why an update or a resize waits for a server's backup, or returns "". A Backup
+// that does not exist yet is no reason, because a frequent schedule would then leave no gap. awaitBackup
+// explains the wait of a server that has a hold.
+func backupBlocker(in *Input, server string) string {
+	if name := in.Backups.Existing[server]; name != "" && in.Backups.Holds[server] == "" {
+		return "Backup " + name + " has not ended. To go on at once, delete that Backup"
+	}
+	return ""
 }
 
 // awaitBackup cancels the removal of a Ready server whose next pod would wait for a backup. A failing

@@ -77,7 +77,7 @@ func nodeMoveBlocker(in *Input, serverCounts map[int]int, next model.Server) str
 }
 
 // startsSoon reports whether a server is starting for the first time and is not blocked by an
-// unavailable claim or a node that is down. Those two waits may never end.
+// unavailable claim, a backup or a node that is down. Those waits may never end.
 func startsSoon(s *model.Server) bool {
-	return s.FirstStart() && !claimUnavailable(s) && s.Outage == model.OutageNone
+	return s.FirstStart() && !claimUnavailable(s) && s.Pod != model.PodAwaitsBackup && s.Outage == model.OutageNone
 }

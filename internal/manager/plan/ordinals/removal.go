@@ -139,18 +139,23 @@ func (p *Plan) resize(in *Input, serverCounts map[int]int) {
 			next = s
 		}
 	}
-	if next != nil {
-		p.restart(in, next, model.Action{
-			Name: next.Name,
-			Note: "the volume of " + next.Name + " was expanded and must be remounted to resize the file system; its claim is kept",
-		}, new(string))
+	if next == nil {
+		return
+	}
+	var note string
+	p.restart(in, next, model.Action{
+		Name: next.Name,
+		Note: "the volume of " + next.Name + " was expanded and must be remounted to resize the file system; its claim is kept",
+	}, &note)
+	if backupBlocker(in, next.Name) != "" {
+		p.Update.Note = cmp.Or(p.Update.Note, note)
 	}
 }
 
 // restart deletes a server so that it is recreated, unless it has to wait. It writes the outcome to
 // note.
 func (p *Plan) restart(in *Input, next *model.Server, removal model.Action, note *string) {
-	if reason := restartBlocker(in); reason != "" {
+	if reason := cmp.Or(restartBlocker(in), backupBlocker(in, next.Name)); reason != "" {
 		*note, p.Recheck = next.Name+" is waiting: "+reason, model.Earliest(p.Recheck, in.Gate.OpensAt())
 		return
 	}

@@ -154,3 +154,28 @@ func TestRolloutWaitsForAServerThatAwaitsItsBackup(t *testing.T) {
 		t.Errorf("two worlds are down: %s", plan.Note)
 	}
 }
+
+func TestNodeMoveDoesNotWaitForAnotherWorldsBackup(t *testing.T) {
+	in := group(2, []model.Server{server(0, v1alpha1.ServerReady), server(1, v1alpha1.ServerPending)})
+	in.Servers[0].Node, in.Servers[0].Counts, in.Servers[1].Pod = model.NodeDeparting, model.Fresh(1, now), model.PodAwaitsBackup
+	if plan := ordinals.DecidePersistentSize(in); plan.Removal == nil {
+		t.Errorf("the server stays: %s", plan.NodeWait)
+	}
+}
+
+func TestUpdateAndResizeWaitForARunningBackup(t *testing.T) {
+	for _, change := range []func(*model.Server){
+		func(s *model.Server) { s.Spec = model.SpecOld },
+		func(s *model.Server) { s.Resize = model.ResizePending },
+	} {
+		in := group(1, with(ready(0), 0, change))
+		in.Backups.Running = map[string]string{"survival-0": "nightly"}
+		if plan := ordinals.DecidePersistentSize(in); plan.Removal == nil {
+			t.Errorf("the server waits for a Backup that does not exist yet: %s", plan.Update.Note)
+		}
+		in.Backups.Existing = in.Backups.Running
+		if plan := ordinals.DecidePersistentSize(in); plan.Removal != nil || !strings.Contains(plan.Update.Note, "Backup nightly has not ended") {
+			t.Errorf("got removal %v and note %q, want an explained wait", plan.Removal, plan.Update.Note)
+		}
+	}
+}

@@ -13,8 +13,9 @@ type BackupPolicyApplyConfiguration struct {
 	// one repository.
 	Repository *BackupRepositoryApplyConfiguration `json:"repository,omitempty"`
 	// schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world
-	// gets a Backup. A missed time is caught up once. The world of an ordinal that replicas no longer
-	// includes gets one last backup. If unset, backups are made only on request.
+	// gets a Backup. A missed time is caught up once, and a failed backup is repeated up to four times.
+	// The world of an ordinal that replicas no longer includes gets one last backup. If unset, backups
+	// are made only on request.
 	Schedule *string `json:"schedule,omitempty"`
 	// timeZone is the IANA name of the time zone of the schedule, such as Europe/Berlin. Defaults to
 	// UTC.
@@ -24,8 +25,9 @@ type BackupPolicyApplyConfiguration struct {
 	// objects that it has created, and three failed ones. Defaults to 7.
 	Keep *int32 `json:"keep,omitempty"`
 	// beforeImageChange backs up each world before a server starts on it with another value of
-	// spec.image. A running server is replaced only after its backup has succeeded. A world whose last
-	// image is unknown, such as an imported or a restored one, is backed up too. Defaults to false.
+	// spec.image. A running server is replaced only after its backup has succeeded, unless its world can
+	// be backed up only while it is stopped. A world whose last image is unknown is backed up too. A
+	// change of the claim alone causes no backup. Defaults to false.
 	BeforeImageChange *bool `json:"beforeImageChange,omitempty"`
 	// exclude lists restic's patterns for files that are not backed up, such as logs or *.jar. A
 	// pattern that starts with a slash is relative to server.dataDir.

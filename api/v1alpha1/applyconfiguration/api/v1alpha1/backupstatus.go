@@ -43,6 +43,8 @@ type BackupStatusApplyConfiguration struct {
 	AddedBytes *int64 `json:"addedBytes,omitempty"`
 	// claimName is the claim that is backed up.
 	ClaimName *string `json:"claimName,omitempty"`
+	// repository names the Secret of the repository that is used, and after a slash its claim, if it has one.
+	Repository *string `json:"repository,omitempty"`
 }
 
 // BackupStatusApplyConfiguration constructs a declarative configuration of the BackupStatus type for use with
@@ -157,5 +159,13 @@ func (b *BackupStatusApplyConfiguration) WithAddedBytes(value int64) *BackupStat
 // If called multiple times, the ClaimName field is set to the value of the last call.
 func (b *BackupStatusApplyConfiguration) WithClaimName(value string) *BackupStatusApplyConfiguration {
 	b.ClaimName = &value
+	return b
+}
+
+// WithRepository sets the Repository field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Repository field is set to the value of the last call.
+func (b *BackupStatusApplyConfiguration) WithRepository(value string) *BackupStatusApplyConfiguration {
+	b.Repository = &value
 	return b
 }

@@ -12,12 +12,16 @@ import (
 // with apply.
 //
 // WorldBackupStatus summarizes the backups of one world in the group's repository. It remains when
-// the Backup objects are deleted.
+// the Backup objects are deleted, and starts anew with another claim or repository.
 type WorldBackupStatusApplyConfiguration struct {
 	// ordinal is the ordinal of the world.
 	Ordinal *int32 `json:"ordinal,omitempty"`
 	// claimName is the claim that holds the world.
 	ClaimName *string `json:"claimName,omitempty"`
+	// claimUID is the UID of that claim.
+	ClaimUID *string `json:"claimUID,omitempty"`
+	// repository names the Secret of the repository, and after a slash its claim, if it has one.
+	Repository *string `json:"repository,omitempty"`
 	// image is the only image that may start on the world without another backup. It is set only with
 	// beforeImageChange, and is unset while the world's last image is unknown.
 	Image *string `json:"image,omitempty"`
@@ -54,6 +58,22 @@ func (b *WorldBackupStatusApplyConfiguration) WithOrdinal(value int32) *WorldBac
 // If called multiple times, the ClaimName field is set to the value of the last call.
 func (b *WorldBackupStatusApplyConfiguration) WithClaimName(value string) *WorldBackupStatusApplyConfiguration {
 	b.ClaimName = &value
+	return b
+}
+
+// WithClaimUID sets the ClaimUID field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ClaimUID field is set to the value of the last call.
+func (b *WorldBackupStatusApplyConfiguration) WithClaimUID(value string) *WorldBackupStatusApplyConfiguration {
+	b.ClaimUID = &value
+	return b
+}
+
+// WithRepository sets the Repository field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Repository field is set to the value of the last call.
+func (b *WorldBackupStatusApplyConfiguration) WithRepository(value string) *WorldBackupStatusApplyConfiguration {
+	b.Repository = &value
 	return b
 }
 
