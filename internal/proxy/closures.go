@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/ticket"
 )
 
 const (
@@ -31,10 +32,6 @@ const (
 type closureState struct {
 	// warnedAt is zero unless the player must leave the network.
 	warnedAt time.Time
-	// bypassesNetwork and bypassesGroup record a bypass for as long as the maintenance lasts, so that a
-	// later failure of a permission source removes nobody.
-	bypassesNetwork bool
-	bypassesGroup   string
 	// toldGroup is the closed group that the player was told about.
 	toldGroup string
 }
@@ -57,6 +54,9 @@ func (p *Proxy) runClosures(ctx context.Context) {
 // checkClosures checks all players once, and returns their new states.
 func (p *Proxy) checkClosures(before map[*session.Player]*closureState) map[*session.Player]*closureState {
 	if !p.store.View().Rules.Closes(p.config.Clock.Now()) {
+		for _, player := range p.roster.all() {
+			player.SetBypass(ticket.Bypass{})
+		}
 		return nil
 	}
 	after := make(map[*session.Player]*closureState, len(before))
@@ -78,13 +78,7 @@ func (p *Proxy) checkClosures(before map[*session.Player]*closureState) map[*ses
 // checkNetworkClosure warns a player who may no longer be on the network, and later disconnects them.
 func (p *Proxy) checkNetworkClosure(player *session.Player, state *closureState) {
 	now, grace := p.config.Clock.Now(), cmp.Or(p.config.closureGrace, closureGrace)
-	reason := p.allowlistRefusal(player.Identity())
-	if p.store.View().Rules.NetworkMaintenance(now) == nil {
-		state.bypassesNetwork = false
-	} else if reason == nil && !state.bypassesNetwork {
-		reason = p.maintenanceRefusal(player.Identity())
-		state.bypassesNetwork = reason == nil
-	}
+	reason := cmp.Or(p.allowlistRefusal(player.Identity()), p.maintenanceRefusal(player))
 	switch {
 	case reason == nil:
 		state.warnedAt = time.Time{}
@@ -100,14 +94,15 @@ func (p *Proxy) checkNetworkClosure(player *session.Player, state *closureState)
 // checkGroupClosure moves a player off a group in maintenance. Without a seat in a fallback group
 // the player stays, and the next check tries again.
 func (p *Proxy) checkGroupClosure(player *session.Player, state *closureState) {
-	view, server := p.store.View(), player.Server()
+	view, server, bypass := p.store.View(), player.Server(), player.Bypass()
 	group := view.Server(server).GetGroup()
 	notice, closed := view.MaintenanceText(group, p.config.Clock.Now())
 	switch {
+	case server == "": // A transferred player keeps the bypass on the way to their server.
 	case !closed:
-		state.bypassesGroup, state.toldGroup = "", ""
-	case state.bypassesGroup == group || grants.BypassesMaintenance(p.grants, player.Identity(), group):
-		state.bypassesGroup = group
+		bypass.Group, state.toldGroup = "", ""
+	case bypass.Group == group || grants.BypassesMaintenance(p.grants, player.Identity(), group):
+		bypass.Group = group
 	default:
 		if state.toldGroup != group {
 			state.toldGroup = group
@@ -115,4 +110,5 @@ func (p *Proxy) checkGroupClosure(player *session.Player, state *closureState) {
 		}
 		player.MoveOffClosedGroup(server)
 	}
+	player.SetBypass(bypass)
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/proxy/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/queue"
 	"github.com/spawnery/spawnery-operator/internal/proxy/session"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
@@ -46,6 +47,11 @@ type queueFixture struct {
 
 func newQueueFixture(t *testing.T, seats int, fallback ...string) *queueFixture {
 	t.Helper()
+	return newQueueFixtureWith(t, nil, seats, fallback...)
+}
+
+func newQueueFixtureWith(t *testing.T, sources []grants.Source, seats int, fallback ...string) *queueFixture {
+	t.Helper()
 	n := newNetwork(t)
 	var cancel context.CancelFunc
 	n.ctx, cancel = context.WithTimeout(n.ctx, 2*time.Minute)
@@ -61,7 +67,7 @@ func newQueueFixture(t *testing.T, seats int, fallback ...string) *queueFixture 
 	}}
 	n.addServer("lobby-a", serverOptions{})
 	f.survival = n.addServer("survival-0", serverOptions{playable: seats, slots: seats + 2})
-	quick := func(c *Config) { c.Channel.Timing.ReportSpacing = time.Millisecond }
+	quick := func(c *Config) { c.Channel.Timing.ReportSpacing, c.Permissions = time.Millisecond, sources }
 	f.a, f.b = f.manager.startProxy("a", quick), f.manager.startProxy("b", quick)
 	var publishing sync.WaitGroup
 	publishing.Go(f.keepPublishing)

@@ -26,11 +26,11 @@ var (
 )
 
 // ruleRefusal returns the reason why a JoinRule keeps a player off the network, or nil.
-func (p *Proxy) ruleRefusal(player permissions.Player) *protocol.Text {
-	if reason := p.banRefusal(player); reason != nil {
+func (p *Proxy) ruleRefusal(player *session.Player) *protocol.Text {
+	if reason := p.banRefusal(player.Identity()); reason != nil {
 		return reason
 	}
-	if reason := p.allowlistRefusal(player); reason != nil {
+	if reason := p.allowlistRefusal(player.Identity()); reason != nil {
 		return reason
 	}
 	return p.maintenanceRefusal(player)
@@ -51,8 +51,12 @@ func (p *Proxy) allowlistRefusal(player permissions.Player) *protocol.Text {
 	return nil
 }
 
-func (p *Proxy) maintenanceRefusal(player permissions.Player) *protocol.Text {
-	if rule := p.store.View().Rules.NetworkMaintenance(p.config.Clock.Now()); rule != nil && !grants.BypassesMaintenance(p.grants, player, "") {
+// maintenanceRefusal also records whether the player bypasses a maintenance of the network.
+func (p *Proxy) maintenanceRefusal(player *session.Player) *protocol.Text {
+	rule, bypass := p.store.View().Rules.NetworkMaintenance(p.config.Clock.Now()), player.Bypass()
+	bypass.Network = rule != nil && (bypass.Network || grants.BypassesMaintenance(p.grants, player.Identity(), ""))
+	player.SetBypass(bypass)
+	if rule != nil && !bypass.Network {
 		return new(joinrules.Explain(messages.Text(messages.LoginMaintenance), rule, joinrules.Screen))
 	}
 	return nil
@@ -101,9 +105,17 @@ type groupAccess struct {
 	clock clock.PassiveClock
 }
 
-// MayJoin implements session.Grants and commands.Grants.
+// MayJoin implements commands.Grants.
 func (a groupAccess) MayJoin(player permissions.Player, group string) bool {
-	return !a.closed(player, group) && a.Checker.MayJoin(player, group)
+	return a.JoinDecision(player, group) == permissions.Granted
+}
+
+// JoinDecision implements session.Grants.
+func (a groupAccess) JoinDecision(player permissions.Player, group string) permissions.Decision {
+	if a.closed(player, group) {
+		return permissions.Denied
+	}
+	return a.Checker.JoinDecision(player, group)
 }
 
 // Joinable implements session.Grants.

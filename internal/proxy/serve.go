@@ -369,7 +369,7 @@ func (p *Proxy) logIn(ctx context.Context, in incoming, handshake protocol.Hands
 // admit adds a player to the roster and checks the JoinRules, duplicate sessions and the player
 // limit. It returns the reason for a refusal, or nil.
 func (p *Proxy) admit(ctx context.Context, player *session.Player, rule agentv1alpha1.Precedence) *protocol.Text {
-	if reason := p.ruleRefusal(player.Identity()); reason != nil {
+	if reason := p.ruleRefusal(player); reason != nil {
 		return reason
 	}
 	if reason := p.roster.admit(ctx, player, rule); reason != nil {

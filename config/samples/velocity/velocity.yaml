@@ -41,12 +41,22 @@ data:
     forwarding-secret-file = "/etc/velocity/secret"
 
     # All entries lead to the same Service. Velocity needs a next entry to reconnect a player.
+    # A player who waits in a queue without a server uses one entry for each proxy that is replaced.
     [servers]
     network-1 = "inner-proxy:25565"
     network-2 = "inner-proxy:25565"
     network-3 = "inner-proxy:25565"
     network-4 = "inner-proxy:25565"
-    try = ["network-1", "network-2", "network-3", "network-4"]
+    network-5 = "inner-proxy:25565"
+    network-6 = "inner-proxy:25565"
+    network-7 = "inner-proxy:25565"
+    network-8 = "inner-proxy:25565"
+    network-9 = "inner-proxy:25565"
+    network-10 = "inner-proxy:25565"
+    try = [
+      "network-1", "network-2", "network-3", "network-4", "network-5",
+      "network-6", "network-7", "network-8", "network-9", "network-10",
+    ]
 
     # Keep this table empty, and use the ProxyGroup's routing.forcedHosts.
     [forced-hosts]

@@ -6,6 +6,7 @@
 package grants
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"sync"
@@ -70,12 +71,12 @@ func (c *Checker) Has(player permissions.Player, node string) bool {
 // grants are in memory. External sources delay a player by at most half a second in total, for any
 // number of checks.
 func (c *Checker) Check(player permissions.Player, node string) permissions.Decision {
-	return c.check(queryOf(player, node))
+	return c.check(queryOf(player, node)).Decision
 }
 
-func (c *Checker) check(query Query) permissions.Decision {
+func (c *Checker) check(query Query) Answer {
 	if decision := c.currentRules().Check(query.Player, query.Node); decision != permissions.Unknown {
-		return decision
+		return Answer{Decision: decision}
 	}
 	if c.sources.enabled() {
 		c.prefetchRestrictions(query.Player)
@@ -130,23 +131,29 @@ func (c *Checker) Privilege(player permissions.Player, group string) routing.Pri
 // MayJoin reports whether the player may be sent to a group. If the permission is neither granted
 // nor denied, the player is refused only if the group requires the permission.
 func (c *Checker) MayJoin(player permissions.Player, group string) bool {
+	return c.JoinDecision(player, group) == permissions.Granted
+}
+
+// JoinDecision is like MayJoin, but returns Unknown if the group requires a permission and a source
+// could not answer.
+func (c *Checker) JoinDecision(player permissions.Player, group string) permissions.Decision {
 	permission := c.store.View().Group(group).GetJoinPermission()
 	query := Query{Player: player, Node: permission.GetNode(), Group: group}
 	switch permission.GetMode() {
 	case agentv1alpha1.JoinMode_JOIN_MODE_UNSPECIFIED:
-		return true
+		return permissions.Granted
 	case agentv1alpha1.JoinMode_JOIN_MODE_DENY_ONLY:
-		return c.check(query) != permissions.Denied
+		return cmp.Or(c.check(query).Decision, permissions.Granted)
 	case agentv1alpha1.JoinMode_JOIN_MODE_REQUIRED:
 	}
-	decision := c.check(query)
-	if decision == permissions.Unknown {
-		c.hintOnce.Do(func() {
-			c.log.Info("a player lacks the permission to join a group; grant it in the Network, or in LuckPerms if the Network sets luckPerms; otherwise the proxy cannot see the grants of server plugins",
-				"player", player.Name, "group", group, "permission", permission.GetNode())
-		})
+	if answer := c.check(query); answer.Decision != permissions.Unknown || answer.failed {
+		return answer.Decision
 	}
-	return decision == permissions.Granted
+	c.hintOnce.Do(func() {
+		c.log.Info("a player lacks the permission to join a group; grant it in the Network, or in LuckPerms if the Network sets luckPerms; otherwise the proxy cannot see the grants of server plugins",
+			"player", player.Name, "group", group, "permission", permission.GetNode())
+	})
+	return permissions.Denied
 }
 
 // Joinable returns the groups that the player may be sent to. It also starts the external lookups

@@ -38,6 +38,8 @@ type Answer struct {
 	Decision permissions.Decision
 	// Expires is the time from which the source must be asked again. It is optional.
 	Expires time.Time
+	// failed is set if a source returned an error or was too late.
+	failed bool
 }
 
 // ScopedSource is a Source whose answers can depend on the group and can expire.
@@ -127,20 +129,20 @@ func (s *Sources) Forget(uuid string) {
 // enabled reports whether lookups are possible.
 func (s *Sources) enabled() bool { return s != nil && s.spawn != nil }
 
-// check returns the result of a lookup, or Unknown if the player's wait budget runs out. A late
+// check returns the result of a lookup, or fails if the player's wait budget runs out. A late
 // result is cached for the next check.
-func (s *Sources) check(query Query) permissions.Decision {
+func (s *Sources) check(query Query) Answer {
 	if !s.enabled() {
-		return permissions.Unknown
+		return Answer{}
 	}
 	cache, entry, left := s.startLookup(query)
 	select {
 	case <-entry.done:
-		return entry.answer.Decision
+		return entry.answer
 	default:
 	}
 	if left <= 0 {
-		return permissions.Unknown
+		return Answer{failed: true}
 	}
 	start := s.clock.Now()
 	timer := s.clock.NewTimer(left)
@@ -148,9 +150,9 @@ func (s *Sources) check(query Query) permissions.Decision {
 	defer s.chargeWait(cache, start)
 	select {
 	case <-entry.done:
-		return entry.answer.Decision
+		return entry.answer
 	case <-timer.C():
-		return permissions.Unknown
+		return Answer{failed: true}
 	}
 }
 
@@ -197,6 +199,7 @@ func (s *Sources) queryAll(ctx context.Context, query Query) Answer {
 	var combined Answer
 	for _, result := range answers {
 		answer := <-result
+		combined.failed = combined.failed || answer.failed
 		if !answer.Expires.IsZero() && (combined.Expires.IsZero() || answer.Expires.Before(combined.Expires)) {
 			combined.Expires = answer.Expires
 		}
@@ -220,7 +223,7 @@ func (s *Sources) query(ctx context.Context, source Source, query Query) Answer 
 	}
 	if err != nil {
 		s.logFailure(ctx, err)
-		answer.Decision = permissions.Unknown
+		answer.Decision, answer.failed = permissions.Unknown, true
 	}
 	return answer
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/seats"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/routing"
 )
@@ -220,7 +221,14 @@ func (p *Player) joinable(groups []string) []string {
 	return p.deps.Grants.Joinable(p.identity, groups)
 }
 
-func (p *Player) mayJoin(group string) bool { return p.deps.Grants.MayJoin(p.identity, group) }
+func (p *Player) mayJoin(group string) bool {
+	return p.deps.Grants.JoinDecision(p.identity, group) == permissions.Granted
+}
+
+// isDenied differs from !mayJoin in that it is false if a permission source could not answer.
+func (p *Player) isDenied(group string) bool {
+	return p.deps.Grants.JoinDecision(p.identity, group) == permissions.Denied
+}
 
 // forcedGroups returns the groups that the forced hosts assign to the host name in the player's
 // handshake.

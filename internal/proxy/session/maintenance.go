@@ -7,6 +7,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/routing"
+	"github.com/spawnery/spawnery-operator/internal/proxy/ticket"
 )
 
 // MoveOffClosedGroup is like MoveOff, for a server whose group is under maintenance.
@@ -15,6 +16,16 @@ func (p *Player) MoveOffClosedGroup(server string) {
 	select {
 	case p.moves <- req:
 	default:
+	}
+}
+
+// Bypass returns the maintenances that the player has bypassed, here or on a previous proxy.
+func (p *Player) Bypass() ticket.Bypass { return *p.bypass.Load() }
+
+// SetBypass records the maintenances that the player has bypassed.
+func (p *Player) SetBypass(bypass ticket.Bypass) {
+	if bypass != p.Bypass() {
+		p.bypass.Store(new(bypass))
 	}
 }
 

@@ -49,8 +49,9 @@ type Commands interface {
 type Grants interface {
 	// Privilege returns the player's routing privilege in a group.
 	Privilege(player permissions.Player, group string) routing.Privilege
-	// MayJoin reports whether the player may be sent to a group.
-	MayJoin(player permissions.Player, group string) bool
+	// JoinDecision returns whether the player may be sent to a group. It is Unknown only if a
+	// permission source could not answer.
+	JoinDecision(player permissions.Player, group string) permissions.Decision
 	// Joinable filters groups down to those that the player may be sent to.
 	Joinable(player permissions.Player, groups []string) []string
 }
@@ -156,6 +157,7 @@ type Player struct {
 	held       bool       // owned by the coordinator; counted in Dependencies.Held
 
 	locale atomic.Pointer[string] // nil until the client sends it
+	bypass atomic.Pointer[ticket.Bypass]
 
 	probe sharedProbe
 
@@ -189,7 +191,9 @@ func New(deps *Dependencies, client *login.Client, mode login.Mode, address neti
 		done:          make(chan struct{}),
 		commandSlot:   make(chan struct{}, 1),
 	}
+	p.bypass.Store(&ticket.Bypass{})
 	if p.ticket = p.incomingTicket(); p.ticket != nil {
+		p.SetBypass(p.ticket.Bypass)
 		p.clientState.pendingChat = p.ticket.PendingChat
 	}
 	p.location.Store(&Location{})

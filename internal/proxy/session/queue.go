@@ -24,7 +24,7 @@ const (
 	// maxQueueFailures is the number of turns with a failed login after which a player loses their
 	// place. Each of them takes a seat from the next player for a moment.
 	maxQueueFailures = 3
-	// checkedPositions is the number of players at the head whose permission is checked every second.
+	// checkedPositions is the number of players at the head whose permissions are checked every second.
 	checkedPositions = 100
 	// actionBarInterval is the interval at which the position is shown again, because it fades.
 	actionBarInterval = 1500 * time.Millisecond
@@ -36,6 +36,8 @@ type queueWait struct {
 	entry    *queue.Entry
 	poll     clock.Ticker
 	failures int
+	// privileged is set if the player had the permission to join a full group when the wait began.
+	privileged bool
 	// announced is set once the position was shown in the chat. shownAt is when it was last shown in
 	// the action bar.
 	announced bool
@@ -66,6 +68,12 @@ func (w *queueWait) group() string {
 	return w.entry.Group()
 }
 
+// isChecked reports whether the player's permissions are checked at this poll. Checking all players
+// of a long queue would overload a permission source.
+func (w *queueWait) isChecked(status queue.Status) bool {
+	return status.Turn || status.Position <= checkedPositions || w.privileged
+}
+
 // hasQueue reports whether players can wait in a queue for the group.
 func hasQueue(view *directory.View, group string) bool {
 	return view.Group(group).GetMaxQueueLength() > 0 && !view.ScaledToZero(group)
@@ -73,13 +81,17 @@ func hasQueue(view *directory.View, group string) bool {
 
 // mustQueue reports whether the player must wait for their turn before they ask for a seat in the group.
 func (p *Player) mustQueue(view *directory.View, group string) bool {
-	return hasQueue(view, group) && p.deps.Queues.Length(group) > 0 && p.deps.Grants.Privilege(p.identity, group) != routing.MayJoinFull
+	return hasQueue(view, group) && p.deps.Queues.Length(group) > 0 && !p.mayJoinFull(group)
+}
+
+func (p *Player) mayJoinFull(group string) bool {
+	return p.deps.Grants.Privilege(p.identity, group) == routing.MayJoinFull
 }
 
 // joinQueue puts the player into a queue, and ends any other wait. It returns false, and changes
 // nothing, if the queue is full.
 func (p *Player) joinQueue(request queue.Request) bool {
-	request.Priority = p.deps.QueuePriority(p.identity, request.Group)
+	request.Priority = request.Priority || p.deps.QueuePriority(p.identity, request.Group)
 	entry := p.deps.Queues.Join(request, int(p.deps.Store.View().Group(request.Group).GetMaxQueueLength()))
 	if entry == nil {
 		return false
@@ -92,7 +104,7 @@ func (p *Player) joinQueue(request queue.Request) bool {
 		p.QueueChat(p.queueLeftText())
 		p.leaveQueue()
 	}
-	p.queued = &queueWait{entry: entry, poll: p.deps.Clock.NewTicker(searchInterval)}
+	p.queued = &queueWait{entry: entry, poll: p.deps.Clock.NewTicker(searchInterval), privileged: p.mayJoinFull(request.Group)}
 	p.updateLocation(func(loc *Location) { loc.Queue = entry })
 	p.log.Info("player joined a queue", "group", request.Group, "priority", request.Priority)
 	return true
@@ -124,17 +136,25 @@ func (p *Player) queueEnd(status queue.Status) *protocol.Text {
 		return new(messages.Text(messages.QueueClosed, name))
 	case request.Server != "" && view.Server(request.Server).GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_OPEN:
 		return new(messages.Text(messages.JoinClosed, protocol.Plain(request.Server)))
-	case (status.Turn || status.Position <= checkedPositions) && !p.mayJoin(request.Group):
+	case p.queued.isChecked(status) && p.isDenied(request.Group):
 		return new(p.deniedText(request.Group))
 	}
 	return nil
 }
 
-// turnRequest returns the move of a player who has the turn.
-func (p *Player) turnRequest() moveRequest {
+// mayAskForSeat reports whether the player has the turn or needs none. A player skips the turn while a
+// permission source cannot say whether they may join.
+func (p *Player) mayAskForSeat(status queue.Status) bool {
+	group := p.queued.group()
+	return (status.Turn || p.queued.isChecked(status) && p.mayJoinFull(group)) && p.mayJoin(group)
+}
+
+// turnRequest returns the move of a player who may ask for a seat. Without the turn, it asks no server
+// that looks full.
+func (p *Player) turnRequest(status queue.Status) moveRequest {
 	wanted := p.queued.entry.Request()
 	req := moveRequest{target: wanted.Group, placement: p.newPlacementRequest(routing.ByChoice)}
-	req.placement.Groups, req.placement.HasTurn = []string{wanted.Group}, true
+	req.placement.Groups, req.placement.HasTurn = []string{wanted.Group}, status.Turn
 	if wanted.Server != "" {
 		req.placement.Kind, req.placement.Server = routing.ByName, wanted.Server
 	}
@@ -163,8 +183,8 @@ func (p *Player) continueQueue(ctx context.Context) {
 		return
 	}
 	end := p.queueEnd(status)
-	if end == nil && status.Turn {
-		err := p.move(ctx, p.turnRequest())
+	if end == nil && p.mayAskForSeat(status) {
+		err := p.move(ctx, p.turnRequest(status))
 		if p.queued == nil {
 			return
 		}

@@ -14,7 +14,17 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/queue"
 	"github.com/spawnery/spawnery-operator/internal/proxy/routing"
+	"github.com/spawnery/spawnery-operator/internal/proxy/ticket"
 )
+
+// queuePlace returns the place of an entry for a ticket. It returns nil for a nil or cancelled entry.
+func queuePlace(entry *queue.Entry) *ticket.QueuePlace {
+	if entry == nil || entry.Status().Cancelled {
+		return nil
+	}
+	request := entry.Request()
+	return &ticket.QueuePlace{Group: request.Group, Server: request.Server, Number: request.Number, Priority: request.Priority}
+}
 
 // resumeQueue gives a transferred player the place that they had on the previous proxy.
 func (p *Player) resumeQueue() {
@@ -22,7 +32,7 @@ func (p *Player) resumeQueue() {
 	if t == nil || t.Queue == nil {
 		return
 	}
-	request := queue.Request{Group: t.Queue.Group, Server: t.Queue.Server, Number: t.Queue.Number}
+	request := queue.Request{Group: t.Queue.Group, Server: t.Queue.Server, Number: t.Queue.Number, Priority: t.Queue.Priority}
 	if !hasQueue(p.deps.Store.View(), request.Group) || !p.joinQueue(request) {
 		p.queueChatForNextWorld(messages.Text(messages.QueueLeft, p.groupName(request.Group)))
 	}
@@ -57,14 +67,24 @@ func (p *Player) queueForFirst(view *directory.View, groups []string) {
 		return
 	}
 	if !p.joinQueue(queue.Request{Group: groups[i]}) {
-		p.endSearchWith(messages.Text(messages.HoldFull, p.groupName(groups[i])))
+		p.giveUpQueue(groups[i], messages.Text(messages.HoldFull, p.groupName(groups[i])))
 	}
 }
 
-// endSearchWith makes the search fail with a reason, unless the current or next attempt finds a seat.
-// In that case the player sees the reason in the chat.
-func (p *Player) endSearchWith(reason protocol.Text) {
-	p.search.queueEnded, p.search.deadline = true, p.deps.Clock.Now()
+// giveUpQueue continues the search without a place in the group's queue. The player is held only if
+// another group can take them. They see the reason in the chat, or when the search fails.
+func (p *Player) giveUpQueue(group string, reason protocol.Text) {
+	view := p.deps.Store.View()
+	canTake := func(other string) bool {
+		return other != group && view.HasGroup(other) && !view.ScaledToZero(other) && !p.mustQueue(view, other)
+	}
+	if others := p.joinable(mergeGroups(p.search.preferredGroups, view.Settings.GetFallbackGroups())); slices.ContainsFunc(others, canTake) {
+		// A held player counts as demand for the first group.
+		p.search.preferredGroups = slices.DeleteFunc(others, func(other string) bool { return !canTake(other) })
+	} else {
+		p.search.deadline = p.deps.Clock.Now()
+	}
+	p.search.queueEnded = true
 	p.search.setReason(reason)
 	p.queueChatForNextWorld(reason)
 }
@@ -90,7 +110,7 @@ func (p *Player) holdInQueue(ctx context.Context, noPlace *placement.NoPlaceErro
 	}
 	select {
 	case <-ctx.Done():
-	case req := <-p.transfersDuringSearch():
+	case req := <-p.transfers: // Unlike a hold, this wait has no end that a drain could wait for.
 		p.handleTransferRequest(ctx, req)
 	case <-p.queued.changed():
 		p.continueQueueAtProxy(ctx)
@@ -107,8 +127,8 @@ func (p *Player) continueQueueAtProxy(ctx context.Context) {
 	if status.Cancelled {
 		end = new(p.queueLeftText())
 	}
-	if end == nil && status.Turn {
-		l, err := p.logInToAny(ctx, p.turnRequest(), newSearch(routing.ByChoice, now, 0))
+	if end == nil && p.mayAskForSeat(status) {
+		l, err := p.logInToAny(ctx, p.turnRequest(status), newSearch(routing.ByChoice, now, 0))
 		if err == nil {
 			p.admitFromQueue(ctx, l)
 			return
@@ -126,7 +146,7 @@ func (p *Player) continueQueueAtProxy(ctx context.Context) {
 	default:
 		p.log.Info("player lost their place in a queue", "group", group, "cause", end.String())
 		p.leaveQueue()
-		p.endSearchWith(*end)
+		p.giveUpQueue(group, *end)
 	}
 }
 

@@ -72,11 +72,14 @@ func (noopDeps) Run(commands.Caller, string) (commands.Reply, bool)      { retur
 func (noopDeps) Suggest(permissions.Player, string) ([]string, bool)     { return nil, false }
 func (noopDeps) Joinable(_ permissions.Player, groups []string) []string { return groups }
 func (noopDeps) Privilege(permissions.Player, string) routing.Privilege  { return routing.NoPrivilege }
-func (noopDeps) MayJoin(permissions.Player, string) bool                 { return true }
 func (noopDeps) Switched(time.Duration, error)                           {}
 func (noopDeps) Disconnected(protocol.Text)                              {}
 func (noopDeps) HandleMessage(ServerConn, []byte)                        {}
 func (noopDeps) RateLimited()                                            {}
+
+func (noopDeps) JoinDecision(permissions.Player, string) permissions.Decision {
+	return permissions.Granted
+}
 
 func testProtocol(t testing.TB) *protocol.Version {
 	t.Helper()

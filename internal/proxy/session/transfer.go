@@ -118,7 +118,7 @@ func (p *Player) retryByTransfer(ctx context.Context) bool {
 func (p *Player) buildTicket() ticket.Ticket {
 	t := ticket.Ticket{
 		Profile: p.client.Profile, Authentication: p.identity.Authentication, Address: p.address,
-		Network: p.deps.Store.View().Settings.GetNetwork(),
+		Network: p.deps.Store.View().Settings.GetNetwork(), Queue: queuePlace(p.Location().Queue), Bypass: p.Bypass(),
 	}
 	if p.current != nil {
 		t.Server = p.current.name
@@ -138,10 +138,6 @@ func (p *Player) buildTicket() ticket.Ticket {
 	p.clientState.mu.Unlock()
 	if p.wait != nil {
 		t.PendingChat = append(t.PendingChat, p.waitCancelledText())
-	}
-	if p.queued != nil {
-		place := p.queued.entry.Request()
-		t.Queue = &ticket.QueuePlace{Group: place.Group, Server: place.Server, Number: place.Number}
 	}
 	return t
 }
@@ -218,7 +214,7 @@ func (p *Player) findPreviousServer(ctx context.Context) *placement.Place {
 	server := p.deps.Store.View().Server(name)
 	p.search.previousServer = ""
 	// A player who stayed on a server in maintenance may have nowhere else to go.
-	if server == nil || !p.mayJoin(server.GetGroup()) && !p.underMaintenance(server.GetGroup()) {
+	if server == nil || p.isDenied(server.GetGroup()) && !p.underMaintenance(server.GetGroup()) {
 		return nil
 	}
 	request := p.newPlacementRequest(routing.ByName)

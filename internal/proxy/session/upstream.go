@@ -96,9 +96,14 @@ func (p *Player) afterHandover(reason protocol.Text, t *ticket.Ticket, next func
 }
 
 // DisconnectForShutdown disconnects the player because the proxy is stopping. Behind an upstream
-// proxy, the player may return to the same server through another proxy.
+// proxy, the player may return to the same server and queue through another proxy.
 func (p *Player) DisconnectForShutdown() {
-	p.disconnect(messages.Text(messages.Shutdown), &ticket.Ticket{Server: p.Server()})
+	loc := p.Location()
+	t := &ticket.Ticket{Server: loc.Server, Queue: queuePlace(loc.Queue), Bypass: p.Bypass()}
+	if t.Server == "" {
+		t.Groups = p.forcedGroups()
+	}
+	p.disconnect(messages.Text(messages.Shutdown), t)
 }
 
 // needsNewConnection reports whether no other server can configure the client on this connection,
@@ -109,10 +114,10 @@ func (p *Player) needsNewConnection() bool {
 	return current == phaseHasRegistries || p.behindUpstream() && current == phaseEntering
 }
 
-// transfersDuringSearch returns the requests that may interrupt a search. Behind Velocity, only a
-// player who waits for the first server is handed over. Others first reach a world, because their
-// registries may be incomplete, and older builds ignore a disconnect in a second configuration
-// (Velocity issue 1603).
+// transfersDuringSearch returns the requests that may interrupt a search. Behind Velocity, a player
+// who has or had a server first reaches a world, because their registries may be incomplete, and
+// older builds ignore a disconnect in a second configuration (Velocity issue 1603). holdInQueue makes
+// an exception.
 func (p *Player) transfersDuringSearch() <-chan TransferRequest {
 	if p.behindUpstream() && (p.current != nil || p.clientState.hasEnteredWorld()) {
 		return nil

@@ -85,6 +85,8 @@ type Ticket struct {
 	Retries int
 	// Queue is the player's place in the queue of a group. It is optional.
 	Queue *QueuePlace
+	// Bypass holds the maintenances that the player has bypassed.
+	Bypass Bypass
 
 	// ID and Expires are set by Seal.
 	ID      uuid.UUID
@@ -97,7 +99,16 @@ type QueuePlace struct {
 	// Server is empty if any server of the group will do.
 	Server string `json:"server,omitempty"`
 	// Number is 0 if no manager has assigned one.
-	Number int64 `json:"number,omitempty"`
+	Number   int64 `json:"number,omitempty"`
+	Priority bool  `json:"priority,omitempty"`
+}
+
+// Bypass holds the running maintenances that a player has bypassed. They are not checked again, so
+// that a failure of a permission source removes nobody.
+type Bypass struct {
+	Network bool `json:"network,omitempty"`
+	// Group is the group of the player's server, or empty.
+	Group string `json:"group,omitempty"`
 }
 
 // wireTicket is the JSON form of a ticket. Proxies of different versions exchange it.
@@ -119,6 +130,7 @@ type wireTicket struct {
 	Hops          int                 `json:"hops,omitempty"`
 	Retries       int                 `json:"refusals,omitempty"`
 	Queue         *QueuePlace         `json:"queue,omitempty"`
+	Bypass        Bypass              `json:"bypass,omitzero"`
 }
 
 type key []byte
@@ -182,7 +194,8 @@ func (t Ticket) encodeAndSign(keys []key) ([]byte, error) {
 		ID: t.ID, Expires: t.Expires.UnixMilli(), Network: t.Network, Address: t.Address,
 		UUID: t.Profile.ID, Name: t.Profile.Name, Properties: t.Profile.Properties,
 		Authenticated: t.Authentication == permissions.Authenticated,
-		Server:        t.Server, Groups: t.Groups, Avoid: t.Avoid, Refused: t.Refused, Hops: t.Hops, Retries: t.Retries, Queue: t.Queue,
+		Server:        t.Server, Groups: t.Groups, Avoid: t.Avoid, Refused: t.Refused, Hops: t.Hops, Retries: t.Retries,
+		Queue: t.Queue, Bypass: t.Bypass,
 	}
 	if t.Reason != nil {
 		w.Reason = t.Reason.JSON(textProtocol)
@@ -254,7 +267,7 @@ func (w wireTicket) ticket() (*Ticket, error) {
 	t := &Ticket{
 		Profile: protocol.Profile{ID: w.UUID, Name: w.Name, Properties: w.Properties},
 		Network: w.Network, Address: w.Address, Server: w.Server, Groups: w.Groups, Avoid: w.Avoid,
-		Refused: w.Refused, Hops: w.Hops, Retries: w.Retries, Queue: w.Queue, ID: w.ID, Expires: time.UnixMilli(w.Expires),
+		Refused: w.Refused, Hops: w.Hops, Retries: w.Retries, Queue: w.Queue, Bypass: w.Bypass, ID: w.ID, Expires: time.UnixMilli(w.Expires),
 	}
 	if w.Authenticated {
 		t.Authentication = permissions.Authenticated
