@@ -29,7 +29,11 @@ var accepted = map[string]string{
 	"go api/v1alpha1 field ScaleBoostSpec.Replicas int32: removed or changed": "a real break of 0.1.0: 615ca04 has *int32, and a field cannot have both types",
 	`servergroups.spawnery.cloud v1alpha1 .spec: the rule "self.server.flavor != 'Fabric' || self.server.forwarding != 'Velocity' || ` +
 		`!has(self.env) || !self.env.exists(variable, variable.name.startsWith('FABRIC_PROXY_SECRET'))" is new`: "0.1.0 did not have the flavor Fabric",
+	`networks.spawnery.cloud v1alpha1 .spec.permissions[].players[]: pattern changed from "^([A-Za-z0-9_]{1,16}|` + uuidPattern +
+		`)$" to "^([A-Za-z0-9_]{1,16}|[.][A-Za-z0-9_]{1,15}|` + uuidPattern + `)$"`: "the pattern only gains an alternative, for Floodgate's names",
 }
+
+const uuidPattern = "[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}"
 
 func TestTreeIsCompatibleWithEveryRelease(t *testing.T) {
 	current := read(t, root)
