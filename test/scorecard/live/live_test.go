@@ -154,7 +154,7 @@ var _ = Describe("The live test", func() {
 		Expect(run(ctx)).To(MatchError(ContainSubstring(want)))
 	},
 		Entry("with an unknown field", `"slowRetrySeconds"`, `"slowRetry"`, `unknown field "spec.slowRetry"`),
-		Entry("without its Network", `"production"`, `"other"`, `no Network "production"`),
+		Entry("without its Network", `"production",`, `"other",`, `no Network "production"`),
 		Entry("without an Ephemeral group", `"Ephemeral"`, `"Persistent"`, "no ServerGroup of type Ephemeral"),
 		Entry("that is not JSON", `[`, ``, "decode alm-examples"),
 	)
