@@ -89,8 +89,9 @@ type BackupPolicy struct {
 	TimeZone string `json:"timeZone,omitempty"`
 
 	// keep is the number of snapshots to keep for each world. Older snapshots are removed from the
-	// repository after each successful backup. The operator keeps as many of the successful Backup
-	// objects that it has created, and three failed ones. Defaults to 7.
+	// repository after a successful backup, except the last three from before an image change. The
+	// operator keeps as many of the successful Backup objects that it has created, and three failed
+	// ones. Defaults to 7.
 	//
 	// +optional
 	// +default=7

@@ -192,8 +192,9 @@ spec:
                     default: 7
                     description: |-
                       keep is the number of snapshots to keep for each world. Older snapshots are removed from the
-                      repository after each successful backup. The operator keeps as many of the successful Backup
-                      objects that it has created, and three failed ones. Defaults to 7.
+                      repository after a successful backup, except the last three from before an image change. The
+                      operator keeps as many of the successful Backup objects that it has created, and three failed
+                      ones. Defaults to 7.
                     format: int32
                     maximum: 1000
                     minimum: 1

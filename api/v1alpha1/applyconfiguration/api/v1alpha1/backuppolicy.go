@@ -21,8 +21,9 @@ type BackupPolicyApplyConfiguration struct {
 	// UTC.
 	TimeZone *string `json:"timeZone,omitempty"`
 	// keep is the number of snapshots to keep for each world. Older snapshots are removed from the
-	// repository after each successful backup. The operator keeps as many of the successful Backup
-	// objects that it has created, and three failed ones. Defaults to 7.
+	// repository after a successful backup, except the last three from before an image change. The
+	// operator keeps as many of the successful Backup objects that it has created, and three failed
+	// ones. Defaults to 7.
 	Keep *int32 `json:"keep,omitempty"`
 	// beforeImageChange backs up each world before a server starts on it with another value of
 	// spec.image. A running server is replaced only after its backup has succeeded, unless its world can
