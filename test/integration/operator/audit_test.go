@@ -84,6 +84,7 @@ func coveredByWatch(grant rbacaudit.Grant, used []rbacaudit.Grant) bool {
 // for leader election, certificate renewal, secure metrics and a changed endpoint. The list also has
 // the verb get on each status subresource, which is granted together with the write verbs. These specs
 // delete no Service or budget. The API server also checks that verb when the manager adopts one.
+// They have no backup schedule and no ban from the game, which the end-to-end tests cover.
 func unusedGrants() []string {
 	return []string{
 		"ClusterRole: create events",
@@ -92,6 +93,11 @@ func unusedGrants() []string {
 		"ClusterRole: patch configmaps spawnery-channel",
 		"ClusterRole: delete services",
 		"ClusterRole: delete poddisruptionbudgets.policy",
+		"ClusterRole: create backups.spawnery.cloud",
+		"ClusterRole: delete backups.spawnery.cloud",
+		"ClusterRole: create joinrules.spawnery.cloud",
+		"ClusterRole: get backups/status.spawnery.cloud",
+		"ClusterRole: get restores/status.spawnery.cloud",
 		"ClusterRole: get networks/status.spawnery.cloud",
 		"ClusterRole: get proxygroups/status.spawnery.cloud",
 		"ClusterRole: get servergroups/status.spawnery.cloud",

@@ -256,6 +256,22 @@ var _ = Describe("The operator", Ordered, Label("lifecycle"), func() {
 		}).WithTimeout(2 * timeout).Should(Succeed())
 	})
 
+	It("explains a Backup and a Restore of a group without a repository", func() {
+		group, name := v1alpha1.GroupReference{Name: "survival"}, metav1.ObjectMeta{Name: "first"}
+		backup := &v1alpha1.Backup{ObjectMeta: name, Spec: v1alpha1.BackupSpec{GroupRef: group, Ordinal: new(int32(0))}}
+		restore := &v1alpha1.Restore{ObjectMeta: name}
+		restore.Spec = v1alpha1.RestoreSpec{GroupRef: group, Source: v1alpha1.RestoreSource{Ordinal: new(int32(0))}}
+		c.create(backup)
+		c.create(restore)
+		explained := ContainElement(HaveField("Reason", v1alpha1.ReasonRepositoryNotConfigured))
+		Eventually(func(g Gomega) {
+			g.Expect(c.Client.Get(ctx, client.ObjectKeyFromObject(backup), backup)).To(Succeed())
+			g.Expect(c.Client.Get(ctx, client.ObjectKeyFromObject(restore), restore)).To(Succeed())
+			g.Expect(backup.Status.Conditions).To(explained)
+			g.Expect(restore.Status.Conditions).To(explained)
+		}).Should(Succeed())
+	})
+
 	It("keeps all servers and pods after a restart of the manager", func() {
 		before := c.serverUIDs()
 		stopManager()
@@ -264,7 +280,16 @@ var _ = Describe("The operator", Ordered, Label("lifecycle"), func() {
 			GroupRef: v1alpha1.GroupReference{Name: "hub"}, Replicas: new(int32(2)), ExpiresAt: new(metav1.NewTime(time.Now().Add(-time.Hour))),
 		}
 		c.create(leftover)
+		ban := &v1alpha1.JoinRule{ObjectMeta: metav1.ObjectMeta{Name: "ban", Labels: podspec.ManagedLabels()}}
+		ban.Spec = v1alpha1.JoinRuleSpec{
+			NetworkRef: v1alpha1.NetworkReference{Name: "production"}, Type: v1alpha1.JoinRuleBan,
+			Players: []string{"Griefer"}, ExpiresAt: leftover.Spec.ExpiresAt,
+		}
+		c.create(ban)
 		c.startManager()
+		Eventually(func() bool {
+			return apierrors.IsNotFound(c.Client.Get(ctx, client.ObjectKeyFromObject(ban), ban))
+		}).Should(BeTrue(), "the operator deletes the expired rules that it created")
 		Eventually(func() bool {
 			return apierrors.IsNotFound(c.Client.Get(ctx, client.ObjectKeyFromObject(leftover), leftover))
 		}).Should(BeTrue(), "the operator deletes the expired boosts that it created")

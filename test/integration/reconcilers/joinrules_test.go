@@ -14,6 +14,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
@@ -63,6 +64,20 @@ var _ = Describe("JoinRules", Label("network"), func() {
 		openProxy("front-old")
 		Expect(condition()).To(MatchRegexp(`^False ProxiesOutdated: .*\(front-old\).*\(typo\)`))
 	}, SpecTimeout(2*time.Minute))
+
+	It("beyond the limit are named", func() {
+		f.createNetwork()
+		players := make([]string, 1000)
+		for i := range players {
+			players[i] = "p" + strconv.Itoa(i)
+		}
+		for i := range rulelist.MaxEntries / len(players) {
+			createRule("list-"+strconv.Itoa(i), v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleAllow, Players: players})
+		}
+		Expect(condition()).To(HavePrefix("True RulesSent"))
+		createRule("one-more", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleAllow, Players: []string{"Eve"}})
+		Expect(condition()).To(MatchRegexp(`^False TooManyRules: .*\(one-more\)`))
+	})
 
 	It("from the game are valid for the API server", func(ctx SpecContext) {
 		f.createPersistentGroup()
