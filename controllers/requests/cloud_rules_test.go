@@ -84,6 +84,9 @@ func TestRepeatedBanCreatesOneRuleWithTheUUID(t *testing.T) {
 	if len(rules) != 1 || !slices.Equal(rules[0].Spec.Players, []string{"Eve", evesID}) || rules[0].Spec.ExpiresAt == nil || len(rules[0].OwnerReferences) > 0 {
 		t.Fatalf("rules = %v, want one with Eve's name and UUID, an expiry and no owner", rules)
 	}
+	if strings.Contains(rules[0].Name, "-eve-") {
+		t.Errorf("the name %s reveals the player", rules[0].Name)
+	}
 	if event := <-f.recorded.Events; !strings.Contains(event, "Ada added the ban of Eve") || len(f.recorded.Events) > 0 {
 		t.Errorf("event = %q and %d more, want only one that names Ada", event, len(f.recorded.Events))
 	}

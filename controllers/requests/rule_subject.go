@@ -61,10 +61,10 @@ func (s ruleSubject) label() string {
 	return shortDigest(fmt.Sprintf("%s/%s/%s", s.kind, strings.ToLower(s.player), s.group))
 }
 
-// ruleName returns a name that is unique to one request from one proxy, such as ban-ada-w7xwkmhw3l.
+// ruleName returns a name that is unique to one request from one proxy, such as ban-w7xwkmhw3l. It
+// leaves out the player, because logs and bug reports contain the names of objects.
 func (s ruleSubject) ruleName(sender staffRequest) string {
-	about := strings.NewReplacer("_", "", ".", "").Replace(cmp.Or(s.player, s.group))
-	return strings.ToLower(strings.TrimSuffix(string(s.kind)+"-"+about, "-")) + "-" + shortDigest(string(sender.Proxy.UID)+"/"+sender.Cloud.GetId())
+	return strings.ToLower(strings.TrimSuffix(string(s.kind)+"-"+s.group, "-")) + "-" + shortDigest(string(sender.Proxy.UID)+"/"+sender.Cloud.GetId())
 }
 
 func shortDigest(text string) string {

@@ -132,6 +132,7 @@ func (s *scrubber) redactObject(object map[string]any) {
 func hasPrivateNote(reason string) bool {
 	return slices.Contains([]string{
 		v1alpha1.EventBoostAdded, v1alpha1.EventBoostEnded, v1alpha1.EventPlayerSent, v1alpha1.EventAskRefused,
+		v1alpha1.EventJoinRuleAdded, v1alpha1.EventJoinRuleRemoved,
 		"FailedPreStopHook", "FailedPostStartHook", "Unhealthy", "ProbeWarning",
 	}, reason)
 }

@@ -59,6 +59,7 @@ func plantCanaries(ctx context.Context) {
 	for i, event := range [][3]string{
 		{"world-0", "Failed", "invalid variable canary-env, argument canary-argument, token " + stopToken + ", asked by CanaryStaff"},
 		{"world-0", "PlayerSent", "CanarySender sent CanaryOther to hub"},
+		{"world-0", "JoinRuleAdded", "CanaryModerator added the ban of CanaryGriefer, with the reason canary-reason"},
 		{"world-0", "Unhealthy", "Readiness probe failed: canary-probe"},
 		{"database", "Failed", "canary-other-application"},
 	} {
@@ -73,6 +74,7 @@ func writeLog(out io.Writer, container string) {
 	case "manager":
 		log := textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(out)))
 		log.Info("BoostAdded", "member", "world-boost", "why", "CanaryBooster requested 2 servers in the game")
+		log.Info("JoinRuleRemoved", "member", "ban-w7xwkmhw3l", "why", "CanaryModerator removed the ban of CanaryGriefer")
 		log.Info("ServerRetired", "member", "world-0", "part", "staff{CanaryRetirer}", "why", "CanaryRetirer requested this")
 		log.Info("ServerCreated", "member", "world-0", "why", "the group is short of seats")
 		log.Error(fmt.Errorf("line one\nAuthorization: Bearer canary-bearer\n%s", stopToken), "Could not call")
