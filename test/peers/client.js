@@ -42,6 +42,7 @@ const LOGIN = 2
 const TRANSFER = 3
 
 const cookies = new Map()
+const typedEarly = []
 let current = connect({ host, port: Number(port) }, LOGIN)
 
 function connect (address, intent) {
@@ -92,6 +93,7 @@ function report (client) {
 
 // answer does what the game's client does and the library does not.
 function answer (client) {
+  client.on('login', () => typedEarly.splice(0).forEach(type))
   client.on('position', p => client.write('teleport_confirm', { teleportId: p.teleportId }))
   client.on('store_cookie', p => cookies.set(p.key, p.value))
   client.on('cookie_request', p => {
@@ -113,10 +115,15 @@ function answer (client) {
 // Whoever gives the input may be killed: then nobody plays on.
 const input = readline.createInterface({ input: process.stdin })
 input.on('close', () => current.end('the input ended'))
-input.on('line', line => {
+input.on('line', type)
+
+// Commands and chat wait for a world. In another state the library would send
+// them as an empty packet 0x00, which ends the connection to the server.
+function type (line) {
   if (line === 'quit') current.end('quit')
-  else if (line.startsWith('tab ')) current.write('tab_complete', { transactionId: 1, text: line.slice(4) })
   else if (line.startsWith('click ')) current.write('custom_click_action', { id: line.slice(6) })
+  else if (current.state !== 'play' || typedEarly.length > 0) typedEarly.push(line)
+  else if (line.startsWith('tab ')) current.write('tab_complete', { transactionId: 1, text: line.slice(4) })
   else if (line.startsWith('/')) current.write('chat_command', { command: line.slice(1) })
   else current.chat(line)
-})
+}
