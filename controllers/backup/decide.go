@@ -53,6 +53,10 @@ func (o *observation) checkRequest() runs.Decision {
 		return runs.Fail(v1alpha1.ReasonCopiedObject, fmt.Sprintf("this object is a copy of an earlier Backup, so it does not run, and the "+
 			"repository is unchanged. For a new backup, create a Backup without the annotation %s", v1alpha1.AnnotationOriginalUID))
 	case o.Group == nil && (o.backup.Spec.Ordinal != nil || o.Repository.SecretRef.Name == ""):
+		if slices.ContainsFunc(o.Groups, func(group v1alpha1.ServerGroup) bool { return group.Name == o.Run.Group }) {
+			return runs.Fail(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("ServerGroup %s is Ephemeral, and only Persistent groups have "+
+				"worlds to back up. Create a Backup whose spec.groupRef names a Persistent group", o.Run.Group))
+		}
 		return runs.Fail(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("namespace %s has no Persistent ServerGroup %s. "+
 			"To back up a claim without its group, set spec.claimName and spec.repository", o.backup.Namespace, o.Run.Group))
 	}

@@ -117,7 +117,7 @@ func (o *observation) describeSuccess(success runs.Decision) string {
 			return message + fmt.Sprintf("ServerGroup %s gives it to ordinal %d", o.Run.Group, *entry.Ordinal)
 		}
 	}
-	ordinal := "ORDINAL"
+	ordinal := "<number of the server that gets the world>"
 	if source := o.restore.Spec.Source.Ordinal; source != nil {
 		ordinal = strconv.Itoa(int(*source))
 	}

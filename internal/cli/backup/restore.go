@@ -93,11 +93,19 @@ func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection,
 	return o.report(ctx, restore)
 }
 
-var snapshotID = regexp.MustCompile(`^[0-9a-f]{8,64}$`)
+var (
+	snapshotID = regexp.MustCompile(`^[0-9a-f]{8,64}$`)
+	// serverClaim matches the names that the Restore's CRD refuses for a new claim.
+	serverClaim = regexp.MustCompile(`-[0-9]+-data$`)
+)
 
 // parse returns the part of the spec that the flags determine.
 func (o *restoreOptions) parse(now time.Time) (v1alpha1.RestoreSpec, error) {
 	spec := v1alpha1.RestoreSpec{ClaimName: o.claim}
+	if serverClaim.MatchString(o.claim) {
+		return spec, fmt.Errorf("--new-claim is %q, but a server creates the claims named GROUP-ORDINAL-data itself; "+
+			"choose another name, or leave the flag out. After the restore, the command shows how to give the claim to a server", o.claim)
+	}
 	if o.cmd.Flags().Changed("storage-class") {
 		spec.StorageClassName = &o.storageClass
 	}

@@ -41,9 +41,12 @@ func Build(objects *Objects, now time.Time, flags string) Overview {
 		b.addProxyGroup(&objects.ProxyGroups.Items[i])
 	}
 	b.addBoosts(objects.Boosts.Items, now)
-	// Servers come last, because they add the groups that no longer exist.
+	// Servers come after the groups, because they add the groups that no longer exist.
 	for i := range objects.Servers.Items {
 		b.addServer(&objects.Servers.Items[i], now)
+	}
+	for i := range objects.JoinRules.Items {
+		b.addJoinRule(&objects.JoinRules.Items[i], now)
 	}
 	networks := slices.AppendSeq([]*Network{}, maps.Values(b.networks))
 	slices.SortFunc(networks, func(a, b *Network) int {

@@ -23,7 +23,7 @@ func (n *Network) Describe() string {
 	if !n.Accepted && n.State != Missing && n.State != NoStatus {
 		accepted = "not accepted"
 	}
-	return phrases(n.State.describe(), accepted, n.describe())
+	return phrases(n.State.describe(), accepted, when(n.Maintenance, "under maintenance"), when(n.AllowlistOnly, "allowlist on"), n.describe())
 }
 
 // Describe returns the state of the group in a few words.
@@ -44,7 +44,7 @@ func (g *ServerGroup) Describe() string {
 	if g.Phase == "" {
 		return g.State.describe()
 	}
-	return phrases(string(g.Phase), g.State.describe(), when(g.RollingOut, "rolling out"),
+	return phrases(string(g.Phase), g.State.describe(), when(g.RollingOut, "rolling out"), when(g.Maintenance, "under maintenance"),
 		describeReady(g.ReadyReplicas, g.Replicas, "servers"), g.describe(), describeCount(g.FreeSeats, "free seat"))
 }
 

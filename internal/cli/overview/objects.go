@@ -7,6 +7,8 @@ import (
 	"fmt"
 
 	"golang.org/x/sync/errgroup"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -20,6 +22,7 @@ const (
 	KindServerGroup = string(cluster.ServerGroup)
 	KindServer      = string(cluster.Server)
 	KindScaleBoost  = string(cluster.ScaleBoost)
+	KindJoinRule    = "JoinRule"
 )
 
 // Objects holds all objects that an overview is built from. The role spawnery-viewer can read them.
@@ -29,14 +32,21 @@ type Objects struct {
 	ServerGroups v1alpha1.ServerGroupList
 	Servers      v1alpha1.ServerList
 	Boosts       v1alpha1.ScaleBoostList
+	JoinRules    v1alpha1.JoinRuleList
 }
 
 // Lists returns pointers to the lists, by kind.
 func (o *Objects) Lists() map[string]client.ObjectList {
 	return map[string]client.ObjectList{
 		KindNetwork: &o.Networks, KindProxyGroup: &o.ProxyGroups, KindServerGroup: &o.ServerGroups,
-		KindServer: &o.Servers, KindScaleBoost: &o.Boosts,
+		KindServer: &o.Servers, KindScaleBoost: &o.Boosts, KindJoinRule: &o.JoinRules,
 	}
+}
+
+// CanOmit reports whether the overview goes on without a kind after an error. An older operator has no
+// JoinRules, and an older role may not list them.
+func CanOmit(kind string, err error) bool {
+	return kind == KindJoinRule && (apimeta.IsNoMatchError(err) || apierrors.IsNotFound(err) || apierrors.IsForbidden(err))
 }
 
 // Read reads the objects of a namespace, with one request for each kind. An empty namespace selects
@@ -46,7 +56,7 @@ func Read(ctx context.Context, reader client.Reader, namespace string) (*Objects
 	requests, ctx := errgroup.WithContext(ctx)
 	for kind, list := range objects.Lists() {
 		requests.Go(func() error {
-			if err := reader.List(ctx, list, client.InNamespace(namespace)); err != nil {
+			if err := reader.List(ctx, list, client.InNamespace(namespace)); err != nil && !CanOmit(kind, err) {
 				return cluster.Explain(fmt.Errorf("listing %ss: %w", kind, err))
 			}
 			return nil

@@ -42,6 +42,9 @@ type Network struct {
 	Name      string `json:"name"`
 	State     State  `json:"state"`
 	Accepted  bool   `json:"accepted"`
+	// Maintenance and AllowlistOnly are true while a JoinRule of that type closes the whole network.
+	Maintenance   bool `json:"maintenance,omitempty"`
+	AllowlistOnly bool `json:"allowlistOnly,omitempty"`
 	Count
 	ProxyGroups  []*ProxyGroup  `json:"proxyGroups"`
 	ServerGroups []*ServerGroup `json:"serverGroups"`
@@ -81,6 +84,8 @@ type ServerGroup struct {
 	Servers   []Server `json:"servers"`
 	// Backups is nil unless the group has a repository.
 	Backups *Backups `json:"backups,omitempty"`
+	// Maintenance is true while a JoinRule closes this group.
+	Maintenance bool `json:"maintenance,omitempty"`
 }
 
 // Backups is the state of a group's backups.

@@ -63,7 +63,7 @@ var warnings = []string{
 }
 
 // kindOrder puts causes before their effects.
-var kindOrder = []string{KindNetwork, KindProxyGroup, KindServerGroup, KindServer, KindScaleBoost}
+var kindOrder = []string{KindNetwork, KindProxyGroup, KindServerGroup, KindServer, KindScaleBoost, KindJoinRule}
 
 func compareProblems(a, b Problem) int {
 	return cmp.Or(
@@ -88,7 +88,7 @@ func commandFor(problem *Problem) string {
 		return "kubectl spawnery doctor"
 	case problem.Kind == KindServerGroup && (problem.Reason == v1alpha1.ReasonBackupFailed || problem.Reason == v1alpha1.ReasonBackupOverdue):
 		return "kubectl spawnery backups " + problem.Name
-	case problem.Kind == KindNetwork || problem.Kind == KindScaleBoost:
+	case problem.Kind == KindNetwork || problem.Kind == KindScaleBoost || problem.Kind == KindJoinRule:
 		return "kubectl describe " + resource + "." + v1alpha1.GroupName + "/" + problem.Name
 	}
 	return "kubectl spawnery why " + resource + "/" + problem.Name

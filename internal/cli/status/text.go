@@ -62,12 +62,14 @@ func (p printer) problems(problems []overview.Problem) string {
 	return text.String()
 }
 
-// likeness is equal for the servers of a group that have the same problem, and for all objects of a
-// namespace that have no status.
+// likeness is equal for the servers of a group that have the same problem, for the JoinRules that miss
+// the same Network, and for all objects of a namespace that have no status.
 func likeness(problem *overview.Problem) string {
 	switch {
 	case problem.Reason == overview.ReasonNoStatus:
 		return problem.Namespace
+	case problem.Kind == overview.KindJoinRule:
+		return problem.Namespace + "/" + problem.Message
 	case problem.Kind == overview.KindServer:
 		return problem.Namespace + "/" + problem.Group + "/" + problem.Reason
 	}

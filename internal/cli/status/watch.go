@@ -110,12 +110,13 @@ func (m *mirror) notify() {
 	}
 }
 
-// record notes a failed request, or with nil the start of a watch.
+// record notes a failed request, or with nil the start of a watch. A kind that can be omitted counts
+// as watched, and its reflector keeps trying.
 func (m *mirror) record(kind string, err error) {
 	defer m.notify()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if err != nil {
+	if err != nil && !overview.CanOmit(kind, err) {
 		m.failures[kind] = cluster.Explain(fmt.Errorf("watching %ss: %w", kind, err))
 		return
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -34,43 +35,61 @@ func compareEntries(a, b Entry) int {
 // slots holds what the running pods and the earlier entries use. A repository serves one run at a
 // time: its claim may be ReadWriteOnce, and restic locks it to remove snapshots.
 type slots struct {
-	claims, repositories map[string]bool
+	// claims and repositories name the last run in the line for each.
+	claims, repositories map[string]string
 	backups              int
 }
 
-// obstacle describes what an entry waits for, or returns "". It names no other run, so that the end
-// of one run does not change the status of all others.
+// obstacle describes what an entry waits for, or returns "". It names only the run directly ahead, so
+// that the end of one run does not change the status of all others.
 func (s *slots) obstacle(entry Entry) string {
 	switch {
-	case s.claims[entry.Claim]:
-		return "another Backup or Restore of claim " + entry.Claim + " comes first"
-	case s.repositories[entry.Repository]:
-		return "another Backup or Restore comes first, because only one at a time uses the repository in " + entry.Repository
+	case s.claims[entry.Claim] != "":
+		return s.claims[entry.Claim] + " comes first, because it also uses claim " + entry.Claim
+	case s.repositories[entry.Repository] != "":
+		return s.repositories[entry.Repository] + " comes first, because only one Backup or Restore at a time uses the repository in " + entry.Repository
 	case entry.Kind == podspec.KindBackup && s.backups >= maxBackups:
 		return fmt.Sprintf("other Backups come first, because at most %d run at the same time in a namespace", maxBackups)
 	}
 	return ""
 }
 
-func (s *slots) take(kind podspec.Kind, repository string) {
-	s.repositories[repository] = true
+func (s *slots) take(kind podspec.Kind, repository, run string) {
+	s.repositories[repository] = run
 	if kind == podspec.KindBackup {
 		s.backups++
 	}
 }
 
+// add puts an earlier entry into the lines for its claim and its repository.
+func (s *slots) add(entry Entry) {
+	run := fmt.Sprintf("%s %s", entry.Kind, entry.GetName())
+	switch {
+	case entry.Status.BlockedSince != nil, s.claims[entry.Claim] != "":
+	case s.repositories[entry.Repository] != "":
+		s.repositories[entry.Repository] = run
+	case s.obstacle(entry) == "":
+		s.take(entry.Kind, entry.Repository, run)
+	}
+	s.claims[entry.Claim] = run
+}
+
 // TakeTurn starts the run if no pod and no earlier run needs its claim or its repository. A run that
 // is blocked keeps its place for its claim, but lets others use the repository.
 func (o *Observation) TakeTurn() Decision {
-	used := slots{claims: map[string]bool{}, repositories: map[string]bool{}}
+	used := slots{claims: map[string]string{}, repositories: map[string]string{}}
 	for i := range o.Pods {
 		if pod := &o.Pods[i]; o.isWorking(pod) {
-			used.claims[podspec.RunClaim(pod)] = true
 			kind := podspec.KindRestore
 			if pod.Labels[podspec.LabelRole] == podspec.RunRoleBackup {
 				kind = podspec.KindBackup
 			}
-			used.take(kind, pod.Annotations[podspec.AnnotationRepository])
+			run := "pod " + pod.Name
+			if owner := metav1.GetControllerOfNoCopy(pod); owner != nil {
+				run = owner.Kind + " " + owner.Name
+			}
+			used.claims[podspec.RunClaim(pod)] = run
+			used.take(kind, pod.Annotations[podspec.AnnotationRepository], run)
 		}
 	}
 	own := Entry{Run: o.Run, Claim: o.Claim, Repository: podspec.RepositoryKey(o.Repository)}
@@ -78,10 +97,7 @@ func (o *Observation) TakeTurn() Decision {
 		if compareEntries(entry, own) >= 0 {
 			break
 		}
-		if entry.Status.BlockedSince == nil && used.obstacle(entry) == "" {
-			used.take(entry.Kind, entry.Repository)
-		}
-		used.claims[entry.Claim] = true
+		used.add(entry)
 	}
 	if obstacle := used.obstacle(own); obstacle != "" {
 		return Queue(obstacle)

@@ -126,6 +126,8 @@ func TestTakeTurn(t *testing.T) {
 		"a terminating pod holds its repository": {backup, []corev1.Pod{pod("b", "restic", deleted)}, nil, "Secret restic"},
 		"a pod on a dead node holds nothing":     {backup, []corev1.Pod{pod("world", "restic", func(p *corev1.Pod) { p.DeletionTimestamp = ago(0) })}, nil, ""},
 		"a finished pod holds nothing":           {backup, []corev1.Pod{pod("world", "restic", func(p *corev1.Pod) { p.Status.Phase = corev1.PodFailed })}, nil, ""},
+		"the run of a pod is named":              {restore, []corev1.Pod{pod("b", "restic")}, nil, "Backup b comes first"},
+		"the run directly ahead is named":        {backup, []corev1.Pod{pod("b", "restic")}, []runs.Entry{entry(restore, 0, "c", "restic")}, "Restore " + entry(restore, 0, "c", "restic").GetName() + " comes"},
 		"a fourth backup runs":                   {backup, four[:3], nil, ""},
 		"a fifth backup waits":                   {backup, four, nil, "at most 4"},
 		"a restore ignores that limit":           {restore, four, nil, ""},

@@ -51,7 +51,7 @@ func (c *Console) unban(caller Caller, arguments []string) Reply {
 }
 
 func (c *Console) bans(_ Caller, arguments []string) Reply {
-	entries := c.entries(joinrules.Ban)
+	entries := joinPairs(c.entries(joinrules.Ban))
 	return listEntries(messages.Text(messages.CommandBans, number(len(entries))), entries, "/cloud bans", arguments)
 }
 

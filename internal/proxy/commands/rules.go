@@ -49,10 +49,35 @@ func (c *Console) removeRule(caller Caller, change *agentv1alpha1.RuleChange, do
 		case len(response.GetByHand()) > 0:
 			return append(lines, formatRuleNotes(response)...)
 		case len(lines) == 0:
-			return []protocol.Text{messages.Text(messages.CommandRuleNone)}
+			return formatNoRule(change.GetType())
 		}
 		return append(lines, done)
 	})
+}
+
+// listCommands holds the command that lists the rules of a type.
+var listCommands = map[agentv1alpha1.JoinRuleType]string{joinrules.Ban: "/cloud bans", joinrules.Allow: "/cloud allowlist list"}
+
+func formatNoRule(kind agentv1alpha1.JoinRuleType) []protocol.Text {
+	lines := []protocol.Text{messages.Text(messages.CommandRuleNone)}
+	if command, ok := listCommands[kind]; ok {
+		lines = append(lines, messages.Text(messages.CommandRuleList, clickable(command)))
+	}
+	return lines
+}
+
+// joinPairs gives a rule with two entries one line. A ban from the game has a name and a UUID.
+func joinPairs(entries []joinrules.Entry) []joinrules.Entry {
+	joined, lineOf := make([]joinrules.Entry, 0, len(entries)), map[string]int{}
+	for _, entry := range entries {
+		if line, seen := lineOf[entry.Rule.GetName()]; seen && len(entry.Rule.GetPlayers()) == 2 {
+			joined[line].Player += ", " + entry.Player
+			continue
+		}
+		lineOf[entry.Rule.GetName()] = len(joined)
+		joined = append(joined, entry)
+	}
+	return joined
 }
 
 // formatRuleNotes names the rules that a command did not change, and shows the manager's warning.

@@ -87,6 +87,24 @@ func TestUnbanNamesTheManifestThatStillBans(t *testing.T) {
 	}
 }
 
+func TestUnbanWithoutARuleNamesTheList(t *testing.T) {
+	c, manager := newRuleConsole(t)
+	manager.response.Rules = nil
+	want := []string{"There is no such rule.", "To list the rules: /cloud bans"}
+	if got := run(t, c, &fakeCaller{}, "cloud unban Nobody"); !slices.Equal(got, want) {
+		t.Errorf("reply = %q, want %q", got, want)
+	}
+}
+
+func TestBanFromTheGameHasOneLine(t *testing.T) {
+	const uuid = "069a79f4-44e9-4726-a5be-fca90e38aaf5"
+	c, _ := newRuleConsole(t, &agentv1alpha1.JoinRule{Name: "ban", Type: joinrules.Ban, Players: []string{"Eve", uuid}})
+	want := []string{"The ban list has 1 entry.", "  Eve, " + uuid + " (ban)"}
+	if got := run(t, c, &fakeCaller{}, "cloud bans"); !slices.Equal(got, want) {
+		t.Errorf("reply = %q, want %q", got, want)
+	}
+}
+
 func TestBansAreListedInPagesAndCompleted(t *testing.T) {
 	old := &agentv1alpha1.JoinRule{Name: "old", Type: joinrules.Ban}
 	for i := range entriesPerPage {
@@ -96,7 +114,7 @@ func TestBansAreListedInPagesAndCompleted(t *testing.T) {
 	if got := run(t, c, &fakeCaller{}, "cloud bans"); len(got) != 12 || got[1] != "  Eve (new) Reason: spam" || got[11] != "Page 1 of 2. Next: /cloud bans 2" {
 		t.Errorf("first page = %q, want Eve first and a link to page 2", got)
 	}
-	if got, want := run(t, c, &fakeCaller{}, "cloud bans 9"), []string{"11 names and UUIDs are banned.", "  Bot9 (old)"}; !slices.Equal(got, want) {
+	if got, want := run(t, c, &fakeCaller{}, "cloud bans 9"), []string{"The ban list has 11 entries.", "  Bot9 (old)"}; !slices.Equal(got, want) {
 		t.Errorf("last page = %q, want %q", got, want)
 	}
 	for line, want := range map[string]string{"/cloud unban e": "Eve", "/cloud ban B": "Ben", "/cloud allowlist r": "remove", "/cloud queue on l": "lobby", "/cloud maintenance on *": "*"} {

@@ -113,6 +113,7 @@ const (
 	CommandRuleCreated      Key = "spawnery.command.rule.created"
 	CommandRuleDeleted      Key = "spawnery.command.rule.deleted"
 	CommandRuleNone         Key = "spawnery.command.rule.none"
+	CommandRuleList         Key = "spawnery.command.rule.list"
 	CommandRuleManual       Key = "spawnery.command.rule.byhand"
 	CommandRulePage         Key = "spawnery.command.rule.page"
 
