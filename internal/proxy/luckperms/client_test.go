@@ -51,8 +51,8 @@ func TestBrokenAPIDelaysOnlyFirstLogins(t *testing.T) {
 					time.Sleep(time.Second)
 				}
 				f.expectState(row.state, row.cause)
-				if requests := f.requests() - before; waited > time.Second || requests > 25 || len(f.dialed) != 1 {
-					t.Errorf("60 logins waited %s in all, with %d requests to %v", waited, requests, f.dialed)
+				if requests := f.requests() - before; waited > time.Second || requests > 25 || len(f.addresses()) != 1 {
+					t.Errorf("60 logins waited %s in all, with %d requests to %v", waited, requests, f.addresses())
 				}
 				f.api.Override(nil)
 				time.Sleep(maxRetry + requestTimeout)

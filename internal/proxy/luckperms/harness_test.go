@@ -4,6 +4,7 @@ package luckperms
 
 import (
 	"context"
+	"maps"
 	"net"
 	"net/http"
 	"os"
@@ -169,6 +170,13 @@ func (f *fixture) expectState(state, cause string) {
 	if stateLabels[got.GetState()] != state || !strings.Contains(got.GetCause(), cause) || strings.Contains(got.GetCause(), apiKey) {
 		f.t.Errorf("Status() = %v, want %s with %q", got, state, cause)
 	}
+}
+
+// addresses returns the set of addresses that the client has dialed.
+func (f *fixture) addresses() map[string]bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return maps.Clone(f.dialed)
 }
 
 func (f *fixture) requests() int {
