@@ -22,6 +22,7 @@ func startOfDrain() time.Time { return time.Now().Add(24 * time.Hour) }
 func (n *network) playDrain(p *Proxy, start time.Time, length time.Duration, bots ...*mctest.Bot) [][]string {
 	n.t.Helper()
 	for _, b := range bots {
+		n.expectChat(b, "This world has seen") // the last line of the server's greeting
 		b.ClearLines()
 	}
 	var state countdowns

@@ -3,6 +3,7 @@
 package proxy
 
 import (
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -84,7 +85,7 @@ func TestLuckPermsGrantOpensFullRound(t *testing.T) {
 		return !slices.Contains(bot.Commands(), "cloud")
 	})
 
-	rest.Listener.Close()
+	api.Override(func(http.ResponseWriter, *http.Request, http.Handler) { panic(http.ErrAbortHandler) })
 	rest.CloseClientConnections()
 	n.expectLuckPerms(p, agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_UNREACHABLE)
 	ben.Name, ben.ID[0] = "Cyd", 0xfe

@@ -310,7 +310,10 @@ func TestPlaceSurvivesATransferAndTheLossOfTheLobby(t *testing.T) {
 	f.eventually("the proxy has the settings", func() bool { return f.a.store.View().Settings.GetTransfer() != nil })
 	f.a.player("Ada").RequestTransfer(session.TransferRequest{Hops: 1})
 	ada = f.follow(ada, "lobby-a")
-	f.expectChat(ada, "at position 1 of")
+	f.eventually("Ada is first again", func() bool {
+		entry := f.b.player("Ada").Location().Queue
+		return entry != nil && entry.Status().Position == 1
+	})
 
 	f.servers["lobby-a"].Stop()
 	f.manager.waitForPlayers("lobby-a", 0)

@@ -28,7 +28,8 @@ var _ = DescribeTableSubtree("The run of", Label("backup"), func(create func(str
 	It("explains why its pod does not start, and gives up", func() {
 		r := create("slow", testRepository)
 		Expect(r.succeeded()).To(HavePrefix("Unknown PodStarting"))
-		f.clock.Step(90 * time.Second)
+		// The grace period counts from the pod's creation, by the API server's clock.
+		f.clock.SetTime(time.Now().Add(90 * time.Second))
 		r.expect("Unknown ClaimNotBound")
 		r.setStatus(corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{
 			{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/2 nodes are available: 2 Insufficient memory."},
