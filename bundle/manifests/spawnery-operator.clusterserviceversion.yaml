@@ -318,7 +318,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-26T20:22:17Z"
+    createdAt: "2026-12-26T21:00:29Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1381,7 +1381,7 @@ spec:
       share: online mode, permissions, and the secret that authenticates the proxies.
     * **ProxyGroup** runs the proxies. They authenticate players, choose a server,
       hold players until a seat is free, and move players off servers that are
-      shutting down.
+      shutting down. They can also stand behind your own Velocity proxy.
     * **ServerGroup** of type Ephemeral runs lobbies and minigames. You set the
       number of seats to keep free, and the minimum and maximum number of servers.
       A scale-down never deletes a server that has players.
@@ -1389,6 +1389,9 @@ spec:
       PersistentVolumeClaim. The operator has no permission to delete claims.
     * **ScaleBoost** temporarily raises the minimum size of a group, for example for
       an event, without a change to the group's manifest.
+    * **Backup** and **Restore** copy a world to a restic repository, and from there
+      to a new claim. A Persistent group can schedule its backups.
+    * **JoinRule** is a ban, an allowlist, a maintenance mode or a queue.
     * **Server** is a single server that the operator creates. Deleting it moves its
       players to other servers and then replaces it.
 
