@@ -46,7 +46,7 @@ func (r *Reconciler) list(ctx context.Context, namespace string) ([]*runs.Run, e
 // the decision is made again with what the API server shows.
 func (r *Reconciler) Reconcile(ctx context.Context, backup *v1alpha1.Backup) (ctrl.Result, error) {
 	if run := runs.OfBackup(backup); run.Over() {
-		return ctrl.Result{}, r.DeletePod(ctx, run)
+		return r.DeletePod(ctx, run)
 	}
 	switch err := r.recordUID(ctx, backup); {
 	case apierrors.IsConflict(err):

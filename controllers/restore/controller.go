@@ -50,7 +50,7 @@ func (r *Reconciler) list(ctx context.Context, namespace string) ([]*runs.Run, e
 // the decision is made again with what the API server shows.
 func (r *Reconciler) Reconcile(ctx context.Context, restore *v1alpha1.Restore) (ctrl.Result, error) {
 	if run := runs.OfRestore(restore); run.Over() {
-		return ctrl.Result{}, r.DeletePod(ctx, run)
+		return r.DeletePod(ctx, run)
 	}
 	observed, err := r.observe(ctx, r.Client, restore)
 	if err != nil {

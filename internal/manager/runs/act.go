@@ -10,13 +10,16 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -160,10 +163,21 @@ func (d *Driver) cancelStart(ctx context.Context, run *Run, cause error) (Decisi
 
 // DeletePod deletes the pod of a run that is over. A finished pod would keep its claims from being
 // deleted.
-func (d *Driver) DeletePod(ctx context.Context, run *Run) error {
+func (d *Driver) DeletePod(ctx context.Context, run *Run) (ctrl.Result, error) {
 	pod, err := readPod(ctx, d.Client, run)
 	if pod == nil || pod.DeletionTimestamp != nil {
-		return err
+		return ctrl.Result{}, err
 	}
-	return kube.DeleteChild(ctx, d.Client, pod)
+	return d.deletePod(ctx, pod)
+}
+
+// deletePod tries again after a conflict, because nothing else wakes a run that is over.
+func (d *Driver) deletePod(ctx context.Context, pod *corev1.Pod) (ctrl.Result, error) {
+	switch err := d.Client.Delete(ctx, pod, client.Preconditions{UID: &pod.UID}); {
+	case apierrors.IsConflict(err):
+		return ctrl.Result{RequeueAfter: result.StaleCacheDelay}, nil
+	case client.IgnoreNotFound(err) != nil:
+		return ctrl.Result{}, fmt.Errorf("delete pod %s: %w", client.ObjectKeyFromObject(pod), err)
+	}
+	return ctrl.Result{}, nil
 }

@@ -58,7 +58,7 @@ func (d *Driver) Report(ctx context.Context, observed *Observation, claim string
 	case err != nil:
 		return ctrl.Result{}, err
 	case observed.Run.Over() && observed.Pod != nil && observed.Pod.DeletionTimestamp == nil:
-		return ctrl.Result{}, kube.DeleteChild(ctx, d.Client, observed.Pod)
+		return d.deletePod(ctx, observed.Pod)
 	}
 	return ctrl.Result{RequeueAfter: outcome.Recheck}, nil
 }
