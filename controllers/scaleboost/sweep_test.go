@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/expiry"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -62,7 +63,7 @@ func TestShouldDelete(t *testing.T) {
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
-			if got := shouldDelete(tt.boost, now); got != tt.want {
+			if got := expiry.ShouldDelete(tt.boost, tt.boost.Spec.ExpiresAt, now); got != tt.want {
 				t.Errorf("due = %v, want %v", got, tt.want)
 			}
 		})
