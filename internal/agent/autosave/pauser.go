@@ -154,7 +154,7 @@ func (p *Pauser) begin(ctx context.Context, id string) error {
 	return nil
 }
 
-// disable turns autosave off. If somebody else had turned it off, it stays off after the pause.
+// disable turns autosave off. If it was already off, it stays off after the pause.
 func (p *Pauser) disable(ctx context.Context) error {
 	owedBefore := p.owed
 	if err := p.owe(); err != nil {

@@ -43,8 +43,8 @@ func TestTurnsGoToTheHead(t *testing.T) {
 		free    map[string]int
 		want    []int64
 	}{
-		"nobody has the turn without a free seat": {[]Entry{numbered(1)}, map[string]int{"x": 0}, nil},
-		"the seats of all servers count":          {[]Entry{numbered(3), numbered(1), numbered(2)}, map[string]int{"x": 1, "y": 1}, []int64{1, 2}},
+		"no turn is given without a free seat": {[]Entry{numbered(1)}, map[string]int{"x": 0}, nil},
+		"the seats of all servers count":       {[]Entry{numbered(3), numbered(1), numbered(2)}, map[string]int{"x": 1, "y": 1}, []int64{1, 2}},
 		"priority comes first, in order": {
 			[]Entry{numbered(1), {Key: Key{Number: 4, Priority: true}}, numbered(2), {Key: Key{Number: 3, Priority: true}}},
 			map[string]int{"x": 3},

@@ -43,7 +43,7 @@ func newHTTPClient(config Config) *http.Client {
 }
 
 // connection is a period in which the API is used with one endpoint. Closing it ends all of its
-// requests, so that nobody waits for an API that is down.
+// requests, so that logins do not wait for an API that is down.
 type connection struct {
 	endpoint endpoint
 	ctx      context.Context // Requests are shared, so they outlive the check that starts them.

@@ -104,7 +104,7 @@ type QueuePlace struct {
 }
 
 // Bypass holds the running maintenances that a player has bypassed. They are not checked again, so
-// that a failure of a permission source removes nobody.
+// that a failure of a permission source does not disconnect the player.
 type Bypass struct {
 	Network bool `json:"network,omitempty"`
 	// Group is the group of the player's server, or empty.
