@@ -12,12 +12,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 )
 
 // cgroupRoot is the mount point of the control groups. Version 1 has a folder for each controller,
-// and version 2 is a single tree. The code handles both, but only version 1 and its hybrid mode
-// have been tested.
+// and version 2 is a single tree.
 const cgroupRoot = "/sys/fs/cgroup"
 
 // freezerState is the freezer state of a node's processes.
@@ -55,21 +53,56 @@ func hierarchies() []string {
 // createCgroups creates a node's cgroup in every hierarchy. The kubelet creates the pods' cgroups
 // below it.
 func createCgroups(name string) error {
+	prepare := prepareCgroupV1
+	if cgroupV2() {
+		prepare = prepareCgroupV2
+	}
 	for _, dir := range hierarchies() {
 		group := filepath.Join(dir, name)
 		if err := os.MkdirAll(group, 0o755); err != nil {
 			return err
 		}
-		if err := prepareCgroup(dir, group); err != nil {
+		if err := prepare(dir, group); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// prepareCgroup sets the CPUs, memory nodes and CPU share of a new cgroup in the version 1
-// hierarchy dir.
-func prepareCgroup(dir, group string) error {
+// kubeletControllers are the controllers of version 2 that the kubelet requires in its cgroup if the
+// root has them (pkg/kubelet/cm/cgroup_v2_manager_linux.go in Kubernetes 1.33 and 1.37).
+var kubeletControllers = []string{"cpu", "cpuset", "hugetlb", "memory", "pids"}
+
+// prepareCgroupV2 enables the kubelet's controllers for a new cgroup below root, and sets its CPU
+// share.
+//
+// On each reload, systemd disables the controllers at the root that no unit needs. The kernel refuses
+// that while a child passes them on, so group enables them too (cg_enable_everywhere in systemd 252).
+func prepareCgroupV2(root, group string) error {
+	available, err := readWords(filepath.Join(root, "cgroup.controllers"))
+	if err != nil {
+		return err
+	}
+	wanted := slices.DeleteFunc(available, func(c string) bool { return !slices.Contains(kubeletControllers, c) })
+	for _, dir := range []string{root, group} {
+		if err := os.WriteFile(subtreeControl(dir), []byte("+"+strings.Join(wanted, " +")), 0o644); err != nil {
+			return fmt.Errorf("enabling the cgroup controllers %s: %w", wanted, err)
+		}
+	}
+	// This is ten times the default, as in version 1.
+	return os.WriteFile(filepath.Join(group, "cpu.weight"), []byte("1000"), 0o644)
+}
+
+// subtreeControl returns the file that lists the controllers of a group's children.
+func subtreeControl(group string) string { return filepath.Join(group, "cgroup.subtree_control") }
+
+func readWords(file string) ([]string, error) {
+	content, err := os.ReadFile(file)
+	return strings.Fields(string(content)), err
+}
+
+// prepareCgroupV1 sets the CPUs, memory nodes and CPU share of a new cgroup in the hierarchy dir.
+func prepareCgroupV1(dir, group string) error {
 	controllers := strings.Split(filepath.Base(dir), ",")
 	if slices.Contains(controllers, "cpuset") {
 		// A new cpuset has no CPUs and no memory nodes, so copy them from the root cgroup.
@@ -142,14 +175,14 @@ func (f freezer) set(ctx context.Context, want freezerState) error {
 	if err := os.WriteFile(f.control, []byte(f.write[want]), 0o644); err != nil {
 		return err
 	}
-	return waitFor(ctx, 20*time.Second, fmt.Sprintf("the kernel to %s the node", want), func() bool { return f.is(want) })
+	return waitFor(ctx, kernelLimit, fmt.Sprintf("the kernel to %s the node", want), func() bool { return f.is(want) })
 }
 
 // removeCgroups removes every cgroup whose name matches. It retries, because the kernel needs a
 // moment to release a group after its last process exits.
 func removeCgroups(ctx context.Context, match func(name string) bool) error {
 	var remaining []string
-	err := waitFor(ctx, 15*time.Second, "the cgroups to be removed", func() bool {
+	err := waitFor(ctx, kernelLimit, "the cgroups to be removed", func() bool {
 		remaining = nil
 		for _, dir := range hierarchies() {
 			for _, name := range listFolder(dir, match) {

@@ -174,6 +174,11 @@ func hostState(t *testing.T) []string {
 			add("cgroup", []string{filepath.Join(dir, name)})
 		}
 	}
+	settings, err := currentBaseline()
+	if err != nil {
+		t.Fatal(err)
+	}
+	add("controller", settings.Controllers)
 	mounts, err := os.ReadFile("/proc/self/mounts")
 	if err != nil {
 		t.Fatal(err)
@@ -233,6 +238,31 @@ func TestDownLeavesNothing(t *testing.T) {
 		t.Errorf("the kubeconfig still exists after down: %v", err)
 	}
 	c.run("down")
+	expectSameState(t, before, hostState(t))
+}
+
+func TestBrokenComponentIsReportedWithItsCause(t *testing.T) {
+	c := newClone(t)
+	const script = "#!/bin/sh\necho 'Error: broken on purpose' >&2\nexit 3\n"
+	bin := folderWith(t, map[string]string{"kubelet": script})
+	if err := os.Chmod(filepath.Join(bin, "kubelet"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range listFolder(c.bin, func(name string) bool { return name != "kubelet" }) {
+		if err := os.Symlink(filepath.Join(c.bin, name), filepath.Join(bin, name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	out, err := c.tryRun("-bin", bin, "up")
+	if want := "(exit status 3):\n  Error: broken on purpose"; err == nil || !strings.Contains(out, want) {
+		t.Errorf("up did not fail with %q", want)
+	}
+}
+
+func TestCheckNeedsNoBinariesAndLeavesNothing(t *testing.T) {
+	c := newClone(t)
+	before := hostState(t)
+	c.run("-bin", t.TempDir(), "check")
 	expectSameState(t, before, hostState(t))
 }
 

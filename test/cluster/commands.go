@@ -152,8 +152,9 @@ func bootNode(ctx context.Context, o options, r *record, number int) error {
 	if err := startNode(o, r, number); err != nil {
 		return err
 	}
-	return waitFor(ctx, 2*time.Minute, nodeName(number)+" to start its components", func() bool {
-		return checkNode(ctx, r.Nodes[number-1]) == nil
+	s := startup{options: o, record: r, nodes: []int{number}}
+	return s.waitFor(ctx, startLimit, nodeName(number)+" to start its components", func(ctx context.Context) error {
+		return checkNode(ctx, r.Nodes[number-1])
 	})
 }
 
@@ -169,7 +170,7 @@ func changeLinks(ctx context.Context, o options, args []string) error {
 		return err
 	}
 	for i := range r.Nodes {
-		if _, err := runCommand(ctx, "ip", "link", "set", "dev", r.Network.node(i+1), "type", "bridge_slave", "isolated", isolated); err != nil {
+		if _, err := runCommand(ctx, "ip", "-n", r.Network.name(), "link", "set", "dev", r.Network.node(i+1), "type", "bridge_slave", "isolated", isolated); err != nil {
 			return err
 		}
 	}

@@ -6,10 +6,10 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"math"
 	"os"
 	"path/filepath"
 	"sync/atomic"
-	"time"
 )
 
 const (
@@ -43,17 +43,18 @@ func (n node) supervise(ctx context.Context) error {
 	}
 	// Wait for the API server without a timeout, because it runs on node1, which may be down for
 	// any length of time.
-	for !api.ready(ctx) {
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		time.Sleep(100 * time.Millisecond)
+	if err := waitFor(ctx, math.MaxInt64, "the API server", func() bool { return api.ready(ctx) == nil }); err != nil {
+		return err
 	}
 	if n.runsControlPlane() {
 		s.keepRunning(n.controllerManager())
 		s.keepRunning(n.scheduler())
 	}
 	s.keepRunning(n.kubeProxy())
+	// With cgroup v1, a reload of systemd removes empty cgroups (unit_update_cgroup in systemd 252).
+	if err := createCgroups(n.Network.node(n.Number)); err != nil {
+		return err
+	}
 	s.keepRunning(n.kubelet())
 	ready.Store(true)
 	log.Print("all components are started")
@@ -64,7 +65,7 @@ func (n node) supervise(ctx context.Context) error {
 // importImages imports the archives in the images folder, which include the images of the system
 // pods.
 func (n node) importImages(ctx context.Context, s *supervisor) error {
-	err := waitFor(ctx, time.Minute, "containerd", func() bool {
+	err := waitFor(ctx, startLimit, "containerd", func() bool {
 		return s.runOnce(component{name: "ctr", args: []string{"ctr", "--address", containerdSocket, "version"}}) == nil
 	})
 	if err != nil {

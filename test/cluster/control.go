@@ -40,6 +40,9 @@ type componentState struct {
 	Name   string `json:"name"`
 	PID    int    `json:"pid"`
 	Starts int    `json:"starts"`
+	// Failures counts failed starts and exits that no request caused. Failure describes the last one.
+	Failures int    `json:"failures,omitempty"`
+	Failure  string `json:"failure,omitempty"`
 }
 
 // serve handles requests in the background until the node exits.
@@ -88,7 +91,7 @@ func (s *supervisor) list() []componentState {
 	var states []componentState
 	for _, name := range slices.Sorted(maps.Keys(s.running)) {
 		u := s.running[name]
-		states = append(states, componentState{Name: name, PID: u.pid, Starts: u.starts})
+		states = append(states, componentState{Name: name, PID: u.pid, Starts: u.starts, Failures: u.failures, Failure: u.failure})
 	}
 	return states
 }

@@ -9,6 +9,10 @@ import (
 	"time"
 )
 
+// kernelLimit is how long the kernel may take to end or freeze a node's processes, or to release
+// their cgroups.
+const kernelLimit = time.Minute
+
 // down stops the cluster in o.folder and removes everything except its logs. It also succeeds if
 // there is no cluster.
 func down(ctx context.Context, o options) error {
@@ -27,6 +31,9 @@ func down(ctx context.Context, o options) error {
 	defer unlockRecords()
 
 	if err := stopAll(ctx, o); err != nil {
+		return err
+	}
+	if err := restoreHost(); err != nil {
 		return err
 	}
 	if err := removeFiles(o.folder, ephemeralFiles); err != nil {
@@ -66,7 +73,7 @@ func (r *record) stop(ctx context.Context) error {
 		}
 	}
 	var remaining []int
-	err := waitFor(ctx, 20*time.Second, "the processes to exit", func() bool {
+	err := waitFor(ctx, kernelLimit, "the processes to exit", func() bool {
 		remaining = nil
 		for _, ns := range r.Network.namespaces() {
 			pids, err := processesIn(ctx, ns)
@@ -95,5 +102,5 @@ func stopNode(ctx context.Context, p process, cgroup string) error {
 	if err := freezerOf(cgroup).set(ctx, thaw); err != nil {
 		return err
 	}
-	return waitFor(ctx, 20*time.Second, fmt.Sprintf("process %d to exit", p.PID), func() bool { return !p.alive() })
+	return waitFor(ctx, kernelLimit, fmt.Sprintf("process %d to exit", p.PID), func() bool { return !p.alive() })
 }

@@ -11,7 +11,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
+	"time"
 )
 
 // fingerprint returns a hash of everything that a cluster is started from: this program with its
@@ -26,13 +26,17 @@ func (o options) fingerprint() (string, error) {
 		return "", err
 	}
 	for _, name := range binaries {
-		// Each binary is a symlink. Hashing the path of its target is enough, because that path
-		// contains a hash of the binary's build inputs.
+		// Hashing the programs would take seconds. The path of a built program contains a hash of
+		// its inputs, and the size reveals almost every upgrade of a package.
 		file, err := filepath.EvalSymlinks(filepath.Join(o.bin, name))
 		if err != nil {
-			return "", fmt.Errorf("%w; run `make kube-binaries`", err)
+			return "", fmt.Errorf("%w; run `make cluster`", err)
 		}
-		sum.Write([]byte(file + "\n"))
+		info, err := os.Stat(file)
+		if err != nil {
+			return "", err
+		}
+		sum.Write(fmt.Appendln(nil, file, info.Size()))
 	}
 	images, err := filepath.Glob(filepath.Join(o.bin, "images", "*.tar"))
 	if err != nil {
@@ -124,19 +128,12 @@ func checkAPI(ctx context.Context, o options, r *record) error {
 	if err != nil {
 		return err
 	}
-	if !a.ready(ctx) {
-		return errors.New("the API server is not ready")
+	if err := a.ready(ctx); err != nil {
+		return fmt.Errorf("the API server is not ready: %w", err)
 	}
-	const ready = `{range .items[*]}{.status.conditions[?(@.type=="Ready")].status} {end}`
-	states, err := kubectl(ctx, o, "get", "nodes", "-o", "jsonpath="+ready)
-	if err != nil {
+	if err := a.nodesReady(ctx, len(r.Nodes)); err != nil {
 		return err
 	}
-	if got, want := strings.Fields(states), len(r.Nodes); len(got) != want || strings.Count(states, "True") != want {
-		return fmt.Errorf("not all nodes are ready; their Ready conditions are %s", states)
-	}
-	if _, err := kubectl(ctx, o, "-n", "kube-system", "rollout", "status", "deployment/coredns", "--timeout=10s"); err != nil {
-		return err
-	}
-	return nil
+	s := startup{options: o, record: r}
+	return s.waitFor(ctx, 10*time.Second, "DNS", func(ctx context.Context) error { return a.available(ctx, "coredns") })
 }

@@ -20,6 +20,8 @@ import (
 const (
 	namespaceFolder = "/run/netns"
 	linkFolder      = "/sys/class/net"
+	// bridge is the name of the bridge in its namespace.
+	bridge = "br0"
 )
 
 // runCommand runs a program and returns its output. An error also includes the output.
@@ -32,15 +34,16 @@ func runCommand(ctx context.Context, name string, args ...string) (string, error
 	return text, nil
 }
 
-// waitFor polls done until it returns true or the timeout expires.
+// waitFor polls done until it returns true or the timeout expires. It polls less often as time passes,
+// so that it does not delay a slow machine further.
 func waitFor(ctx context.Context, timeout time.Duration, what string, done func() bool) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	for !done() {
+	for start := time.Now(); !done(); {
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("waiting for %s: %w", what, ctx.Err())
-		case <-time.After(50 * time.Millisecond):
+		case <-time.After(min(50*time.Millisecond+time.Since(start)/50, time.Second)):
 		}
 	}
 	return nil
@@ -89,12 +92,10 @@ func inspectNetwork(ctx context.Context, n network, routes []netip.Prefix) (netw
 }
 
 // namespaces returns the existing network namespaces of n.
-func (n network) namespaces() []string { return listFolder(namespaceFolder, n.isNode) }
+func (n network) namespaces() []string { return listFolder(namespaceFolder, n.owns) }
 
-// links returns the bridge of n and the host ends of its veth pairs.
-func (n network) links() []string {
-	return listFolder(linkFolder, func(name string) bool { return name == n.name() || n.isNode(name) })
-}
+// links returns the host's links that belong to n.
+func (n network) links() []string { return listFolder(linkFolder, n.owns) }
 
 // listFolder returns the matching names in a folder, or nil if the folder cannot be read.
 func listFolder(dir string, match func(string) bool) []string {
@@ -133,7 +134,7 @@ func processesIn(ctx context.Context, namespace string) ([]int, error) {
 }
 
 // hostRoutes returns the destinations of the host's routes, except for the default route and the
-// routes of cluster bridges.
+// routes to clusters.
 func hostRoutes(ctx context.Context) ([]netip.Prefix, error) {
 	out, err := runCommand(ctx, "ip", "-j", "-4", "route", "show")
 	if err != nil {
@@ -164,11 +165,17 @@ func parseRoutes(text string) ([]netip.Prefix, error) {
 	return found, nil
 }
 
-// create creates the bridge and a namespace for each node, and connects them. The host can reach
-// nodes, pods and Services, but the nodes have no route to the outside.
+// create creates a namespace for the bridge and one for each node, and connects them. The host can
+// reach nodes, pods and Services, but the nodes have no route to the outside.
+//
+// In the host's namespace, br_netfilter would pass the packets between nodes through the host's
+// firewall. A firewall that drops forwarded packets would then separate the nodes.
 func (n network) create(ctx context.Context, nodes int) error {
 	steps := [][]string{
-		{"link", "add", n.name(), "type", "bridge"},
+		{"netns", "add", n.name()},
+		{"-n", n.name(), "link", "add", bridge, "up", "type", "bridge"},
+		{"link", "add", n.name(), "type", "veth", "peer", "name", "uplink", "netns", n.name()},
+		{"-n", n.name(), "link", "set", "uplink", "master", bridge, "up"},
 		{"addr", "add", n.hostAddress().String(), "dev", n.name()},
 		{"link", "set", n.name(), "up"},
 		{"route", "add", n.services().String(), "via", n.address(1).String()},
@@ -188,8 +195,8 @@ func (n network) nodeSetupSteps(number, nodes int) [][]string {
 	ns, address := n.node(number), n.address(number).String()
 	steps := [][]string{
 		{"netns", "add", ns},
-		{"link", "add", ns, "type", "veth", "peer", "name", "eth0", "netns", ns},
-		{"link", "set", ns, "master", n.name(), "up"},
+		{"-n", n.name(), "link", "add", ns, "type", "veth", "peer", "name", "eth0", "netns", ns},
+		{"-n", n.name(), "link", "set", ns, "master", bridge, "up"},
 		{"-n", ns, "link", "set", "lo", "up"},
 		{"-n", ns, "addr", "add", fmt.Sprintf("%s/%d", address, n.hostAddress().Bits()), "dev", "eth0"},
 		{"-n", ns, "link", "set", "eth0", "up"},

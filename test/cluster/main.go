@@ -24,6 +24,7 @@ import (
 
 const usage = `usage: cluster [flags] COMMAND
 
+  check                            check that this machine can run a cluster
   up                               start a cluster, or keep it if it is healthy
   down                             stop the cluster and remove all but its logs
   status                           show the nodes and their components
@@ -116,6 +117,7 @@ type action struct {
 const unlimited = 1 << 16
 
 var actions = map[string]action{
+	"check":     {run: func(ctx context.Context, o options, _ []string) error { return check(ctx, o) }},
 	"up":        {run: func(ctx context.Context, o options, _ []string) error { return up(ctx, o) }},
 	"down":      {run: func(ctx context.Context, o options, _ []string) error { return down(ctx, o) }},
 	"status":    {run: func(ctx context.Context, o options, _ []string) error { return status(ctx, o) }},

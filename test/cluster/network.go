@@ -24,7 +24,8 @@ const (
 // clusters with different numbers never conflict.
 type network int
 
-// name returns the name of the bridge, which is also the prefix of the other names.
+// name returns the name of the bridge's namespace and of the host's link to it. It is also the prefix
+// of the other names.
 func (n network) name() string { return fmt.Sprintf("%s%d", namePrefix, int(n)) }
 
 // node returns the name of a node's network namespace, veth link and cgroup.
@@ -32,6 +33,9 @@ func (n network) node(number int) string { return fmt.Sprintf("%s-n%d", n.name()
 
 // isNode reports whether name belongs to a node of this network.
 func (n network) isNode(name string) bool { return strings.HasPrefix(name, n.name()+"-n") }
+
+// owns reports whether a namespace or link of this name belongs to the network.
+func (n network) owns(name string) bool { return name == n.name() || n.isNode(name) }
 
 // hostAddress returns the host's address on the bridge, with the prefix length of the bridge's subnet.
 func (n network) hostAddress() netip.Prefix {

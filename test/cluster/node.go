@@ -179,6 +179,7 @@ func (n node) mountKernel() error {
 func (n node) fakeSysctls() error {
 	for name, value := range map[string]string{
 		"vm/overcommit_memory": "1", "vm/panic_on_oom": "0", "kernel/panic": "10", "kernel/panic_on_oops": "1",
+		"kernel/keys/root_maxkeys": "1000000", "kernel/keys/root_maxbytes": "25000000",
 	} {
 		file := filepath.Join("/run/sysctl", filepath.Base(name))
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"runtime"
 	"sync"
 	"syscall"
 	"time"
@@ -16,6 +17,12 @@ import (
 
 // restartDelay is the time between the exit of a component and its restart.
 const restartDelay = time.Second
+
+// systemPath lists the folders in which a node looks for the host's programs.
+const systemPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
+// environment is the environment of every component. etcd 3.4 needs its variable to start on arm64.
+var environment = []string{"PATH=" + nodeBin + ":" + systemPath, "HOME=/root", "ETCD_UNSUPPORTED_ARCH=" + runtime.GOARCH}
 
 // component is one program of a node.
 type component struct {
@@ -40,6 +47,10 @@ type unit struct {
 	pid int
 	// starts is the number of times that the component was started.
 	starts int
+	// failures is the number of times that the component could not start or exited by itself since the
+	// last restart request. failure describes the last time.
+	failures int
+	failure  string
 	// wake makes runAndWait start the component now, even after a kill request or during
 	// restartDelay.
 	wake chan struct{}
@@ -78,10 +89,12 @@ func (s *supervisor) reap() {
 	}
 }
 
+func (s *supervisor) logFile(c component) string { return filepath.Join(s.logs, c.name+".log") }
+
 // start starts a component and appends its output to its log file. It returns the PID and a channel
 // for the exit status.
 func (s *supervisor) start(c component) (int, <-chan syscall.WaitStatus, error) {
-	out, err := os.OpenFile(filepath.Join(s.logs, c.name+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	out, err := os.OpenFile(s.logFile(c), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return 0, nil, err
 	}
@@ -95,7 +108,7 @@ func (s *supervisor) start(c component) (int, <-chan syscall.WaitStatus, error) 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	pid, err := syscall.ForkExec(filepath.Join(nodeBin, c.args[0]), c.args, &syscall.ProcAttr{
-		Env:   []string{"PATH=" + nodeBin + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root"},
+		Env:   environment,
 		Files: []uintptr{null.Fd(), out.Fd(), out.Fd()},
 	})
 	if err != nil {
@@ -113,7 +126,7 @@ func (s *supervisor) runOnce(c component) error {
 		return err
 	}
 	if status := <-exited; status != 0 {
-		return fmt.Errorf("%s exited: %s", c.name, describeExit(status))
+		return fmt.Errorf("%s exited: %s: %s", c.name, describeExit(status), causeInLog(s.logFile(c)))
 	}
 	return nil
 }
@@ -142,6 +155,7 @@ func (s *supervisor) runAndWait(u *unit) {
 	pid, exited, err := s.start(u.component)
 	if err != nil {
 		log.Print(err)
+		s.countFailure(u, err.Error())
 		time.Sleep(restartDelay)
 		return
 	}
@@ -159,6 +173,16 @@ func (s *supervisor) runAndWait(u *unit) {
 	select {
 	case <-u.wake:
 	case <-time.After(restartDelay):
+		s.countFailure(u, describeExit(status))
+	}
+}
+
+func (s *supervisor) countFailure(u *unit, failure string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !u.held {
+		u.failures++
+		u.failure = failure
 	}
 }
 
@@ -186,7 +210,7 @@ func (s *supervisor) restart(name string) error {
 	if err != nil {
 		return err
 	}
-	u.held = false
+	u.held, u.failures = false, 0
 	select {
 	case u.wake <- struct{}{}:
 	default:

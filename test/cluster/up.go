@@ -10,7 +10,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 )
@@ -51,6 +50,9 @@ func up(ctx context.Context, o options) error {
 		}
 		p.printf("recreating the cluster: %s", err)
 	}
+	if err := checkHost(ctx, o); err != nil {
+		return err
+	}
 	o.nodes = max(o.nodes, 1)
 	r, err := startCluster(ctx, o, p, fingerprint)
 	if err != nil {
@@ -88,23 +90,34 @@ func startCluster(ctx context.Context, o options, p progress, fingerprint string
 	if err := r.write(); err != nil {
 		return nil, err
 	}
-	if err := n.create(ctx, o.nodes); err != nil {
+	if err := createCluster(ctx, o, r); err != nil {
 		return nil, err
-	}
-	if err := writePKI(filepath.Join(o.folder, "pki"), n, o.nodes); err != nil {
-		return nil, err
-	}
-	// A symlink avoids a second copy of the private key and keeps the file's mode.
-	if err := os.Symlink(filepath.Join("pki", "admin.kubeconfig"), o.kubeconfig()); err != nil {
-		return nil, err
-	}
-	for number := range o.nodes {
-		if err := startNode(o, r, number+1); err != nil {
-			return nil, fmt.Errorf("starting %s: %w", nodeName(number+1), err)
-		}
 	}
 	p.printf("network %d created, %d node(s) started", n, o.nodes)
 	return r, nil
+}
+
+// createCluster creates the network and the certificates of the cluster r, and starts its nodes.
+func createCluster(ctx context.Context, o options, r *record) error {
+	if err := saveHost(); err != nil {
+		return err
+	}
+	if err := r.Network.create(ctx, o.nodes); err != nil {
+		return err
+	}
+	if err := writePKI(filepath.Join(o.folder, "pki"), r.Network, o.nodes); err != nil {
+		return err
+	}
+	// A symlink avoids a second copy of the private key and keeps the file's mode.
+	if err := os.Symlink(filepath.Join("pki", "admin.kubeconfig"), o.kubeconfig()); err != nil {
+		return err
+	}
+	for number := range o.nodes {
+		if err := startNode(o, r, number+1); err != nil {
+			return fmt.Errorf("starting %s: %w", nodeName(number+1), err)
+		}
+	}
+	return nil
 }
 
 // claimNetwork chooses a network and removes the leftovers of a killed cluster from it.
@@ -184,61 +197,6 @@ func (r *record) launch(number int, folder string) error {
 		return err
 	}
 	return initProcess.Process.Release()
-}
-
-// waitUntilReady applies the system manifests and waits until the cluster is ready for use.
-func waitUntilReady(ctx context.Context, o options, p progress, r *record) error {
-	a, err := newAPIClient(filepath.Join(o.folder, "pki"), r.Network.apiServerURL())
-	if err != nil {
-		return err
-	}
-	err = waitFor(ctx, 2*time.Minute, "the API server", func() bool { return a.ready(ctx) || len(r.alive()) < o.nodes })
-	if err != nil {
-		return err
-	}
-	if len(r.alive()) < o.nodes {
-		return fmt.Errorf("a node exited during startup; see %s/node*/init.log", o.folder)
-	}
-	p.printf("API server ready")
-	content, err := manifests(r.Network)
-	if err != nil {
-		return err
-	}
-	apply := exec.CommandContext(ctx, filepath.Join(o.bin, "kubectl"), "--kubeconfig", o.kubeconfig(), "apply", "-f", "-")
-	apply.Stdin = strings.NewReader(string(content))
-	if out, err := apply.CombinedOutput(); err != nil {
-		return fmt.Errorf("applying the system manifests: %w: %s", err, out)
-	}
-	return waitForSystemPods(ctx, o, p)
-}
-
-func waitForSystemPods(ctx context.Context, o options, p progress) error {
-	for number := range o.nodes {
-		if err := waitForNode(ctx, o, number+1); err != nil {
-			return err
-		}
-	}
-	p.printf("%d node(s) ready", o.nodes)
-	// The API server rejects pods until their namespace has this service account.
-	if _, err := kubectl(ctx, o, "wait", "--for=create", "serviceaccount/default", "--timeout=60s"); err != nil {
-		return err
-	}
-	for _, name := range []string{"coredns", "local-path-provisioner"} {
-		if _, err := kubectl(ctx, o, "-n", "kube-system", "rollout", "status", "deployment/"+name, "--timeout=120s"); err != nil {
-			return err
-		}
-	}
-	p.printf("DNS and storage ready")
-	return nil
-}
-
-func waitForNode(ctx context.Context, o options, number int) error {
-	for _, what := range []string{"create", "condition=Ready"} {
-		if _, err := kubectl(ctx, o, "wait", "--for="+what, "node/"+nodeName(number), "--timeout=120s"); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 func kubectl(ctx context.Context, o options, args ...string) (string, error) {

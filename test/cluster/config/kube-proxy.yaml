@@ -5,7 +5,6 @@ mode: nftables
 clientConnection: {kubeconfig: /run/cluster/pki/proxy.kubeconfig}
 clusterCIDR: {{.Pods}}
 hostnameOverride: {{.Node}}
-linux:
-  oomScoreAdj: 0
-  # Zeros leave the machine's settings alone.
-  conntrack: {maxPerCore: 0, min: 0, tcpEstablishedTimeout: 0s, tcpCloseWaitTimeout: 0s}
+oomScoreAdj: 0
+# Zeros leave the machine's settings alone. The size of the table cannot be set in a network namespace.
+conntrack: {maxPerCore: 0, min: 0, tcpEstablishedTimeout: 0s, tcpCloseWaitTimeout: 0s}

@@ -21,6 +21,8 @@ oomScoreAdj: 0
 failSwapOn: false
 nodeStatusUpdateFrequency: 2s
 nodeLeaseDurationSeconds: {{.LeaseSeconds}}
+# The gate is off by default before Kubernetes 1.35.
+featureGates: {KubeletCrashLoopBackOffMax: true}
 crashLoopBackOff: {maxContainerRestartPeriod: {{.MaxRestartSeconds}}s}
 # The disk is the developer's: never delete images, never evict before it is full.
 imageGCHighThresholdPercent: 100

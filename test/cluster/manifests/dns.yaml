@@ -54,7 +54,7 @@ spec:
         args: [-conf, /etc/coredns/Corefile]
         volumeMounts: [{name: config, mountPath: /etc/coredns, readOnly: true}]
         ports: [{name: dns, containerPort: 53, protocol: UDP}, {name: dns-tcp, containerPort: 53, protocol: TCP}]
-        readinessProbe: {httpGet: {path: /ready, port: 8181}, periodSeconds: 1}
+        readinessProbe: {httpGet: {path: /ready, port: 8181}, periodSeconds: 1, timeoutSeconds: 10}
         resources: {requests: {cpu: 50m, memory: 40Mi}}
       volumes: [{name: config, configMap: {name: coredns}}]
 ---
