@@ -123,7 +123,7 @@ func main() {
 	metricsFile: "| `spawnery_players` | gauge | none | Players. |\n" +
 		"| `spawnery_logins` | counter | `outcome=\"in\"`, `outcome=\"full\"` | Logins, by `outcome`. |\n" +
 		"| `spawnery_orphans` | `namespace`, `group` | Claims. |\n",
-	makeFile:     "help:\n\t@printf '  \\033[36m%s\\033[0m\\n' build deploy\n",
+	makeFile:     "help-all:\n\t@printf '  \\033[36m%s\\033[0m\\n' build deploy\n",
 	digestsFile:  "ServerGroup network lobby 0684cc0c\nServerGroup network hub 13e8ad82\n",
 	manifestFile: "spec: {slots: 5}\n",
 

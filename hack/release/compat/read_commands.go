@@ -24,8 +24,8 @@ var (
 	// flagLine matches a flag in the help output of the packages flag and pflag. It captures the
 	// short name, the name, and the start of the value's type.
 	flagLine = regexp.MustCompile(`(?m)^(?:  -(\w), --|      --|  -)(\w[\w.-]*)( \S)?`)
-	// targetLine matches a target in the output of make help, including the color code before the
-	// target.
+	// targetLine matches a target in the output of make help-all, including the color code before
+	// the target.
 	targetLine = regexp.MustCompile(`(?m)^  \x1b\[36m([\w-]+)`)
 )
 
@@ -98,7 +98,7 @@ func (t tree) addFlags(command, text string) {
 }
 
 func (t tree) readTargets(ctx context.Context) error {
-	text, err := t.run(ctx, "make", "help")
+	text, err := t.run(ctx, "make", "help-all")
 	for _, match := range targetLine.FindAllStringSubmatch(text, -1) {
 		t.add("make %s", match[1])
 	}
