@@ -46,6 +46,7 @@ recipe() {
 		flags=(-tags 'no_btrfs,no_zfs,no_devmapper,no_tracing') ;;
 	containerd-shim-runc-v2 | ctr) module=node package=$containerd/cmd/$1 ;;
 	ptp) module=node package=$plugins/main/ptp ;;
+	loopback) module=node package=$plugins/main/loopback ;;
 	host-local) module=node package=$plugins/ipam/host-local ;;
 	portmap) module=node package=$plugins/meta/portmap ;;
 	operator-sdk)

@@ -12,7 +12,7 @@ installer: tools ## Write dist/install.yaml, for the image IMG (default: the ima
 
 .PHONY: helm
 helm:
-	@BIN=$(BIN) hack/helm.sh
+	@BIN=$(BIN) hack/programs.sh helm
 
 .PHONY: chart
 chart: tools helm ## Package the Helm chart into dist/, for the image IMG (default: the image of the release).

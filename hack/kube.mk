@@ -1,19 +1,37 @@
 # SPDX-License-Identifier: Apache-2.0
 
-##@ Kubernetes from source
+##@ Kubernetes
 
 BIN ?= bin
+
+# The demo, `make cluster` and `make test` use the first Kubernetes that hack/programs finds.
+# FROM=source chooses the newest. The end-to-end and OLM tests always build that one, into bin/.
+KUBE = $(BIN)/kube
+KUBE_PROGRAMS = hack/programs.sh -into $(KUBE) $(if $(FROM),-from $(FROM))
 
 KUBE_API_BINARIES = etcd kube-apiserver kube-controller-manager kubectl
 KUBE_NODE_BINARIES = kube-scheduler kubelet kube-proxy coredns local-path-provisioner \
 	containerd containerd-shim-runc-v2 ctr ptp host-local portmap mkimage pause
 
+.PHONY: kube-api-programs
+kube-api-programs:
+	@$(KUBE_PROGRAMS) $(KUBE_API_BINARIES)
+
+.PHONY: kube-programs
+kube-programs:
+	@$(KUBE_PROGRAMS) $(KUBE_API_BINARIES) kube-scheduler kubelet kube-proxy containerd cni
+
+# These are small, and they run in images that have no shared libraries.
+.PHONY: kube-addons
+kube-addons:
+	@BIN=$(KUBE) hack/binaries.sh mkimage pause coredns local-path-provisioner
+
 .PHONY: kube-api-binaries
-kube-api-binaries: ## Build etcd, the API server, its controllers and kubectl (for API tests).
+kube-api-binaries: ## Build the newest etcd, API server, controllers and kubectl from source.
 	@BIN=$(BIN) hack/binaries.sh $(KUBE_API_BINARIES)
 
 .PHONY: kube-binaries
-kube-binaries: ## Build all programs of a cluster. The first build takes about 12 CPU minutes.
+kube-binaries: ## Build all programs of a cluster from source. The first build takes about 12 CPU minutes.
 	@BIN=$(BIN) hack/binaries.sh $(KUBE_API_BINARIES) $(KUBE_NODE_BINARIES)
 
 .PHONY: test-oldest-kubernetes
@@ -23,17 +41,24 @@ test-oldest-kubernetes: tools kube-api-binaries ## Run the api, admission and rb
 ##@ Test cluster
 
 # NODES, NETID (0 to 9) and GRACE (for example 10s) choose what `make cluster` starts.
-CLUSTER_FLAGS = -bin $(BIN) -folder $(BIN)/cluster
+CLUSTER_FLAGS = -bin $(KUBE) -folder $(BIN)/cluster
 CLUSTER_UP_FLAGS = $(CLUSTER_FLAGS) $(if $(NODES),-nodes $(NODES)) $(if $(NETID),-network $(NETID)) $(if $(GRACE),-grace $(GRACE))
 
+.PHONY: cluster-check
+cluster-check:
+	@hack/debian-packages.sh iptables nftables=nft conntrack runc iproute2=ip util-linux=nsenter
+	@go build -o $(BIN)/testcluster ./test/cluster
+	@$(BIN)/testcluster check
+	@BIN=$(BIN) hack/programs.sh busybox
+
 .PHONY: cluster-tool
-cluster-tool: kube-binaries
-	@hack/debian-packages.sh iptables nftables conntrack runc iproute2 util-linux busybox-static
+cluster-tool: cluster-check kube-binaries
 	@BIN=$(BIN) hack/kube-images.sh
-	@CGO_ENABLED=0 go build -trimpath -buildvcs=false -o $(BIN)/testcluster ./test/cluster
 
 .PHONY: cluster
-cluster: cluster-tool ## Start a Kubernetes cluster on this machine (NODES=1), unless a healthy one runs.
+cluster: cluster-check kube-programs kube-addons ## Start a Kubernetes cluster on this machine (NODES=1), unless a healthy one runs.
+	@BIN=$(KUBE) hack/kube-images.sh
+	@[ -e $(BIN)/kubectl ] || ln -sf kube/kubectl $(BIN)/kubectl
 	@$(BIN)/testcluster $(CLUSTER_UP_FLAGS) up
 
 .PHONY: cluster-down

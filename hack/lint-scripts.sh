@@ -8,7 +8,8 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$(realpath -m "${BIN:-bin}")
 
-hack/debian-packages.sh shellcheck nodejs npm
+hack/debian-packages.sh shellcheck
+hack/programs.sh node
 npm ci --prefix tools/eslint --loglevel=error >/dev/null
 hack/mvn.sh -f tools/checkstyle dependency:build-classpath -Dmdep.outputFile="$bin/checkstyle.classpath"
 

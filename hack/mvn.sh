@@ -9,8 +9,12 @@
 set -euo pipefail
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/spawnery
 
-"$(dirname "${BASH_SOURCE[0]}")/debian-packages.sh" default-jdk-headless maven >&2
+hack=$(dirname "${BASH_SOURCE[0]}")
+"$hack/programs.sh" mvn
+mvn=$(cd "$hack/.." && realpath "${BIN:-bin}/mvn")
+JAVA_HOME=$("$hack/jdk.sh" 17)
+export JAVA_HOME
 mkdir -p "$cache"
 # Maven's own runs are short, so the optimizing compiler only costs time.
 export MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djansi.noreset=true ${MAVEN_OPTS:-}"
-exec flock "$cache/maven.lock" mvn --batch-mode --quiet --strict-checksums "$@"
+exec flock "$cache/maven.lock" "$mvn" --batch-mode --quiet --strict-checksums "$@"

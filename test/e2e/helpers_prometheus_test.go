@@ -114,7 +114,7 @@ type prometheusServer string
 // startPrometheus starts a Prometheus that scrapes the cluster's pods until the spec ends.
 func startPrometheus(ctx context.Context) prometheusServer {
 	GinkgoHelper()
-	installProgram(ctx, "hack/prometheus.sh")
+	installProgram(ctx, "prometheus")
 	folder, address := GinkgoT().TempDir(), fmt.Sprintf("127.0.0.1:%d", freePorts(ctx, "127.0.0.1", 1)[0])
 	process, err := gexec.Start(exec.Command(filepath.Join(repoRoot, "bin/prometheus"), "--config.file="+writePrometheusConfig(folder),
 		"--storage.tsdb.path="+filepath.Join(folder, "data"), "--web.listen-address="+address, "--log.level=warn"), GinkgoWriter, GinkgoWriter)

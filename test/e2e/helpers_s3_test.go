@@ -50,7 +50,7 @@ func (s s3Server) hasLock(ctx context.Context, bucket string) bool {
 // weed server -h, in seaweedfs/seaweedfs 4.18.
 func startS3(ctx context.Context) s3Server {
 	GinkgoHelper()
-	installProgram(ctx, "hack/seaweedfs.sh")
+	installProgram(ctx, "weed")
 	folder, host := GinkgoT().TempDir(), hostAddress(ctx)
 	ports := freePorts(ctx, host, 9)
 	server := s3Server{host: host, port: ports[6], filerPort: ports[4], unusedPort: ports[8], accessKey: rand.Text(), secretKey: rand.Text()}
@@ -85,10 +85,10 @@ func startS3(ctx context.Context) s3Server {
 	return server
 }
 
-// installProgram runs a script that puts a program into bin.
-func installProgram(ctx context.Context, script string) {
+// installProgram puts a program into bin.
+func installProgram(ctx context.Context, name string) {
 	GinkgoHelper()
-	install := exec.CommandContext(ctx, filepath.Join(repoRoot, script))
+	install := exec.CommandContext(ctx, filepath.Join(repoRoot, "hack/programs.sh"), name)
 	install.Env = append(os.Environ(), "BIN=bin")
 	output, err := install.CombinedOutput()
 	Expect(err).NotTo(HaveOccurred(), "%s", output)

@@ -23,7 +23,7 @@ func tool(t *testing.T, name string) string {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(path); err != nil {
-		t.Fatalf("%s is missing; run make test-peers, or make tools and hack/promtool.sh", path)
+		t.Fatalf("%s is missing; run make test-peers", path)
 	}
 	return path
 }
