@@ -2,33 +2,62 @@
 
 ##@ Demo
 
+DEMO_IMAGES = $(BIN)/demo-images
+
 # Only a kubeconfig from the command line is used. An exported one may belong
 # to a production cluster.
 ifeq ($(origin KUBECONFIG),command line)
 DEMO_CLUSTER = -given -kubeconfig $(abspath $(KUBECONFIG)) -load "$(LOAD)"
-DEMO_NEEDS = kubectl
+demo-parts: kubectl
 else
-DEMO_CLUSTER = -kubeconfig $(abspath $(BIN))/cluster/kubeconfig
-DEMO_NEEDS = cluster-tool
+DEMO_CLUSTER = -kubeconfig $(abspath $(BIN))/cluster/kubeconfig -load "$(BIN)/testcluster $(CLUSTER_FLAGS) load"
+demo: demo-check
+demo-parts: cluster
+# Two builds at once would both compile Kubernetes' client. The cluster starts after the first.
+demo-go: kube-addons
 endif
-DEMO = $(BIN)/demo -kubectl $(BIN)/kubectl -images $(IMAGES) $(DEMO_CLUSTER)
+DEMO = $(BIN)/demo -kubectl $(KUBE)/kubectl -plugin $(BIN)/kubectl-spawnery -images $(DEMO_IMAGES) $(DEMO_CLUSTER)
 
 .PHONY: kubectl
 kubectl:
-	@BIN=$(BIN) hack/binaries.sh kubectl >/dev/null
+	@$(KUBE_PROGRAMS) kubectl
 
 .PHONY: demo-program
 demo-program:
-	@CGO_ENABLED=0 go build -trimpath -buildvcs=false -o $(BIN)/demo ./test/demo
+	@go build -o $(BIN)/demo ./test/demo
 
 .PHONY: test-images
 test-images: image ## Build the images of the game servers that run on test clusters.
-	@hack/debian-packages.sh nodejs npm busybox-static
+	@BIN=$(BIN) hack/programs.sh node busybox
 	@BIN=$(BIN) hack/test-images.sh $(IMAGES)
 
 .PHONY: demo
-demo: $(DEMO_NEEDS) test-images demo-program ## Run the demo on a local cluster (KUBECONFIG=... LOAD=...: on an existing cluster).
+demo: ## Run the demo on a local cluster (KUBECONFIG=... LOAD=...: on an existing cluster).
+	@echo 'Preparing the cluster and the images. On two cores, this takes about six minutes the first time, and half a minute later.'
+	@$(MAKE) --no-print-directory --jobs=4 demo-parts
 	@$(DEMO)
+
+.PHONY: demo-check
+demo-check:
+	@hack/demo-check.sh
+	@$(MAKE) --no-print-directory cluster-check
+
+.PHONY: demo-parts
+demo-parts: demo-go demo-others
+
+.PHONY: demo-go
+demo-go: mkimage
+	@echo 'compiling the operator, the kubectl plugin and the demo'
+	@hack/compile.sh -o $(BIN)/ ./cmd/kubectl-spawnery
+	@hack/compile.sh -o $(BIN)/ ./test/demo
+	@hack/compile.sh -ldflags '-s -w' -o $(BIN)/ ./test/double
+	@BIN=$(BIN) hack/image.sh $(DEMO_IMAGES)/operator.tar spawnery.test/operator:dev >/dev/null
+	@$(BIN)/mkimage -o $(DEMO_IMAGES)/double.tar -t spawnery.test/double:dev -entrypoint /double \
+		-workdir /data -user 1000:1000 $(BIN)/double=/double >/dev/null
+
+.PHONY: demo-others
+demo-others: mkimage
+	@BIN=$(BIN) hack/demo-images.sh $(DEMO_IMAGES)
 
 .PHONY: demo-down
 ifeq ($(origin KUBECONFIG),command line)
@@ -42,7 +71,7 @@ endif
 
 .PHONY: restic-image
 restic-image: mkimage
-	@hack/debian-packages.sh restic
+	@BIN=$(BIN) hack/programs.sh restic
 	@BIN=$(BIN) hack/image-restic.sh $(IMAGES)/restic.tar
 
 .PHONY: e2e

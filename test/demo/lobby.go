@@ -15,16 +15,12 @@ import (
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
-// timeout is how long the demo waits for an effect before the step fails.
-const timeout = 60 * time.Second
-
 func connectFirstPlayer(ctx context.Context, d *demo) (string, error) {
-	d.line("Nora joins " + d.players.Address + " with a third-party client, the npm package minecraft-protocol.")
-	var err error
-	if d.nora, err = d.players.JoinNPMClient(ctx, timeout, "Nora"); err != nil {
+	d.line("Nora, a bot that speaks the protocol of Minecraft 26.1, joins " + d.players.Address + ".")
+	if err := d.players.JoinBots(ctx, d.timeout, "Nora"); err != nil {
 		return "", err
 	}
-	return "Nora is on " + d.players.ServerOf("Nora") + ", a Minestom server", nil
+	return "Nora is on " + d.players.ServerOf("Nora") + ", which runs " + d.lobbySoftware(), nil
 }
 
 func scaleUp(ctx context.Context, d *demo) (string, error) {
@@ -35,14 +31,14 @@ func scaleUp(ctx context.Context, d *demo) (string, error) {
 	if err := d.players.ConnectBots(ctx, names...); err != nil {
 		return "", err
 	}
-	ready, err := d.cluster.WaitForServers(ctx, hub, "a third Ready lobby", timeout, func(ready []string, _ []v1alpha1.Server) bool {
+	ready, err := d.cluster.WaitForServers(ctx, hub, "a third Ready lobby", d.timeout, func(ready []string, _ []v1alpha1.Server) bool {
 		return len(ready) >= 3
 	})
 	if err != nil {
 		return "", err
 	}
 	elapsed := d.clock.Since(start)
-	if err := d.players.WaitUntilPlaying(ctx, timeout, names...); err != nil {
+	if err := d.players.WaitUntilPlaying(ctx, d.timeout, names...); err != nil {
 		return "", err
 	}
 	d.line(d.players.String())
@@ -70,7 +66,7 @@ spec:
 		return "", err
 	}
 	players := len(d.players.Names())
-	ready, err := d.cluster.WaitForSize(ctx, hub, 4, timeout)
+	ready, err := d.cluster.WaitForSize(ctx, hub, 4, d.timeout)
 	if err != nil {
 		return "", err
 	}
@@ -84,12 +80,12 @@ spec:
 	if err := d.waitForBoostedReplicas(ctx, 0); err != nil {
 		return "", err
 	}
-	_, err = d.cluster.WaitForSize(ctx, hub, 3, timeout)
+	_, err = d.cluster.WaitForSize(ctx, hub, 3, d.timeout)
 	return "the group grew from 3 to 4 lobbies without new players, and returned to 3 when the boost expired", err
 }
 
 func (d *demo) waitForBoostedReplicas(ctx context.Context, want int32) error {
-	return d.cluster.WaitFor(ctx, fmt.Sprintf("BOOSTED %d", want), timeout, func(ctx context.Context) (string, bool) {
+	return d.cluster.WaitFor(ctx, fmt.Sprintf("BOOSTED %d", want), d.timeout, func(ctx context.Context) (string, bool) {
 		group, err := d.cluster.Group(ctx, hub)
 		if err != nil {
 			return err.Error(), false
@@ -106,10 +102,10 @@ func deleteServer(ctx context.Context, d *demo) (string, error) {
 	if err := d.runKubectl(ctx, "", "delete", "server", server, "-n", framework.Namespace, "--wait=false"); err != nil {
 		return "", err
 	}
-	if err := d.cluster.WaitForDeletion(ctx, server, timeout); err != nil {
+	if err := d.cluster.WaitForDeletion(ctx, server, d.timeout); err != nil {
 		return "", err
 	}
-	if err := d.players.WaitUntilMovedFrom(ctx, timeout, affected, server); err != nil {
+	if err := d.players.WaitUntilMovedFrom(ctx, d.timeout, affected, server); err != nil {
 		return "", err
 	}
 	d.line(d.players.String())
@@ -118,8 +114,15 @@ func deleteServer(ctx context.Context, d *demo) (string, error) {
 
 func runCloudList(ctx context.Context, d *demo) (string, error) {
 	d.line("The Network's spec.permissions grants spawnery.cloud.read to Nora. She types /cloud list and sees:")
-	lines, err := d.nora.RunCommand(ctx, "cloud list", timeout, func(line string) bool { return strings.Contains(line, hub+"-") })
-	for _, line := range lines {
+	nora := d.players.Bot("Nora")
+	nora.ClearLines()
+	if err := nora.Command("cloud list"); err != nil {
+		return "", err
+	}
+	ctx, cancel := context.WithTimeout(ctx, d.timeout)
+	defer cancel()
+	_, err := nora.WaitLine(ctx, func(line string) bool { return strings.Contains(line, hub+"-") })
+	for _, line := range nora.Lines() {
 		d.line("  | " + line)
 	}
 	return "Nora sees the list of servers in her chat", err
@@ -129,7 +132,7 @@ func scaleDown(ctx context.Context, d *demo) (string, error) {
 	d.line("All players except Nora leave. Lobbies that are empty for 5 seconds are deleted one at a time, down to minReplicas.")
 	names := slices.DeleteFunc(d.players.Names(), func(name string) bool { return name == "Nora" })
 	d.players.Leave(names...)
-	if _, err := d.cluster.WaitForSize(ctx, hub, 2, 2*timeout); err != nil {
+	if _, err := d.cluster.WaitForSize(ctx, hub, 2, 2*d.timeout); err != nil {
 		return "", err
 	}
 	if err := d.runKubectl(ctx, "", "get", "minecraft", "-n", framework.Namespace); err != nil {

@@ -13,7 +13,9 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"syscall"
+	"time"
 
 	"k8s.io/utils/clock"
 
@@ -26,25 +28,34 @@ type options struct {
 	kubeconfig string
 	// kubectl is the path of the kubectl binary.
 	kubectl string
-	// loadCommand is the command that loads an image archive into an existing cluster. The archive's
+	// plugin is the path of the kubectl plugin.
+	plugin string
+	// loadCommand is the command that loads an image archive into the cluster. The archive's
 	// path is appended. If it is empty, the nodes must already have the images.
 	loadCommand string
 	// imageDir is the directory of the image archives.
 	imageDir string
-	// existingCluster means that the demo uses an existing cluster and does not start a new cluster.
+	// existingCluster means that the demo uses the user's cluster, and not the project's local cluster.
 	existingCluster bool
 	// down makes the demo delete its network from an existing cluster.
 	down bool
+	// short ends the demo after the first player has joined.
+	short bool
+	// patience multiplies every timeout, for a slow machine.
+	patience int
 }
 
 func main() {
 	var o options
 	flag.StringVar(&o.kubeconfig, "kubeconfig", "bin/cluster/kubeconfig", "path of the cluster's kubeconfig")
-	flag.StringVar(&o.kubectl, "kubectl", "bin/kubectl", "path of the kubectl binary")
-	flag.StringVar(&o.imageDir, "images", "bin/image", "directory of the image archives")
-	flag.StringVar(&o.loadCommand, "load", "", "with -given: the command that loads an image archive; the archive's path is appended")
-	flag.BoolVar(&o.existingCluster, "given", false, "use the existing cluster of the kubeconfig instead of starting a cluster")
+	flag.StringVar(&o.kubectl, "kubectl", "bin/kube/kubectl", "path of the kubectl binary")
+	flag.StringVar(&o.plugin, "plugin", "bin/kubectl-spawnery", "path of the kubectl plugin")
+	flag.StringVar(&o.imageDir, "images", "bin/demo-images", "directory of the image archives")
+	flag.StringVar(&o.loadCommand, "load", "", "the command that loads an image archive; the archive's path is appended")
+	flag.BoolVar(&o.existingCluster, "given", false, "the kubeconfig is not that of the local cluster")
 	flag.BoolVar(&o.down, "down", false, "with -given: delete the demo's network")
+	flag.BoolVar(&o.short, "short", false, "stop after the first player has joined")
+	flag.IntVar(&o.patience, "patience", 1, "multiply every timeout by this factor, for a slow machine")
 	flag.Parse()
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -57,10 +68,12 @@ func main() {
 
 func run(ctx context.Context, o options) error {
 	var err error
-	if o.kubeconfig, err = filepath.Abs(o.kubeconfig); err != nil {
-		return err
+	for _, path := range []*string{&o.kubeconfig, &o.kubectl, &o.plugin} {
+		if *path, err = filepath.Abs(*path); err != nil {
+			return err
+		}
 	}
-	d := &demo{options: o, printer: newPrinter(os.Stdout, clock.RealClock{})}
+	d := &demo{options: o, printer: newPrinter(os.Stdout, clock.RealClock{}), timeout: time.Duration(o.patience) * 90 * time.Second}
 	if o.down {
 		if d.cluster, err = framework.Open(d.kubeconfig, d.kubectl); err != nil {
 			return err
@@ -70,11 +83,13 @@ func run(ctx context.Context, o options) error {
 	d.players = &framework.Players{Version: framework.MinestomVersion}
 	defer d.players.Leave()
 	d.printBanner()
-	if err := d.runSteps(ctx); err != nil {
+	if o.short {
+		return d.runSteps(ctx, firstSteps)
+	}
+	if err := d.runSteps(ctx, slices.Concat(firstSteps, laterSteps)); err != nil {
 		return err
 	}
-	d.printNextSteps()
-	return nil
+	return d.printNextSteps(ctx)
 }
 
 // demo holds the state of one run of the demo.
@@ -84,14 +99,14 @@ type demo struct {
 
 	cluster *framework.Cluster
 	players *framework.Players
-	// nora is the player who uses the npm client and has staff permissions.
-	nora *framework.NPMClient
+	// timeout is how long the demo waits for an effect before the step fails.
+	timeout time.Duration
 }
 
 var errStepFailed = errors.New("stopped because a step failed")
 
 // runSteps runs the steps in order and stops at the first failure.
-func (d *demo) runSteps(ctx context.Context) error {
+func (d *demo) runSteps(ctx context.Context, steps []step) error {
 	defer d.printSummary()
 	for i, s := range steps {
 		d.beginStep(i+1, len(steps), s.title)

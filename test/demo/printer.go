@@ -5,6 +5,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"time"
 
@@ -44,14 +45,23 @@ func (p *printer) block(text string) {
 	}
 }
 
-// command prints a shell command. It quotes the words that contain special characters.
+// command prints a shell command.
 func (p *printer) command(args ...string) {
+	words := make([]string, len(args))
 	for i, arg := range args {
-		if strings.ContainsAny(arg, " {}[]\"'$") {
-			args[i] = "'" + arg + "'"
-		}
+		words[i] = quote(arg)
 	}
-	p.line("$ " + strings.Join(args, " "))
+	p.line("$ " + strings.Join(words, " "))
+}
+
+var plainWord = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
+
+// quote quotes a word for a shell, if it contains special characters.
+func quote(word string) string {
+	if plainWord.MatchString(word) {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
 func (p *printer) beginStep(number, total int, title string) {

@@ -28,11 +28,11 @@ func deleteManagerPod(ctx context.Context, d *demo) (string, error) {
 		return "", err
 	}
 	d.line("Meanwhile, a bot named Late joins:")
-	if err := d.players.JoinBots(ctx, timeout, "Late"); err != nil {
+	if err := d.players.JoinBots(ctx, d.timeout, "Late"); err != nil {
 		return "", err
 	}
 	d.progress("Late is on " + d.players.ServerOf("Late"))
-	leader, err := d.cluster.WaitForLeader(ctx, old, timeout)
+	leader, err := d.cluster.WaitForLeader(ctx, old, d.timeout)
 	if err != nil {
 		return "", err
 	}
@@ -52,7 +52,7 @@ func deleteManagerPod(ctx context.Context, d *demo) (string, error) {
 // waitForPlayerCount waits until the status of the Servers counts all players.
 func (d *demo) waitForPlayerCount(ctx context.Context) error {
 	want := len(d.players.Names())
-	return d.cluster.WaitFor(ctx, fmt.Sprintf("all %d players in the status", want), timeout, func(ctx context.Context) (string, bool) {
+	return d.cluster.WaitFor(ctx, fmt.Sprintf("all %d players in the status", want), d.timeout, func(ctx context.Context) (string, bool) {
 		players, err := d.cluster.PlayerCount(ctx)
 		if err != nil {
 			return err.Error(), false
@@ -61,29 +61,10 @@ func (d *demo) waitForPlayerCount(ctx context.Context) error {
 	})
 }
 
-func joinNPMServer(ctx context.Context, d *demo) (string, error) {
-	d.line("A routing change takes effect at once and restarts no pod. New players are now sent to the npm server:")
-	if err := d.runKubectl(ctx, "", framework.FallbackGroupsArgs(edge, npm, hub)...); err != nil {
-		return "", err
-	}
-	server, err := d.joinGroup(ctx, "Olga", npm)
-	if err != nil {
-		return "", err
-	}
-	err = d.cluster.WaitFor(ctx, "Olga in the status of "+server, timeout, func(ctx context.Context) (string, bool) {
-		found, err := d.cluster.Server(ctx, server)
-		if err != nil || found == nil || found.Status.Players == nil {
-			return "no count", false
-		}
-		return fmt.Sprintf("%s: %d player(s)", server, *found.Status.Players), *found.Status.Players == 1
-	})
-	return fmt.Sprintf("Olga is on %s; its agent counts her with a Server List Ping", server), err
-}
-
 // joinGroup connects a bot to a group and returns its server. The routing must already send new
 // players to that group.
 func (d *demo) joinGroup(ctx context.Context, name, group string) (string, error) {
-	server, err := d.players.JoinGroup(ctx, timeout, name, group)
+	server, err := d.players.JoinGroup(ctx, d.timeout, name, group)
 	if err != nil {
 		return "", err
 	}
@@ -92,6 +73,7 @@ func (d *demo) joinGroup(ctx context.Context, name, group string) (string, error
 }
 
 func keepWorld(ctx context.Context, d *demo) (string, error) {
+	d.line("A routing change takes effect at once and restarts no pod. New players are now sent to the world:")
 	if err := d.runKubectl(ctx, "", framework.FallbackGroupsArgs(edge, survival, hub)...); err != nil {
 		return "", err
 	}
@@ -106,7 +88,7 @@ func keepWorld(ctx context.Context, d *demo) (string, error) {
 		func() error { return d.deleteWorldPod(ctx) },
 		func() error { return d.waitForFallback(ctx, "Wilma") },
 		func() error { return d.visitWorld(ctx, "Xaver", 2) },
-		func() error { return d.scaleWorldToZero(ctx) },
+		func() error { return d.scaleWorld(ctx, 0) },
 		func() error { return d.waitForFallback(ctx, "Xaver") },
 	} {
 		if err := action(); err != nil {
@@ -129,7 +111,7 @@ func (d *demo) visitWorld(ctx context.Context, bot string, joins int) error {
 	if _, err := d.joinGroup(ctx, bot, survival); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := context.WithTimeout(ctx, d.timeout)
 	defer cancel()
 	want := fmt.Sprintf("This world has seen %d joins", joins)
 	if _, err := d.players.Bot(bot).WaitLine(ctx, func(line string) bool { return line == want }); err != nil {
@@ -154,16 +136,17 @@ func (d *demo) deleteWorldPod(ctx context.Context) error {
 	if err := d.runKubectl(ctx, "", "delete", "pod", worldServer, "-n", framework.Namespace, "--wait=false"); err != nil {
 		return err
 	}
-	return d.cluster.WaitForNewPod(ctx, worldServer, before.Status.PodUID, timeout)
+	return d.cluster.WaitForNewPod(ctx, worldServer, before.Status.PodUID, d.timeout)
 }
 
-// scaleWorldToZero scales the persistent group to 0 while a player is on its server.
-func (d *demo) scaleWorldToZero(ctx context.Context) error {
-	err := d.runKubectl(ctx, "", "patch", "servergroup", survival, "-n", framework.Namespace, "--type=merge", "-p", `{"spec":{"replicas":0}}`)
+// scaleWorld scales the persistent group, and shows its claims.
+func (d *demo) scaleWorld(ctx context.Context, replicas int) error {
+	patch := fmt.Sprintf(`{"spec":{"replicas":%d}}`, replicas)
+	err := d.runKubectl(ctx, "", "patch", "servergroup", survival, "-n", framework.Namespace, "--type=merge", "-p", patch)
 	if err != nil {
 		return err
 	}
-	if _, err := d.cluster.WaitForSize(ctx, survival, 0, timeout); err != nil {
+	if _, err := d.cluster.WaitForSize(ctx, survival, replicas, d.timeout); err != nil {
 		return err
 	}
 	return d.runKubectl(ctx, "", "get", "pvc", "-n", framework.Namespace, "-L", podspec.LabelServer)
@@ -171,29 +154,9 @@ func (d *demo) scaleWorldToZero(ctx context.Context) error {
 
 // waitForFallback waits until a player has moved from the world's server to another server.
 func (d *demo) waitForFallback(ctx context.Context, name string) error {
-	if err := d.players.WaitUntilMovedFrom(ctx, timeout, []string{name}, worldServer); err != nil {
+	if err := d.players.WaitUntilMovedFrom(ctx, d.timeout, []string{name}, worldServer); err != nil {
 		return err
 	}
 	d.progress(fmt.Sprintf("%s was moved from %s to %s", name, worldServer, d.players.ServerOf(name)))
 	return nil
-}
-
-func (d *demo) printNextSteps() {
-	d.line("")
-	d.line("The cluster is still running. You can try these commands:")
-	d.line("  export KUBECONFIG=" + d.kubeconfig)
-	down := [2]string{"make demo-down", "remove the cluster"}
-	if d.existingCluster {
-		down = [2]string{"make demo-down KUBECONFIG=" + d.kubeconfig, "delete the demo's namespace"}
-	}
-	for _, hint := range [][2]string{
-		{d.kubectl + " get minecraft -n minecraft -w", "watch the Spawnery resources"},
-		{d.kubectl + " delete server -n minecraft NAME", "drain and delete a server"},
-		{d.kubectl + " explain servergroup.spec.scaling", "show the unit, default and effect of each field"},
-		{d.kubectl + " logs -n spawnery-system deployment/spawnery-manager -f", "follow the manager's decisions"},
-		{"a Minecraft 26.1 client at " + d.players.Address, "join from this machine (not verified with the official client)"},
-		down,
-	} {
-		d.line(fmt.Sprintf("  %-60s # %s", hint[0], hint[1]))
-	}
 }

@@ -8,10 +8,8 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -19,7 +17,7 @@ import (
 )
 
 func (d *demo) printBanner() {
-	d.line("This demo runs Spawnery on a real Kubernetes cluster. No step is simulated. The lobbies run Minestom, a real server.")
+	d.line("This demo runs Spawnery on a real Kubernetes cluster. No step is simulated. The lobbies run " + d.lobbySoftware() + ".")
 	d.line("The persistent world runs a test double of Paper, because this project does not distribute Mojang's software.")
 	fromEnv := os.Getenv("KUBECONFIG")
 	switch {
@@ -33,7 +31,7 @@ func (d *demo) printBanner() {
 
 // runCommand prints a command, runs it and prints its output.
 func (d *demo) runCommand(ctx context.Context, args ...string) error {
-	d.command(slices.Clone(args)...)
+	d.command(args...)
 	out, err := exec.CommandContext(ctx, args[0], args[1:]...).CombinedOutput()
 	d.block(string(out))
 	if err != nil {
@@ -50,12 +48,7 @@ func (d *demo) runKubectl(ctx context.Context, input string, args ...string) err
 	return err
 }
 
-func startCluster(ctx context.Context, d *demo) (string, error) {
-	if !d.existingCluster {
-		if err := d.runCommand(ctx, "make", "--no-print-directory", "cluster"); err != nil {
-			return "", err
-		}
-	}
+func connect(ctx context.Context, d *demo) (string, error) {
 	var err error
 	if d.cluster, err = framework.Open(d.kubeconfig, d.kubectl); err != nil {
 		return "", err
@@ -75,36 +68,6 @@ func startCluster(ctx context.Context, d *demo) (string, error) {
 	return fmt.Sprintf("Kubernetes %s on %d node(s), %s", info.KubeletVersion, len(nodes.Items), info.ContainerRuntimeVersion), d.prepareCluster(ctx)
 }
 
-// images lists the name and description of each image that the demo uses.
-var images = [][2]string{
-	{"spawnery.test/operator:dev", "Spawnery: manager, agent and proxy"},
-	{"spawnery.test/minestom:dev", "the lobby of examples/minestom: Minestom for Minecraft 26.1, on Java 25"},
-	{"spawnery.test/double:dev", "a test double of Paper: it checks the protocol and reads Paper's files, but has no terrain"},
-	{"spawnery.test/npm-server:dev", "a third-party server: the npm package minecraft-protocol"},
-}
-
-func loadImages(ctx context.Context, d *demo) (string, error) {
-	for _, image := range images {
-		d.line(fmt.Sprintf("%-30s %s", image[0], image[1]))
-	}
-	archives, err := filepath.Glob(filepath.Join(d.imageDir, "*.tar"))
-	if err != nil {
-		return "", err
-	}
-	switch {
-	case !d.existingCluster:
-		err = d.runCommand(ctx, "make", "--no-print-directory", "load")
-	case d.loadCommand == "":
-		d.line("The nodes must already have these images. To load them, set for example LOAD='kind load image-archive'.")
-		return "skipped, because LOAD is not set", nil
-	default:
-		for _, archive := range archives {
-			err = errors.Join(err, d.runCommand(ctx, append(strings.Fields(d.loadCommand), archive)...))
-		}
-	}
-	return "the images were loaded into every node from files, without a registry", err
-}
-
 func install(ctx context.Context, d *demo) (string, error) {
 	if err := d.runKubectl(ctx, "", "apply", "-k", "test/demo/operator"); err != nil {
 		return "", err
@@ -116,7 +79,7 @@ func install(ctx context.Context, d *demo) (string, error) {
 			return "", err
 		}
 	}
-	if err := d.runKubectl(ctx, "", "rollout", "status", "-n", framework.SystemNamespace, deployment, "--timeout=90s"); err != nil {
+	if err := d.runKubectl(ctx, "", "rollout", "status", "-n", framework.SystemNamespace, deployment, "--timeout="+d.timeout.String()); err != nil {
 		return "", err
 	}
 	return "the manager is Ready and runs as the ServiceAccount " + framework.Manager + " with the generated role", nil
@@ -129,16 +92,19 @@ func (d *demo) installedBefore(ctx context.Context) bool {
 }
 
 func applyNetwork(ctx context.Context, d *demo) (string, error) {
-	if err := d.runKubectl(ctx, "", "apply", "-k", "test/demo"); err != nil {
+	overlay := "test/demo"
+	if !d.hasImage(minestomImage) {
+		overlay = "test/demo/double"
+	}
+	if err := d.runKubectl(ctx, "", "apply", "-k", overlay); err != nil {
 		return "", err
 	}
-	const startupTimeout = 90 * time.Second
-	for group, size := range map[string]int{hub: 2, npm: 1, survival: 1} {
-		if _, err := d.cluster.WaitForSize(ctx, group, size, startupTimeout); err != nil {
+	for group, size := range map[string]int{hub: 2, survival: 1} {
+		if _, err := d.cluster.WaitForSize(ctx, group, size, d.timeout); err != nil {
 			return "", err
 		}
 	}
-	address, err := d.cluster.WaitForAddress(ctx, edge, startupTimeout)
+	address, err := d.cluster.WaitForAddress(ctx, edge, d.timeout)
 	if err != nil {
 		return "", err
 	}
@@ -146,5 +112,5 @@ func applyNetwork(ctx context.Context, d *demo) (string, error) {
 	if err := d.runKubectl(ctx, "", "get", "minecraft", "-n", framework.Namespace); err != nil {
 		return "", err
 	}
-	return "1 proxy, 2 Minestom lobbies, 1 persistent world and 1 npm server are Ready; players connect to " + address, nil
+	return "1 proxy, 2 lobbies and 1 persistent world are Ready; players connect to " + address, nil
 }

@@ -17,15 +17,15 @@ type step struct {
 const (
 	edge     = "edge"
 	hub      = "hub"
-	npm      = "npm"
 	survival = "survival"
 
 	worldServer = "survival-0"
 )
 
-var steps = []step{
+// firstSteps end with the first player on a server.
+var firstSteps = []step{
 	{
-		title: "Start a Kubernetes cluster", run: startCluster,
+		title: "Connect to the cluster", run: connect,
 		debugCommands: []string{"get nodes", "get pods -A"},
 	},
 	{
@@ -44,6 +44,9 @@ var steps = []step{
 		title: "Connect the first player", run: connectFirstPlayer,
 		debugCommands: []string{"logs -n minecraft -l spawnery.cloud/role=proxy"},
 	},
+}
+
+var laterSteps = []step{
 	{
 		title: "Scale up when seats run short", run: scaleUp,
 		debugCommands: []string{"describe servergroup hub -n minecraft", "logs -n minecraft -l spawnery.cloud/role=proxy"},
@@ -65,15 +68,15 @@ var steps = []step{
 		debugCommands: []string{"get lease -n spawnery-system -o yaml", "describe pods -n spawnery-system"},
 	},
 	{
-		title: "Join a third-party server", run: joinNPMServer,
-		debugCommands: []string{"describe server -l spawnery.cloud/group=npm -n minecraft", "logs -n minecraft -l spawnery.cloud/group=npm -c agent"},
-	},
-	{
 		title: "Keep a world without its server", run: keepWorld,
 		debugCommands: []string{"describe server survival-0 -n minecraft", "get pvc,pv -n minecraft", "logs -n minecraft survival-0 --all-containers"},
 	},
 	{
 		title: "Scale down when players leave", run: scaleDown,
 		debugCommands: []string{"describe servergroup hub -n minecraft"},
+	},
+	{
+		title: "Use the kubectl plugin", run: usePlugin,
+		debugCommands: []string{"describe server,mcbackup -n minecraft", "logs -n minecraft survival-0 --all-containers"},
 	},
 }
