@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# `make` or `make help` lists the targets. Tools, Kubernetes and the test
-# cluster are in hack/*.mk. Nothing is downloaded but Go modules, Debian
-# packages, npm packages, Maven artifacts and, where it is missing, a JDK.
+# `make help` lists the everyday targets, and `make help-all` every target. Tools,
+# Kubernetes and the test cluster are in hack/*.mk. Nothing is downloaded but Go
+# modules, Maven artifacts, and packages from Debian, npm and conda-forge.
 
 SHELL = /usr/bin/env bash
 .SHELLFLAGS = -euo pipefail -c
@@ -17,37 +17,61 @@ KUBECTL ?= $(firstword $(wildcard $(BIN)/kubectl) kubectl)
 export CGO_ENABLED = 0
 export GOFLAGS = -trimpath -buildvcs=false
 
+# hack/programs links third-party programs into bin/.
+ifeq ($(findstring $(abspath $(BIN)):,$(PATH)),)
+export PATH := $(abspath $(BIN)):$(PATH):/usr/sbin:/sbin
+endif
+
 # tools/node needs the newest Go of all modules. Check for it now: an older Go would
 # fail minutes into a build, or with a syntax error in go.mod.
-WITHOUT_GO = help cluster-down cluster-status demo-down load docker-build docker-push
+WITHOUT_GO = help help-all demo cluster-down cluster-status demo-down load docker-build docker-push
 ifneq ($(filter-out $(WITHOUT_GO),$(MAKECMDGOALS)),)
 ifneq ($(shell cd tools/node && go list -m >/dev/null && echo ok),ok)
 $(error Go $(shell sed -n 's/^go //p' tools/node/go.mod) or newer must be in PATH; that of a distribution is usually older: https://go.dev/doc/install)
 endif
 endif
 
+EVERYDAY = demo demo-down check test test-all e2e lint generate manifests docs build docker-build deploy undeploy help-all
+
 .PHONY: help
-help: ## Show this help.
+help: ## Show the everyday targets.
+	@printf '\nmake TARGET\n\n'
+	@for target in $(EVERYDAY); do \
+		awk -F ':.*##' -v target=$$target '$$1 == target && NF > 1 {printf "  \033[36m%-14s\033[0m%s\n", $$1, $$2}' $(MAKEFILE_LIST); \
+	done
+
+.PHONY: help-all
+help-all: ## Show all targets.
 	@awk 'BEGIN {FS = ":.*##"; print "\nmake TARGET"} \
-		/^[a-zA-Z0-9_-]+:.*##/ {printf "  \033[36m%-18s\033[0m %s\n", $$1, $$2} \
+		/^[a-zA-Z0-9_-]+:.*##/ {printf "  \033[36m%-22s\033[0m %s\n", $$1, $$2} \
 		/^##@/ {printf "\n\033[1m%s\033[0m\n", substr($$0, 5)}' $(MAKEFILE_LIST)
 
-##@ Everyday
+##@ Checks and tests
 
 .PHONY: check
 check: tools ## Format, build, vet, lint and unit-test the changed packages. Run it before every commit.
 	@hack/check.sh
 
 # docs/development/ci.md says which lane a new part belongs in.
+TEST_PARTS = compile \
+	--lane test-env \
+	--lane test-unit test-peers test-java
+REST_PARTS = tools \
+	--lane test-soak test-worlds test-compat test-install test-restic \
+	--lane olm-tools test-olm \
+	--lane idle:{lint,test-imports,lint-scripts,verify,test-new-kind,bundle-validate,scorecard-local,catalog,operatorhub,test-released,image-check}
+
 .PHONY: test
-test: ## Run all tests that need no cluster node, and check the bundle.
-	@hack/stages.sh compile \
-		--lane tools test-unit \
-		--lane idle:kube-api-binaries \
-		--then \
-		--lane test-peers test-java test-compat test-env test-worlds \
-		--lane idle:{lint,lint-scripts,olm-tools,verify,test-new-kind,bundle-validate,scorecard-local,catalog,operatorhub,test-released,image-check} \
-			test-soak test-install test-olm
+test: ## Run the unit, race, API server, peer and Java tests. It needs no root.
+	@hack/stages.sh $(TEST_PARTS)
+
+.PHONY: test-all
+test-all: ## Run make test, and check lint, generated files, packaging and OLM. It needs root.
+	@hack/stages.sh $(TEST_PARTS) --then $(REST_PARTS)
+
+.PHONY: test-rest
+test-rest: ## Run the parts of make test-all that make test leaves out.
+	@hack/stages.sh $(REST_PARTS)
 
 .PHONY: verify
 verify: tools protoc olm-tools ## Check that the generated files are up to date.
@@ -63,14 +87,20 @@ lint: tools ## Lint the whole tree.
 lint-scripts: ## Check shell with ShellCheck, JavaScript with ESLint and Java with Checkstyle.
 	@BIN=$(BIN) hack/lint-scripts.sh
 
+.PHONY: test-imports
+test-imports: tools ## Test the linter's rules for imports.
+	@hack/run-tests.sh imports
+
 .PHONY: test-unit
-test-unit: tools ## Run the unit tests, and those of concurrent packages with the race detector.
-	@hack/debian-packages.sh gcc libc6-dev restic
-	@hack/run-tests.sh unit
-	@hack/run-tests.sh race
+test-unit: test-tools ## Run the unit tests, those of concurrent packages with the race detector.
+	@hack/run-tests.sh unit race norace
+
+.PHONY: test-restic
+test-restic: test-tools ## Run the tests of backups with the restic version of the default image.
+	@hack/run-tests.sh restic
 
 .PHONY: test-env
-test-env: tools kube-api-binaries ## Run the integration tests against a real API server.
+test-env: test-tools kube-api-programs ## Run the integration tests against a real API server (FROM=source: the newest).
 	@hack/run-tests.sh env
 
 # The number of trials of `make test-worlds`, and their seed. 0 picks a random seed.
@@ -78,33 +108,25 @@ TRIALS ?= 50
 SEED ?= 0
 
 .PHONY: test-worlds
-test-worlds: tools kube-api-binaries ## Run random trials that must not lose a world (TRIALS=50, SEED=…).
+test-worlds: test-tools kube-api-programs ## Run random trials that must not lose a world (TRIALS=50, SEED=…).
 	@TRIALS=$(TRIALS) SEED=$(SEED) hack/run-tests.sh worlds
 
 # The long form, make soak, takes TIME.
 .PHONY: test-soak
-test-soak: tools ## Check the proxy for leaks while 200 players join and leave for a minute (SEED=…).
+test-soak: test-tools ## Check the proxy for leaks while 200 players join and leave for a minute (SEED=…).
 	@TIME=60s SEED=$(SEED) hack/run-tests.sh soak
 
 .PHONY: soak
 soak: TIME ?= 10m
-soak: tools ## Run the soak test for ten minutes, before a release (TIME=10m, SEED=…).
+soak: test-tools ## Run the soak test for ten minutes, before a release (TIME=10m, SEED=…).
 	@TIME=$(TIME) SEED=$(SEED) hack/run-tests.sh soak
 
 .PHONY: test-java
-test-java: tools ## Build the Java API and test it against an agent.
-	@hack/debian-packages.sh default-jdk-headless junit5
+test-java: test-tools ## Build the Java API and test it against an agent.
 	@hack/run-tests.sh javasdk
 
-# The examples use the newest Minestom that npm's client can join. This one is newer.
-NEWEST_MINESTOM = 2026.08.28-26.2
-
 .PHONY: test-peers
-test-peers: tools ## Test against third-party clients and servers.
-	@hack/debian-packages.sh nodejs npm
-	@hack/promtool.sh
-	@hack/minestom.sh $(BIN)/minestom/app
-	@hack/minestom.sh $(BIN)/minestom/newest -Dminestom.version=$(NEWEST_MINESTOM)
+test-peers: test-tools ## Test against third-party clients and servers.
 	@hack/run-tests.sh peers
 
 .PHONY: simulate
@@ -212,4 +234,4 @@ undeploy: tools ## Drain all servers, and remove the operator and the CRDs. Clai
 	@BIN=$(BIN) hack/render-deploy.sh $(IMG) | $(KUBECTL) delete --ignore-not-found -f -
 
 include hack/tools.mk hack/olm.mk hack/install.mk
--include hack/kube.mk hack/demo.mk hack/bench.mk hack/workflows.mk
+-include hack/kube.mk hack/demo.mk hack/vm.mk hack/bench.mk hack/workflows.mk

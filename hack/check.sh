@@ -20,5 +20,6 @@ printf 'checking %d packages\n' ${#packages[@]}
 go build ./...
 go vet "${packages[@]}"
 "$bin/lint" run --allow-serial-runners "${directories[@]}"
-mapfile -t unit < <(hack/packages.sh unit | grep -xFf <(printf '%s\n' "${packages[@]}") || true)
+mapfile -t unit < <({ hack/packages.sh unit && hack/packages.sh race && go list ./hack/imports ./internal/backup/runner; } | grep -xFf <(printf '%s\n' "${packages[@]}") || true)
+if [[ ${unit[*]} = *backup/runner* ]]; then hack/programs.sh restic; fi
 if ((${#unit[@]})); then go test "${unit[@]}"; fi

@@ -3,9 +3,10 @@
 #
 # Lists the Go packages of a kind of test.
 #
-#   hack/packages.sh unit     those that need nothing but Go
-#   hack/packages.sh race     of these, the concurrent ones without client-go,
-#                             which would take minutes to compile again
+#   hack/packages.sh race     the concurrent ones without client-go, which would
+#                             take minutes to compile again
+#   hack/packages.sh norace   of these, the ones with a test named TestNoRace...
+#   hack/packages.sh unit     the others that need nothing but Go
 #   hack/packages.sh env      those that start an API server, and need no more
 #   hack/packages.sh changed  those with changes since the main branch
 set -euo pipefail
@@ -16,11 +17,13 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 tested() {
 	go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}} {{join .Imports " "}} | {{join .Deps " "}} {{join .TestImports " "}} {{join .XTestImports " "}}{{end}}' ./...
 }
-elsewhere='^github.com/spawnery/spawnery-operator/test/'
+elsewhere='^github.com/spawnery/spawnery-operator/(test/|hack/imports |internal/backup/runner )'
 needs_more='^github.com/spawnery/spawnery-operator/test/(packaging/e2eolm|packaging/olm|packaging/install|integration/worlds) '
 needs_api_server=' github.com/spawnery/spawnery-operator/internal/testing/testenv( |$)'
 concurrent='^[^|]* (sync|net|net/http|google.golang.org/grpc)( |\|)'
 clients=' (k8s.io/client-go|sigs.k8s.io/controller-runtime)[ /]'
+
+race() { tested | { grep -vE "$needs_api_server|$elsewhere|$clients" || true; } | { grep -E "$concurrent" || true; } | cut -d' ' -f1; }
 
 # changed lists the directories of changed Go files that still exist.
 changed() {
@@ -37,12 +40,13 @@ changed() {
 
 case $1 in
 unit)
-	tested | { grep -vE "$needs_api_server|$elsewhere" || true; } | cut -d' ' -f1
+	tested | { grep -vE "$needs_api_server|$elsewhere" || true; } | cut -d' ' -f1 | grep -vxFf <(race)
 	# Those of its tests that need a cluster skip themselves.
 	go list ./test/cluster
 	go list ./test/proxybench
 	;;
-race) tested | { grep -vE "$needs_api_server|$elsewhere|$clients" || true; } | { grep -E "$concurrent" || true; } | cut -d' ' -f1 ;;
+race) race ;;
+norace) grep -rl --include='*_test.go' '^func TestNoRace' internal cmd | xargs dirname | sort -u | sed 's|^|./|' ;;
 env) tested | { grep -E "$needs_api_server" || true; } | { grep -vE "$needs_more" || true; } | cut -d' ' -f1 ;;
 changed) changed ;;
 *)

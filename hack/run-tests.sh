@@ -4,30 +4,69 @@
 # Runs one kind of test and leaves go test's own report in bin/reports. A kind
 # of which no test ran fails: it would prove nothing.
 #
-#   hack/run-tests.sh unit|race|env|worlds|soak|peers|scorecard|operatorhub|released|compat|newkind|install|olm
+#   hack/run-tests.sh KIND...
+#
+# The kinds are unit, race, norace, imports, restic, env, worlds, soak, peers, javasdk,
+# scorecard, operatorhub, released, compat, newkind, install and olm.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$PWD/${BIN:-bin}
+mkdir -p "$bin/reports"
+if (($# > 1)); then
+	status=0
+	for kind; do hack/run-tests.sh "$kind" || status=1; done
+	exit $status
+fi
 kind=$1
 # The linter vets everything; to do it here again means to read all of
 # Kubernetes' libraries for it, with the race detector once more.
 flags=(-timeout 25m -vet=off)
 format=pkgname
+backups=./internal/backup/runner
+
+# need TESTS COMMAND... runs a command that installs what some tests need. If it fails, need
+# records that the tests are skipped, and returns 1. With CI=true it ends the run instead.
+need() {
+	local tests=$1 said
+	shift
+	said=$("$@" 2>&1) && return
+	said=$(grep -v '^exit status' <<<"$said")
+	if [[ ${CI:-} = true ]]; then
+		printf 'cannot run %s, and CI=true skips nothing\n%s\n' "$tests" "$said" >&2
+		exit 1
+	fi
+	printf 'SKIPPED: %s\n%s\n' "$tests" "$said" | tee -a "$bin/reports/skipped.txt"
+	return 1
+}
 
 case $kind in
-race)
-	flags+=(-race)
-	export CGO_ENABLED=1
-	;;&
 env | worlds | olm)
 	# API servers make much garbage and keep little.
-	export GOGC=300
+	export GOGC=300 KUBEBUILDER_ASSETS=$bin/kube
 	;;&
-unit | race | env)
+olm | install) export KUBEBUILDER_ASSETS=$bin ;;&
+unit | race | norace | env)
 	listed=$(hack/packages.sh "$kind")
 	mapfile -t packages <<<"$listed"
-	# The specs of a suite run one at a time and mostly wait, so run more suites than cores.
-	if [[ $kind = env ]]; then flags+=(-p 4); fi
+	# The tests of a package mostly wait, so run more packages than cores.
+	flags+=(-p 4)
+	;;&
+unit)
+	if need 'the tests of backups' hack/programs.sh restic; then packages+=("$backups"); fi
+	;;
+race)
+	if need 'the race detector; its tests run without it' hack/debian-packages.sh gcc libc6-dev=gcc; then
+		flags+=(-race)
+		# By default, every program that is built with the detector sleeps a second at its exit.
+		export CGO_ENABLED=1 GORACE=atexit_sleep_ms=0
+	fi
+	;;
+norace) flags+=(-run '^TestNoRace') ;;
+imports) packages=(./hack/imports) ;;
+restic)
+	hack/programs.sh -into "$bin/newest" -from conda-forge restic
+	export PATH=$bin/newest:$PATH
+	packages=("$backups")
 	;;
 worlds)
 	# Two seconds of two loaded cores for a trial, and time to build.
@@ -42,11 +81,18 @@ soak)
 	packages=(./internal/proxy -run '^TestSoak$' -soak "${TIME:-10m}" -seed "${SEED:-0}")
 	;;
 peers)
+	need 'the tests with third-party clients and servers' hack/programs.sh node promtool jdk-25 mvn || exit 0
 	hack/peers.sh
+	hack/minestom.sh "$bin/minestom/app"
+	# The examples use the newest Minestom that npm's client can join. This one is newer.
+	hack/minestom.sh "$bin/minestom/newest" -Dminestom.version=2026.08.28-26.2
 	export SPAWNERY_TEST_BIN=$bin
 	packages=(./test/peers/...)
 	;;
 javasdk)
+	need 'the Java tests' hack/programs.sh jdk-17 mvn || exit 0
+	JAVA_HOME=$(hack/jdk.sh 17)
+	export JAVA_HOME PATH=$JAVA_HOME/bin:$PATH
 	flags+=(-count=1)
 	packages=(./test/javasdk ./test/javareaders)
 	;;
@@ -83,7 +129,6 @@ olm)
 	;;
 esac
 
-mkdir -p "$bin/reports"
 report=$bin/reports/$kind.json
 # What a failed test printed is shown once: as it happens, or at the end.
 hide=skipped

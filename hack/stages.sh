@@ -111,6 +111,7 @@ meet
 printf '\n%-18s %7s %7s\n' part began time
 sort -s -n -k 2,2 "$logs/table"
 printf '%-26s %5d s\n\n' all $SECONDS
+if [[ -s $bin/reports/skipped.txt ]]; then cat "$bin/reports/skipped.txt" && echo; fi
 # A part of a lane that was killed has no row, and has not passed.
 failed=$((parts - $(grep -c ' ok$' "$logs/table")))
 go build -o "$bin/test-report" ./hack/test-report &&
