@@ -52,6 +52,10 @@ type Spec struct {
 	// Keep is the number of this world's snapshots to keep after a backup. With 0, all are kept.
 	Keep    int32    `json:"keep,omitempty"`
 	Exclude []string `json:"exclude,omitempty"`
+	// DataDir is the path at which the game sees the world's directory.
+	DataDir string `json:"dataDir,omitempty"`
+	// OtherVolumes lists the paths below DataDir at which the game sees other volumes, relative to it.
+	OtherVolumes []string `json:"otherVolumes,omitempty"`
 	// BeforeImageChange tags the snapshot, so that it outlasts Keep. Such a backup removes nothing.
 	BeforeImageChange bool `json:"beforeImageChange,omitempty"`
 
@@ -83,6 +87,7 @@ const (
 	RepositoryNotFound      Failure = "RepositoryNotFound"
 	RepositoryFull          Failure = "RepositoryFull"
 	RepositoryLocked        Failure = "RepositoryLocked"
+	RepositoryDamaged       Failure = "RepositoryDamaged"
 	SnapshotNotFound        Failure = "SnapshotNotFound"
 	ClaimTooSmall           Failure = "ClaimTooSmall"
 	ClaimNotEmpty           Failure = "ClaimNotEmpty"
@@ -93,6 +98,9 @@ const (
 	Interrupted             Failure = "Interrupted"
 	ResticFailed            Failure = "ResticFailed"
 )
+
+// ShortID is the number of digits of a snapshot's ID that restic prints.
+const ShortID = 8
 
 // Result is the outcome of a run. Its JSON is shorter than the 4096 bytes of a termination message,
 // and contains no value of the Secret.
@@ -107,4 +115,6 @@ type Result struct {
 	SizeBytes    int64     `json:"sizeBytes,omitempty"`
 	AddedBytes   int64     `json:"addedBytes,omitempty"`
 	Files        int64     `json:"files,omitempty"`
+	// Removed lists the good snapshots that a backup has removed, by the first ShortID digits of their IDs.
+	Removed []string `json:"removed,omitempty"`
 }

@@ -26,6 +26,10 @@ type Error struct {
 	NoLock bool
 	// ForeignKey is the ID of a key that accepts the password, but does not open the repository.
 	ForeignKey string
+	// FromStorage means that restic has quoted an error of the repository's storage.
+	FromStorage bool
+	// Untrusted means that restic does not accept the certificate of the storage.
+	Untrusted bool
 }
 
 func (e *Error) Error() string { return e.Detail }
@@ -36,6 +40,9 @@ var causes = []struct {
 	failure job.Failure
 	pattern *regexp.Regexp
 }{
+	// These texts are in internal/checker/checker.go. They may quote the name of any file.
+	{job.RepositoryDamaged, regexp.MustCompile(`pack \S+ (does not exist|unexpected file size)|not found in (index|repository)|` +
+		`^Load\(<data/.*(no such file or directory|does not exist|doesn't exist)`)},
 	{job.WrongPassword, regexp.MustCompile(`wrong password or no key found`)},
 	{job.RepositoryLocked, regexp.MustCompile(`repository is already locked`)},
 	{job.RepositoryFull, regexp.MustCompile(`(?i)no space left|quota exceeded|exceeded.* quota|insufficient storage|` +
@@ -54,9 +61,15 @@ var (
 	foreignKey = regexp.MustCompile(`config or key ([0-9a-f]{8,64}) is damaged`)
 	noLock     = regexp.MustCompile(`unable to create lock|repository is already locked|^Save\(<lock/`)
 	retryNote  = regexp.MustCompile(` returned error, retrying after \S+:`)
+	untrusted  = regexp.MustCompile(`x509: `)
+	// storageError matches the lines that quote the storage.
+	storageError = regexp.MustCompile(retryNote.String() + `|unable to open config file`)
+	// checkFailed matches the last line of a failed check (cmd/restic/cmd_check.go). The storage may
+	// also have failed during the check, so a line with a known cause takes precedence.
+	checkFailed = regexp.MustCompile(`repository contains errors|LoadIndex returned errors`)
 	// noise matches the lines that explain nothing, and the stack traces of 0.14.
 	noise = regexp.MustCompile("^(signal \\w+ received|Is there a repository at|the `unlock` command|Fatal: There were \\d+ errors|" +
-		`Warning: at least one source file|storage ID |\S+$)|context canceled`)
+		`The repository (index )?is damaged and|Warning: at least one source file|storage ID |\S+$)|context canceled`)
 )
 
 // plainText returns the text of a line of the error output, which may be JSON.
@@ -86,7 +99,7 @@ func classify(line string) job.Failure {
 // isPermanent reports whether retrying the error in line is useless.
 func isPermanent(line string) bool {
 	failure := classify(line)
-	return failure != job.ResticFailed && failure != job.RepositoryUnreachable
+	return failure != job.ResticFailed && failure != job.RepositoryUnreachable || untrusted.MatchString(line)
 }
 
 // explain finds the cause in restic's error output: the last line with a known cause, or else the
@@ -97,6 +110,11 @@ func explain(lines []string, exit string, redact func(string) string) *Error {
 	if match := foreignKey.FindStringSubmatch(strings.Join(lines, "\n")); match != nil {
 		err.ForeignKey = match[1]
 	}
+	err.FromStorage = slices.ContainsFunc(lines, storageError.MatchString)
+	for i, line := range lines {
+		lines[i] = retryNote.ReplaceAllString(strings.TrimPrefix(line, "Fatal: "), ":")
+	}
+	lines = slices.Compact(lines)
 	detail := cmp.Or(strings.Join(lines[max(0, len(lines)-3):], "; "), exit)
 	for _, line := range slices.Backward(lines) {
 		if err.Failure = classify(line); err.Failure != job.ResticFailed {
@@ -104,6 +122,9 @@ func explain(lines []string, exit string, redact func(string) string) *Error {
 			break
 		}
 	}
-	err.Detail = redact(retryNote.ReplaceAllString(strings.TrimPrefix(detail, "Fatal: "), ":"))
+	if err.Failure == job.ResticFailed && !err.FromStorage && slices.ContainsFunc(lines, checkFailed.MatchString) {
+		err.Failure = job.RepositoryDamaged
+	}
+	err.Detail, err.Untrusted = redact(detail), untrusted.MatchString(detail)
 	return err
 }

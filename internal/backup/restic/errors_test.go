@@ -14,6 +14,7 @@ import (
 
 const (
 	noConfig = "Fatal: unable to open config file: "
+	checkEnd = "\nFatal: repository contains errors"
 	retrying = "Stat(<config/>) returned error, retrying after 1.2s: "
 	refused  = `Head "http://u:***@127.0.0.1:24339/b/config": dial tcp 127.0.0.1:24339: connect: connection refused`
 )
@@ -34,6 +35,12 @@ func TestErrorsAreClassified(t *testing.T) {
 		noConfig + "client.Head: " + refused:                                                                                       job.RepositoryUnreachable,
 		noConfig + `Stat: Get "https://host/b/?location=": http: server gave HTTP response to HTTPS client`:                        job.RepositoryUnreachable,
 		noConfig + "something new": job.ResticFailed,
+
+		"error for tree 4f1c9a2e:\n" + `tree 4f1c: file "forbidden.yml" blob 7ef8 not found in index` + checkEnd: job.RepositoryDamaged,
+		"Load(<data/4af6>, 0, 0) returned error, retrying after 1s: The specified key does not exist.":           job.RepositoryDamaged,
+		"error: something new" + checkEnd: job.RepositoryDamaged,
+		"error: " + refused + checkEnd:    job.RepositoryUnreachable,
+
 		retrying + "Stat: The request signature we calculated does not match the signature you provided.":   job.RepositoryAccessDenied,
 		retrying + refused + "\n" + `{"message_type":"exit_error","code":1,"message":"context canceled"}`:   job.RepositoryUnreachable,
 		retrying + refused + "\nStat(<config/>) operation successful after 1 retries\nFatal: something new": job.ResticFailed,

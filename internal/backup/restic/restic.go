@@ -30,6 +30,8 @@ const (
 type Client struct {
 	// Environment holds the repository, its password and its credentials.
 	Environment []string
+	// Flags follow the arguments of each command.
+	Flags []string
 	// Patience limits how long restic may retry one request. Since 0.17, it would retry for 15 minutes.
 	Patience time.Duration
 	Clock    clock.PassiveClock
@@ -54,7 +56,7 @@ func (c Client) With(name, value string) Client {
 func (c Client) Run(ctx context.Context, command Command) ([]byte, error) {
 	runCtx, giveUp := context.WithCancel(ctx)
 	defer giveUp()
-	cmd := exec.CommandContext(runCtx, "restic", command.Args...)
+	cmd := exec.CommandContext(runCtx, "restic", slices.Concat(command.Args, c.Flags)...)
 	cmd.Env, cmd.Dir, cmd.Stdin = c.Environment, command.Dir, strings.NewReader(command.Input)
 	// 0.14 removes its lock on SIGINT, but not on SIGTERM (cmd/restic/cleanup.go).
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
@@ -75,7 +77,8 @@ func (c Client) Run(ctx context.Context, command Command) ([]byte, error) {
 	}
 	failure := explain(complaints.lines, err.Error(), newRedactor(c.Environment))
 	exit, ok := errors.AsType[*exec.ExitError](err)
-	failure.Incomplete = ok && exit.ExitCode() == exitIncomplete
+	// 0.18 also exits with this code if it cannot read the previous snapshot.
+	failure.Incomplete = ok && exit.ExitCode() == exitIncomplete && failure.Failure != job.RepositoryDamaged
 	if complaints.gaveUp && failure.Failure == job.ResticFailed {
 		failure.Failure = job.RepositoryUnreachable
 	}

@@ -3,11 +3,11 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -33,6 +33,7 @@ type pass struct {
 	copyID string
 	// changed lists the files that changed during the pass.
 	changed []string
+	sizes   sizes
 }
 
 // backup is a run that copies a world.
@@ -41,16 +42,24 @@ type backup struct {
 
 	host     string
 	excludes excludes
+	layout   layout
 	// earlier holds the world's snapshots from before the copy.
 	earlier catalog
 	// added sums the new data of all passes.
 	added int64
 }
 
+func (r *run) newBackup() *backup {
+	return &backup{
+		run: r, host: hostOf(r.Spec.World), excludes: newExcludes(r.Spec.Exclude),
+		layout: layout{root: r.WorldDir, dataDir: r.Spec.DataDir, otherVolumes: r.Spec.OtherVolumes},
+	}
+}
+
 func (r *run) backup(ctx context.Context) (job.Result, error) {
-	b := &backup{run: r, host: hostOf(r.Spec.World), excludes: newExcludes(r.Spec.Exclude)}
+	b := r.newBackup()
 	world, err := b.scan()
-	if err != nil {
+	if err := cmp.Or(b.checkCoverage(), err); err != nil {
 		return job.Result{}, err
 	}
 	if err := b.openOrCreate(ctx); err != nil {
@@ -70,16 +79,20 @@ func (r *run) backup(ctx context.Context) (job.Result, error) {
 	if err != nil {
 		return job.Result{}, err
 	}
+	if err := b.checkRepository(ctx); err != nil {
+		return job.Result{}, err
+	}
 	all, made, err := b.confirm(ctx, best)
 	if err != nil {
 		return job.Result{}, err
 	}
-	if n := len(best.changed); n > 0 {
-		b.warnings = append(b.warnings, fmt.Sprintf("Files kept changing during the copy, and may be inconsistent: %s (%d in all). "+
-			"Add those that you do not need to backup.exclude.", strings.Join(best.changed[:min(n, 5)], ", "), n))
+	if len(best.changed) > 0 {
+		b.warn("Files kept changing during the copy, and may be inconsistent: %s. Add those that you do not need to backup.exclude.", listPaths(best.changed))
 	}
-	b.retain(ctx, all, made)
-	return job.Result{SnapshotID: made.ID, SnapshotTime: made.Time.UTC(), SizeBytes: best.Bytes, AddedBytes: b.added, Files: best.Files}, nil
+	return job.Result{
+		SnapshotID: made.ID, SnapshotTime: made.Time.UTC(), SizeBytes: best.Bytes, AddedBytes: b.added, Files: best.Files,
+		Removed: b.retain(ctx, all, made),
+	}, nil
 }
 
 func (b *backup) scan() (files, error) {
@@ -149,6 +162,7 @@ func (b *backup) copyUntilStable(ctx context.Context) (pass, error) {
 			return pass{}, err
 		}
 		current.changed, before = after.changedSince(before), after
+		current.sizes = b.measure(current, after)
 		if flaw = current.check(copyErr, after); flaw == nil {
 			if best = current; len(best.changed) == 0 {
 				break
@@ -160,6 +174,12 @@ func (b *backup) copyUntilStable(ctx context.Context) (pass, error) {
 		return pass{}, flaw
 	}
 	return best, nil
+}
+
+// measure returns the sizes of a pass. after lists the files at its end.
+func (b *backup) measure(p pass, after files) sizes {
+	level, _ := b.layout.trace(b.layout.levelName())
+	return sizes{bytesKey: p.Bytes, terrainKey: after.terrainBytes("."), mainTerrainKey: after.terrainBytes(level)}
 }
 
 // check returns why a pass is no good copy, or nil. after lists the files at its end.
@@ -194,10 +214,25 @@ func (b *backup) copyOnce(ctx context.Context) (pass, error) {
 	return summary, err
 }
 
+// checkRepository fails if the storage lacks data that a snapshot needs. restic trusts its index, and
+// does not upload such data again. The check reads no contents of files.
+func (b *backup) checkRepository(ctx context.Context) error {
+	check := func(flags ...string) error {
+		b.progress.step("Checking the repository")
+		_, err := b.command(ctx, append([]string{"check", "--quiet", "--with-cache"}, flags...)...)
+		return err
+	}
+	// A check's lock is exclusive, so any other backup would delay it. Without the lock, another
+	// world's prune can look like damage, so only a check with the lock may fail the backup.
+	if err := check("--no-lock"); err == nil || ctx.Err() != nil {
+		return err
+	}
+	return b.awaitLock(ctx, b.Limits.Lock, func() error { return check() })
+}
+
 // confirm writes the receipt of a good pass. It returns the world's snapshots, and that of the pass.
 func (b *backup) confirm(ctx context.Context, good pass) (catalog, snapshot, error) {
-	tags := fmt.Sprintf("%s,%s=%s,%s=%d", receiptTag, copyKey, good.copyID, bytesKey, good.Bytes)
-	tags = strings.Join(append([]string{tags}, b.earlier.keepsTags(b.host, good.Bytes)...), ",")
+	tags := strings.Join(slices.Concat([]string{receiptTag, copyKey + "=" + good.copyID}, good.sizes.tags(), b.earlier.keepsTags(b.host, good.sizes)), ",")
 	err := b.awaitLock(ctx, b.Limits.Lock, func() error {
 		b.progress.step("Marking the snapshot as good")
 		_, err := b.restic.Run(ctx, restic.Command{

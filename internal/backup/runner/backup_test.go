@@ -34,6 +34,8 @@ func TestBackupCreatesRepositoryAndRestoreReturnsTheFiles(t *testing.T) {
 	tree{"lost+found/a": "a", "cache/b": "b", "plugins/c.jar": "c"}.write(t, f.WorldDir)
 	// The last pattern matches the path of the mount, but no file of the world.
 	f.Spec.Exclude = []string{"/cache", "*.jar", "!keep.jar", "world/server.properties"}
+	// Since 0.17, restic would list only the snapshots of this host.
+	f.setenv("RESTIC_HOST", "another-tool")
 	calls := f.startAgent(grantAll)
 
 	made := f.backUp()
@@ -132,11 +134,12 @@ func TestFilesThatChangeAreCopiedAgain(t *testing.T) {
 		"always":          {`echo more >>player.dat`, "may be inconsistent: player.dat (1 in all)", maxPasses},
 		"no terrain":      {`mkdir -p poi; echo more >>poi/r.0.0.mca; touch world/region/r.1.0.mca`, "poi/r.0.0.mca, world/region/r.1.0.mca", maxPasses},
 		"a log":           {`mkdir -p logs; echo more >>logs/latest.log`, "", 1},
-		"an excluded one": {`echo more >>world/map.tmp`, "", 1},
+		"an excluded one": {`echo more >>world/map.png`, "", 1},
+		"a temporary one": {`echo more >>world/profile.jfr.tmp`, "", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			f.Spec.Exclude = []string{"*.tmp"}
+			f.Spec.Exclude = []string{"*.png"}
 			f.setenv("BEFORE_COPY", `printf x >>"$TMPDIR/passes"; `+test.change)
 			f.expect(Backup(t.Context(), f.Config), "", test.wantWarning)
 			if passes, _ := os.ReadFile(filepath.Join(f.ScratchDir, "passes")); len(passes) != test.wantPasses {
@@ -185,9 +188,11 @@ func TestManyChangesAreUploadedBeforeThePause(t *testing.T) {
 func TestLiveLockStaysAndOnlyPostponesRetention(t *testing.T) {
 	f := newFixture(t)
 	f.Spec.Keep = 1
-	f.backUp()
+	first := f.backUp()
 	kill := f.holdLock("backup", "--stdin")
-	f.expect(Backup(t.Context(), f.Config), "", "Removing old snapshots failed")
+	if result := f.expect(Backup(t.Context(), f.Config), "", "Removing old snapshots failed"); len(result.Removed) > 0 {
+		t.Errorf("removed = %v, want none", result.Removed)
+	}
 	if len(f.ids("locks")) != 1 || len(f.ids("snapshots")) != 4 {
 		t.Fatalf("locks = %v, snapshots = %v, want the live lock and both backups", f.ids("locks"), f.ids("snapshots"))
 	}
@@ -195,6 +200,9 @@ func TestLiveLockStaysAndOnlyPostponesRetention(t *testing.T) {
 	last := f.backUp()
 	if ids := f.ids("snapshots"); len(ids) != 2 || !slices.Contains(ids, last.SnapshotID) {
 		t.Errorf("snapshots = %v, want only the last backup", ids)
+	}
+	if len(last.Removed) != 2 || last.Removed[1] != first.SnapshotID[:8] {
+		t.Errorf("removed = %v, want the second backup and %.8s", last.Removed, first.SnapshotID)
 	}
 }
 
@@ -255,6 +263,14 @@ func TestBackupExplainsFailures(t *testing.T) {
 			f.setenv("RESTIC_REPOSITORY", "rest:http://someone:hunter2@"+server.Listener.Addr().String()+"/private-path")
 		}
 	}
+	// withoutProgram names a location that needs a program, which restic does not find.
+	withoutProgram := func(location string) func(*fixture) {
+		return func(f *fixture) {
+			f.Spec.RepositoryOnClaim = false
+			f.setenv("RESTIC_REPOSITORY", location)
+			f.setenv("PATH", f.ScratchDir)
+		}
+	}
 	withAgent := func(status int) func(*fixture) {
 		return func(f *fixture) {
 			f.Limits.Agent, f.Limits.OtherBackup = 0, 0
@@ -272,15 +288,18 @@ func TestBackupExplainsFailures(t *testing.T) {
 			f.Spec.RepositoryOnClaim = false
 			f.setenv("RESTIC_REPOSITORY", f.RepositoryDir)
 		}, job.RepositoryNotConfigured, "RESTIC_REPOSITORY"},
-		"wrong credentials":       {onServer(http.StatusUnauthorized), job.RepositoryAccessDenied, "credentials"},
-		"an unavailable server":   {onServer(http.StatusServiceUnavailable), job.RepositoryUnreachable, "NetworkPolicies"},
-		"an empty world":          {withOnly(tree{"lost+found/a": "a"}), job.WorldEmpty, "no files"},
-		"only a link":             {withOnly(tree{"world": "-> /elsewhere"}), job.WorldUnreadable, "no files"},
-		"everything excluded":     {func(f *fixture) { f.Spec.Exclude = []string{"*"} }, job.WorldUnreadable, "no files"},
-		"a released agent":        {withAgent(http.StatusNotFound), job.AutosaveNotPaused, "Restart the server to update its agent"},
-		"another pod's agent":     {withAgent(http.StatusForbidden), job.AutosaveNotPaused, "token"},
-		"a game without controls": {withAgent(http.StatusServiceUnavailable), job.AutosaveNotPaused, "the agent's reason"},
-		"a lasting other backup":  {withAgent(http.StatusConflict), job.AutosaveNotPaused, "the agent's reason"},
+		"rclone in the default image": {withoutProgram("rclone:remote:private-path"), job.ResticFailed, "needs a repository.image"},
+		"sftp in the default image":   {withoutProgram("sftp:someone@127.0.0.1:/private-path"), job.ResticFailed, "needs a repository.image"},
+		"a CA that is no certificate": {func(f *fixture) { f.setenv("RESTIC_CACERT", "/hunter2.pem") }, job.RepositoryNotConfigured, "PEM"},
+		"wrong credentials":           {onServer(http.StatusUnauthorized), job.RepositoryAccessDenied, "credentials"},
+		"an unavailable server":       {onServer(http.StatusServiceUnavailable), job.RepositoryUnreachable, "NetworkPolicies"},
+		"an empty world":              {withOnly(tree{"lost+found/a": "a"}), job.WorldEmpty, "no files"},
+		"only a link":                 {withOnly(tree{"maps": "-> /elsewhere"}), job.WorldUnreadable, "no files"},
+		"everything excluded":         {func(f *fixture) { f.Spec.Exclude = []string{"*"} }, job.WorldUnreadable, "no files"},
+		"a released agent":            {withAgent(http.StatusNotFound), job.AutosaveNotPaused, "Restart the server to update its agent"},
+		"another pod's agent":         {withAgent(http.StatusForbidden), job.AutosaveNotPaused, "token"},
+		"a game without controls":     {withAgent(http.StatusServiceUnavailable), job.AutosaveNotPaused, "the agent's reason"},
+		"a lasting other backup":      {withAgent(http.StatusConflict), job.AutosaveNotPaused, "the agent's reason"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)

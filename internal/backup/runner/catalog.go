@@ -22,7 +22,6 @@ const (
 	receiptTag    = "spawnery-receipt"
 	receiptPrefix = "receipt:"
 	copyKey       = "copy"
-	bytesKey      = "bytes"
 	claimUIDKey   = "claim-uid"
 	// imageChangeTag marks a copy that was made before another image started on the world.
 	imageChangeTag = "before-image-change"
@@ -54,15 +53,6 @@ func (s snapshot) tag(key string) string {
 
 func (s snapshot) isOwn() bool     { return slices.Contains(s.Tags, ownTag) }
 func (s snapshot) isReceipt() bool { return slices.Contains(s.Tags, receiptTag) }
-
-// bytes returns the size of a good copy, and 0 for other snapshots.
-func (s snapshot) bytes() int64 {
-	if s.receipt == nil {
-		return 0
-	}
-	n, _ := strconv.ParseInt(s.receipt.tag(bytesKey), 10, 64)
-	return n
-}
 
 func (s snapshot) String() string {
 	return fmt.Sprintf("%.8s of %s", s.ID, s.Time.UTC().Format(time.RFC3339))
@@ -108,22 +98,6 @@ func (c catalog) filter(keep func(snapshot) bool) catalog {
 // good returns the good copies of a world.
 func (c catalog) good(host string) catalog {
 	return c.filter(func(s snapshot) bool { return s.receipt != nil && s.Hostname == host })
-}
-
-// muchLarger returns the newest good copy that is older than s and more than twice as large. Such a
-// copy suggests that s holds a newly generated world.
-func (c catalog) muchLarger(s snapshot) (snapshot, bool) {
-	return c.good(s.Hostname).filter(func(other snapshot) bool { return other.Time.Before(s.Time) }).overTwice(s.bytes())
-}
-
-// overTwice returns the newest good copy that has more than twice that many bytes.
-func (c catalog) overTwice(bytes int64) (snapshot, bool) {
-	for _, s := range c {
-		if s.bytes() > 2*bytes {
-			return s, true
-		}
-	}
-	return snapshot{}, false
 }
 
 // hostOf returns the host name of a world's snapshots. restic finds a snapshot's parent by it.

@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/backup/restic"
 )
 
 // maxMessageBytes is the limit of a message as JSON. It leaves room for the rest of the result in a
@@ -42,17 +43,36 @@ var remedies = map[job.Failure]string{
 	job.RepositoryFull:     "The repository's storage is full. Enlarge it, and then lower backup.keep or extend backup.exclude.",
 	job.RepositoryLocked: "Another process has locked the repository. " +
 		"Try again when it has ended. If nothing uses the repository, run restic unlock --remove-all.",
+	job.RepositoryDamaged: "The repository has lost data, so its snapshots may not be restorable. Nothing was removed. " +
+		"Find out what deletes its files, such as a lifecycle rule of the bucket. Then run restic repair index, back up again, " +
+		"and run restic repair snapshots --forget if that fails too. Or switch to a new repository.",
 }
 
 // describe returns the result of a run that ended with err.
-func describe(err error) job.Result {
+func (r *run) describe(err error) job.Result {
 	if own, ok := errors.AsType[*runError](err); ok {
 		return job.Result{Failure: own.failure, Message: own.message}
 	}
-	failure := cmp.Or(failureOf(err), job.ResticFailed)
-	remedy := cmp.Or(remedies[failure], "restic failed. Check that repository.image has restic 0.14 or newer in its PATH, "+
-		"that the pod has enough memory, and the repository with restic check.")
-	return job.Result{Failure: failure, Message: remedy + " Details: " + err.Error()}
+	return job.Result{Failure: cmp.Or(failureOf(err), job.ResticFailed), Message: r.remedy(resticError(err)) + " Details: " + err.Error()}
+}
+
+func (r *run) remedy(err restic.Error) string {
+	backend, _, _ := strings.Cut(r.location(), ":")
+	switch {
+	case err.Untrusted:
+		return "The storage's certificate is not trusted. If it is from a private CA, put the CA's certificate in PEM format " +
+			"into the key RESTIC_CACERT of the Secret. Otherwise check the certificate's names and dates."
+	case remedies[err.Failure] != "":
+		return remedies[err.Failure]
+	case backend == "sftp" || backend == "rclone":
+		// restic/restic v0.18.1, docker/Dockerfile.release.
+		return "restic failed. The default image has no rclone and no SSH key, so a location with sftp: or rclone: " +
+			"needs a repository.image that has the program and its settings."
+	case err.FromStorage:
+		return "The repository's storage reported an error. Check RESTIC_REPOSITORY, the region and the credentials in the Secret, and the node's clock."
+	}
+	return "restic failed. Check that repository.image has restic 0.14 or newer in its PATH, " +
+		"that the pod has enough memory, and the repository with restic check."
 }
 
 // shorten makes a message one line of printable text that fits into a result.

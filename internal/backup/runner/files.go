@@ -82,7 +82,8 @@ func (f files) bytesSince(since time.Time) int64 {
 }
 
 // changedSince returns the sorted names of the files that were written, created or removed. It
-// ignores logs, which always grow and are useful even if they are cut off.
+// ignores logs, which always grow and are useful even if they are cut off, and temporary files, which
+// Paper's profiler replaces each minute (lucko/spark 2954351, AsyncProfilerJob.java).
 func (f files) changedSince(before files) []string {
 	var names []string
 	for name, now := range f {
@@ -97,7 +98,9 @@ func (f files) changedSince(before files) []string {
 		}
 	}
 	slices.Sort(names)
-	return slices.DeleteFunc(names, func(name string) bool { return strings.HasPrefix(name, "logs/") || path.Ext(name) == ".log" })
+	return slices.DeleteFunc(names, func(name string) bool {
+		return strings.HasPrefix(name, "logs/") || path.Ext(name) == ".log" || path.Ext(name) == ".tmp"
+	})
 }
 
 // holdsTerrain reports whether a file is a region file with blocks. Paper neither saves nor unloads
@@ -108,64 +111,18 @@ func (f files) holdsTerrain(name string) bool {
 	return path.Ext(name) == ".mca" && path.Base(path.Dir(name)) == "region" && f[name] != nil && f[name].Size() > 0
 }
 
-// excludes are restic's patterns, anchored at the world's directory. restic matches absolute paths,
-// so without the anchor, the pattern "world" would exclude the mount path and with it everything.
-type excludes []exclude
-
-type exclude struct {
-	pattern string
-	// negation is "!" for a pattern that includes files again.
-	negation string
-}
-
-func newExcludes(patterns []string) excludes {
-	var list excludes
-	for _, pattern := range append(slices.Clone(patterns), "/"+lostAndFound) {
-		var negation string
-		if rest, ok := strings.CutPrefix(pattern, "!"); ok {
-			pattern, negation = rest, "!"
-		}
-		if pattern == "" {
-			continue
-		}
-		if !path.IsAbs(pattern) {
-			pattern = "/**/" + pattern
-		}
-		list = append(list, exclude{path.Clean(pattern), negation})
-	}
-	return list
-}
-
-func (e excludes) flags(root string) []string {
-	var flags []string
-	for _, entry := range e {
-		flags = append(flags, "--exclude="+entry.negation+path.Join(root, entry.pattern))
-	}
-	return flags
-}
-
-// match reports whether a relative path is excluded, as in restic's internal/filter/filter.go.
-func (e excludes) match(name string) bool {
-	excluded := false
-	for _, entry := range e {
-		if matchParts(strings.Split(entry.pattern, "/")[1:], strings.Split(name, "/")) {
-			excluded = entry.negation == ""
+// terrainBytes returns the size of the terrain below a directory, which may be ".".
+func (f files) terrainBytes(directory string) int64 {
+	var total int64
+	for name, info := range f {
+		if f.holdsTerrain(name) && isWithin(name, directory) {
+			total += info.Size()
 		}
 	}
-	return excluded
+	return total
 }
 
-// matchParts reports whether pattern matches name or one of its parent directories.
-func matchParts(pattern, name []string) bool {
-	switch {
-	case len(pattern) == 0:
-		return true
-	case pattern[0] == "**":
-		return matchParts(pattern[1:], name) || len(name) > 0 && matchParts(pattern, name[1:])
-	case len(name) == 0:
-		return false
-	}
-	// restic reports an invalid pattern.
-	matched, _ := path.Match(pattern[0], name[0])
-	return matched && matchParts(pattern[1:], name[1:])
+// isWithin reports whether a relative path is a directory or lies below it.
+func isWithin(name, directory string) bool {
+	return directory == "." || name == directory || strings.HasPrefix(name, directory+"/")
 }

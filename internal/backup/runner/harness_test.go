@@ -4,6 +4,7 @@ package runner
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"io/fs"
 	"net/http"
@@ -139,6 +140,29 @@ func (f *fixture) ids(kind string) []string {
 	f.t.Helper()
 	names, _ := entries(filepath.Join(f.RepositoryDir, kind))
 	return slices.DeleteFunc(names, func(name string) bool { return strings.Contains(name, "-tmp-") })
+}
+
+// packOf returns the file of the repository that holds a small file with this content.
+func (f *fixture) packOf(content string) string {
+	f.t.Helper()
+	output, err := f.plainRestic("find", "--show-pack-id", "--blob", fmt.Sprintf("%x", sha256.Sum256([]byte(content)))).Output()
+	must(f.t, err)
+	_, pack, found := strings.Cut(string(output), "belongs to pack ")
+	if !found {
+		f.t.Fatalf("restic find printed %s", output)
+	}
+	return filepath.Join(f.RepositoryDir, "data", pack[:2], pack[:64])
+}
+
+// addEarlierBackup writes a copy of the world, and a receipt with the given tag of its size.
+func (f *fixture) addEarlierBackup(size string) {
+	f.t.Helper()
+	cmd := f.plainRestic("backup", "--host", "games/smp/0", "--tag", "spawnery,copy=A", ".")
+	cmd.Dir = f.WorldDir
+	must(f.t, cmd.Run())
+	cmd = f.plainRestic("backup", "--host", "receipt:games/smp/0", "--tag", "spawnery-receipt,copy=A,"+size, "--stdin")
+	cmd.Stdin = strings.NewReader("receipt")
+	must(f.t, cmd.Run())
 }
 
 // holdLock starts a restic that takes a lock and then waits for input. It returns a function that

@@ -22,7 +22,7 @@ const (
 // open checks that the repository exists and that the password opens it. It writes nothing.
 func (r *run) open(ctx context.Context) error {
 	r.progress.step("Opening the repository")
-	err := r.connect(ctx, r.restic)
+	err := r.findPassword(ctx)
 	if resticError(err).ForeignKey == "" {
 		return err
 	}
@@ -33,22 +33,40 @@ func (r *run) open(ctx context.Context) error {
 	return err
 }
 
+// findPassword connects with the first form of the password that a key accepts, and keeps that form.
+func (r *run) findPassword(ctx context.Context) error {
+	var err error
+	for i, password := range r.passwords() {
+		client := r.restic.With(passwordVariable, password)
+		if err = r.connect(ctx, client); failureOf(err) == job.WrongPassword {
+			continue
+		}
+		if r.restic = client; i > 0 {
+			r.warn("The repository's password has a line break or spaces around it, so a typed copy of RESTIC_PASSWORD does not open it. " +
+				"Add the password without them with restic key add.")
+		}
+		break
+	}
+	return err
+}
+
 // connect reads the repository's configuration. It retries, because the network rules of a new pod
-// may take effect late.
+// may take effect late. Since 0.17, restic itself retries most errors of the storage until it is
+// interrupted (internal/backend/retry/backend_retry.go).
 func (r *run) connect(ctx context.Context, client restic.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, r.Limits.Connect)
 	defer cancel()
-	var unreachable error = &restic.Error{Failure: job.RepositoryUnreachable, Detail: fmt.Sprintf("no answer within %s", r.Limits.Connect)}
+	var last error = &restic.Error{Failure: job.RepositoryUnreachable, Detail: fmt.Sprintf("no answer within %s", r.Limits.Connect)}
 	for {
 		_, err := client.Run(ctx, restic.Command{Args: []string{"cat", "config", "--no-lock"}})
-		switch {
-		case failureOf(err) == job.RepositoryUnreachable:
-			unreachable = err
-		case err == nil || ctx.Err() == nil:
+		switch details := resticError(err); {
+		case details.Failure == job.RepositoryUnreachable && !details.Untrusted:
+			last = err
+		case err == nil || ctx.Err() == nil || details.FromStorage:
 			return err
 		}
 		if r.sleep(ctx, r.Limits.Interval) != nil {
-			return unreachable
+			return last
 		}
 	}
 }

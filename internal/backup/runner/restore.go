@@ -5,13 +5,10 @@ package runner
 import (
 	"bytes"
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -56,7 +53,19 @@ func (r *run) restore(ctx context.Context) (job.Result, error) {
 	if err := errors.Join(err, scanErr, volume.Sync(ctx, r.WorldDir)); err != nil {
 		return job.Result{}, fail(job.VerificationFailed, "The restored files are not usable. Check the claim's storage, and restore to another claim. Details: %v", err)
 	}
+	r.checkContent(chosen, restored)
 	return job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), SizeBytes: size, Files: int64(len(restored))}, nil
+}
+
+// checkContent warns if the restored files match their snapshot, but may not be the world.
+func (r *run) checkContent(chosen snapshot, restored files) {
+	if !chosen.isOwn() {
+		r.checkLevel(restored)
+	}
+	// restic repair snapshots drops what the repository has lost, and keeps the tags (cmd/restic/cmd_rewrite.go).
+	if has, had := restored.bytesSince(time.Time{}), chosen.sizes()[bytesKey]; has < had {
+		r.warn("The snapshot has lost %s since its backup, so it was repaired or rewritten. Check the world, or restore another snapshot.", formatBytes(had-has))
+	}
 }
 
 // checkTarget checks that the world directory is empty and writable.
@@ -95,7 +104,7 @@ func (r *run) choose(all catalog) (snapshot, error) {
 			return snapshot{}, fail(job.SnapshotNotFound, "The ID %s matches %d snapshots of worlds. Correct source.snapshotID. %s", id, len(matches), all.overview())
 		}
 		if matches[0].isOwn() && matches[0].receipt == nil {
-			r.warnings = append(r.warnings, "The snapshot is not the result of a successful backup, and may be inconsistent.")
+			r.warn("The snapshot is not the result of a successful backup, and may be inconsistent.")
 		}
 		return matches[0], nil
 	}
@@ -108,10 +117,8 @@ func (r *run) choose(all catalog) (snapshot, error) {
 		}
 		return snapshot{}, fail(job.SnapshotNotFound, "There is no good snapshot of %s. Correct the source. %s", host, all.overview())
 	}
-	if larger, ok := all.muchLarger(matches[0]); ok {
-		r.warnings = append(r.warnings, fmt.Sprintf("The restored world has %s, but had %s in snapshot %s. "+
-			"If this is a newly generated world, restore that snapshot by its ID.",
-			formatBytes(matches[0].bytes()), formatBytes(larger.bytes()), larger))
+	if lost, ok := all.lossBefore(matches[0]); ok {
+		r.warn("The restored %s. If this is a newly generated world, restore that snapshot by its ID.", lost)
 	}
 	return matches[0], nil
 }
@@ -138,13 +145,14 @@ func (c catalog) overview() string {
 func (r *run) checkSize(ctx context.Context, chosen snapshot) (int64, error) {
 	stats := struct {
 		Bytes int64 `json:"total_size"`
-	}{chosen.bytes()}
+	}{chosen.sizes()[bytesKey]}
 	if chosen.receipt == nil {
 		output, err := r.command(ctx, "stats", "--json", "--no-lock", "--mode", "restore-size", chosen.ID)
 		if err != nil {
 			return 0, err
 		}
-		if err := json.Unmarshal(output, &stats); err != nil {
+		// 0.19.0 prints its progress before the JSON (cmd/restic/cmd_stats.go).
+		if err := json.Unmarshal(output[max(0, bytes.IndexByte(output, '{')):], &stats); err != nil {
 			return 0, fmt.Errorf("reading the size of the snapshot: %w", err)
 		}
 	}
@@ -182,45 +190,9 @@ func (r *run) extract(ctx context.Context, chosen snapshot, size int64) error {
 		// The repository is only read, so it is the claim that is full.
 		return fail(job.ClaimTooSmall, "The claim filled up during the restore. Restore again with a larger size. Details: %v", err)
 	}
-	if failureOf(err) == job.ResticFailed {
+	if failure := failureOf(err); failure == job.ResticFailed || failure == job.RepositoryDamaged {
 		return fail(job.VerificationFailed, "The files could not be restored and verified. "+
 			"Check the repository with restic check --read-data, and try an older snapshot. Details: %v", err)
 	}
 	return err
-}
-
-// hoist moves the files of another tool's snapshot to the root. restic restores a snapshot of /data
-// to a directory named data.
-func hoist(root string, restored snapshot) error {
-	names, err := entries(root)
-	if err != nil || restored.isOwn() || len(restored.Paths) != 1 || len(names) != 1 {
-		return err
-	}
-	top, below, _ := strings.Cut(strings.TrimPrefix(filepath.Clean(restored.Paths[0]), "/"), "/")
-	if top != names[0] || !isDirectory(root, filepath.Join(top, below)) {
-		return nil
-	}
-	// The directory may contain an entry with its own name.
-	aside := filepath.Join(root, "."+rand.Text())
-	if err := os.Rename(filepath.Join(root, top), aside); err != nil {
-		return err
-	}
-	names, err = entries(filepath.Join(aside, below))
-	for _, name := range names {
-		err = errors.Join(err, os.Rename(filepath.Join(aside, below, name), filepath.Join(root, name)))
-	}
-	if err != nil {
-		return err
-	}
-	return os.RemoveAll(aside)
-}
-
-// isDirectory reports whether a relative path leads to a directory without passing a link.
-func isDirectory(root, relative string) bool {
-	for ; relative != "."; relative = filepath.Dir(relative) {
-		if info, err := os.Lstat(filepath.Join(root, relative)); err != nil || info.Mode().Type() != fs.ModeDir {
-			return false
-		}
-	}
-	return true
 }

@@ -3,8 +3,6 @@
 package runner
 
 import (
-	"crypto/sha256"
-	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -69,16 +67,61 @@ func TestRestorePutsSnapshotOfAnotherToolAtTheRoot(t *testing.T) {
 	}
 }
 
+func TestRestoreFindsTheWorldInSnapshotOfAnotherTool(t *testing.T) {
+	withPlugins := tree{"world/level.dat": "level", "plugins/a.yml": "a"}
+	for name, test := range map[string]struct {
+		// The tool runs in a directory that holds these files below srv/data.
+		files       tree
+		paths       []string
+		want        tree
+		wantWarning string
+	}{
+		"two absolute paths": {withPlugins, []string{"/srv/data/world", "/srv/data/plugins"}, withPlugins, ""},
+		"two relative paths": {withPlugins, []string{"srv/data/world", "srv/data/plugins"}, withPlugins, ""},
+		"only the world":     {withPlugins, []string{"/srv/data/world"}, tree{"world/level.dat": "level"}, ""},
+		"no world":           {withPlugins, []string{"/srv/data/plugins"}, tree{"a.yml": "a"}, "has no level.dat"},
+		"another level name": {tree{"smp/level.dat": ""}, []string{"/srv/data"}, tree{"smp/level.dat": ""}, "for world/level.dat and generate a new world, but the snapshot has smp/level.dat"},
+		"a path elsewhere": {
+			tree{"world/level.dat": "", "../etc/a": ""},
+			[]string{"/srv/data", "/srv/etc"},
+			tree{"data/world/level.dat": "", "etc/a": ""},
+			"the snapshot has data/world/level.dat",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t)
+			cmd := f.plainRestic("backup")
+			cmd.Dir = t.TempDir()
+			test.files.write(t, filepath.Join(cmd.Dir, "srv/data"))
+			for _, path := range test.paths {
+				if filepath.IsAbs(path) {
+					path = cmd.Dir + path
+				}
+				cmd.Args = append(cmd.Args, path)
+			}
+			must(t, cmd.Run())
+			f.Spec.SnapshotID = f.ids("snapshots")[0]
+			// restic 0.19.0 prints such a line.
+			f.setenv("BEFORE_COMMAND", `[ "$1" != stats ] || echo "[0:00] 100.00%  1 / 1 snapshots, 2 files, 6 B"`)
+			result, got := f.restore()
+			if f.expect(result, "", test.wantWarning); !maps.Equal(got, test.want) {
+				t.Errorf("files = %v, want %v", got, test.want)
+			}
+		})
+	}
+}
+
+func TestRestoreWarnsIfSnapshotHasLostFilesSinceItsReceipt(t *testing.T) {
+	f := newFixture(t)
+	f.addEarlierBackup("bytes=25")
+	result, _ := f.restore()
+	f.expect(result, "", "has lost 7 B since its backup")
+}
+
 func TestRestoreNoticesDamagedData(t *testing.T) {
 	f := newFixture(t)
 	f.backUp()
-	output, err := f.plainRestic("find", "--show-pack-id", "--blob", fmt.Sprintf("%x", sha256.Sum256([]byte("chunks")))).Output()
-	must(t, err)
-	_, pack, found := strings.Cut(string(output), "belongs to pack ")
-	if !found {
-		t.Fatalf("restic find printed %s", output)
-	}
-	path := filepath.Join(f.RepositoryDir, "data", pack[:2], pack[:64])
+	path := f.packOf("chunks")
 	content, err := os.ReadFile(path)
 	must(t, err)
 	content[20] ^= 1

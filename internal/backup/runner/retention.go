@@ -3,9 +3,11 @@
 package runner
 
 import (
+	"bytes"
 	"context"
-	"fmt"
 	"slices"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
 )
 
 // overdueCopies is the number of surplus good copies from which a backup waits longer for its turn
@@ -17,33 +19,67 @@ const overdueCopies = 3
 // Going back to the old image is an image change too, and copies the world that the new one damaged.
 const imageChangeCopies = 3
 
-// retain removes the world's surplus snapshots after the backup made. A failure is only a warning.
-func (r *run) retain(ctx context.Context, all catalog, made snapshot) {
-	if larger, ok := all.muchLarger(made); ok {
-		r.warnings = append(r.warnings, fmt.Sprintf("The world has %s, but had %s in snapshot %s. "+
-			"That snapshot is kept until you remove it with restic forget. Restore it if the world was lost.",
-			formatBytes(made.bytes()), formatBytes(larger.bytes()), larger))
+// maxRemovedCopies is the most good copies that one backup removes, so that their IDs fit into its result.
+const maxRemovedCopies = 60
+
+// retain removes the world's surplus snapshots after the backup made, and returns the value of
+// job.Result.Removed. A failure is only a warning.
+func (b *backup) retain(ctx context.Context, all catalog, made snapshot) []string {
+	if lost, ok := all.lossBefore(made); ok {
+		b.warn("The %s. That snapshot is kept until you remove it with restic forget. Restore it if the world was lost.", lost)
 	}
-	surplus := all.surplus(made, int(r.Spec.Keep))
-	if len(surplus) == 0 || r.Spec.BeforeImageChange {
-		return
+	surplus := all.surplus(made, int(b.Spec.Keep)).oldest(maxRemovedCopies)
+	if len(surplus) == 0 || b.Spec.BeforeImageChange {
+		return nil
 	}
+	err := b.forget(ctx, surplus)
+	if err != nil {
+		b.warn("Removing old snapshots failed, and the next backup tries again. Details: %v", err)
+	}
+	// restic removes the snapshots before their data, so they may be gone despite an error.
+	left, listErr := b.command(ctx, "list", "snapshots", "--no-lock")
+	if err != nil && listErr != nil {
+		return nil
+	}
+	var removed []string
+	for _, s := range surplus.good(b.host) {
+		if !bytes.Contains(left, []byte(s.ID)) {
+			removed = append(removed, s.ID[:job.ShortID])
+		}
+	}
+	return removed
+}
+
+func (b *backup) forget(ctx context.Context, surplus catalog) error {
 	args := []string{"forget", "--prune", "--quiet"}
 	for _, s := range surplus {
 		args = append(args, s.ID)
 	}
-	limit := r.Limits.ShortLock
-	if len(surplus.good(made.Hostname)) >= overdueCopies {
-		limit = r.Limits.OtherBackup
+	limit := b.Limits.ShortLock
+	if len(surplus.good(b.host)) >= overdueCopies {
+		limit = b.Limits.OtherBackup
 	}
-	err := r.awaitLock(ctx, limit, func() error {
-		r.progress.step("Removing old snapshots")
-		_, err := r.command(ctx, args...)
+	return b.awaitLock(ctx, limit, func() error {
+		b.progress.step("Removing old snapshots")
+		_, err := b.command(ctx, args...)
 		return err
 	})
-	if err != nil {
-		r.warnings = append(r.warnings, fmt.Sprintf("Removing old snapshots failed, and the next backup tries again. Details: %v", err))
+}
+
+// oldest returns the end of the catalog that has at most that many good copies. A copy that is left
+// out keeps its receipt.
+func (c catalog) oldest(copies int) catalog {
+	for i, s := range slices.Backward(c) {
+		if s.receipt == nil {
+			continue
+		}
+		if copies--; copies < 0 {
+			return c[i+1:].filter(func(older snapshot) bool {
+				return !slices.ContainsFunc(c[:i+1], func(left snapshot) bool { return left.receipt != nil && left.receipt.ID == older.ID })
+			})
+		}
 	}
+	return c
 }
 
 // surplus returns the snapshots of made's world that are no longer needed: good copies beyond keep,
@@ -78,8 +114,8 @@ func (c catalog) keptCopies(made snapshot, keep int) map[string]bool {
 	for _, s := range tagged[:min(len(tagged), imageChangeCopies)] {
 		kept[s.tag(copyKey)] = true
 	}
-	if larger, ok := c.muchLarger(made); ok {
-		kept[larger.tag(copyKey)] = true
+	if lost, ok := c.lossBefore(made); ok {
+		kept[lost.larger.tag(copyKey)] = true
 	}
 	return kept
 }
@@ -92,14 +128,14 @@ func (c catalog) protects(s snapshot) bool {
 	return slices.ContainsFunc(c, func(other snapshot) bool { return other.isReceipt() && slices.Contains(other.Tags, tag) })
 }
 
-// keepsTags returns the tags with which the receipt of a new copy of that size keeps a much larger
+// keepsTags returns the tags with which the receipt of a new copy with these sizes keeps a much larger
 // copy. They also name the copies that earlier receipts keep, because those receipts are removed.
-func (c catalog) keepsTags(host string, bytes int64) []string {
+func (c catalog) keepsTags(host string, now sizes) []string {
 	good := c.good(host)
-	larger, _ := good.overTwice(bytes)
+	lost, _ := good.findLoss(now)
 	var tags []string
 	for _, s := range good {
-		if s.ID == larger.ID || c.protects(s) {
+		if s.ID == lost.larger.ID || c.protects(s) {
 			tags = append(tags, keepsTag(s))
 		}
 	}

@@ -13,8 +13,8 @@ import (
 )
 
 // history builds a catalog from copies in the order of their age, oldest first. A copy is
-// "ID[:option...]" with the options bad, large, image, old-claim, other-world and foreign. Its
-// receipt has the ID in lower case.
+// "ID[:option...]" with the options bad, large, nether, overworld, unmeasured, image, old-claim,
+// other-world and foreign. Its receipt has the ID in lower case.
 func history(copies string) catalog {
 	var all catalog
 	for i, description := range strings.Fields(copies) {
@@ -32,6 +32,8 @@ func history(copies string) catalog {
 		if !strings.Contains(options, "bad") {
 			all = append(all, snapshot{ID: strings.ToLower(id), Time: at, Hostname: receiptPrefix + host, Tags: []string{
 				receiptTag, "copy=" + id, "bytes=" + choose("large", "201", "100"),
+				choose("unmeasured", "", "terrain="+choose("nether", "41", "20")),
+				choose("unmeasured", "", "main-terrain="+choose("overworld", "11", "5")),
 			}})
 		}
 	}
@@ -45,15 +47,19 @@ func TestRetention(t *testing.T) {
 		keep   int
 		want   string
 	}{
-		"removes the oldest with their receipts":  {"A B C N", 2, "BbAa"},
-		"keeps all good copies with 0":            {"A B:bad N", 0, "B"},
-		"does not count bad copies":               {"A B:bad C:bad N", 2, "CB"},
-		"leaves other worlds and tools alone":     {"A:other-world B:other-world,bad C:foreign,bad N", 1, ""},
-		"leaves a running backup alone":           {"N B:bad", 1, ""},
-		"keeps itself if a clock was ahead":       {"A N B", 1, "Aa"},
-		"keeps the last copy of an old claim":     {"A:old-claim B:old-claim C N", 1, "CcAa"},
-		"keeps three from before an image change": {"A:image B:image C:image,bad D:image E:image F N", 1, "FfCAa"},
-		"keeps the last much larger copy":         {"A:large B:large C N", 1, "CcAa"},
+		"removes the oldest with their receipts":     {"A B C N", 2, "BbAa"},
+		"keeps all good copies with 0":               {"A B:bad N", 0, "B"},
+		"does not count bad copies":                  {"A B:bad C:bad N", 2, "CB"},
+		"leaves other worlds and tools alone":        {"A:other-world B:other-world,bad C:foreign,bad N", 1, ""},
+		"leaves a running backup alone":              {"N B:bad", 1, ""},
+		"keeps itself if a clock was ahead":          {"A N B", 1, "Aa"},
+		"keeps the last copy of an old claim":        {"A:old-claim B:old-claim C N", 1, "CcAa"},
+		"keeps three from before an image change":    {"A:image B:image C:image,bad D:image E:image F N", 1, "FfCAa"},
+		"keeps the last much larger copy":            {"A:large B:large C N", 1, "CcAa"},
+		"keeps the last copy with much more terrain": {"A:nether B:nether C N", 1, "CcAa"},
+		"keeps the last copy of a lost main world":   {"A:overworld B:overworld C N", 1, "CcAa"},
+		"compares older receipts by their total":     {"A:unmeasured,large B:unmeasured N", 1, "Bb"},
+		"sees no loss in an older receipt":           {"A N:unmeasured", 1, "Aa"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			all := history(test.copies)
@@ -65,6 +71,40 @@ func TestRetention(t *testing.T) {
 				t.Errorf("removed %q, want %q", got, test.want)
 			}
 		})
+	}
+}
+
+func TestOneBackupRemovesOnlyTheOldestOfManyCopies(t *testing.T) {
+	var ids []string
+	for _, s := range history("A B:bad C D E").oldest(2) {
+		ids = append(ids, s.ID)
+	}
+	if strings.Join(ids, "") != "CcBAa" {
+		t.Errorf("removed %q, want the two oldest good copies and the bad one", ids)
+	}
+}
+
+func TestLostWorldIsKeptAlthoughModsAndOtherWorldsRemain(t *testing.T) {
+	f := newFixture(t)
+	f.Spec.Keep = 1
+	large := strings.Repeat("x", 100)
+	tree{"server.properties": "level-name=smp", "smp/region/r.0.0.mca": "chunks", "mods/a.jar": large, "smp_nether/DIM-1/region/r.0.0.mca": large}.write(t, f.WorldDir)
+	played := f.backUp()
+	tree{"smp/region/r.0.0.mca": "c"}.write(t, f.WorldDir)
+	f.expect(Backup(t.Context(), f.Config), "", "main world's terrain has 1 B, but had 6 B in snapshot "+played.SnapshotID[:8])
+	if ids := f.ids("snapshots"); !slices.Contains(ids, played.SnapshotID) {
+		t.Errorf("snapshots = %v, want that of the lost world", ids)
+	}
+}
+
+func TestBackupWithAnOlderReceiptIsRestoredAndRemoved(t *testing.T) {
+	f := newFixture(t)
+	f.addEarlierBackup("bytes=18")
+	earlier, _ := f.restore()
+	f.expect(earlier, "", "")
+	f.Spec.Keep = 1
+	if removed := f.backUp().Removed; !slices.Equal(removed, []string{earlier.SnapshotID[:8]}) {
+		t.Errorf("removed = %v, want %.8s", removed, earlier.SnapshotID)
 	}
 }
 
@@ -105,7 +145,10 @@ func TestBackupBeforeAnImageChangeRemovesNothingAndStays(t *testing.T) {
 
 func TestResultFitsIntoTerminationMessage(t *testing.T) {
 	message := shorten("line\n\x1b[2K" + strings.Repeat("<ä", 5000))
-	document, err := json.Marshal(job.Result{Message: message})
+	document, err := json.Marshal(job.Result{
+		Message: message, SnapshotID: strings.Repeat("a", 64), SnapshotTime: time.Now(), SizeBytes: 1 << 50, AddedBytes: 1 << 50, Files: 1 << 30,
+		Removed: slices.Repeat([]string{"01234567"}, maxRemovedCopies),
+	})
 	if err != nil || len(document) > 3000 || !strings.HasPrefix(message, "line  [2K<ä") {
 		t.Errorf("the result has %d bytes (%v): %.40q", len(document), err, message)
 	}

@@ -7,9 +7,9 @@ package runner
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"math/rand/v2"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -66,9 +66,6 @@ func DefaultLimits() Limits {
 // unlockTimeout limits the removal of the run's own lock after an interruption.
 const unlockTimeout = 10 * time.Second
 
-// remoteLocation matches the locations that restic does not take for a directory.
-var remoteLocation = regexp.MustCompile(`^(s3|b2|gs|azure|swift|rest|sftp|rclone):`)
-
 // run is the state of one backup or restore.
 type run struct {
 	Config
@@ -94,7 +91,7 @@ func execute(ctx context.Context, cfg Config, work func(*run, context.Context) (
 	case ctx.Err() != nil:
 		result = job.Result{Failure: job.Interrupted, Message: "The pod was stopped before it had finished. Try again."}
 	default:
-		result = describe(err)
+		result = r.describe(err)
 	}
 	if (ctx.Err() != nil || result.Failure == job.AutosaveNotPaused) && r.mayHoldLock {
 		// restic can miss its lock when it is interrupted. Only this host can tell that it is stale.
@@ -107,38 +104,11 @@ func execute(ctx context.Context, cfg Config, work func(*run, context.Context) (
 	return result
 }
 
-// configure checks the Secret, and builds restic's environment.
-func (r *run) configure() error {
-	if r.variable("RESTIC_PASSWORD") == "" {
-		return fail(job.RepositoryNotConfigured, "The Secret has no RESTIC_PASSWORD. Add that key to the Secret in repository.secretRef.")
+// warn adds a sentence to the message of a run that succeeds.
+func (r *run) warn(format string, args ...any) {
+	if warning := fmt.Sprintf(format, args...); !slices.Contains(r.warnings, warning) {
+		r.warnings = append(r.warnings, warning)
 	}
-	location := strings.TrimSpace(r.variable("RESTIC_REPOSITORY"))
-	switch {
-	case r.Spec.RepositoryOnClaim:
-		location = r.RepositoryDir
-	case !remoteLocation.MatchString(location):
-		// A directory in the pod would be lost with the pod.
-		return fail(job.RepositoryNotConfigured, "The Secret has no RESTIC_REPOSITORY that names remote storage, such as "+
-			"s3:https://HOST/BUCKET. Set that key in the Secret in repository.secretRef, or set repository.claimName.")
-	}
-	environment := slices.DeleteFunc(slices.Clone(r.Environment), func(variable string) bool {
-		name, _, _ := strings.Cut(variable, "=")
-		return name == job.Variable || name == "RESTIC_REPOSITORY_FILE"
-	})
-	r.restic = restic.Client{Patience: r.Limits.Request, Clock: r.Clock, Environment: append(environment,
-		"RESTIC_REPOSITORY="+location, "RESTIC_PROGRESS_FPS=1",
-		"HOME="+r.ScratchDir, "TMPDIR="+r.ScratchDir, "RESTIC_CACHE_DIR="+r.ScratchDir+"/cache",
-	)}
-	return nil
-}
-
-func (r *run) variable(name string) string {
-	for _, variable := range slices.Backward(r.Environment) {
-		if value, ok := strings.CutPrefix(variable, name+"="); ok {
-			return value
-		}
-	}
-	return ""
 }
 
 func (r *run) command(ctx context.Context, args ...string) ([]byte, error) {

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"path"
+	"slices"
+	"strings"
+)
+
+// excludes are restic's patterns, anchored at the world's directory. restic matches absolute paths,
+// so without the anchor, the pattern "world" would exclude the mount path and with it everything.
+type excludes []exclude
+
+type exclude struct {
+	pattern string
+	// negation is "!" for a pattern that includes files again.
+	negation string
+}
+
+// newExcludes adds lostAndFound to the owner's patterns.
+func newExcludes(patterns []string) excludes {
+	return parseExcludes(append(slices.Clone(patterns), "/"+lostAndFound)...)
+}
+
+func parseExcludes(patterns ...string) excludes {
+	var list excludes
+	for _, pattern := range patterns {
+		var negation string
+		if rest, ok := strings.CutPrefix(pattern, "!"); ok {
+			pattern, negation = rest, "!"
+		}
+		if pattern == "" {
+			continue
+		}
+		if !path.IsAbs(pattern) {
+			pattern = "/**/" + pattern
+		}
+		list = append(list, exclude{path.Clean(pattern), negation})
+	}
+	return list
+}
+
+func (e excludes) flags(root string) []string {
+	var flags []string
+	for _, entry := range e {
+		flags = append(flags, "--exclude="+entry.negation+path.Join(root, entry.pattern))
+	}
+	return flags
+}
+
+// match reports whether a relative path is excluded, as in restic's internal/filter/filter.go.
+func (e excludes) match(name string) bool {
+	excluded := false
+	for _, entry := range e {
+		if matchParts(strings.Split(entry.pattern, "/")[1:], strings.Split(name, "/")) {
+			excluded = entry.negation == ""
+		}
+	}
+	return excluded
+}
+
+// matchParts reports whether pattern matches name or one of its parent directories.
+func matchParts(pattern, name []string) bool {
+	switch {
+	case len(pattern) == 0:
+		return true
+	case pattern[0] == "**":
+		return matchParts(pattern[1:], name) || len(name) > 0 && matchParts(pattern, name[1:])
+	case len(name) == 0:
+		return false
+	}
+	// restic reports an invalid pattern.
+	matched, _ := path.Match(pattern[0], name[0])
+	return matched && matchParts(pattern[1:], name[1:])
+}
+
+// mistakeIn returns the remedy for a pattern that matches nothing because of its form, or "". Other
+// patterns may be meant for files that do not exist yet.
+func mistakeIn(pattern, dataDir string) string {
+	below, inDataDir := strings.CutPrefix(pattern, dataDir+"/")
+	switch {
+	case strings.Contains(pattern, ","):
+		return "Give each pattern an entry of its own."
+	case pattern != strings.TrimSpace(pattern):
+		return "Remove the white space around it."
+	case inDataDir && dataDir != "":
+		return "A leading slash means the data directory, so write /" + below + "."
+	}
+	return ""
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"crypto/rand"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// hoist moves the data directory in another tool's snapshot to the root. restic restores a snapshot
+// of /data, or of /data/world and /data/plugins, to a directory named data.
+func hoist(root string, restored snapshot) error {
+	if restored.isOwn() {
+		return nil
+	}
+	dataDir := findDataDir(root, restored.Paths)
+	if dataDir == "" {
+		return nil
+	}
+	// The directory may contain an entry with the name of its first part.
+	top, below, _ := strings.Cut(dataDir, "/")
+	aside := filepath.Join(root, "."+rand.Text())
+	if err := os.Rename(filepath.Join(root, top), aside); err != nil {
+		return err
+	}
+	names, err := entries(filepath.Join(aside, below))
+	for _, name := range names {
+		err = errors.Join(err, os.Rename(filepath.Join(aside, below, name), filepath.Join(root, name)))
+	}
+	if err != nil {
+		return err
+	}
+	return os.RemoveAll(aside)
+}
+
+// findDataDir descends through the directories that only lead to the snapshot's paths. It stops
+// above a world, and follows no link.
+func findDataDir(root string, paths []string) string {
+	for found := ""; ; {
+		names, _ := entries(filepath.Join(root, found))
+		if len(names) != 1 {
+			return found
+		}
+		next := path.Join(found, names[0])
+		// The paths are absolute even if the tool gave relative ones, for which restic stores no parents.
+		leadsElsewhere := func(target string) bool { return !strings.Contains(target+"/", "/"+next+"/") }
+		if info, err := os.Lstat(filepath.Join(root, next)); err != nil || info.Mode().Type() != fs.ModeDir || slices.ContainsFunc(paths, leadsElsewhere) {
+			return found
+		}
+		if _, err := os.Lstat(filepath.Join(root, next, levelFile)); err == nil {
+			return found
+		}
+		found = next
+	}
+}
+
+// checkLevel warns if a server would not find the restored world, and would generate a new one.
+func (r *run) checkLevel(restored files) {
+	view := layout{root: r.WorldDir}
+	want := path.Join(view.levelName(), levelFile)
+	if name, _ := view.trace(want); restored[name] != nil {
+		return
+	}
+	levels := slices.DeleteFunc(slices.Sorted(maps.Keys(restored)), func(name string) bool { return path.Base(name) != levelFile })
+	if len(levels) == 0 {
+		r.warn("The snapshot has no %s, so a server would generate a new world. Check source.snapshotID.", levelFile)
+		return
+	}
+	r.warn("A server would look for %s and generate a new world, but the snapshot has %s. Move the files, or set level-name, before you use the claim.",
+		want, listPaths(levels))
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"cmp"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/magiconair/properties"
+)
+
+const (
+	// levelFile is in the directory of each world.
+	levelFile          = "level.dat"
+	defaultLevel       = "world"
+	maxPropertiesBytes = 1 << 20
+	// maxLinks ends a loop of links.
+	maxLinks = 40
+)
+
+// layout follows paths as the game does. The game sees the claim at another path than this pod, and
+// may see other volumes inside it.
+type layout struct {
+	// root is the claim's directory in this pod, and dataDir in the game's.
+	root, dataDir string
+	otherVolumes  []string
+}
+
+// trace follows a path that is absolute or relative to the data directory. It returns where the path
+// leads on the claim. If it leaves the claim, the second result names the link, the volume or the
+// absolute path instead.
+func (l layout) trace(name string) (string, string) {
+	dataDir := cmp.Or(l.dataDir, l.root)
+	link, directory, rest := "", ".", ""
+	for range maxLinks {
+		if !path.IsAbs(name) {
+			name = path.Join(dataDir, directory, name)
+		}
+		relative, err := filepath.Rel(dataDir, path.Join(name, rest))
+		if err != nil || !filepath.IsLocal(relative) {
+			return "", cmp.Or(link, name)
+		}
+		at, target := l.firstDetour(relative)
+		switch {
+		case at == "":
+			return relative, ""
+		case target == "":
+			return "", at
+		}
+		link, name, directory, rest = at, target, path.Dir(at), relative[len(at):]
+	}
+	return "", link
+}
+
+// firstDetour returns the shortest part of a path that is a link or another volume, and the link's target.
+func (l layout) firstDetour(relative string) (string, string) {
+	var at string
+	for part := range strings.SplitSeq(relative, "/") {
+		at = path.Join(at, part)
+		if slices.Contains(l.otherVolumes, at) {
+			return at, ""
+		}
+		if target, err := os.Readlink(filepath.Join(l.root, at)); err == nil {
+			return at, target
+		}
+	}
+	return "", ""
+}
+
+// levelName returns the directory of the game's main world. Without a readable server.properties, it
+// returns the game's default.
+func (l layout) levelName() string {
+	relative, exit := l.trace("server.properties")
+	name := filepath.Join(l.root, relative)
+	if info, err := os.Lstat(name); exit != "" || err != nil || !info.Mode().IsRegular() || info.Size() > maxPropertiesBytes {
+		return defaultLevel
+	}
+	loader := properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}
+	settings, err := loader.LoadFile(name)
+	if err != nil {
+		return defaultLevel
+	}
+	return cmp.Or(settings.GetString("level-name", ""), defaultLevel)
+}
