@@ -15,6 +15,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
 )
 
+const saveCommand = "save-all flush"
+
 // The answers of save-all, save-off and save-on, in the current wording and in an older one.
 var (
 	savedAnswer = regexp.MustCompile(`Saved the (game|world)`)
@@ -53,7 +55,7 @@ type gameSaving struct {
 func (g gameSaving) Flush(ctx context.Context) error {
 	err := g.watcher.Save(ctx)
 	if needsRCON(err) {
-		_, err = g.command(ctx, err, "save-all flush", savedAnswer)
+		_, err = g.command(ctx, err, saveCommand, savedAnswer)
 	}
 	if err != nil {
 		return err
@@ -92,8 +94,13 @@ func (g gameSaving) command(ctx context.Context, cause error, command string, wa
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("%w, and %w", cause, err)
-	case !want.MatchString(answer):
-		return "", fmt.Errorf("the game answered %.200q to %s; check whether a plugin replaces that command", answer, command)
+	case want.MatchString(answer):
+		return answer, nil
+	case command == saveCommand:
+		// PaperMC/Folia 05dca87, Commands.java in 0001-Region-Threading-Base.patch. Without a save,
+		// nothing would wait for the writes that are under way.
+		return "", fmt.Errorf("the game answered %.200q to %s; Folia lacks that command, so its worlds can be backed up only while "+
+			"they are stopped; with another server, check whether a plugin replaces it", answer, command)
 	}
-	return answer, nil
+	return "", fmt.Errorf("the game answered %.200q to %s; check whether a plugin replaces that command", answer, command)
 }

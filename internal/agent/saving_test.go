@@ -134,6 +134,7 @@ func TestStopDuringPauseTurnsAutosaveOnBeforeSaving(t *testing.T) {
 func TestPauseIsRefusedWithReason(t *testing.T) {
 	token := job.AgentToken("stop-token")
 	plugin := &mctest.RCONSettings{Password: "x", Commands: func(string) string { return "No." }}
+	folia := &mctest.RCONSettings{Password: "x", Commands: func(string) string { return "Unknown or incomplete command" }}
 	for name, test := range map[string]struct {
 		token    string
 		rcon     *mctest.RCONSettings
@@ -144,6 +145,7 @@ func TestPauseIsRefusedWithReason(t *testing.T) {
 		"the stop token":              {"stop-token", nil, http.StatusForbidden, "token"},
 		"no management and no RCON":   {token, nil, http.StatusServiceUnavailable, "enable-rcon"},
 		"a plugin replaces a command": {token, plugin, http.StatusServiceUnavailable, `"No." to save-all flush`},
+		"Folia has no save-all":       {token, folia, http.StatusServiceUnavailable, "Folia lacks that command"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
