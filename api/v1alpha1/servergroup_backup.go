@@ -100,7 +100,8 @@ type BackupPolicy struct {
 	Keep int32 `json:"keep,omitempty"`
 
 	// beforeImageChange backs up each world before a server starts on it with another value of
-	// spec.image. A running server is replaced only after its backup has succeeded, unless its world can
+	// spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE.
+	// A running server is replaced only after its backup has succeeded, unless its world can
 	// be backed up only while it is stopped. A world whose last image is unknown is backed up too. A
 	// change of the claim alone causes no backup. Defaults to false.
 	//
@@ -185,6 +186,14 @@ type WorldBackupStatus struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
 	Image string `json:"image,omitempty"`
+
+	// versionDigest is a hash of the variables in spec.env that select the game's version. It is set
+	// together with image. Other values of these variables need another backup.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	VersionDigest string `json:"versionDigest,omitempty"`
 
 	// lastSuccessfulTime is the time at which the last successful backup ended.
 	//

@@ -19,8 +19,9 @@ import (
 // and then names the image in its status. The spec and the status come from one object, so a stale
 // cache cannot allow a new image. A claim that does not exist yet needs no backup.
 func (r *Reconciler) checkImage(ctx context.Context, group *v1alpha1.ServerGroup, mount claims.Mount) (claims.Problem, error) {
+	software := backups.SoftwareOf(&group.Spec)
 	allowed := func(world v1alpha1.WorldBackupStatus) bool {
-		return world.ClaimName == mount.Claim && world.Image == group.Spec.Image
+		return world.ClaimName == mount.Claim && world.Image == software.Image && world.VersionDigest == software.VersionDigest
 	}
 	if !ptr.Deref(group.Spec.Backup.BeforeImageChange, false) || slices.ContainsFunc(group.Status.Backup.Worlds, allowed) {
 		return claims.Problem{}, nil
@@ -29,6 +30,6 @@ func (r *Reconciler) checkImage(ctx context.Context, group *v1alpha1.ServerGroup
 		return claims.Problem{}, err
 	}
 	return claims.Problem{Reason: v1alpha1.ReasonImageAwaitsBackup, Message: fmt.Sprintf(
-		"the world on claim %s must be backed up before image %s starts on it. A failed backup is repeated, and the condition "+
+		"the world on claim %s must be backed up before image %s starts on it with the game version in spec.env. A failed backup is repeated, and the condition "+
 			"BackedUp of ServerGroup %s gives its cause. %s", mount.Claim, group.Spec.Image, group.Name, backups.HowToSkip)}, nil
 }

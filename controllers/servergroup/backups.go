@@ -54,7 +54,7 @@ func (r *Reconciler) reconcileBackups(ctx context.Context, group *v1alpha1.Serve
 
 var backupNotes = map[v1alpha1.BackupTrigger]string{
 	v1alpha1.TriggerSchedule:    "backup.schedule is due",
-	v1alpha1.TriggerImageChange: "backup.beforeImageChange requires a backup before the group's image starts on this world",
+	v1alpha1.TriggerImageChange: "backup.beforeImageChange requires a backup before the group's image or game version starts on this world",
 }
 
 // buildBackup builds a Backup without an owner, so that it still names its snapshot after the group

@@ -197,7 +197,8 @@ func recordOf(group *v1alpha1.ServerGroup, ordinal int32) backups.Record {
 	for _, world := range group.Status.Backup.Worlds {
 		if ptr.Equal(world.Ordinal, &ordinal) {
 			return backups.Record{
-				Ordinal: int(ordinal), Claim: world.ClaimName, ClaimUID: world.ClaimUID, Repository: world.Repository, Image: world.Image,
+				Ordinal: int(ordinal), Claim: world.ClaimName, ClaimUID: world.ClaimUID, Repository: world.Repository,
+				Software:    backups.Software{Image: world.Image, VersionDigest: world.VersionDigest},
 				LastSuccess: observe.FromAPITime(world.LastSuccessfulTime), LastFailure: observe.FromAPITime(world.LastFailureTime),
 				LastSchedule: observe.FromAPITime(world.LastScheduleTime),
 				DueSince:     observe.FromAPITime(world.DueSince), StoppedAt: observe.FromAPITime(world.StoppedAt),
@@ -209,7 +210,8 @@ func recordOf(group *v1alpha1.ServerGroup, ordinal int32) backups.Record {
 
 func worldStatus(record *backups.Record) v1alpha1.WorldBackupStatus {
 	return v1alpha1.WorldBackupStatus{
-		Ordinal: new(int32(record.Ordinal)), ClaimName: record.Claim, ClaimUID: record.ClaimUID, Repository: record.Repository, Image: record.Image,
+		Ordinal: new(int32(record.Ordinal)), ClaimName: record.Claim, ClaimUID: record.ClaimUID, Repository: record.Repository,
+		Image: record.Image, VersionDigest: record.VersionDigest,
 		LastSuccessfulTime: observe.ToAPITime(record.LastSuccess), LastFailureTime: observe.ToAPITime(record.LastFailure),
 		LastScheduleTime: observe.ToAPITime(record.LastSchedule),
 		DueSince:         observe.ToAPITime(record.DueSince), StoppedAt: observe.ToAPITime(record.StoppedAt),

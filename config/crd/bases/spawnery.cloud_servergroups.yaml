@@ -173,7 +173,8 @@ spec:
                   beforeImageChange:
                     description: |-
                       beforeImageChange backs up each world before a server starts on it with another value of
-                      spec.image. A running server is replaced only after its backup has succeeded, unless its world can
+                      spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE.
+                      A running server is replaced only after its backup has succeeded, unless its world can
                       be backed up only while it is stopped. A world whose last image is unknown is backed up too. A
                       change of the claim alone causes no backup. Defaults to false.
                     type: boolean
@@ -3027,6 +3028,13 @@ spec:
                             stoppedAt is set while replicas does not include the ordinal, and its server has stopped. The
                             schedule skips the world once it has a later backup.
                           format: date-time
+                          type: string
+                        versionDigest:
+                          description: |-
+                            versionDigest is a hash of the variables in spec.env that select the game's version. It is set
+                            together with image. Other values of these variables need another backup.
+                          maxLength: 64
+                          minLength: 1
                           type: string
                       required:
                       - claimName

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
@@ -43,6 +44,17 @@ func TestEachLogLineIsShownOnce(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"one", "two words", "three"}, got); diff != "" {
 		t.Errorf("lines (-want +got):\n%s", diff)
+	}
+}
+
+func TestBackupWithoutItsSnapshotIsNotListedAsSucceeded(t *testing.T) {
+	backup := v1alpha1.Backup{Status: v1alpha1.BackupStatus{
+		Phase: v1alpha1.RunSucceeded, SnapshotID: "4f1c9a2e", SizeBytes: new(int64(2048)),
+		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionSucceeded, Reason: v1alpha1.ReasonSnapshotRemoved, Message: "by keep"}},
+	}}
+	row := strings.Join(strings.Fields((&listOptions{}).table([]v1alpha1.Backup{backup}, time.Time{})), " ")
+	if want := " Removed - - SnapshotRemoved: by keep"; !strings.HasSuffix(row, want) {
+		t.Errorf("the table is %q, want it to end in %q", row, want)
 	}
 }
 

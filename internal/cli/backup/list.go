@@ -13,6 +13,7 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/utils/clock"
@@ -37,8 +38,9 @@ func NewListCommand(connection *cluster.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "backups [GROUP|SERVER]",
 		Short: "List the backups, with their snapshots and the causes of failures",
-		Long: "Lists the Backup objects of a namespace, a group or one world, the newest last. It does\n" +
-			"not read the repository, which may hold other snapshots. The role spawnery-viewer is enough.",
+		Long: "Lists the Backup objects of a namespace, a group or one world, the newest last. A Backup\n" +
+			"is shown as Removed once backup.keep has removed its snapshot. The command does not read the\n" +
+			"repository, so it misses what you change there yourself. The role spawnery-viewer is enough.",
 		Example: "  kubectl spawnery backups\n  kubectl spawnery backups survival-0\n  kubectl spawnery backups -A -o json",
 		Args: func(cmd *cobra.Command, args []string) error {
 			return cluster.Arguments()(cmd, args[min(1, len(args)):])
@@ -94,14 +96,15 @@ func (o *listOptions) table(backups []v1alpha1.Backup, now time.Time) string {
 	rows := [][]string{{"NAMESPACE", "NAME", "WORLD", "AGE", "PHASE", "SIZE", "SNAPSHOT", "CAUSE"}}
 	for i := range backups {
 		backup, status := &backups[i], &backups[i].Status
-		var size, cause string
-		if status.Phase == v1alpha1.RunSucceeded {
-			size, cause = describeSize(status.SizeBytes), warningIn(explain(status.Conditions))
-		} else {
-			cause = explain(status.Conditions)
+		phase, size, id, cause := string(status.Phase), "", shortID(status.SnapshotID), explain(status.Conditions)
+		switch {
+		case isRemoved(backup):
+			phase, id = "Removed", ""
+		case status.Phase == v1alpha1.RunSucceeded:
+			size, cause = describeSize(status.SizeBytes), warningIn(cause)
 		}
 		age := duration.HumanDuration(now.Sub(ptr.Deref(status.SnapshotTime, backup.CreationTimestamp).Time))
-		rows = append(rows, []string{backup.Namespace, backup.Name, worldOf(&backup.Spec), age, string(status.Phase), size, shortID(status.SnapshotID), cause})
+		rows = append(rows, []string{backup.Namespace, backup.Name, worldOf(&backup.Spec), age, phase, size, id, cause})
 	}
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
@@ -117,6 +120,12 @@ func (o *listOptions) table(backups []v1alpha1.Backup, now time.Time) string {
 	}
 	_ = table.Flush()
 	return text.String()
+}
+
+// isRemoved reports whether a later backup has removed the snapshot.
+func isRemoved(backup *v1alpha1.Backup) bool {
+	succeeded := apimeta.FindStatusCondition(backup.Status.Conditions, v1alpha1.ConditionSucceeded)
+	return succeeded != nil && succeeded.Reason == v1alpha1.ReasonSnapshotRemoved
 }
 
 // warningIn returns what follows the first sentence in the message of a successful Backup, or "".

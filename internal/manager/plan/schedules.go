@@ -39,7 +39,7 @@ func (p *Plan) planBackups(in Input) ordinals.Backups {
 		Running: in.Schedules.Running,
 	}
 	if ptr.Deref(policy.BeforeImageChange, false) {
-		backupInput.Image = in.Group.Spec.Image
+		backupInput.Software = backups.SoftwareOf(&in.Group.Spec)
 	}
 	p.Backups = backups.Decide(backupInput)
 	return ordinals.Backups{Holds: p.Backups.Holds, Running: p.Backups.Running, Existing: in.Schedules.Running}

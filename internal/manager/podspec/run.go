@@ -129,7 +129,10 @@ func BuildRunPod(run Run, group string) (*corev1.Pod, error) {
 	in := run.Inputs()
 	run.Job.Name, run.Job.RepositoryOnClaim = run.Owner.GetName(), run.Repository.ClaimName != ""
 	if run.Server != nil {
-		run.SubPath, run.Job.Agent = worldDirectory(run.Server), agentOf(run.Server)
+		run.SubPath, run.Job.Agent = dataMount(run.Server).SubPath, agentOf(run.Server)
+	}
+	if run.Kind == KindBackup {
+		run.Job.DataDir, run.Job.OtherVolumes = run.dataLayout(in)
 	}
 	document, err := json.Marshal(run.Job)
 	if err != nil {
@@ -256,15 +259,36 @@ func containerNamed(containers []corev1.Container, name string) corev1.Container
 	return corev1.Container{}
 }
 
-// worldDirectory returns the directory on the claim that a server's pod mounts as its data
-// directory. It reads a container of the operator, because users can add mounts to the game's.
-func worldDirectory(server *corev1.Pod) string {
+// dataMount returns the mount of a server's data directory. It reads a container of the operator,
+// because users can add mounts to the game's.
+func dataMount(server *corev1.Pod) corev1.VolumeMount {
 	for _, mount := range containerNamed(server.Spec.InitContainers, ContainerPrepare).VolumeMounts {
 		if mount.Name == volumeData {
-			return mount.SubPath
+			return mount
 		}
 	}
-	return ""
+	return corev1.VolumeMount{}
+}
+
+// dataLayout returns the game's data directory, and the paths in it at which the game sees
+// other volumes than its claim. The files of Secrets and ConfigMaps are not data of the world. A
+// running server may have an older spec than its group.
+func (r Run) dataLayout(in Inputs) (string, []string) {
+	dataDir, mounts, volumes := in.dataDir, in.extension.VolumeMounts, in.extension.Volumes
+	if r.Server != nil {
+		dataDir, volumes = dataMount(r.Server).MountPath, r.Server.Spec.Volumes
+		mounts = containerNamed(r.Server.Spec.Containers, ContainerServer).VolumeMounts
+	}
+	dataDir = path.Clean(dataDir)
+	var others []string
+	for _, mount := range mounts {
+		holdsData := func(v corev1.Volume) bool { return v.Name == mount.Name && v.Secret == nil && v.ConfigMap == nil }
+		below, inside := strings.CutPrefix(path.Clean(mount.MountPath), dataDir+"/")
+		if inside && mount.Name != volumeData && slices.ContainsFunc(volumes, holdsData) {
+			others = append(others, below)
+		}
+	}
+	return dataDir, others
 }
 
 // agentOf returns the address of a server's agent, and a token that is derived from the stop token

@@ -61,3 +61,35 @@ func TestRunPodNameIsAHostNameAndDiffersForEachObject(t *testing.T) {
 		}
 	}
 }
+
+func TestBackupIsToldOfOtherVolumesInTheDataDirectory(t *testing.T) {
+	network, group := load[v1alpha1.Network](t, "network"), load[v1alpha1.ServerGroup](t, "survival")
+	group.Spec.Server.DataDir = "/srv/mc"
+	group.Spec.Volumes = []v1alpha1.Volume{
+		{Name: "disk", PersistentVolumeClaim: v1alpha1.ClaimVolume{ClaimName: "disk"}},
+		{Name: "scratch", EmptyDir: &v1alpha1.EmptyDirVolume{}},
+		{Name: "settings", ConfigMap: v1alpha1.OptionalReference{Name: "settings"}},
+	}
+	group.Spec.VolumeMounts = []v1alpha1.VolumeMount{
+		{Name: "disk", MountPath: "/srv/mc/world/"},
+		{Name: "disk", MountPath: "/srv/mc2"},
+		{Name: "scratch", MountPath: "/srv/mc/plugins/map"},
+		{Name: "settings", MountPath: "/srv/mc/settings"},
+		{Name: v1alpha1.DataVolume, MountPath: "/srv/mc/alias", SubPath: "plugins"},
+	}
+	server, err := podspec.BuildServerPod(podspec.ResolveServer(network, group), podspec.Runtime{
+		Server: serverOf(group), OperatorImage: operatorImage, StopToken: "a-stop-token",
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	stopped, running := newRun(podspec.KindBackup), newRun(podspec.KindBackup)
+	stopped.Group = group
+	running.Group, running.Server = load[v1alpha1.ServerGroup](t, "survival"), server
+	for name, run := range map[string]podspec.Run{"a stopped world": stopped, "a server with an older spec": running} {
+		const want = `"dataDir":"/srv/mc","otherVolumes":["plugins/map","world"]`
+		if got := runPod(t, run, group.Name).Spec.Containers[0].Env[0].Value; !strings.Contains(got, want) {
+			t.Errorf("%s: the job is %s, want %s", name, got, want)
+		}
+	}
+}

@@ -46,7 +46,11 @@ func (d *Driver) Report(ctx context.Context, observed *Observation, claim string
 		if run := observed.Run; run.Kind == podspec.KindBackup && run.Status.StartedAt == nil {
 			next.Repository = observed.Repository.Key()
 		}
-		writeErr := d.writeStatus(ctx, observed.Run, next)
+		// The pod's result is read again only until the run's own status is written.
+		writeErr := d.markRemoved(ctx, observed, outcome.Result.Removed)
+		if writeErr == nil {
+			writeErr = d.writeStatus(ctx, observed.Run, next)
+		}
 		if writeErr == nil {
 			conditions.RecordEvents(d.Events, observed.Run.Object)
 		}

@@ -28,6 +28,7 @@ var reasonOfFailure = map[job.Failure]string{
 	job.RepositoryNotFound:      v1alpha1.ReasonRepositoryNotFound,
 	job.RepositoryFull:          v1alpha1.ReasonRepositoryFull,
 	job.RepositoryLocked:        v1alpha1.ReasonRepositoryLocked,
+	job.RepositoryDamaged:       v1alpha1.ReasonRepositoryDamaged,
 	job.SnapshotNotFound:        v1alpha1.ReasonSnapshotNotFound,
 	job.ClaimTooSmall:           v1alpha1.ReasonClaimTooSmall,
 	job.ClaimNotEmpty:           v1alpha1.ReasonClaimNotEmpty,

@@ -39,7 +39,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		Expect(r.job()).To(Equal(job.Spec{
 			Name: "nightly", World: job.World{Namespace: f.namespace, Group: "survival", Ordinal: new(int32(0)), Claim: claimName},
 			Agent: &job.Agent{Address: "10.0.0.9:9357", Token: job.AgentToken("hook")}, Keep: 3, Exclude: []string{"logs"},
-			ClaimUID: string(f.claim().UID),
+			ClaimUID: string(f.claim().UID), DataDir: "/data",
 		}))
 
 		r.exit(goodResult)
@@ -52,6 +52,21 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		))
 		Expect(r.hasPod()).To(BeFalse())
 		Expect(f.takeEvents()).To(ContainSubstring("Normal Completed"))
+	})
+
+	It("reports on an earlier Backup that it has removed that snapshot", func() {
+		expectNoServerPod()
+		finish := func(name, id string, removed ...string) run {
+			r := createBackup(name)
+			r.exit(job.Result{SnapshotID: id, Removed: removed})
+			r.expect("True Completed")
+			return r
+		}
+		first, second := finish("first", "1111111111111111"), finish("second", "2222222222222222")
+		finish("third", "3333333333333333", "11111111", "00000000")
+		first.expect("True SnapshotRemoved: Backup third has removed snapshot 11111111 because of backup.keep")
+		Expect(get[v1alpha1.Backup]("first").Status).To(And(HaveField("Phase", v1alpha1.RunSucceeded), HaveField("CompletedAt", Not(BeNil()))))
+		second.expect("True Completed")
 	})
 
 	It("ends when its server is gone, so that the server can move", func() {
@@ -119,6 +134,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		f.releasePod(pod)
 		Expect(r.reconcile().job()).To(Equal(job.Spec{
 			Name: "orphan", World: job.World{Namespace: f.namespace, Group: "gone", Claim: "old"}, ClaimUID: string(get[corev1.PersistentVolumeClaim]("old").UID),
+			DataDir: "/data",
 		}))
 
 		By("losing its Backup")

@@ -18,7 +18,7 @@ import (
 
 var commonFailures = []job.Failure{
 	job.RepositoryNotConfigured, job.WrongPassword, job.RepositoryUnreachable, job.RepositoryAccessDenied, job.RepositoryNotFound,
-	job.RepositoryLocked, job.ResticFailed,
+	job.RepositoryLocked, job.RepositoryDamaged, job.ResticFailed,
 }
 
 var _ = DescribeTableSubtree("The run of", Label("backup"), func(create func(string, v1alpha1.BackupRepository) run, failures ...job.Failure) {

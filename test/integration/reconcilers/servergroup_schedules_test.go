@@ -94,6 +94,22 @@ var _ = Describe("The schedules of a Persistent group", Label("servergroup", "pe
 		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("False ImageAwaitsBackup"))
 		Expect(f.isGone(&corev1.Pod{}, "survival-0")).To(BeTrue())
 		f.endBackup(f.unfinishedBackup(), v1alpha1.RunSucceeded)
+		f.startServer("survival-0", 1)
+
+		By("changing the game's version in env, with a status from a manager that recorded only the image")
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Replicas = new(int32(0)) })
+		f.finishDrain("survival-0")
+		stored := get[v1alpha1.ServerGroup]("survival")
+		stored.Status.Backup.Worlds[0].VersionDigest = ""
+		Expect(f.Client.Status().Update(f.ctx, stored)).To(Succeed())
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Replicas = new(int32(1)) })
+		Expect(f.backupNames("")).To(BeEmpty(), "the upgrade needs no backup")
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) {
+			spec.Env = append(spec.Env, v1alpha1.EnvVar{Name: "VERSION", Value: new("26.2")})
+		})
+		f.reconcileUntilStable(serverKind, "survival-0")
+		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("False ImageAwaitsBackup"))
+		f.endBackup(f.unfinishedBackup(), v1alpha1.RunSucceeded)
 		f.startServer("survival-0", 0)
 	})
 

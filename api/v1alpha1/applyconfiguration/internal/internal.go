@@ -1838,6 +1838,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: stoppedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: versionDigest
+      type:
+        scalar: string
 - name: io.k8s.api.core.v1.Affinity
   map:
     fields:

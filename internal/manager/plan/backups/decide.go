@@ -89,16 +89,20 @@ func unfinished(world *World) *Backup {
 // image is carried over, so that a failing repository blocks neither a restore nor the way back.
 func currentRecord(in *Input, world *World) Record {
 	old := world.Record
+	if old.Image != "" && old.VersionDigest == "" {
+		// An earlier manager recorded only the image. Its upgrade is no reason for a backup.
+		old.VersionDigest = in.VersionDigest
+	}
 	sameClaim := old.Claim == world.Claim && old.ClaimUID == world.ClaimUID
 	if sameClaim && old.Repository == world.Repository {
 		return old
 	}
 	record := Record{
 		Ordinal: world.Ordinal, Claim: world.Claim, ClaimUID: world.ClaimUID, Repository: world.Repository,
-		Image: old.Image, LastSchedule: in.PreviousDue,
+		Software: old.Software, LastSchedule: in.PreviousDue,
 	}
 	if !sameClaim && world.Pod == PodNone && in.Now.Before(world.RestoredAt.Add(maxRestoreAge)) {
-		record.Image = in.Image
+		record.Software = in.Software
 	}
 	return record
 }

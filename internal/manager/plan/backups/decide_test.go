@@ -354,3 +354,57 @@ func TestWarningOfTheLastBackupIsQuoted(t *testing.T) {
 		t.Errorf("an old warning remains: %s", g.plan.Summary.Message)
 	}
 }
+
+func TestNewGameVersionNeedsABackupLikeANewImage(t *testing.T) {
+	g := newGroup(t)
+	g.Software = backups.Software{Image: "a", VersionDigest: "1"}
+	g.expect()
+	g.VersionDigest, g.world.Pod = "2", backups.PodNone
+	g.expect("image-00000a-1")
+	if got := g.world.Record.VersionDigest; got != "1" {
+		t.Fatalf("version %q may start before its backup", got)
+	}
+	g.end(v1alpha1.RunSucceeded)
+	if g.expect(); g.world.Record.Software != g.Software {
+		t.Errorf("%+v may start, want %+v", g.world.Record.Software, g.Software)
+	}
+}
+
+func TestRecordOfAnEarlierManagerNeedsNoBackup(t *testing.T) {
+	for _, pod := range []backups.Pod{backups.PodNone, backups.PodCurrent, backups.PodOther} {
+		g := newGroup(t)
+		g.Software, g.world.Record.Image, g.world.Pod = backups.Software{Image: "a", VersionDigest: "1"}, "a", pod
+		if g.expect(); g.world.Record.Software != g.Software || len(g.plan.Holds) > 0 {
+			t.Errorf("pod %d: the record is %+v and the holds are %v, want the group's software and none", pod, g.world.Record, g.plan.Holds)
+		}
+	}
+}
+
+func TestOnlyVariablesThatSelectTheVersionCount(t *testing.T) {
+	set := func(name, value string) v1alpha1.EnvVar { return v1alpha1.EnvVar{Name: name, Value: &value} }
+	from := func(key string) v1alpha1.EnvVar {
+		return v1alpha1.EnvVar{Name: "FORGE_VERSION", ValueFrom: &v1alpha1.EnvVarSource{ConfigMapKeyRef: v1alpha1.KeyReference{Name: "versions", Key: key}}}
+	}
+	digest := func(env ...v1alpha1.EnvVar) string {
+		return backups.SoftwareOf(&v1alpha1.ServerGroupSpec{Env: env}).VersionDigest
+	}
+	version, paper, loader := set("VERSION", "26.1"), set("TYPE", "PAPER"), from("old")
+	// Groups store this value, so another one would make their stopped worlds wait for a backup.
+	const stored = "c584c2d49d90481d"
+	for name, tt := range map[string]struct {
+		got      string
+		wantSame bool
+	}{
+		"another order":     {digest(loader, paper, version), true},
+		"other settings":    {digest(version, paper, loader, set("MEMORY", "4G"), set("LEVEL_TYPE", "flat")), true},
+		"another version":   {digest(set("VERSION", "26.2"), paper, loader), false},
+		"no version":        {digest(paper, loader), false},
+		"another type":      {digest(version, set("TYPE", "FABRIC"), loader), false},
+		"another reference": {digest(version, paper, from("new")), false},
+		"a modpack":         {digest(version, paper, loader, set("CF_FILE_ID", "1")), false},
+	} {
+		if (tt.got == stored) != tt.wantSame {
+			t.Errorf("%s: the digest is %s, want it to equal %s: %t", name, tt.got, stored, tt.wantSame)
+		}
+	}
+}

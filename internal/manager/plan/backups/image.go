@@ -28,13 +28,13 @@ const (
 // HowToSkip tells the user how to start a new image without a backup.
 const HowToSkip = "To go on without a backup, set spec.backup.beforeImageChange to false"
 
-// guardImage sets the image that may start on a world. The Server controller creates no pod with
-// another image, so the record is always written before that image runs.
+// guardImage sets the software that may start on a world. The Server controller creates no pod with
+// other software, so the record is always written before that software runs.
 func (p *Plan) guardImage(in *Input, world *World, record *Record) {
 	if in.Image == "" || world.Pod == PodCurrent || (world.Content == ContentEmpty && world.Pod == PodNone) {
-		record.Image = in.Image
+		record.Software = in.Software
 	}
-	if record.Image == in.Image || world.Ordinal >= in.Replicas {
+	if record.Software == in.Software || world.Ordinal >= in.Replicas {
 		return
 	}
 	// Any edit of the group starts a new series, so a corrected repository is tried at once.
@@ -46,7 +46,7 @@ func (p *Plan) guardImage(in *Input, world *World, record *Record) {
 		p.attempt(in, world, last, number)
 	case world.Pod != PodOther:
 		// While the old server may keep running, the backup can still become too old.
-		record.Image = in.Image
+		record.Software = in.Software
 	}
 }
 
@@ -77,7 +77,7 @@ func lastNumbered(world *World, prefix string) (Backup, int) {
 // a running world on request.
 func (p *Plan) attempt(in *Input, world *World, last Backup, number int) {
 	next := Creation{Name: attemptPrefix(world.Server, in.Revision) + strconv.Itoa(number+1), Ordinal: world.Ordinal, Trigger: v1alpha1.TriggerImageChange}
-	hold := "its world is backed up before the new image starts"
+	hold := "its world is backed up before the new image or version starts"
 	switch retryAt := last.CompletedAt.Add(retryDelay(world, number)); {
 	case unfinished(world) != nil:
 		hold += ", and Backup " + unfinished(world).Name + " has not ended"

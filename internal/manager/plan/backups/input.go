@@ -19,8 +19,8 @@ type Input struct {
 	// Due is the last time at which the schedule was due, and PreviousDue is its value in the group's
 	// status. They are zero if there is no such time.
 	Due, PreviousDue time.Time
-	// Image is the group's image. It is empty unless beforeImageChange is set.
-	Image string
+	// Software is the group's. It is zero unless beforeImageChange is set.
+	Software
 	// Revision identifies the group's current spec in the names of Backups.
 	Revision string
 	// Worlds is sorted by ordinal.
@@ -74,8 +74,10 @@ const (
 
 // Record is what a group remembers about a world. v1alpha1.WorldBackupStatus explains the fields.
 type Record struct {
+	Software
+
 	Ordinal                                int
-	Claim, ClaimUID, Repository, Image     string
+	Claim, ClaimUID, Repository            string
 	LastSuccess, LastFailure, LastSchedule time.Time
 	DueSince, StoppedAt                    time.Time
 }

@@ -17,6 +17,7 @@ func isUnknown(reason, description string) Entry {
 func backupConditions() []Entry {
 	return entries("Backup", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
 		isTrue(v1alpha1.ReasonCompleted, "The snapshot is in the repository. The message may add a warning."),
+		isTrue(v1alpha1.ReasonSnapshotRemoved, "The backup succeeded, but a later one has removed its snapshot because of `backup.keep`."),
 		isUnknown(v1alpha1.ReasonWaitingForServer, "The server on the claim is about to start, starting, not ready or stopping."),
 		isUnknown(v1alpha1.ReasonClaimInUse, "No server runs on the claim, and another pod can write to it. The message names the pod."),
 	}, runWaits(), []Entry{
@@ -27,7 +28,7 @@ func backupConditions() []Entry {
 		isFalse(v1alpha1.ReasonCopiedObject, "The object is a copy of an earlier Backup, for example from a restored namespace. It does not run."),
 		isFalse(v1alpha1.ReasonAutosaveNotPaused, "The game's autosave could not be turned off or did not stay off until the copy had ended, or region files kept changing."),
 		isFalse(v1alpha1.ReasonWorldEmpty, "The claim has no files, so there is nothing to back up."),
-		isFalse(v1alpha1.ReasonWorldUnreadable, "Files of the world could not be read."),
+		isFalse(v1alpha1.ReasonWorldUnreadable, "Files of the world could not be read, or the world is on another volume."),
 		isFalse(v1alpha1.ReasonRepositoryFull, "The repository has no space left."),
 	}, runFailures())...)
 }
@@ -67,10 +68,11 @@ func runFailures() []Entry {
 	return []Entry{
 		isFalse(v1alpha1.ReasonRepositoryNotConfigured, "No repository is set, its Secret lacks a key, or its claim holds a world."),
 		isFalse(v1alpha1.ReasonWrongPassword, "`RESTIC_PASSWORD` does not open the repository."),
-		isFalse(v1alpha1.ReasonRepositoryUnreachable, "The storage of the repository does not answer."),
+		isFalse(v1alpha1.ReasonRepositoryUnreachable, "The storage of the repository does not answer, or its certificate is not trusted."),
 		isFalse(v1alpha1.ReasonRepositoryAccessDenied, "The storage of the repository refuses the credentials or the user."),
 		isFalse(v1alpha1.ReasonRepositoryNotFound, "The repository does not exist."),
 		isFalse(v1alpha1.ReasonRepositoryLocked, "Another restic process holds a lock on the repository."),
+		isFalse(v1alpha1.ReasonRepositoryDamaged, "The repository has lost data. The message names the repair."),
 		isFalse(v1alpha1.ReasonStartTimeout, "restic did not start in time. The message gives the last cause."),
 		isFalse(v1alpha1.ReasonDeadlineExceeded, "The pod did not finish within 12 hours."),
 		isFalse(v1alpha1.ReasonInterrupted, "The pod was deleted, evicted or killed, or its server or claim changed."),

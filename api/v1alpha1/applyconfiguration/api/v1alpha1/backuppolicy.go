@@ -26,7 +26,8 @@ type BackupPolicyApplyConfiguration struct {
 	// ones. Defaults to 7.
 	Keep *int32 `json:"keep,omitempty"`
 	// beforeImageChange backs up each world before a server starts on it with another value of
-	// spec.image. A running server is replaced only after its backup has succeeded, unless its world can
+	// spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE.
+	// A running server is replaced only after its backup has succeeded, unless its world can
 	// be backed up only while it is stopped. A world whose last image is unknown is backed up too. A
 	// change of the claim alone causes no backup. Defaults to false.
 	BeforeImageChange *bool `json:"beforeImageChange,omitempty"`

@@ -25,6 +25,9 @@ type WorldBackupStatusApplyConfiguration struct {
 	// image is the only image that may start on the world without another backup. It is set only with
 	// beforeImageChange, and is unset while the world's last image is unknown.
 	Image *string `json:"image,omitempty"`
+	// versionDigest is a hash of the variables in spec.env that select the game's version. It is set
+	// together with image. Other values of these variables need another backup.
+	VersionDigest *string `json:"versionDigest,omitempty"`
 	// lastSuccessfulTime is the time at which the last successful backup ended.
 	LastSuccessfulTime *v1.Time `json:"lastSuccessfulTime,omitempty"`
 	// lastFailureTime is the time at which a backup last failed.
@@ -82,6 +85,14 @@ func (b *WorldBackupStatusApplyConfiguration) WithRepository(value string) *Worl
 // If called multiple times, the Image field is set to the value of the last call.
 func (b *WorldBackupStatusApplyConfiguration) WithImage(value string) *WorldBackupStatusApplyConfiguration {
 	b.Image = &value
+	return b
+}
+
+// WithVersionDigest sets the VersionDigest field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the VersionDigest field is set to the value of the last call.
+func (b *WorldBackupStatusApplyConfiguration) WithVersionDigest(value string) *WorldBackupStatusApplyConfiguration {
+	b.VersionDigest = &value
 	return b
 }
 

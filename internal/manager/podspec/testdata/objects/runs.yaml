@@ -39,7 +39,7 @@ spec:
     - /spawnery/bin/agent
     env:
     - name: SPAWNERY_JOB
-      value: '{"name":"nightly","world":{"namespace":"","group":""},"repositoryOnClaim":true,"agent":{"address":"[fd00::9]:9357","token":"58b847c74347916acbfffe18dbe849f9f39a37945b83e8102e1fa24d4cb16c6d"},"exclude":["$$(RESTIC_PASSWORD)"]}'
+      value: '{"name":"nightly","world":{"namespace":"","group":""},"repositoryOnClaim":true,"agent":{"address":"[fd00::9]:9357","token":"58b847c74347916acbfffe18dbe849f9f39a37945b83e8102e1fa24d4cb16c6d"},"exclude":["$$(RESTIC_PASSWORD)"],"dataDir":"/srv/world"}'
     - name: HOME
       value: /scratch
     - name: TMPDIR
