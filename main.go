@@ -24,6 +24,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers"
+	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderfence"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
 	"github.com/spawnery/spawnery-operator/internal/manager/memorylimit"
@@ -89,6 +90,7 @@ func run(ctx context.Context, opts options) error {
 	if err != nil {
 		return fmt.Errorf("loading the kubeconfig: %w", err)
 	}
+	config.Wrap(decoding.Transport)
 	metricsOptions, err := opts.metrics.Options(config)
 	if err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -35,8 +36,10 @@ const unknownPlayers = -1
 // observation is the state that one reconcile of a ProxyGroup reads.
 type observation struct {
 	now time.Time
-	// network is nil unless it exists and is accepted.
+	// network is nil unless it exists, is accepted, and unreadable is empty.
 	network *v1alpha1.Network
+	// unreadable names a value in the spec of the group or the Network that could not be read.
+	unreadable string
 	// networkExists is true if the Network exists, even if it is not accepted.
 	networkExists bool
 	pods          []observedPod
@@ -85,7 +88,8 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ProxyGroup) (o
 		return observed, fmt.Errorf("read network %s: %w", group.Spec.NetworkRef.Name, err)
 	}
 	observed.networkExists = err == nil
-	if observed.networkExists && apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionAccepted) {
+	observed.unreadable = decoding.GroupProblem(group, &network)
+	if observed.unreadable == "" && apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionAccepted) {
 		observed.network = &network
 	}
 	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, podspec.RoleProxy, group.Name)

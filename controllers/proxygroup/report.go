@@ -91,6 +91,8 @@ func onlyPlayersChanged(before, after v1alpha1.ProxyGroupStatus) bool {
 func reportAccepted(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation, outcome result.Outcome) {
 	name := group.Spec.NetworkRef.Name
 	switch {
+	case observed.unreadable != "":
+		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonPodRefused, observed.unreadable+". Running proxies are kept")
 	case !observed.networkExists:
 		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonNetworkNotFound,
 			fmt.Sprintf("Network %s does not exist in namespace %s; create it", name, group.Namespace))

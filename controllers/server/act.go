@@ -145,6 +145,8 @@ func (r *Reconciler) accept(_ context.Context, rs *reconcileState) result.Outcom
 		return result.Block("", "")
 	case rs.observed.group == nil:
 		return result.Block(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("ServerGroup %s no longer exists", rs.server.Spec.GroupRef.Name))
+	case rs.observed.unreadable != "":
+		return result.Block(v1alpha1.ReasonPodRefused, rs.observed.unreadable)
 	case rs.observed.network == nil:
 		return result.Block(v1alpha1.ReasonNetworkNotFound, fmt.Sprintf(
 			"Network %s is missing or not accepted in namespace %s", rs.server.Spec.NetworkRef.Name, rs.server.Namespace))

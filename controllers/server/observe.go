@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -29,9 +30,11 @@ import (
 type observation struct {
 	now time.Time
 	// group is nil if the ServerGroup does not exist. network is nil if the Network does not exist
-	// or is not accepted.
+	// or is not accepted, or if unreadable is set.
 	group   *v1alpha1.ServerGroup
 	network *v1alpha1.Network
+	// unreadable names a value in the spec of the group or the Network that could not be read.
+	unreadable string
 	// pod is the Server's pod, or nil if the cache does not contain it.
 	pod *corev1.Pod
 	// conflictingPod is another pod that has the Server's name.
@@ -115,8 +118,9 @@ func (r *Reconciler) observeParents(ctx context.Context, server *v1alpha1.Server
 	}
 	var network v1alpha1.Network
 	err = r.Client.Get(ctx, client.ObjectKey{Namespace: server.Namespace, Name: server.Spec.NetworkRef.Name}, &network, client.UnsafeDisableDeepCopy)
+	observed.unreadable = decoding.GroupProblem(&group, &network)
 	switch {
-	case err == nil && apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionAccepted):
+	case err == nil && observed.unreadable == "" && apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionAccepted):
 		observed.network = &network
 	case err != nil && !apierrors.IsNotFound(err):
 		return fmt.Errorf("read network %s: %w", server.Spec.NetworkRef.Name, err)

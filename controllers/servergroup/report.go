@@ -147,6 +147,8 @@ func phaseOf(ready int, decided plan.Plan) v1alpha1.GroupPhase {
 func reportAccepted(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation, outcome result.Outcome) {
 	name := group.Spec.NetworkRef.Name
 	switch {
+	case observed.unreadable != "":
+		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonPodRefused, observed.unreadable+". Running servers are kept")
 	case !observed.networkExists:
 		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonNetworkNotFound,
 			fmt.Sprintf("Network %s does not exist in namespace %s; create it. Running servers are kept", name, group.Namespace))

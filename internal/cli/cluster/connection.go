@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/decoding"
 )
 
 // FieldOwner is the field manager of the plugin's writes.
@@ -70,6 +71,7 @@ func (c *Connection) Connect() (*Client, error) {
 	}
 	// The API server's priority and fairness limits the requests instead.
 	config.QPS = -1
+	config.Wrap(decoding.Transport)
 	namespace, err := c.Namespace()
 	if err != nil {
 		return nil, err

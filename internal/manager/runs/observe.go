@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -105,6 +106,11 @@ func (o *Observation) findGroup(name string) *v1alpha1.ServerGroup {
 	return nil
 }
 
+// unreadable names a value that could not be read in one of the specs that the pod is built from.
+func (o *Observation) unreadable() string {
+	return cmp.Or(decoding.Problem(o.Run), decoding.GroupProblem(cmp.Or(o.Group, &v1alpha1.ServerGroup{}), cmp.Or(o.Network, &v1alpha1.Network{})))
+}
+
 // PolicyOf returns a group's spec.backup. It is zero if the group is nil or has none.
 func PolicyOf(group *v1alpha1.ServerGroup) v1alpha1.BackupPolicy {
 	if group == nil {
@@ -168,8 +174,9 @@ func (d *Driver) observeQueue(ctx context.Context, reader client.Reader, observe
 	return nil
 }
 
+// addOther leaves out a run that can never start, so that it holds no place in the queue.
 func (o *Observation) addOther(run *Run, claim string, repository v1alpha1.BackupRepository) {
-	if run.Waiting() && run.GetUID() != o.Run.GetUID() {
+	if run.Waiting() && run.GetUID() != o.Run.GetUID() && decoding.Problem(run) == "" {
 		o.Others = append(o.Others, Entry{Run: run, Claim: claim, Repository: podspec.RepositoryKey(resolveRepository(repository, o.findGroup(run.Group)))})
 	}
 }

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -77,6 +78,9 @@ func (s *slots) add(entry Entry) {
 // TakeTurn starts the run if no pod and no earlier run needs its claim or its repository. A run that
 // is blocked keeps its place for its claim, but lets others use the repository.
 func (o *Observation) TakeTurn() Decision {
+	if problem := o.unreadable(); problem != "" {
+		return Block(v1alpha1.ReasonPodRefused, problem)
+	}
 	used := slots{claims: map[string]string{}, repositories: map[string]string{}}
 	for i := range o.Pods {
 		if pod := &o.Pods[i]; o.isWorking(pod) {

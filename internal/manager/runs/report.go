@@ -9,12 +9,14 @@ import (
 
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -55,6 +57,9 @@ func (d *Driver) Report(ctx context.Context, observed *Observation, claim string
 	switch {
 	case errors.Is(err, errOutdated):
 		return ctrl.Result{RequeueAfter: result.StaleCacheDelay}, nil
+	case apierrors.IsInvalid(err) && decoding.Problem(observed.Run) != "":
+		// The value also makes the API server refuse the status, so only an event can name it.
+		d.Events.Eventf(observed.Run.Object, nil, corev1.EventTypeWarning, v1alpha1.ReasonPodRefused, v1alpha1.EventActionRefuse, "%s", decoding.Problem(observed.Run))
 	case err != nil:
 		return ctrl.Result{}, err
 	case observed.Run.Over() && observed.Pod != nil && observed.Pod.DeletionTimestamp == nil:

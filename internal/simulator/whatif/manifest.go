@@ -18,6 +18,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/crdschema"
+	"github.com/spawnery/spawnery-operator/internal/decoding"
 )
 
 const kind = "ServerGroup"
@@ -155,9 +156,13 @@ func decodeGroup(ctx context.Context, object map[string]any) (*v1alpha1.ServerGr
 	if err := crdschema.Admit(ctx, object); err != nil {
 		return nil, err
 	}
+	decoding.Repair(object)
 	group := &v1alpha1.ServerGroup{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object, group); err != nil {
 		return nil, fmt.Errorf("reading the ServerGroup: %w", err)
+	}
+	if problem := decoding.Problem(group); problem != "" {
+		return nil, errors.New(problem)
 	}
 	if !group.IsEphemeral() {
 		return nil, fmt.Errorf("spec.type is %s: only Ephemeral groups are sized by minReplicas, maxReplicas and spareSlots", group.Spec.Type)

@@ -9,7 +9,7 @@ import "github.com/spawnery/spawnery-operator/api/v1alpha1"
 func startBlocked(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionStartBlocked,
 		isFalse(v1alpha1.ReasonNotBlocked, "Nothing is known to keep a pod from starting. The message names a pod that has waited for its volumes for less than a minute."),
-		isTrue(v1alpha1.ReasonQuotaExceeded, "A ResourceQuota refuses an object. The message quotes the API server."),
+		isTrue(v1alpha1.ReasonQuotaExceeded, "A ResourceQuota refuses an object, or a value in the spec cannot be read. The message quotes the error."),
 		isTrue(v1alpha1.ReasonPodRefused, "An admission rule, such as Pod Security, refuses an object. The message quotes the API server."),
 		isTrue(v1alpha1.ReasonUnschedulable, "No node can run a pod. The message quotes the scheduler."),
 		isTrue(v1alpha1.ReasonVolumesNotMounted, "A node has not set up a pod's volumes or network within a minute. The message lists the objects that the pod mounts."),

@@ -52,7 +52,7 @@ func runWaits() []Entry {
 		isUnknown(v1alpha1.ReasonQueued, "Other Backups or Restores come first."),
 		isUnknown(v1alpha1.ReasonClaimNotFound, "The claim of the repository does not exist."),
 		isUnknown(v1alpha1.ReasonQuotaExceeded, "An object would exceed a ResourceQuota of the namespace."),
-		isUnknown(v1alpha1.ReasonPodRefused, "The API server rejected an object. The message contains its error."),
+		isUnknown(v1alpha1.ReasonPodRefused, "The API server rejected an object, or a value in the spec cannot be read. The message contains the error."),
 		isUnknown(v1alpha1.ReasonPodStarting, "The pod is starting."),
 		isUnknown(v1alpha1.ReasonUnschedulable, "No node can run the pod. The message quotes the scheduler."),
 		isUnknown(v1alpha1.ReasonClaimNotBound, "The pod has waited for a claim for more than a minute."),

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
@@ -74,6 +75,9 @@ func OfRejection(accepted metav1.Condition) Cause {
 			remedy: "Raise the quota, or change the group's resources",
 		}
 	case v1alpha1.ReasonPodRefused:
+		if strings.HasPrefix(accepted.Message, decoding.ProblemPrefix) {
+			return Cause{Reason: v1alpha1.ReasonPodRefused, problem: accepted.Message}
+		}
 		return Cause{
 			Reason: v1alpha1.ReasonPodRefused, problem: "the API server refuses an object", quote: accepted.Message,
 			remedy: "Change the group, or the policy that refuses it",
