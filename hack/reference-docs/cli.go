@@ -19,6 +19,10 @@ const cliHead = `<!-- Generated from internal/cli by make docs. -->
 This page lists every command of the [kubectl plugin](../getting-started/kubectl-plugin.md). All commands
 also take kubectl's connection flags, such as ` + "`--namespace`, `--context` and `--as`" + `.
 
+A command that the plugin suggests goes to the same cluster, also inside a message from the manager. It repeats
+the flags that you gave for the kubeconfig, context, cluster, user and server. It does not repeat credentials or
+environment variables.
+
 Name an object as ` + "`NAME`" + `, or as ` + "`KIND/NAME`" + ` if two kinds have that name. A command that fails
 exits with status 1. Colours are on only in a terminal, and ` + "`NO_COLOR`" + ` turns them off.
 

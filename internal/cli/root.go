@@ -99,6 +99,7 @@ func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 	root.AddGroup(&cobra.Group{ID: title, Title: title})
 	for _, command := range commands {
 		command.GroupID = title
+		cluster.CompleteErrors(command)
 		root.AddCommand(command)
 	}
 }

@@ -110,7 +110,7 @@ func (f *follower) say(format string, arguments ...any) {
 
 // target returns the flags with which a suggested kubectl command reaches the caller's namespace.
 func (f *follower) target() string {
-	return " -n " + f.client.Namespace + cluster.RepeatFlags(f.cmd.Flags())
+	return cluster.HintsOf(f.cmd.Flags()).Target(f.client.Namespace)
 }
 
 // follow updates a run's object until the run has ended. It returns an error only if it stops earlier.
@@ -154,7 +154,7 @@ func (f *follower) poll(ctx context.Context, r *run) error {
 	case err == nil:
 		// The message of a success may hold a warning. That of a failure becomes the command's error.
 		if *r.phase != v1alpha1.RunFailed {
-			f.show(r, explain(*r.conditions))
+			f.show(r, cluster.HintsOf(f.cmd.Flags()).Complete(explain(*r.conditions)))
 		}
 		f.showLog(ctx, r)
 	case ctx.Err() == nil:

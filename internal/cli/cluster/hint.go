@@ -3,19 +3,127 @@
 package cluster
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
 
-// Hint returns a command line of the plugin that a message suggests. It selects the cluster and the
-// namespace of the running command, so that it can be pasted.
-func Hint(cmd *cobra.Command, args ...string) string {
-	words := append([]string{"kubectl spawnery"}, args...)
-	if namespace, _ := cmd.Flags().GetString("namespace"); namespace != "" {
-		words = append(words, "-n", quoteWord(namespace))
+const plugin = "kubectl spawnery"
+
+var (
+	// commandStart matches the start of a command in a message, up to the place for more flags.
+	commandStart = regexp.MustCompile(`\b(?:` + plugin + ` [a-z]+|kubectl [a-z]|helm [a-z])`)
+	// ownNamespace matches -n or -A before the end of the clause.
+	ownNamespace = regexp.MustCompile(`^[^,;()\n]* -[nA]\b`)
+)
+
+// Hints makes the commands that the plugin suggests go to the caller's cluster, so that they can be
+// pasted. A token or password is never repeated. The zero value selects nothing.
+type Hints struct {
+	// Each field is empty or starts with a space.
+	namespace, flags, helmFlags string
+}
+
+// HintsOf returns the Hints for the flags of the running command.
+func HintsOf(flags *pflag.FlagSet) Hints {
+	var h Hints
+	flags.Visit(func(flag *pflag.Flag) {
+		value := terminal.Clean(quoteWord(flag.Value.String()))
+		switch flag.Name {
+		case "namespace":
+			h.namespace = " -n " + value
+		case "kubeconfig", "context", "cluster", "user", "server":
+			h.flags += " --" + flag.Name + "=" + value
+		}
+		if name := helmNames[flag.Name]; name != "" {
+			h.helmFlags += " --" + name + "=" + value
+		}
+	})
+	if flags.Changed("cluster") {
+		// Helm cannot select a cluster by its name. With this placeholder it fails, and uses no other cluster.
+		h.helmFlags += " --kube-context=CONTEXT_OF_THAT_CLUSTER"
 	}
-	return terminal.Clean(strings.Join(words, " ") + RepeatFlags(cmd.Flags()))
+	return h
+}
+
+// helmNames holds Helm's names for kubectl's flags (helm/helm v3, pkg/cli/environment.go).
+var helmNames = map[string]string{"kubeconfig": "kubeconfig", "context": "kube-context", "server": "kube-apiserver"}
+
+// Hint returns a command line of the plugin for the cluster and the namespace of the running command.
+func Hint(cmd *cobra.Command, args ...string) string {
+	h := HintsOf(cmd.Flags())
+	return terminal.Clean(plugin+" "+strings.Join(args, " ")) + h.namespace + h.flags
+}
+
+// Target returns the flags that end a kubectl command for a namespace of the caller's cluster.
+func (h Hints) Target(namespace string) string { return " -n " + namespace + h.flags }
+
+// Complete adds the caller's flags to each command of kubectl, the plugin or Helm in a message. The
+// message may come from the manager, which cannot know them. A command that has them stays as it is.
+func (h Hints) Complete(message string) string {
+	starts := commandStart.FindAllStringIndex(message, -1)
+	end := len(message)
+	for i := len(starts) - 1; i >= 0; i-- {
+		start := starts[i][0]
+		message = message[:start] + h.completeCommand(message[start:end], starts[i][1]-start) + message[end:]
+		end = start
+	}
+	return message
+}
+
+// completeCommand takes the text from one command to the next. Its first bytes matched commandStart.
+func (h Hints) completeCommand(text string, matched int) string {
+	program, _, _ := strings.Cut(text, " ")
+	at, flags := len(program), h.flags
+	if program == "helm" {
+		flags = h.helmFlags
+	}
+	if line, _, _ := strings.Cut(text, "\n"); flags != "" && strings.Contains(line, flags) {
+		return text
+	}
+	// kubectl takes no flags before the name of a plugin.
+	if strings.HasPrefix(text, plugin) {
+		at = max(matched, len(plugin))
+		if matched > len(plugin) && !ownNamespace.MatchString(text) {
+			flags = h.namespace + flags
+		}
+	}
+	return text[:at] + flags + text[at:]
+}
+
+// CompleteErrors applies Hints.Complete to the errors of a command and its subcommands.
+func CompleteErrors(command *cobra.Command) {
+	for _, subcommand := range command.Commands() {
+		CompleteErrors(subcommand)
+	}
+	run := command.RunE
+	if run == nil {
+		return
+	}
+	command.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := run(cmd, args); err != nil {
+			return completedError{err, HintsOf(cmd.Flags())}
+		}
+		return nil
+	}
+}
+
+type completedError struct {
+	cause error
+	hints Hints
+}
+
+func (e completedError) Error() string { return e.hints.Complete(e.cause.Error()) }
+func (e completedError) Unwrap() error { return e.cause }
+
+// quoteWord quotes a word for a POSIX shell, if necessary.
+func quoteWord(word string) string {
+	if !strings.ContainsAny(word, " \t\n'\"\\$`&|;<>()*?[]#~!{}") {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }

@@ -104,6 +104,10 @@ func (c *console) runScript(ctx context.Context, in io.Reader, out io.Writer) er
 		case !more:
 			return nil
 		}
+		if number == 1 {
+			// Editors on Windows may start a file with a byte order mark.
+			text = strings.TrimPrefix(text, "\uFEFF")
+		}
 		answer, err := c.runLine(ctx, text)
 		if err == nil {
 			_, err = io.WriteString(out, line(answer))

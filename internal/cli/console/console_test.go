@@ -87,6 +87,7 @@ func TestInterruptedExecSaysWhereCommandMayHaveRun(t *testing.T) {
 func TestScriptStopsAtFirstFailure(t *testing.T) {
 	for input, want := range map[string]string{
 		"# a comment\r\n\n/list\r\n//set air": "ran list\non hub-a\nran /set air\non hub-a\n<nil>",
+		"\uFEFF# a comment\nlist":             "ran list\non hub-a\n<nil>",
 		"list\nfail\nstop\n":                  "ran list\non hub-a\nline 2: RCON is off",
 		strings.Repeat("a", 1<<17):            "reading line 1: bufio.Scanner: token too long",
 	} {

@@ -80,6 +80,11 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 				return err
 			}
 			diagnosis, out := Diagnose(facts), cmd.OutOrStdout()
+			hints := cluster.HintsOf(cmd.Flags())
+			for i := range diagnosis.Findings {
+				finding := &diagnosis.Findings[i]
+				finding.Message, finding.Remedy = hints.Complete(finding.Message), hints.Complete(finding.Remedy)
+			}
 			err = format.Print(out, diagnosis, func() string { return diagnosis.Text(terminal.ColoursFor(out)) })
 			if err == nil && diagnosis.count(Failed) > 0 {
 				return errors.New("a check failed")

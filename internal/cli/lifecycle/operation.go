@@ -156,7 +156,7 @@ func (o *operation) show(ctx context.Context, last, current progress) (bool, err
 	case current.stage == done && current.text != "":
 		o.say("%s", current.text)
 	case current.text != "" && current.text != last.text && ctx.Err() == nil:
-		o.cmd.PrintErrln("  " + terminal.Clean(current.text))
+		o.cmd.PrintErrln("  " + terminal.Clean(cluster.HintsOf(o.cmd.Flags()).Complete(current.text)))
 	}
 	return current.stage == done, nil
 }

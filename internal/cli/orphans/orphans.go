@@ -61,7 +61,7 @@ func (o *options) run(cmd *cobra.Command, connection *cluster.Connection) error 
 	if err != nil {
 		return err
 	}
-	text, err := o.render(&inventory, live.DescribeScope(namespace), cluster.RepeatFlags(cmd.Flags()), time.Now())
+	text, err := o.render(&inventory, live.DescribeScope(namespace), cluster.HintsOf(cmd.Flags()), time.Now())
 	if err != nil {
 		return err
 	}
@@ -84,10 +84,10 @@ func (o *options) validate() error {
 	return nil
 }
 
-func (o *options) render(inventory *claims.Inventory, where, flags string, now time.Time) (string, error) {
+func (o *options) render(inventory *claims.Inventory, where string, hints cluster.Hints, now time.Time) (string, error) {
 	switch {
 	case o.commands:
-		return inventory.Commands(where, flags, now), nil
+		return hints.Complete(inventory.Commands(where, now)), nil
 	case o.format == "json":
 		content, err := json.MarshalIndent(inventory.Listing(), "", "  ")
 		return string(content) + "\n", err

@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 )
@@ -20,17 +21,15 @@ import (
 type key struct{ namespace, name string }
 
 type builder struct {
-	// flags ends each suggested command.
-	flags    string
+	hints    cluster.Hints
 	networks map[key]*Network
 	groups   map[key]*ServerGroup
 	problems []Problem
 }
 
-// Build returns the overview of the objects. Its order does not depend on theirs. flags is the result
-// of cluster.RepeatFlags.
-func Build(objects *Objects, now time.Time, flags string) Overview {
-	b := &builder{flags: flags, networks: map[key]*Network{}, groups: map[key]*ServerGroup{}, problems: []Problem{}}
+// Build returns the overview of the objects. Its order does not depend on theirs.
+func Build(objects *Objects, now time.Time, hints cluster.Hints) Overview {
+	b := &builder{hints: hints, networks: map[key]*Network{}, groups: map[key]*ServerGroup{}, problems: []Problem{}}
 	for i := range objects.Networks.Items {
 		b.addNetwork(&objects.Networks.Items[i])
 	}

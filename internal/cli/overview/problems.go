@@ -76,7 +76,7 @@ func compareProblems(a, b Problem) int {
 func (b *builder) report(kind string, object metav1.Object, group string, problems []Problem) {
 	for _, problem := range problems {
 		problem.Kind, problem.Namespace, problem.Name, problem.Group = kind, object.GetNamespace(), object.GetName(), group
-		problem.Command = commandFor(&problem) + " -n " + problem.Namespace + b.flags
+		problem.Message, problem.Command = b.hints.Complete(problem.Message), commandFor(&problem)+b.hints.Target(problem.Namespace)
 		b.problems = append(b.problems, problem)
 	}
 }

@@ -24,8 +24,7 @@ type options struct {
 	group string
 	// namespace is empty for all namespaces.
 	namespace string
-	// flags ends each suggested command.
-	flags string
+	hints     cluster.Hints
 }
 
 // NewCommand returns the status command.
@@ -65,7 +64,7 @@ func (o *options) run(cmd *cobra.Command, connection *cluster.Connection, args [
 	if !o.allNamespaces {
 		o.namespace = client.Namespace
 	}
-	o.flags = cluster.RepeatFlags(cmd.Flags())
+	o.hints = cluster.HintsOf(cmd.Flags())
 	if o.watch {
 		return o.follow(cmd.Context(), client, newScreen(cmd.OutOrStdout(), cmd.ErrOrStderr(), o.format))
 	}
@@ -81,7 +80,7 @@ func (o *options) run(cmd *cobra.Command, connection *cluster.Connection, args [
 }
 
 func (o *options) build(objects *overview.Objects) overview.Overview {
-	view := overview.Build(objects, time.Now(), o.flags)
+	view := overview.Build(objects, time.Now(), o.hints)
 	if o.group != "" {
 		return view.OnlyGroup(o.group)
 	}
@@ -91,7 +90,7 @@ func (o *options) build(objects *overview.Objects) overview.Overview {
 func (o *options) print(out io.Writer, view overview.Overview, colours terminal.Colours) error {
 	return o.format.Print(out, view, func() string {
 		if isEmpty(view) {
-			return terminal.Clean(o.nothingFound()) + "\n"
+			return terminal.Clean(o.hints.Complete(o.nothingFound())) + "\n"
 		}
 		p := printer{colours: colours, allServers: o.allServers}
 		if !o.watch {

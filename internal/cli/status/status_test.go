@@ -11,10 +11,12 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/spf13/pflag"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
@@ -44,7 +46,12 @@ func network(t *testing.T, changes ...func(*overview.Objects)) overview.Overview
 	for _, change := range changes {
 		change(objects)
 	}
-	return overview.Build(objects, now, " --context=prod")
+	flags := pflag.NewFlagSet("status", pflag.ContinueOnError)
+	flags.String("context", "", "")
+	if err := flags.Set("context", "prod"); err != nil {
+		t.Fatal(err)
+	}
+	return overview.Build(objects, now, cluster.HintsOf(flags))
 }
 
 func condition(conditionType string, status metav1.ConditionStatus, reason, message string) metav1.Condition {

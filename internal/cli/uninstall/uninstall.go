@@ -65,6 +65,9 @@ func (o *options) run(cmd *cobra.Command, connection *cluster.Connection) error 
 	if err != nil {
 		return err
 	}
+	for i, step := range p.next {
+		p.next[i] = cluster.HintsOf(cmd.Flags()).Complete(step)
+	}
 	summary := p.summary()
 	if err := o.format.Print(cmd.OutOrStdout(), summary, summary.text); err != nil || o.dryRun || len(p.networks)+len(p.operator) == 0 {
 		return err

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -53,12 +54,12 @@ type explainer struct {
 	objects *overview.Objects
 	view    overview.Overview
 	now     time.Time
-	flags   string
+	hints   cluster.Hints
 }
 
 // explain returns nil if the target is not among the objects, which must be those of its namespace.
-func explain(objects *overview.Objects, about target, now time.Time, flags string) *explanation {
-	e := &explainer{objects: objects, view: overview.Build(objects, now, flags), now: now, flags: flags}
+func explain(objects *overview.Objects, about target, now time.Time, hints cluster.Hints) *explanation {
+	e := &explainer{objects: objects, view: overview.Build(objects, now, hints), now: now, hints: hints}
 	e.explanation = explanation{
 		target: about, Problems: []overview.Problem{}, Reasons: []string{}, Changes: []change{}, Events: []event{}, Omitted: []string{},
 	}
@@ -109,7 +110,7 @@ func (e *explainer) addProblemsOf(kind, name string) {
 }
 
 func (e *explainer) reason(format string, args ...any) {
-	e.Reasons = append(e.Reasons, fmt.Sprintf(format, args...))
+	e.Reasons = append(e.Reasons, e.hints.Complete(fmt.Sprintf(format, args...)))
 }
 
 func (e *explainer) change(format string, args ...any) {
@@ -118,7 +119,7 @@ func (e *explainer) change(format string, args ...any) {
 
 // suggest adds a change that a kubectl command makes.
 func (e *explainer) suggest(text, arguments string) {
-	e.Changes = append(e.Changes, change{Text: text, Command: "kubectl " + arguments + " -n " + e.Namespace + e.flags})
+	e.Changes = append(e.Changes, change{Text: text, Command: "kubectl " + arguments + e.hints.Target(e.Namespace)})
 }
 
 // held reports whether the manager does not size a group now, and says what must happen first. The

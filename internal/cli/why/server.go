@@ -89,7 +89,7 @@ func (s serverExplainer) explainPhase() {
 // explainState adds what applies in every phase.
 func (s serverExplainer) explainState(server overview.Server) {
 	ready := conditionOf(s.object.Status.Conditions, v1alpha1.ConditionReady)
-	if !slices.ContainsFunc(s.Problems, func(problem overview.Problem) bool { return problem.Message == ready.Message }) && ready.Message != "" {
+	if !slices.ContainsFunc(s.Problems, func(problem overview.Problem) bool { return problem.Message == s.hints.Complete(ready.Message) }) && ready.Message != "" {
 		s.reason("%s", sentence(ready.Message))
 	}
 	if cause, retired := retireCauses[s.in.Retire]; retired {

@@ -38,7 +38,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			answer, err := ask(cmd.Context(), client, args[0], cluster.RepeatFlags(cmd.Flags()))
+			answer, err := ask(cmd.Context(), client, args[0], cluster.HintsOf(cmd.Flags()))
 			if err != nil {
 				return err
 			}
@@ -50,7 +50,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	return cmd
 }
 
-func ask(ctx context.Context, client *cluster.Client, argument, flags string) (*explanation, error) {
+func ask(ctx context.Context, client *cluster.Client, argument string, hints cluster.Hints) (*explanation, error) {
 	object, err := client.Find(ctx, argument, kinds...)
 	if err != nil {
 		return nil, err
@@ -63,13 +63,16 @@ func ask(ctx context.Context, client *cluster.Client, argument, flags string) (*
 	if err != nil {
 		return nil, err
 	}
-	answer := explain(objects, target{kind.Kind, client.Namespace, object.GetName()}, time.Now(), flags)
+	answer := explain(objects, target{kind.Kind, client.Namespace, object.GetName()}, time.Now(), hints)
 	if answer == nil {
 		return nil, fmt.Errorf("%s %s has just been deleted", kind.Kind, object.GetName())
 	}
 	answer.Events, err = readEvents(ctx, client, object)
 	if err != nil {
 		answer.Omitted = append(answer.Omitted, describeEventsError(err))
+	}
+	for i := range answer.Events {
+		answer.Events[i].Message = hints.Complete(answer.Events[i].Message)
 	}
 	return answer, ctx.Err()
 }

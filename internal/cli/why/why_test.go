@@ -9,6 +9,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
@@ -58,7 +59,7 @@ func check(t *testing.T, about target, situations map[string]situation) {
 			merge(t, first(&objects.Servers.Items), baseServer, "{"+row.server+"}")
 			merge(t, first(&objects.ProxyGroups.Items), baseProxies, "{"+row.proxies+"}")
 			merge(t, objects, "{"+row.others+"}")
-			text := explain(objects, about, now, "").text(terminal.Colours{})
+			text := explain(objects, about, now, cluster.Hints{}).text(terminal.Colours{})
 			t.Log("\n" + text)
 			for _, part := range row.want {
 				if !strings.Contains(text, part) {

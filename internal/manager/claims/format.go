@@ -60,8 +60,7 @@ func (i *Inventory) Text(scope string, now time.Time) string {
 }
 
 // Commands returns a kubectl command to delete each orphaned claim, except claims that a pod uses.
-// The flags select the cluster and are copied into each command.
-func (i *Inventory) Commands(scope, flags string, now time.Time) string {
+func (i *Inventory) Commands(scope string, now time.Time) string {
 	orphans := i.InState(Orphaned)
 	if len(orphans) == 0 {
 		return fmt.Sprintf("# no orphans in %s\n", scope)
@@ -75,7 +74,7 @@ func (i *Inventory) Commands(scope, flags string, now time.Time) string {
 			text.WriteString("# A pod uses this claim. Find that pod before you delete the claim.\n")
 			continue
 		}
-		fmt.Fprintf(&text, "kubectl%s delete pvc %s -n %s\n", flags, claim.Name, claim.Namespace)
+		fmt.Fprintf(&text, "kubectl delete pvc %s -n %s\n", claim.Name, claim.Namespace)
 	}
 	return text.String()
 }

@@ -80,7 +80,7 @@ minecraft   backup   -       10Gi/12Gi   2d    not known   no server mounts a cl
 func TestOutputWithoutOrphans(t *testing.T) {
 	none := claims.Classify(claims.Input{Claims: []corev1.PersistentVolumeClaim{claim("a-0-data")}, Servers: []v1alpha1.Server{server("a", 0)}})
 	expectText(t, "no orphans in namespace minecraft\n", none.Text("namespace minecraft", now))
-	expectText(t, "# no orphans in any namespace\n", none.Commands("any namespace", "", now))
+	expectText(t, "# no orphans in any namespace\n", none.Commands("any namespace", now))
 }
 
 func TestCommandsSkipOrphansInUse(t *testing.T) {
@@ -89,14 +89,14 @@ func TestCommandsSkipOrphansInUse(t *testing.T) {
 # Deleting a claim deletes its world. This cannot be undone.
 
 # creative-0-data: there is no ServerGroup creative; 10Gi/-, 2d old, last used: not known
-kubectl --context=old delete pvc creative-0-data -n minecraft
+kubectl delete pvc creative-0-data -n minecraft
 
 # survival-2-data: ServerGroup survival has replicas 2; 10Gi/12Gi, 2d old, last used: 26h ago
-kubectl --context=old delete pvc survival-2-data -n minecraft
+kubectl delete pvc survival-2-data -n minecraft
 
 # survival-3-data: ServerGroup survival has replicas 2; 10Gi/12Gi, 2d old, last used: in use
 # A pod uses this claim. Find that pod before you delete the claim.
-`, inventory.Commands("namespace minecraft", " --context=old", now))
+`, inventory.Commands("namespace minecraft", now))
 }
 
 func TestListingJSONHasNoNullLists(t *testing.T) {

@@ -112,7 +112,7 @@ var _ = Describe("uninstall", Ordered, ContinueOnFailure, orderUninstall, func()
 		DeferCleanup(patch, crd("servers"), `{"metadata":{"annotations":null}}`)
 		patch(ctx, ours("Server", "world-0"), noFinalizers)
 
-		Expect(spawnery(ctx, "uninstall", "--yes")).To(ContainSubstring("helm uninstall games -n spawnery-system"))
+		Expect(spawnery(ctx, "uninstall", "--yes")).To(ContainSubstring("helm --kubeconfig=%s uninstall games -n spawnery-system", kubeconfig))
 		expectGone(ctx, ours("Network", "production"), core("Pod", "world-0"))
 		expectIntact(ctx, deployment(system), lease(system), crd("servers"), crd("networks"), claim())
 
