@@ -30,12 +30,13 @@ type template struct{ kind, name, spec string }
 
 const (
 	inNetwork = `"networkRef":{"name":"net"}`
+	exposed   = `"expose":{"type":"ClusterIP","clusterIP":{"address":"play.example.org"}}`
 	game      = inNetwork + `,"image":"game.test/paper:1","maxPlayers":10,"server":{"acceptEula":true}`
 )
 
 var (
 	network    = template{"Network", "net", `{}`}
-	proxies    = template{"ProxyGroup", "edge", `{` + inNetwork + `,"replicas":1,"expose":{"type":"ClusterIP"},"routing":{"fallbackGroups":["hub"]}}`}
+	proxies    = template{"ProxyGroup", "edge", `{` + inNetwork + `,` + exposed + `,"replicas":1,"routing":{"fallbackGroups":["hub"]}}`}
 	ephemeral  = template{"ServerGroup", "hub", `{` + game + `,"type":"Ephemeral","scaling":{"minReplicas":1,"maxReplicas":2,"spareSlots":0}}`}
 	persistent = template{"ServerGroup", "world", `{` + game + `,"type":"Persistent","replicas":1,"storage":{"size":"1Gi"}}`}
 	server     = template{"Server", "hub-a", `{` + inNetwork + `,"groupRef":{"name":"hub"},"podHash":"0"}`}
@@ -70,7 +71,7 @@ func startCluster(t *testing.T) *cluster {
 	build := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", c.binary, ".")
 	build.Dir, build.Stderr = testenv.Path(t), os.Stderr
 	g.Expect(build.Start()).To(Succeed())
-	c.Env = testenv.StartAuditing(t, "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: None}]}", testenv.Path(t, "config/crd/bases"))
+	c.Env = testenv.StartAuditing(t, "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]", testenv.Path(t, "config/crd/bases"))
 	g.Expect(build.Wait()).To(Succeed(), "building the manager")
 	c.kubeconfig = testenv.Kubeconfig(t, c.Config)
 	var err error
@@ -83,7 +84,7 @@ func startCluster(t *testing.T) *cluster {
 		if failure := regexp.MustCompile(`(?mi)^.*(panic|failed to (list|watch)|unable to decode)(.|\n){0,1000}`).Find(log); failure != nil {
 			t.Errorf("the manager logged:\n%s", failure)
 		} else if t.Failed() {
-			t.Logf("the end of the manager's log:\n%s", log[max(0, len(log)-4000):])
+			t.Logf("the end of the manager's log:\n%s", log[max(0, len(log)-2000):])
 		}
 		_ = c.log.Close()
 	})

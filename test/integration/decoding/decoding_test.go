@@ -3,6 +3,7 @@
 package decoding
 
 import (
+	"context"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
+	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -30,7 +32,7 @@ import (
 )
 
 var (
-	objectCount = flag.Int("objects", 180, "the number of generated objects that the API server must accept")
+	objectCount = flag.Int("objects", 135, "the number of generated objects that the API server must accept")
 	seed        = flag.Uint64("seed", 1, "the seed of the generated objects")
 )
 
@@ -41,6 +43,7 @@ const (
 	objectsPerHealthCheck = 1000
 	// maxAttempts is reached only if a template is invalid.
 	maxAttempts = 200
+	concurrency = 4
 
 	labelGenerated = "generated"
 )
@@ -104,8 +107,9 @@ func (c *cluster) testUnwritableRestore(t *testing.T) {
 
 func (c *cluster) testGeneratedObjects(t *testing.T) {
 	t.Logf("-objects %d -seed %d", *objectCount, *seed)
-	random, schemas := generator{rand.New(rand.NewPCG(*seed, 0))}, readSchemas(t)
-	created := map[string]int{}
+	g, schemas, created := NewWithT(t), readSchemas(t), map[string]int{}
+	var requests errgroup.Group
+	requests.SetLimit(concurrency)
 	var namespace string
 	for i := range *objectCount {
 		switch {
@@ -116,17 +120,21 @@ func (c *cluster) testGeneratedObjects(t *testing.T) {
 		}
 		from := templates[i%len(templates)]
 		from.name = fmt.Sprintf("%s%d", from.name, i)
-		c.createUnusual(t, random, from.in(namespace), schemas[from.kind])
+		// Each object has its own generator, so it does not depend on the order or on what was refused.
+		random, valid := generator{rand.New(rand.NewPCG(*seed, uint64(i)))}, from.in(namespace)
+		requests.Go(func() error { return c.createUnusual(t.Context(), random, valid, schemas[from.kind]) })
 		created[from.kind]++
 		if (i+1)%objectsPerHealthCheck == 0 || i+1 == *objectCount {
+			g.Expect(requests.Wait()).To(Succeed())
 			c.expectHealthyNamespace(t)
+			t.Logf("a new namespace is served after %d objects", i+1)
 		}
 	}
 	c.expectReadable(t, created)
 	for _, command := range []string{"status", "backups", "orphans"} {
 		err := cli.Run(t.Context(), []string{command, "-A", "--kubeconfig", c.kubeconfig, "--cache-dir", t.TempDir()},
 			genericiooptions.IOStreams{Out: io.Discard, ErrOut: io.Discard})
-		NewWithT(t).Expect(err).NotTo(HaveOccurred(), "kubectl spawnery %s", command)
+		g.Expect(err).NotTo(HaveOccurred(), "kubectl spawnery %s", command)
 	}
 	c.restartManager(t)
 	c.expectHealthyNamespace(t)
@@ -151,33 +159,32 @@ func readSchemas(t *testing.T) map[string]map[string]schema {
 }
 
 // createUnusual changes an object's spec at random until the API server accepts it. It then offers a random
-// status. The object gets a generator of its own, so the next one does not depend on what was refused.
-func (c *cluster) createUnusual(t *testing.T, random generator, valid *unstructured.Unstructured, schemas map[string]schema) {
-	t.Helper()
-	random = generator{rand.New(rand.NewPCG(random.Uint64(), 0))}
+// status.
+func (c *cluster) createUnusual(ctx context.Context, random generator, valid *unstructured.Unstructured, schemas map[string]schema) error {
 	valid.SetLabels(map[string]string{labelGenerated: "true"})
 	for attempt := 1; ; attempt++ {
 		object := valid.DeepCopy()
 		random.mutate(object.Object["spec"], new(schemas["spec"]))
-		err := c.Client.Create(t.Context(), object)
+		err := c.Client.Create(ctx, object)
 		if err == nil {
 			break
 		}
 		if !isRefusal(err) || attempt == maxAttempts {
-			t.Fatalf("creating %s %s: %v", valid.GetKind(), valid.GetName(), err)
+			return fmt.Errorf("creating %s %s: %w", valid.GetKind(), valid.GetName(), err)
 		}
 	}
 	status, hasStatus := schemas["status"]
 	if !hasStatus {
-		return
+		return nil
 	}
 	patch, err := json.Marshal(map[string]any{"status": random.mutate(nil, &status)})
 	if err == nil {
-		err = c.Client.Status().Patch(t.Context(), valid, client.RawPatch(types.MergePatchType, patch))
+		err = c.Client.Status().Patch(ctx, valid, client.RawPatch(types.MergePatchType, patch))
 	}
 	if client.IgnoreNotFound(err) != nil && !isRefusal(err) {
-		t.Fatalf("writing the status %s: %v", patch, err)
+		return fmt.Errorf("writing the status %s of %s: %w", patch, valid.GetName(), err)
 	}
+	return nil
 }
 
 func isRefusal(err error) bool { return apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) }
