@@ -36,7 +36,7 @@ func joinNewNetwork(ctx context.Context, plugin pluginRunner, namespace string) 
 	file := filepath.Join(GinkgoT().TempDir(), "network.yaml")
 	// The test cluster can reach neither Paper's downloads nor Mojang's session server.
 	Expect(plugin(ctx, "init", "-n", namespace, "-f", file, "--accept-eula", "--version=1.21.4", "--offline",
-		"--image=spawnery.test/double:dev", "--memory=256Mi", "--node-port=30591")).To(ContainSubstring("kubectl apply -f"))
+		"--image=spawnery.test/double:dev", "--memory=256Mi", "--node-port=30591")).To(MatchRegexp(`kubectl( --\S+)* apply -f`))
 
 	kubectl(ctx, "create", "namespace", namespace)
 	DeferCleanup(deleteNewNetwork, file, namespace)

@@ -97,12 +97,13 @@ func (o *options) run(cmd *cobra.Command) error {
 	if err := writeNewFile(o.file, manifest); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), `Wrote %[1]s. To start the network, run:
+	steps := fmt.Sprintf(`Wrote %[1]s. To start the network, run:
 
   kubectl create namespace %[2]s
   kubectl apply -f %[1]s
   kubectl spawnery status -n %[2]s --watch
 `, o.file, o.Namespace)
+	_, err = io.WriteString(cmd.OutOrStdout(), cluster.HintsOf(cmd.Flags()).Complete(steps))
 	return err
 }
 
