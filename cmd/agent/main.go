@@ -117,10 +117,10 @@ func prepareData(ctx context.Context, opts options) error {
 	// Make new files group-writable, because the game and the agent may run as different users in
 	// the same group.
 	syscall.Umask(0o002)
-	// The container is limited to 128 MiB, and merging a large file allocates a lot of memory.
-	debug.SetMemoryLimit(96 << 20)
 	spec, err := readSpec(opts.specFile)
 	if err == nil {
+		// Merging a large file makes much garbage. The rest of the limit is for the pages of the binary.
+		debug.SetMemoryLimit(spec.MemoryLimit() - 32<<20)
 		err = prepare.Run(ctx, prepare.Config{
 			Spec: spec, RunDir: opts.runDir, ForwardingDir: opts.forwardingDir,
 			OverlayDir: opts.overlayDir, LookupEnv: os.LookupEnv, Environment: os.Environ(),

@@ -77,10 +77,9 @@ func Files(spec serverspec.Spec, secrets Secrets, overlays Overlays) ([]File, er
 			Path: path, Overlaid: overlaysByPath[path] != nil,
 			Optional: overlaysByPath[path] == nil && (path == spigotPath || path == bukkitPath),
 			Merge: func(existing []byte) ([]byte, error) {
-				content, err := existing, error(nil)
-				if merge := mergers[path]; merge != nil {
-					content, err = merge(existing)
-				}
+				rules := rules
+				rules.memory = estimateMemory(path, existing, overlaysByPath[path], spec.MemoryLimit())
+				content, err := mergeFlavorFile(existing, mergers[path], rules.memory)
 				if err != nil {
 					return nil, fmt.Errorf("%s: %w", path, err)
 				}
@@ -89,6 +88,17 @@ func Files(spec serverspec.Spec, secrets Secrets, overlays Overlays) ([]File, er
 		})
 	}
 	return files, nil
+}
+
+// mergeFlavorFile is the first step of each merge. merge is nil for a file that only overlays change.
+func mergeFlavorFile(existing []byte, merge merger, memory memoryNeed) ([]byte, error) {
+	if merge == nil {
+		return existing, memory.check(memory.read)
+	}
+	if err := memory.check(memory.write); err != nil {
+		return nil, err
+	}
+	return merge(existing)
 }
 
 // applyOverlays merges overlays into a file in order. The error lists the problems of all overlays.

@@ -156,3 +156,11 @@ func TestAFileThatCannotBeReadSafelyIsRefused(t *testing.T) {
 		})
 	}
 }
+
+func TestYAMLErrorDoesNotQuoteAValueThatLooksLikeAnAlias(t *testing.T) {
+	_, err := applyTwice(t, lobby(), []gameconfig.Overlay{overlay("a.yml", "a: 1")}, []byte("user: ada\npassword: *S3cretValue\n"))
+	const want = "line 2 has an alias without an anchor: put a value that starts with * in quotes"
+	if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "S3cret") {
+		t.Errorf("got %v, want %q without the value", err, want)
+	}
+}

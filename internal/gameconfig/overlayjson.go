@@ -52,7 +52,7 @@ func mergeJSON(existing []byte, overlay map[string]any) ([]byte, error) {
 		return existing, nil
 	}
 	base, _ := root.value.(map[string]any)
-	return checkedJSON(editor.result(), mergeMaps(base, overlay))
+	return checkedJSON(applyEdits(editor.text, editor.edits), mergeMaps(base, overlay))
 }
 
 // checkedJSON returns text after verifying that parsing it gives want.
@@ -80,12 +80,7 @@ func formatJSON(value any, lineBreak string) string {
 // jsonEditor collects replacements of parts of a text.
 type jsonEditor struct {
 	text, newline string
-	edits         []jsonEdit
-}
-
-type jsonEdit struct {
-	start, end int
-	with       string
+	edits         []textEdit
 }
 
 func (e *jsonEditor) merge(object *jsonNode, overlay map[string]any) {
@@ -104,7 +99,7 @@ func (e *jsonEditor) merge(object *jsonNode, overlay map[string]any) {
 		case isObject && baseValue.isObject():
 			e.merge(baseValue, inner)
 		case !reflect.DeepEqual(baseValue.value, value):
-			e.edits = append(e.edits, jsonEdit{baseValue.start, baseValue.end, formatJSON(value, lineBreak)})
+			e.edits = append(e.edits, textEdit{baseValue.start, baseValue.end, formatJSON(value, lineBreak)})
 		}
 	}
 	if len(added) == 0 {
@@ -112,7 +107,7 @@ func (e *jsonEditor) merge(object *jsonNode, overlay map[string]any) {
 	}
 	if len(object.members) > 0 && !object.trailingComma {
 		last := object.members[len(object.members)-1].node
-		e.edits = append(e.edits, jsonEdit{last.end, last.end, ","})
+		e.edits = append(e.edits, textEdit{last.end, last.end, ","})
 	}
 	// Insert new members after any comment that follows the last member.
 	end := len(strings.TrimRight(e.text[:object.end-1], " \t\r\n"))
@@ -120,7 +115,7 @@ func (e *jsonEditor) merge(object *jsonNode, overlay map[string]any) {
 	if end == object.start+1 {
 		members = strings.TrimPrefix(members, " ")
 	}
-	e.edits = append(e.edits, jsonEdit{end, end, members})
+	e.edits = append(e.edits, textEdit{end, end, members})
 }
 
 // lineBreak returns the line ending and indentation that precede the object's members. It returns
@@ -135,15 +130,4 @@ func (e *jsonEditor) lineBreak(object *jsonNode) string {
 	}
 	line := e.text[strings.LastIndexAny(e.text[:at], "\r\n")+1 : at]
 	return e.newline + line[:len(line)-len(strings.TrimLeft(line, " \t"))] + extraIndent
-}
-
-func (e *jsonEditor) result() string {
-	slices.SortStableFunc(e.edits, func(a, b jsonEdit) int { return a.start - b.start })
-	var out strings.Builder
-	done := 0
-	for _, edit := range e.edits {
-		out.WriteString(e.text[done:edit.start] + edit.with)
-		done = edit.end
-	}
-	return out.String() + e.text[done:]
 }

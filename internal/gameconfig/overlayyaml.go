@@ -34,10 +34,12 @@ func (o Overlay) applyYAML(existing []byte, values Values, rules fileRules) ([]b
 		return nil, err
 	}
 	if len(base.Content) == 0 {
-		return writeYAML(overlay)
-	}
-	if !mergeYAML(base.Content[0], overlay.Content[0]) {
+		base = overlay
+	} else if !mergeYAML(base.Content[0], overlay.Content[0]) {
 		return existing, nil
+	}
+	if err := rules.memory.check(rules.memory.write); err != nil {
+		return nil, err
 	}
 	return writeYAML(base)
 }

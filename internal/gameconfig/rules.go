@@ -22,6 +22,8 @@ type fileRules struct {
 	known keyList
 	// warn receives warnings. It is taken from Overlays.Warn.
 	warn func(string)
+	// memory is the need for merging the file. The zero value refuses nothing.
+	memory memoryNeed
 }
 
 // rulesFor returns the rules for a file. Only the files that the server's flavor prepares have

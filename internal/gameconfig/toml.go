@@ -27,12 +27,10 @@ func mergeTOML(existing []byte, overlay map[string]any) ([]byte, error) {
 	if existing != nil && reflect.DeepEqual(before, want) {
 		return existing, nil
 	}
-	edited := withoutBOM(existing)
-	for _, leaf := range leaves(nil, overlay) {
-		if current, found := lookUp(before, leaf.path); !found || !reflect.DeepEqual(current, leaf.value) {
-			edited = setTOML(edited, leaf)
-		}
-	}
+	edited := editTOML(withoutBOM(existing), slices.DeleteFunc(leaves(nil, overlay), func(set leaf) bool {
+		current, found := lookUp(before, set.path)
+		return found && reflect.DeepEqual(current, set.value)
+	}))
 	if got, err := parseTOML(edited); err == nil && reflect.DeepEqual(got, want) {
 		return edited, nil
 	}
@@ -106,69 +104,95 @@ func lookUp(values map[string]any, path []string) (any, bool) {
 	return value, found && len(path) == 1
 }
 
-// setTOML returns the document with one value replaced or added. The caller must verify the result.
-func setTOML(content []byte, set leaf) []byte {
-	written, ok := tomlValue(set.value)
-	if !ok {
-		return content
-	}
-	at := findTOML(content, set.path)
-	if at.found {
-		return splice(content, at.start, at.end, written)
-	}
-	newline := newlineOf(string(content))
-	line := tomlKey(set.path[len(set.path)-1]) + " = " + written + newline
-	if !at.tableFound {
-		keys := make([]string, 0, len(set.path))
-		for _, key := range set.path[:len(set.path)-1] {
-			keys = append(keys, tomlKey(key))
+// editTOML returns the document with values replaced or added. The caller must verify the result.
+func editTOML(content []byte, changes []leaf) []byte {
+	text := string(content)
+	layout, newline := indexTOML(content), newlineOf(text)
+	var edits []textEdit
+	// tables holds the tables that get new keys, and lines their new lines.
+	var tables []string
+	lines := map[string][]string{}
+	for _, set := range changes {
+		written, ok := tomlValue(set.value)
+		if !ok {
+			continue
 		}
-		line = newline + "[" + strings.Join(keys, ".") + "]" + newline + line
+		if at, found := layout.values[tomlPathID(set.path)]; found {
+			edits = append(edits, textEdit{at.start, at.end, written})
+			continue
+		}
+		parent, key := set.path[:len(set.path)-1], set.path[len(set.path)-1]
+		table := tomlPathID(parent)
+		if lines[table] == nil {
+			tables = append(tables, table)
+			if _, exists := layout.tableEnds[table]; !exists {
+				lines[table] = []string{"", tomlHeader(parent)}
+			}
+		}
+		lines[table] = append(lines[table], tomlKey(key)+" = "+written)
 	}
-	if before := content[:at.end]; len(before) > 0 && before[len(before)-1] != '\n' {
-		line = newline + line
+	var added, newTables []textEdit
+	for _, table := range tables {
+		block := strings.Join(lines[table], newline) + newline
+		if end, exists := layout.tableEnds[table]; exists {
+			added = append(added, textEdit{end, end, block})
+		} else {
+			newTables = append(newTables, textEdit{len(text), len(text), block})
+		}
 	}
-	return splice(content, at.end, at.end, line)
+	added = append(added, newTables...)
+	return []byte(applyEdits(text, slices.Concat(edits, endLastLine(text, added), added)))
 }
 
-// tomlPosition is the position of a value in a document. If the value is missing, end is the end of
-// its table. If the table is missing too, end is the end of the document.
-type tomlPosition struct {
-	found, tableFound bool
-	start, end        int
+// endLastLine returns an edit that adds a missing line break before the lines that are added at the end.
+func endLastLine(text string, added []textEdit) []textEdit {
+	if text == "" || strings.HasSuffix(text, "\n") || !slices.ContainsFunc(added, func(edit textEdit) bool { return edit.start == len(text) }) {
+		return nil
+	}
+	return []textEdit{{len(text), len(text), newlineOf(text)}}
 }
 
-func findTOML(content []byte, path []string) tomlPosition {
-	parent := path[:len(path)-1]
-	place := tomlPosition{end: len(content)}
+// tomlLayout holds the offsets of a document's parts, by tomlPathID. It leaves out repeated tables.
+type tomlLayout struct {
+	values map[string]textEdit
+	// tableEnds holds the end of each table's last line. It always has the root table.
+	tableEnds map[string]int
+}
+
+func tomlPathID(path []string) string { return fmt.Sprintf("%q", path) }
+
+func indexTOML(content []byte) tomlLayout {
+	layout := tomlLayout{values: map[string]textEdit{}, tableEnds: map[string]int{tomlPathID(nil): len(content)}}
 	// Keys before the first header belong to the root table.
-	table, repeated, headers := []string{}, false, 0
+	table, repeated := []string{}, false
 	parser := unstable.Parser{}
 	parser.Reset(content)
-	for parser.NextExpression() {
+	for first := true; parser.NextExpression(); first = false {
 		expression := parser.Expression()
 		keys, end := tomlKeys(expression)
 		if expression.Kind != unstable.KeyValue {
-			headers++
 			table, repeated = keys, expression.Kind == unstable.ArrayTable
-		} else {
-			start := end
-			end = int(expression.Raw.Offset + expression.Raw.Length)
-			if !repeated && slices.Equal(append(slices.Clone(table), keys...), path) {
-				return tomlPosition{found: true, start: valueStart(content, start), end: end}
+			if first {
+				layout.tableEnds[tomlPathID(nil)] = 0
 			}
+		} else if !repeated {
+			start := valueStart(content, end)
+			end = int(expression.Raw.Offset + expression.Raw.Length)
+			layout.values[tomlPathID(slices.Concat(table, keys))] = textEdit{start: start, end: end}
 		}
-		if !repeated && slices.Equal(table, parent) {
-			place.tableFound, place.end = true, lineEnd(content, end)
-		}
-	}
-	if len(parent) == 0 && !place.tableFound {
-		place.tableFound = true
-		if headers > 0 {
-			place.end = 0
+		if !repeated {
+			layout.tableEnds[tomlPathID(table)] = lineEnd(content, end)
 		}
 	}
-	return place
+	return layout
+}
+
+func tomlHeader(path []string) string {
+	keys := make([]string, len(path))
+	for i, key := range path {
+		keys[i] = tomlKey(key)
+	}
+	return "[" + strings.Join(keys, ".") + "]"
 }
 
 func tomlKeys(expression *unstable.Node) ([]string, int) {
@@ -194,10 +218,6 @@ func lineEnd(content []byte, at int) int {
 		return at + newline + 1
 	}
 	return len(content)
-}
-
-func splice(content []byte, start, end int, with string) []byte {
-	return slices.Concat(content[:start], []byte(with), content[end:])
 }
 
 // tomlValue encodes a value for the right side of an equals sign.

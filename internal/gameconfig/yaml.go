@@ -38,7 +38,7 @@ func parseYAML(content []byte) (*yaml.Node, error) {
 		}
 	}
 	if !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("invalid YAML: %w%s", err, whitespaceHint(text))
+		return nil, syntaxError(err, text)
 	}
 	if hidden != text {
 		restorePairs(document)
@@ -47,6 +47,19 @@ func parseYAML(content []byte) (*yaml.Node, error) {
 		document.Content = nil
 	}
 	return document, nil
+}
+
+// unknownAnchor matches the only error of the parser that quotes the file (go.yaml.in/yaml/v3 v3.0.6, decode.go).
+var unknownAnchor = regexp.MustCompile(`unknown anchor '(.*)' referenced`)
+
+// syntaxError explains an error of the parser. It quotes no value, because that may be a password.
+func syntaxError(err error, text string) error {
+	anchor := unknownAnchor.FindStringSubmatch(err.Error())
+	if anchor == nil {
+		return fmt.Errorf("invalid YAML: %w%s", err, whitespaceHint(text))
+	}
+	before, _, _ := strings.Cut(text, "*"+anchor[1])
+	return fmt.Errorf("invalid YAML: line %d has an alias without an anchor: put a value that starts with * in quotes", strings.Count(before, "\n")+1)
 }
 
 // whitespaceHint returns a hint about the first tab or no-break space that is used as a space. The

@@ -162,6 +162,8 @@ func (d dataDir) plan(log logr.Logger, files []gameconfig.File) ([]change, error
 	var changes []change
 	var problems []error
 	for _, file := range files {
+		// If the container runs out of memory, this is the last line of its log.
+		log.Info("merging a configuration file", "path", path.Join(d.spec.DataDir, file.Path))
 		planned, err := d.merge(file)
 		switch {
 		case err == nil:

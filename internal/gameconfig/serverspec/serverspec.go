@@ -6,6 +6,7 @@
 package serverspec
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -163,7 +164,15 @@ type Spec struct {
 	Layers []Layer `json:"layers,omitempty"`
 	// EnvFrom describes the game's envFrom, which the prepare container checks.
 	EnvFrom EnvFromCheck `json:"envFrom,omitzero"`
+	// MemoryBytes is the memory limit of the prepare container. Zero means DefaultMemoryBytes.
+	MemoryBytes int64 `json:"memoryBytes,omitempty"`
 }
+
+// DefaultMemoryBytes is the default memory limit of the prepare and agent containers.
+const DefaultMemoryBytes = 128 << 20
+
+// MemoryLimit returns the memory limit of the prepare container, in bytes.
+func (s Spec) MemoryLimit() int64 { return cmp.Or(s.MemoryBytes, DefaultMemoryBytes) }
 
 // EnvFromCheck describes the Secrets and ConfigMaps whose keys become variables of the game.
 type EnvFromCheck struct {

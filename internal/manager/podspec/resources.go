@@ -4,6 +4,7 @@ package podspec
 
 import (
 	"maps"
+	"math"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -21,6 +22,15 @@ func (p serverPod) templateResources() corev1.ResourceRequirements {
 	resources := defaultAgentResources()
 	resources.Limits[corev1.ResourceMemory] = resource.MustParse("256Mi")
 	return overrideResources(resources, p.agentOverrides)
+}
+
+// agentMemoryLimit returns the memory limit of agentResources in bytes, or the largest number if there is none.
+func agentMemoryLimit(in Inputs) int64 {
+	limits := overrideResources(defaultAgentResources(), in.agentOverrides).Limits
+	if limit := limits.Memory().Value(); limit > 0 {
+		return limit
+	}
+	return math.MaxInt64
 }
 
 // defaultAgentResources returns the default requests and limits. There is no CPU limit, because a

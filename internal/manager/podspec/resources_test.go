@@ -3,12 +3,15 @@
 package podspec_test
 
 import (
+	"encoding/json"
+	"math"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -26,6 +29,30 @@ func TestAgentRequestReplacesDefaultLimitOfSameResource(t *testing.T) {
 	for _, container := range pod.Spec.InitContainers {
 		compare(t, corev1.ResourceList{"cpu": resource.MustParse("10m"), "memory": resource.MustParse("512Mi")}, container.Resources.Requests)
 		compare(t, 0, len(container.Resources.Limits))
+	}
+}
+
+func TestPrepareIsToldItsMemoryLimit(t *testing.T) {
+	network, group := load[v1alpha1.Network](t, "network"), load[v1alpha1.ServerGroup](t, "lobby")
+	server := &v1alpha1.Server{}
+	server.Name, server.Spec.GroupRef.Name = "lobby-a", "lobby"
+	memory := corev1.ResourceList{"memory": resource.MustParse("512Mi")}
+	for want, resources := range map[int64]*corev1.ResourceRequirements{128 << 20: nil, 512 << 20: {Limits: memory}, math.MaxInt64: {Requests: memory}} {
+		group.Spec.AgentResources = resources
+		pod, err := podspec.BuildServerPod(podspec.ResolveServer(network, group), podspec.Runtime{Server: server, StopToken: "token"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var spec serverspec.Spec
+		for _, container := range pod.Spec.InitContainers {
+			for _, variable := range container.Env {
+				if container.Name == podspec.ContainerPrepare && variable.Name == serverspec.Variable {
+					compare(t, nil, json.Unmarshal([]byte(variable.Value), &spec))
+				}
+			}
+		}
+		compare(t, "lobby-a", spec.Server)
+		compare(t, want, spec.MemoryLimit())
 	}
 }
 

@@ -100,6 +100,7 @@ func agentSpec(in Inputs, runtime Runtime) serverspec.Spec {
 		GraceSeconds: in.graceSeconds,
 		StopToken:    runtime.StopToken,
 		Layers:       agentLayers(in.template),
+		MemoryBytes:  omitDefault(agentMemoryLimit(in), serverspec.DefaultMemoryBytes),
 
 		ManagementDisabled: in.managementServer == v1alpha1.ManagementServerDisabled,
 	}

@@ -109,6 +109,10 @@ func ofExit(pod *corev1.Pod, container string, exit *corev1.ContainerStateTermin
 	exited := fmt.Sprintf("container %s of pod %s exited with code %d", container, pod.Name, exit.ExitCode)
 	readLog := fmt.Sprintf("Read the log: kubectl logs %s -c %s -n %s", pod.Name, container, pod.Namespace)
 	switch {
+	case podstatus.OutOfMemory(exit) && slices.Contains(podspec.PreparingContainers(), container):
+		return Cause{
+			Reason: v1alpha1.ReasonOutOfMemory, problem: exited, quote: exit.Reason, remedy: "Raise spec.agentResources.limits.memory. " + readLog,
+		}
 	case podstatus.OutOfMemory(exit):
 		return Cause{
 			Reason: v1alpha1.ReasonOutOfMemory, problem: exited, quote: exit.Reason, remedy: "Raise the container's memory limit",
