@@ -32,7 +32,7 @@ type rpcManager struct {
 }
 
 // Authenticate implements rpc.Authenticator. The token is the pod's name.
-func (*rpcManager) Authenticate(_ context.Context, token string) (auth.Identity, error) {
+func (*rpcManager) Authenticate(_ context.Context, token, _ string) (auth.Identity, error) {
 	return auth.Identity{Role: auth.RoleProxy, Namespace: "minecraft", Pod: token, UID: types.UID(token)}, nil
 }
 

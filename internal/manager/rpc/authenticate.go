@@ -49,7 +49,7 @@ func identityFrom(ctx context.Context) auth.Identity {
 func (s *Server) authenticate(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) error {
 	ctx := stream.Context()
 	remote := remoteOf(ctx)
-	identity, err := s.cfg.Authenticator.Authenticate(ctx, tokenFrom(ctx))
+	identity, err := s.cfg.Authenticator.Authenticate(ctx, tokenFrom(ctx), hostOf(remote))
 	switch {
 	case errors.Is(err, auth.ErrRejected):
 		s.limiter.recordRejection(remote)

@@ -107,19 +107,65 @@ func (g *connLimiter) timedOut() []*limitedConn {
 	return conns
 }
 
+// admit registers a connection. If a total limit is reached, it takes the place of a connection from the
+// address that has the most, so that a few pods cannot keep all others out.
 func (g *connLimiter) admit(conn net.Conn) (*limitedConn, bool) {
+	admitted, evicted := g.register(conn)
+	if evicted != nil {
+		_ = evicted.Close()
+	}
+	return admitted, admitted != nil
+}
+
+// register returns the admitted connection or nil, and the connection that must be closed for it or nil.
+func (g *connLimiter) register(conn net.Conn) (*limitedConn, *limitedConn) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	address := hostOf(conn.RemoteAddr())
-	perAddress := g.addresses[address]
-	if g.total.all >= g.limits.Connections || perAddress.all >= g.limits.PerAddress ||
-		g.total.unauthenticated >= g.limits.Unauthenticated || perAddress.unauthenticated >= g.limits.UnauthenticatedPerAddress {
-		return nil, false
+	if own := g.addresses[address]; own.all >= g.limits.PerAddress || own.unauthenticated >= g.limits.UnauthenticatedPerAddress {
+		return nil, nil
+	}
+	var exhausted func(connCount) int
+	switch {
+	case g.total.unauthenticated >= g.limits.Unauthenticated:
+		exhausted = func(count connCount) int { return count.unauthenticated }
+	case g.total.all >= g.limits.Connections:
+		exhausted = func(count connCount) int { return count.all }
+	}
+	var evicted *limitedConn
+	if exhausted != nil {
+		if evicted = g.findEvictable(address, exhausted); evicted == nil {
+			return nil, nil
+		}
 	}
 	admitted := &limitedConn{Conn: conn, limiter: g, address: address, since: g.clock.Now()}
 	g.conns[conn.RemoteAddr().String()] = admitted
 	g.addCount(address, connCount{all: 1, unauthenticated: 1})
-	return admitted, true
+	return admitted, evicted
+}
+
+// findEvictable returns the oldest connection of the address with the highest count, preferring one
+// without a token. That address must have at least two more than from, or two addresses would evict
+// each other in turn. The caller holds the lock.
+func (g *connLimiter) findEvictable(from string, count func(connCount) int) *limitedConn {
+	var largest string
+	highest := count(g.addresses[from]) + 1
+	for address, held := range g.addresses {
+		if count(held) > highest {
+			largest, highest = address, count(held)
+		}
+	}
+	if largest == "" {
+		return nil
+	}
+	authenticated := g.addresses[largest].unauthenticated == 0
+	var oldest *limitedConn
+	for _, conn := range g.conns {
+		if conn.address == largest && conn.authenticated == authenticated && (oldest == nil || conn.since.Before(oldest.since)) {
+			oldest = conn
+		}
+	}
+	return oldest
 }
 
 // addCount adds delta to the counters. The caller holds the lock.

@@ -57,9 +57,9 @@ func Endpoint(namespace string) string {
 	return net.JoinHostPort(ServiceName+"."+namespace+".svc", strconv.Itoa(Port))
 }
 
-// Authenticator returns the identity that a token belongs to.
+// Authenticator returns the identity that a token belongs to. address is the caller's, without a port.
 type Authenticator interface {
-	Authenticate(ctx context.Context, token string) (auth.Identity, error)
+	Authenticate(ctx context.Context, token, address string) (auth.Identity, error)
 }
 
 // PodResolver maps an authenticated pod to its Server or ProxyGroup, using the controllers' caches.

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"golang.org/x/sync/singleflight"
-	"golang.org/x/time/rate"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -93,7 +92,7 @@ type Authenticator struct {
 	accepted *lru.Cache
 	rejected *lru.Cache
 	flights  singleflight.Group
-	limiter  *rate.Limiter
+	budget   *reviewBudget
 	slots    chan struct{}
 
 	namespaces []string
@@ -116,7 +115,7 @@ func New(cfg Config) *Authenticator {
 		clock:    cfg.Clock,
 		accepted: lru.New(acceptedCacheSize),
 		rejected: lru.New(rejectedCacheSize),
-		limiter:  rate.NewLimiter(rate.Limit(cfg.ReviewsPerSecond), cfg.ReviewBurst),
+		budget:   newReviewBudget(cfg.ReviewsPerSecond, cfg.ReviewBurst),
 		slots:    make(chan struct{}, maxConcurrentReviews),
 
 		namespaces: cfg.Namespaces,
@@ -125,8 +124,8 @@ func New(cfg Config) *Authenticator {
 
 // Authenticate returns the identity that a token belongs to. Errors wrap ErrRejected or ErrBusy. An
 // accepted token is cached for a minute and a rejected token for ten seconds. Concurrent calls with
-// the same token share one review.
-func (a *Authenticator) Authenticate(ctx context.Context, token string) (Identity, error) {
+// the same token share one review, which counts against the budget of the caller's address.
+func (a *Authenticator) Authenticate(ctx context.Context, token, address string) (Identity, error) {
 	if token == "" || len(token) > maxTokenLength {
 		return Identity{}, fmt.Errorf("%w: it has %d bytes", ErrRejected, len(token))
 	}
@@ -137,7 +136,7 @@ func (a *Authenticator) Authenticate(ctx context.Context, token string) (Identit
 	// The review is shared, so it must continue if the first caller cancels.
 	shared := context.WithoutCancel(ctx)
 	results := a.flights.DoChan(string(key[:]), func() (any, error) {
-		outcome := a.review(shared, key, token)
+		outcome := a.review(shared, key, token, address)
 		return outcome, nil
 	})
 	select {
@@ -165,13 +164,13 @@ func (a *Authenticator) cached(key [sha256.Size]byte) (reviewResult, bool) {
 }
 
 // review sends a TokenReview and caches the result. A failed API call is not cached.
-func (a *Authenticator) review(ctx context.Context, key [sha256.Size]byte, token string) reviewResult {
+func (a *Authenticator) review(ctx context.Context, key [sha256.Size]byte, token, address string) reviewResult {
 	// Another review of this token may have finished since the caller checked the cache.
 	if result, ok := a.cached(key); ok {
 		return result
 	}
 	now := a.clock.Now()
-	if !a.limiter.AllowN(now, 1) {
+	if !a.budget.take(now, address) {
 		return reviewResult{err: fmt.Errorf("%w: too many new tokens", ErrBusy)}
 	}
 	ctx, cancel := context.WithTimeout(ctx, reviewTimeout)

@@ -5,6 +5,8 @@ package auth
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -31,6 +33,8 @@ func validStatus() authenticationv1.TokenReviewStatus {
 		},
 	}
 }
+
+const podAddress = "192.0.2.1"
 
 // fakeAPI is a fake API server that responds to TokenReviews and counts them.
 type fakeAPI struct {
@@ -94,7 +98,7 @@ func TestOnlyPodBoundTokensOfKnownAccountsAreAccepted(t *testing.T) {
 				test.change(&status)
 				return status, nil
 			}}
-			got, err := newAuthenticator(t, a, clocktesting.NewFakeClock(time.Now())).Authenticate(t.Context(), "token")
+			got, err := newAuthenticator(t, a, clocktesting.NewFakeClock(time.Now())).Authenticate(t.Context(), "token", podAddress)
 			if diff := cmp.Diff(test.want, got); diff != "" {
 				t.Errorf("identity (-want +got):\n%s", diff)
 			}
@@ -120,8 +124,8 @@ func TestResultsAreCachedUntilTTL(t *testing.T) {
 			authenticator := newAuthenticator(t, a, clk)
 			authenticateTwice := func(want int32) {
 				t.Helper()
-				first, err := authenticator.Authenticate(t.Context(), "token")
-				if again, err2 := authenticator.Authenticate(t.Context(), "token"); again != first || !errors.Is(err2, err) {
+				first, err := authenticator.Authenticate(t.Context(), "token", podAddress)
+				if again, err2 := authenticator.Authenticate(t.Context(), "token", podAddress); again != first || !errors.Is(err2, err) {
 					t.Errorf("second result = %v, %v, want %v, %v", again, err2, first, err)
 				}
 				if got := a.reviews.Load(); got != want {
@@ -146,11 +150,11 @@ func TestAPIErrorsAreNotCached(t *testing.T) {
 		return validStatus(), nil
 	}}
 	authenticator := newAuthenticator(t, a, clocktesting.NewFakeClock(time.Now()))
-	if _, err := authenticator.Authenticate(t.Context(), "token"); !errors.Is(err, ErrBusy) {
+	if _, err := authenticator.Authenticate(t.Context(), "token", podAddress); !errors.Is(err, ErrBusy) {
 		t.Errorf("error = %v, want ErrBusy", err)
 	}
 	fails = false
-	if _, err := authenticator.Authenticate(t.Context(), "token"); err != nil {
+	if _, err := authenticator.Authenticate(t.Context(), "token", podAddress); err != nil {
 		t.Errorf("error = %v, want nil", err)
 	}
 }
@@ -165,7 +169,7 @@ func TestConcurrentCallsShareOneReview(t *testing.T) {
 	canceled, cancel := context.WithCancel(t.Context())
 	var callers sync.WaitGroup
 	callers.Go(func() {
-		if _, err := authenticator.Authenticate(canceled, "token"); !errors.Is(err, ErrBusy) {
+		if _, err := authenticator.Authenticate(canceled, "token", podAddress); !errors.Is(err, ErrBusy) {
 			t.Errorf("canceled caller: error = %v, want ErrBusy", err)
 		}
 	})
@@ -175,7 +179,7 @@ func TestConcurrentCallsShareOneReview(t *testing.T) {
 	cancel()
 	for range 50 {
 		callers.Go(func() {
-			if _, err := authenticator.Authenticate(t.Context(), "token"); err != nil {
+			if _, err := authenticator.Authenticate(t.Context(), "token", podAddress); err != nil {
 				t.Errorf("other caller: error = %v, want nil", err)
 			}
 		})
@@ -192,18 +196,18 @@ func TestOnlyUncachedTokensAreRateLimited(t *testing.T) {
 	clk := clocktesting.NewFakeClock(time.Now())
 	authenticator := newAuthenticator(t, a, clk)
 	for _, token := range []string{"1", "2", "3", "4", "5"} {
-		if _, err := authenticator.Authenticate(t.Context(), token); err != nil {
+		if _, err := authenticator.Authenticate(t.Context(), token, podAddress); err != nil {
 			t.Fatalf("token %s: %v", token, err)
 		}
 	}
-	if _, err := authenticator.Authenticate(t.Context(), "6"); !errors.Is(err, ErrBusy) {
+	if _, err := authenticator.Authenticate(t.Context(), "6", podAddress); !errors.Is(err, ErrBusy) {
 		t.Errorf("token above the limit: error = %v, want ErrBusy", err)
 	}
-	if _, err := authenticator.Authenticate(t.Context(), "1"); err != nil {
+	if _, err := authenticator.Authenticate(t.Context(), "1", podAddress); err != nil {
 		t.Errorf("cached token: error = %v, want nil", err)
 	}
 	clk.Step(time.Second)
-	if _, err := authenticator.Authenticate(t.Context(), "6"); err != nil {
+	if _, err := authenticator.Authenticate(t.Context(), "6", podAddress); err != nil {
 		t.Errorf("one second later: error = %v, want nil", err)
 	}
 }
@@ -212,11 +216,37 @@ func TestInvalidTokenLengthSkipsReview(t *testing.T) {
 	a := &fakeAPI{respond: func(string) (authenticationv1.TokenReviewStatus, error) { return validStatus(), nil }}
 	authenticator := newAuthenticator(t, a, clocktesting.NewFakeClock(time.Now()))
 	for _, token := range []string{"", string(make([]byte, maxTokenLength+1))} {
-		if _, err := authenticator.Authenticate(t.Context(), token); !errors.Is(err, ErrRejected) {
+		if _, err := authenticator.Authenticate(t.Context(), token, podAddress); !errors.Is(err, ErrRejected) {
 			t.Errorf("token of %d bytes: error = %v, want ErrRefused", len(token), err)
 		}
 	}
 	if got := a.reviews.Load(); got != 0 {
 		t.Errorf("reviews = %d, want 0", got)
+	}
+}
+
+func TestInvalidTokensLeaveReviewsForOtherAddresses(t *testing.T) {
+	a := &fakeAPI{respond: func(token string) (authenticationv1.TokenReviewStatus, error) {
+		if strings.HasPrefix(token, "valid") {
+			return validStatus(), nil
+		}
+		return authenticationv1.TokenReviewStatus{}, nil
+	}}
+	clk := clocktesting.NewFakeClock(time.Now())
+	authenticator := newAuthenticator(t, a, clk)
+	authenticator.budget = newReviewBudget(10, 200)
+	for second := range 30 {
+		for i := range 300 {
+			if _, err := authenticator.Authenticate(t.Context(), fmt.Sprint("invalid", second, i), fmt.Sprint("198.51.100.", i%2)); err == nil {
+				t.Fatal("an invalid token was accepted")
+			}
+		}
+		if _, err := authenticator.Authenticate(t.Context(), fmt.Sprint("valid", second), fmt.Sprint("192.0.2.", second)); err != nil {
+			t.Fatalf("after %d seconds of invalid tokens from two other addresses: %v", second, err)
+		}
+		clk.Step(time.Second)
+	}
+	if got, limit := a.reviews.Load(), int32(200+10*30); got > limit {
+		t.Errorf("reviews = %d, want at most %d", got, limit)
 	}
 }
