@@ -9,6 +9,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
@@ -25,6 +26,12 @@ const (
 // read the ConfigMaps. The previous condition is kept while no up-to-date proxy is reporting.
 func reportConfig(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation) {
 	refs := referencedConfigMaps(group.Spec.Config)
+	if observed.sharesUpstreamSecret() {
+		conditions.False(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonConfigMapInvalid, "the Secret in spec.upstream.secretRef has a value that is or "+
+			"was the Network's forwarding secret. Servers can read that secret, so the proxies refuse the logins that are signed with it. "+
+			"Give Velocity and that Secret a new value")
+		return
+	}
 	if len(refs) == 0 {
 		conditions.True(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonConfigApplied, "spec.config references no ConfigMap")
 		return
@@ -50,6 +57,15 @@ func reportConfig(conditions *status.Conditions, group *v1alpha1.ProxyGroup, obs
 		}
 		conditions.False(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonConfigMapInvalid, message)
 	}
+}
+
+// sharesUpstreamSecret reports whether a proxy has found an upstream secret that servers know.
+func (o observation) sharesUpstreamSecret() bool {
+	return slices.ContainsFunc(o.pods, func(pod observedPod) bool {
+		return slices.ContainsFunc(pod.state.Report.GetConfigProblems(), func(problem *agentv1alpha1.ConfigProblem) bool {
+			return problem.GetPart() == agentv1alpha1.ConfigPart_CONFIG_PART_UNSPECIFIED && problem.GetKey() == secretdigest.SharedUpstreamKey
+		})
+	})
 }
 
 // configProblems returns the problems that up-to-date proxies report, and the number of such

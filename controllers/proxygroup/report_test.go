@@ -3,9 +3,16 @@
 package proxygroup
 
 import (
+	"strings"
 	"testing"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
 func TestMissingRoutesListsGroupsAndFields(t *testing.T) {
@@ -34,5 +41,18 @@ func TestMissingRoutesListsGroupsAndFields(t *testing.T) {
 				t.Errorf("got  %s\nwant %s", got, row.want)
 			}
 		})
+	}
+}
+
+func TestSharedUpstreamSecretIsReported(t *testing.T) {
+	for key, want := range map[string]metav1.ConditionStatus{secretdigest.SharedUpstreamKey: metav1.ConditionFalse, "": metav1.ConditionTrue} {
+		var pod observedPod
+		pod.state.Report = &agentv1alpha1.ProxyReport{ConfigProblems: []*agentv1alpha1.ConfigProblem{{Key: key}}}
+		conditions := status.NewConditions(nil, 1, time.Unix(0, 0))
+		reportConfig(conditions, &v1alpha1.ProxyGroup{}, observation{pods: []observedPod{pod}})
+		got, _ := conditions.Get(v1alpha1.ConditionConfigApplied)
+		if got.Status != want || strings.Contains(got.Message, "spec.upstream.secretRef") != (want == metav1.ConditionFalse) {
+			t.Errorf("with the key %q, the condition is %+v, want %s", key, got, want)
+		}
 	}
 }

@@ -153,7 +153,7 @@ func (p *Proxy) report() *agentv1alpha1.ProxyMessage {
 	report.DirectoryRevision = p.store.Revision()
 	report.Withdrawn = p.cordoned()
 	report.LuckPerms = p.luckPerms.client.Status()
-	report.ConfigProblems = p.configMaps.Content().Problems
+	report.ConfigProblems = slices.Concat(p.upstreamProblems(), p.configMaps.Content().Problems)
 	slices.SortFunc(report.Roster, func(a, b *agentv1alpha1.RosterEntry) int {
 		return cmp.Compare(a.GetPlayer().GetName(), b.GetPlayer().GetName())
 	})

@@ -10,6 +10,8 @@ import (
 	"net/netip"
 	"slices"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
@@ -49,7 +51,7 @@ func (p *Proxy) identifyForwarded(ctx context.Context, in *incoming, handshake p
 	if !p.isUpstream(in.from) {
 		return nil, p.login.RejectUpstream(in.packets, handshake.Protocol, messages.Text(messages.UpstreamUntrusted, protocol.Plain(in.from.String())))
 	}
-	client, from, err := p.login.IdentifyForwarded(in.packets, handshake, *p.upstreamSecrets.Load())
+	client, from, err := p.login.IdentifyForwarded(in.packets, handshake, p.usableUpstreamSecrets())
 	if err != nil {
 		return nil, err
 	}
@@ -68,6 +70,24 @@ func (p *Proxy) identifyForwarded(ctx context.Context, in *incoming, handshake p
 		return client, nil
 	}
 	return client, p.checkNewLogin(*in, handshake)
+}
+
+// usableUpstreamSecrets leaves out each upstream secret that is or was a forwarding secret, because servers
+// know those. It compares for each login, because either Secret can change.
+func (p *Proxy) usableUpstreamSecrets() [][]byte {
+	return slices.DeleteFunc(slices.Clone(*p.upstreamSecrets.Load()), p.isForwardingSecret)
+}
+
+func (p *Proxy) isForwardingSecret(secret []byte) bool {
+	return slices.ContainsFunc(p.secrets.Load().all(), func(known []byte) bool { return bytes.Equal(secret, known) })
+}
+
+// upstreamProblems reports an upstream secret that usableUpstreamSecrets leaves out.
+func (p *Proxy) upstreamProblems() []*agentv1alpha1.ConfigProblem {
+	if !p.behindUpstream() || !slices.ContainsFunc(*p.upstreamSecrets.Load(), p.isForwardingSecret) {
+		return nil
+	}
+	return []*agentv1alpha1.ConfigProblem{{Key: secretdigest.SharedUpstreamKey, Reason: errSharedSecret.Error()}}
 }
 
 // initUpstream prepares the proxy for an upstream proxy, if it has one.

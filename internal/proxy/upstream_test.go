@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
@@ -191,6 +192,33 @@ func TestUpstreamSecretMustBeItsOwn(t *testing.T) {
 			t.Errorf("New() with the secret %q = %v, want an error with %q", content, err, want)
 		}
 	}
+}
+
+func TestUpstreamSecretThatBecomesTheNetworksIsRefused(t *testing.T) {
+	u := behindVelocity(newNetwork(t))
+	u.addServer("lobby-a", serverOptions{})
+	file := filepath.Join(t.TempDir(), "secret")
+	mountSecret(t, file, secret)
+	p := u.startNextProxy(func(c *Config) { c.SecretFile = file })
+	problems := func() []*agentv1alpha1.ConfigProblem { return p.report().GetReport().GetConfigProblems() }
+
+	// Servers may still know the value after the Network's Secret is changed back.
+	for _, value := range []string{upstreamSecret, secret} {
+		mountSecret(t, file, value)
+		u.eventually("the proxy has the Network's secret", func() bool { return string(p.mountedSecrets()[0]) == value })
+		b := u.forward("Ada", func(s *mctest.BotSettings) { s.Velocity.Entries = 1 })
+		u.eventually("the login has ended", func() bool { return b.Err() != nil || b.Server() != "" })
+		if b.Server() != "" {
+			t.Fatalf("a login that is signed with a forwarding secret reached %s", b.Server())
+		}
+		if got := problems(); len(got) != 1 || got[0].GetKey() != secretdigest.SharedUpstreamKey {
+			t.Errorf("the report has the problems %v, want the shared secret", got)
+		}
+	}
+
+	u.writeFile(u.secretFile, "new")
+	u.eventually("the problem is gone", func() bool { return len(problems()) == 0 })
+	u.waitForServer(u.forward("Ben", func(s *mctest.BotSettings) { s.Velocity.Secret = "new" }))
 }
 
 func TestUpstreamSecretRotates(t *testing.T) {

@@ -25,3 +25,7 @@ func Of(secret []byte) string {
 	mac.Write([]byte(label))
 	return hex.EncodeToString(mac.Sum(nil)[:size])
 }
+
+// SharedUpstreamKey is the key of a ConfigProblem without a part. With it, a proxy reports an upstream
+// secret that equals a forwarding secret.
+const SharedUpstreamKey = "spec.upstream.secretRef"
