@@ -4,6 +4,11 @@
 # This sample has not been run. It was checked against the sources of itzg/docker-mc-proxy 888fcd4,
 # Geyser 6e70ba2, Floodgate 8780fa4 and ViaVersion 03e0f23.
 #
+# It downloads the newest Velocity and plugins at each start. The guide says how to pin them.
+#
+# Bedrock players can chat only if each ServerGroup has this in spec.server.properties:
+#   enforce-secure-profile: "false"
+#
 # Create Velocity's forwarding secret first:
 #   kubectl create secret generic velocity -n minecraft --from-literal=secret="$(openssl rand -hex 32)"
 apiVersion: spawnery.cloud/v1alpha1
@@ -37,6 +42,7 @@ data:
     bind = "0.0.0.0:25565"
     motd = "<gold>A Spawnery network"
     online-mode = true
+    announce-forge = false
     player-info-forwarding-mode = "modern"
     forwarding-secret-file = "/etc/velocity/secret"
 
@@ -160,4 +166,17 @@ spec:
     app.kubernetes.io/name: velocity
   ports:
   - {name: java, port: 25565, targetPort: java}
+---
+# Some clouds refuse TCP and UDP in one load balancer.
+apiVersion: v1
+kind: Service
+metadata:
+  name: velocity-bedrock
+  namespace: minecraft
+spec:
+  type: LoadBalancer
+  externalTrafficPolicy: Local
+  selector:
+    app.kubernetes.io/name: velocity
+  ports:
   - {name: bedrock, port: 19132, targetPort: bedrock, protocol: UDP}

@@ -3,8 +3,10 @@
 package cluster
 
 import (
+	"errors"
 	"testing"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 )
@@ -53,5 +55,18 @@ func TestHelmIsNotSentToTheDefaultCluster(t *testing.T) {
 	got := hintsFor(t, "--cluster", "prod").Complete("helm uninstall spawnery")
 	if want := "helm --kube-context=CONTEXT_OF_THAT_CLUSTER uninstall spawnery"; got != want {
 		t.Errorf("Complete() = %q, want %q", got, want)
+	}
+}
+
+func TestErrorOfSubcommandTargetsSameCluster(t *testing.T) {
+	cause := errors.New("no game runs; kubectl spawnery why hub gives the reason")
+	root := &cobra.Command{SilenceErrors: true, SilenceUsage: true}
+	root.AddCommand(&cobra.Command{Use: "exec", RunE: func(*cobra.Command, []string) error { return cause }})
+	NewConnection().AddFlags(root)
+	CompleteErrors(root)
+	root.SetArgs([]string{"exec", "--context=prod", "-n", "mc"})
+	const want = "no game runs; kubectl spawnery why -n mc --context=prod hub gives the reason"
+	if err := root.Execute(); !errors.Is(err, cause) || err.Error() != want {
+		t.Errorf("Execute() = %v, want %s", err, want)
 	}
 }
