@@ -4,6 +4,7 @@ package cluster
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -65,11 +66,10 @@ func (h Hints) Target(namespace string) string { return " -n " + namespace + h.f
 // Complete adds the caller's flags to each command of kubectl, the plugin or Helm in a message. The
 // message may come from the manager, which cannot know them. A command that has them stays as it is.
 func (h Hints) Complete(message string) string {
-	starts := commandStart.FindAllStringIndex(message, -1)
 	end := len(message)
-	for i := len(starts) - 1; i >= 0; i-- {
-		start := starts[i][0]
-		message = message[:start] + h.completeCommand(message[start:end], starts[i][1]-start) + message[end:]
+	for _, match := range slices.Backward(commandStart.FindAllStringIndex(message, -1)) {
+		start := match[0]
+		message = message[:start] + h.completeCommand(message[start:end], match[1]-start) + message[end:]
 		end = start
 	}
 	return message
