@@ -98,7 +98,7 @@ func proxyGroupConditions() []Entry {
 		isTrue(v1alpha1.ReasonAccepted, "The group is being reconciled. The message lists any groups in its routing that do not exist."),
 		isFalse(v1alpha1.ReasonNetworkNotFound, "The Network does not exist in the namespace. Running proxies are kept."),
 		isFalse(v1alpha1.ReasonNetworkNotAccepted, "The Network is not accepted."),
-		isFalse(v1alpha1.ReasonPodRefused, "The API server rejected a pod. The message contains its error."),
+		isFalse(v1alpha1.ReasonPodRefused, "The API server rejected a pod, or a value in the spec cannot be read. The message contains the error."),
 		isFalse(v1alpha1.ReasonQuotaExceeded, "A pod or the Service would exceed a ResourceQuota of the namespace."),
 		isFalse(v1alpha1.ReasonServiceRefused, "The name or port of the Service is already in use. The message gives the conflict."),
 		isFalse(v1alpha1.ReasonBudgetRefused, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
@@ -127,7 +127,8 @@ func proxyGroupConditions() []Entry {
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionConfigApplied,
 		isTrue(v1alpha1.ReasonConfigApplied, "The proxies have loaded all ConfigMaps that config refers to, if any."),
-		isFalse(v1alpha1.ReasonConfigMapInvalid, "The proxies ignore a missing or invalid part of a ConfigMap. The message gives the ConfigMap, the key, the cause and a remedy."),
+		isFalse(v1alpha1.ReasonConfigMapInvalid, "The proxies ignore a missing or invalid part of a ConfigMap, or an upstream secret that equals the Network's. "+
+			"The message gives the object, the cause and a remedy."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionLuckPermsConnected,
 		isTrue(v1alpha1.ReasonLuckPermsConnected, "The proxies get permissions and events from LuckPerms. The condition is absent unless the Network sets luckPerms."),
@@ -158,6 +159,7 @@ func serverGroupConditions() []Entry {
 		isTrue(v1alpha1.ReasonAccepted, "The group is being reconciled."),
 		isFalse(v1alpha1.ReasonNetworkNotFound, "The Network does not exist in the namespace. Running servers are kept."),
 		isFalse(v1alpha1.ReasonNetworkNotAccepted, "The Network is not accepted."),
+		isFalse(v1alpha1.ReasonPodRefused, "A value in the spec of the group or the Network cannot be read. The message names the field. Running servers are kept."),
 		isFalse(v1alpha1.ReasonInvalidMount, "A mount is invalid. The message names it."),
 		isFalse(v1alpha1.ReasonTemplateUnsupported, "A layer of server.template is an image, but this Kubernetes version cannot mount images. The "+
 			"message names the layer and the alternatives."),
@@ -222,7 +224,7 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonImageAwaitsBackup, "`backup.beforeImageChange` requires a backup of the world before the group's image or game version starts on it."),
 		isFalse(v1alpha1.ReasonDuplicateOrdinal, "Another Server has the same ordinal."),
 		isFalse(v1alpha1.ReasonNamespaceNotPrepared, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet."),
-		isFalse(v1alpha1.ReasonPodRefused, "The API server rejected the pod. The message contains its error."),
+		isFalse(v1alpha1.ReasonPodRefused, "The API server rejected the pod, or a value in the spec of the group or the Network cannot be read. The message contains the error."),
 		isFalse(v1alpha1.ReasonQuotaExceeded, "The pod or the claim would exceed a ResourceQuota of the namespace."),
 		isFalse(v1alpha1.ReasonNamespaceTerminating, "The namespace is being deleted, so no objects can be created in it."),
 		isFalse(v1alpha1.ReasonPermissionDenied, "The operator lacks a permission. The message contains the API server's error."),
