@@ -183,6 +183,7 @@ const (
 	ReasonPlayerAddresses        = "PlayerAddresses"
 	ReasonConfigApplied          = "ConfigApplied"
 	ReasonConfigMapInvalid       = "ConfigMapInvalid"
+	ReasonUpstreamSecretShared   = "UpstreamSecretShared"
 )
 
 // Reasons of the LuckPermsConnected condition.

@@ -76,7 +76,9 @@ func (o *listOptions) run(cmd *cobra.Command, connection *cluster.Connection, na
 		return nil
 	}
 	arrange(&list)
-	return o.format.Print(cmd.OutOrStdout(), &list, func() string { return o.table(list.Items, clock.RealClock{}.Now()) })
+	return o.format.Print(cmd.OutOrStdout(), &list, func() string {
+		return cluster.HintsOf(cmd.Flags()).Complete(o.table(list.Items, clock.RealClock{}.Now()))
+	})
 }
 
 // arrange sorts a list, and makes it look like the output of kubectl get.

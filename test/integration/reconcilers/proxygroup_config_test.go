@@ -10,6 +10,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
 )
 
 var _ = Describe("The ConfigApplied condition of a ProxyGroup", Label("proxygroup"), func() {
@@ -49,6 +50,17 @@ var _ = Describe("The ConfigApplied condition of a ProxyGroup", Label("proxygrou
 		f.reportConfigProblems(replacement, invalidFavicon)
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		Expect(f.proxyGroupCondition("ConfigApplied")).To(HavePrefix("False ConfigMapInvalid: ConfigMap others, key icon.png"))
+	})
+
+	It("reports an upstream secret that servers know, until it has a new value", func() {
+		f.createProxyGroup(1, exposeClusterIP())
+		f.runProxies()
+		f.reportConfigProblems(f.proxyNames()[0], configProblem(agentv1alpha1.ConfigPart_CONFIG_PART_UNSPECIFIED, secretdigest.SharedUpstreamKey, ""))
+		f.reconcileUntilStable(proxyGroupKind, "front")
+		Expect(f.proxyGroupCondition("ConfigApplied")).To(HavePrefix("False UpstreamSecretShared: the Secret in spec.upstream.secretRef"))
+		f.reportConfigProblems(f.proxyNames()[0])
+		f.reconcileUntilStable(proxyGroupKind, "front")
+		Expect(f.proxyGroupCondition("ConfigApplied")).To(HavePrefix("True"))
 	})
 
 	It("is true if the group references no ConfigMap", func() {

@@ -127,8 +127,8 @@ func proxyGroupConditions() []Entry {
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionConfigApplied,
 		isTrue(v1alpha1.ReasonConfigApplied, "The proxies have loaded all ConfigMaps that config refers to, if any."),
-		isFalse(v1alpha1.ReasonConfigMapInvalid, "The proxies ignore a missing or invalid part of a ConfigMap, or an upstream secret that equals the Network's. "+
-			"The message gives the object, the cause and a remedy."),
+		isFalse(v1alpha1.ReasonConfigMapInvalid, "The proxies ignore a missing or invalid part of a ConfigMap. The message gives the ConfigMap, the key, the cause and a remedy."),
+		isFalse(v1alpha1.ReasonUpstreamSecretShared, "The upstream secret is or was the Network's forwarding secret, so the proxies refuse the logins that it signs."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionLuckPermsConnected,
 		isTrue(v1alpha1.ReasonLuckPermsConnected, "The proxies get permissions and events from LuckPerms. The condition is absent unless the Network sets luckPerms."),
