@@ -52,19 +52,22 @@ func (s Space[T]) Size() int {
 // Points yields each point, and a copy of start with the point's values applied.
 func (s Space[T]) Points(start T) iter.Seq2[Point[T], T] {
 	return func(yield func(Point[T], T) bool) {
-		s.walk(0, start, Point[T]{space: s, choice: make([]int, len(s))}, yield)
+		inputs := make([]T, len(s)+1)
+		inputs[0] = start
+		s.walk(0, inputs, Point[T]{space: s, choice: make([]int, len(s))}, yield)
 	}
 }
 
-func (s Space[T]) walk(depth int, input T, p Point[T], yield func(Point[T], T) bool) bool {
+// walk keeps the input of each depth in inputs, so that a point costs no allocation.
+func (s Space[T]) walk(depth int, inputs []T, p Point[T], yield func(Point[T], T) bool) bool {
 	if depth == len(s) {
-		return yield(p, input)
+		return yield(p, inputs[depth])
 	}
 	for i, value := range s[depth].Values {
-		next := input
-		value.Set(&next)
+		inputs[depth+1] = inputs[depth]
+		value.Set(&inputs[depth+1])
 		p.choice[depth] = i
-		if !s.walk(depth+1, next, p, yield) {
+		if !s.walk(depth+1, inputs, p, yield) {
 			return false
 		}
 	}
