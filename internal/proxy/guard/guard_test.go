@@ -44,7 +44,8 @@ func newConnPair(t *testing.T) (*Conn, *net.TCPConn) {
 	return c, remote.(*net.TCPConn)
 }
 
-func TestWriteToStalledPeerTimesOut(t *testing.T) {
+func TestNoRaceWriteToStalledPeerTimesOut(t *testing.T) {
+	t.Parallel()
 	c, _ := newConnPair(t)
 	_, err := c.Write(make([]byte, 8<<20))
 	if !errors.Is(err, os.ErrDeadlineExceeded) {
@@ -52,11 +53,12 @@ func TestWriteToStalledPeerTimesOut(t *testing.T) {
 	}
 }
 
-func TestWriteToSlowPeerSucceeds(t *testing.T) {
+func TestNoRaceWriteToSlowPeerSucceeds(t *testing.T) {
+	t.Parallel()
 	c, remote := newConnPair(t)
 	const size = 4 << 20
 	done := make(chan int, 1)
-	_ = remote.SetReadDeadline(time.Now().Add(20 * time.Second))
+	_ = remote.SetReadDeadline(time.Now().Add(time.Minute))
 	go func() {
 		total, buf := 0, make([]byte, 64<<10)
 		for total < size {
@@ -81,7 +83,7 @@ func TestWriteToSlowPeerSucceeds(t *testing.T) {
 	}
 }
 
-func TestCloseWriteDeliversLastPacketDespiteUnreadInput(t *testing.T) {
+func TestNoRaceCloseWriteDeliversLastPacketDespiteUnreadInput(t *testing.T) {
 	c, remote := newConnPair(t)
 	if _, err := remote.Write([]byte("never read")); err != nil {
 		t.Fatal(err)

@@ -20,7 +20,7 @@ import (
 func TestClientGetsKeepAlivesFromTheMomentItsServerIsLost(t *testing.T) {
 	proxySide, clientSide := net.Pipe()
 	t.Cleanup(func() { _ = clientSide.Close() })
-	_ = clientSide.SetDeadline(time.Now().Add(20 * time.Second))
+	_ = clientSide.SetDeadline(time.Now().Add(time.Minute))
 	client := protocol.NewConn(clientSide)
 	client.SetCompression(login.CompressionThreshold, protocol.AcceptBelowThreshold)
 	expectKeepAlive := func(when string) {

@@ -5,5 +5,5 @@
 package session
 
 // countsAllocations is false under the race detector. There sync.Pool drops items at random, so the
-// number of allocations varies.
+// number of allocations varies. The tests that count them are named TestNoRace.
 const countsAllocations = false

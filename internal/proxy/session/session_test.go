@@ -141,7 +141,7 @@ const (
 	allocationSlack = 50
 )
 
-func TestRelayingSmallPacketsDoesNotAllocate(t *testing.T) {
+func TestNoRaceRelayingSmallPacketsDoesNotAllocate(t *testing.T) {
 	if !countsAllocations {
 		t.Skip("allocations cannot be counted under the race detector")
 	}
@@ -170,7 +170,7 @@ func TestRelayingSmallPacketsDoesNotAllocate(t *testing.T) {
 }
 
 // A burst is what a server sends to a player in one tick. Each write is a system call and a TCP segment.
-func TestBurstReachesEncryptedClientInOneWrite(t *testing.T) {
+func TestNoRaceBurstReachesEncryptedClientInOneWrite(t *testing.T) {
 	const bursts = 1000
 	id := mctest.FillerID(testProtocol(t))
 	small, chunk := mustFrame(t, id, make([]byte, 20)), mctest.ChunkFrame(id, 0)
