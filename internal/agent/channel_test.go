@@ -20,6 +20,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/protobuf/encoding/protojson"
+	"k8s.io/utils/clock"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/seats"
@@ -181,8 +183,11 @@ func selfSigned(t *testing.T, ip string) (tls.Certificate, []byte) {
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 }
 
+// The agent's clock stands still, so it neither polls the game nor sends a periodic report.
 func TestJoinIsReportedImmediately(t *testing.T) {
 	p := newPod(t)
+	p.clock = stoppedClock{clocktesting.NewFakeClock(time.Now())}
+	p.channel.Timing.ReportSpacing = -1 // 0 would select the default.
 	p.spec.Forwarding = serverspec.ForwardingNone
 	manager := p.startManager()
 	p.startGame(p.gameSettings())
@@ -194,14 +199,18 @@ func TestJoinIsReportedImmediately(t *testing.T) {
 		return isReady(r) && r.GetSlots() == 50 && r.GetSampledAt() != nil
 	})
 	p.join("Alice")
-	joined := time.Now()
 	report := manager.waitForReport("Alice is online", func(r *agentv1alpha1.ServerReport) bool { return r.GetOnline() == 1 })
-	if took := time.Since(joined); took > 2*time.Second {
-		t.Errorf("the report arrived %s after the join, want at most 2s", took)
-	}
 	if name := report.GetPlayers()[0].GetName(); name != "Alice" || len(report.GetPlayers()[0].GetUuid()) != 16 {
 		t.Errorf("reported players = %v, want Alice", report.GetPlayers())
 	}
+}
+
+// stoppedClock is a fake clock whose timers fire at once if they are already due.
+type stoppedClock struct{ *clocktesting.FakeClock }
+
+func (c stoppedClock) NewTimer(d time.Duration) clock.Timer {
+	defer c.Step(0)
+	return c.FakeClock.NewTimer(d)
 }
 
 func TestReportsAreSentPeriodically(t *testing.T) {

@@ -24,15 +24,18 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/seats"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
+	"github.com/spawnery/spawnery-operator/internal/testing/parallel"
 )
 
 const (
 	forwardingSecret = "the network's secret"
 	managementSecret = "abcdefghijklmnopqrstuvwxyz0123456789ABCD"
-	testTimeout      = 30 * time.Second
+	testTimeout      = time.Minute
 )
 
 var podCount atomic.Int32
+
+func TestMain(m *testing.M) { os.Exit(parallel.Run(m, 16)) }
 
 // pod simulates the pod of one server. Each pod has a separate loopback address, so that every test
 // can use the real port numbers.
@@ -79,8 +82,10 @@ func (l *logBuffer) String() string {
 	return l.text.String()
 }
 
+// newPod creates a pod and calls t.Parallel.
 func newPod(t *testing.T) *pod {
 	t.Helper()
+	t.Parallel()
 	n := podCount.Add(1)
 	return &pod{
 		t: t, clock: clock.RealClock{}, managementSecret: managementSecret, runDir: t.TempDir(),
@@ -161,6 +166,17 @@ func (p *pod) startAgent() {
 		cancel()
 		<-p.stopped
 	})
+}
+
+// stopAgent cancels the agent and waits until it has exited.
+func (p *pod) stopAgent() {
+	p.t.Helper()
+	p.stop()
+	select {
+	case <-p.stopped:
+	case <-time.After(testTimeout):
+		p.t.Fatal("timed out waiting for the agent to exit")
+	}
 }
 
 // ready calls the readiness probe and returns its result and message.

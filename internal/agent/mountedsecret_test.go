@@ -13,7 +13,6 @@ import (
 )
 
 func TestAgentReportsTheUsedAndTheMountedSecret(t *testing.T) {
-	t.Parallel()
 	p := newPod(t)
 	p.forwardingDir = t.TempDir()
 	manager := p.startManager()

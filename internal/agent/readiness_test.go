@@ -114,17 +114,13 @@ func TestLivenessDoesNotDependOnGame(t *testing.T) {
 	}
 }
 
-func TestAgentExitsWithinTwoSeconds(t *testing.T) {
+func TestAgentExitsWithoutWaitingForATimer(t *testing.T) {
 	p := newPod(t)
+	p.clock = clocktesting.NewFakeClock(time.Now())
 	p.startGame(p.gameSettings())
 	p.startAgent()
 	p.waitForReady()
-	start := time.Now()
-	p.stop()
-	<-p.stopped
-	if took := time.Since(start); took > 2*time.Second {
-		t.Errorf("shutdown took %s, want at most 2s", took)
-	}
+	p.stopAgent()
 }
 
 // freezableGame is a fake game with a relay in front of its game port and its management port. A

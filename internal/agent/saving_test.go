@@ -76,7 +76,6 @@ func (p *pod) expectPause(method, id string, want int) {
 func TestAutosaveIsPausedWithManagementOrRCON(t *testing.T) {
 	for _, way := range []string{"management", "RCON", "RCON after a refusal"} {
 		t.Run(way, func(t *testing.T) {
-			t.Parallel()
 			p := newPod(t)
 			settings := p.gameSettings()
 			if way != "management" {
@@ -107,7 +106,6 @@ func TestAutosaveIsPausedWithManagementOrRCON(t *testing.T) {
 }
 
 func TestRestartedAgentTurnsAutosaveOn(t *testing.T) {
-	t.Parallel()
 	p := newPod(t)
 	game := p.startSavingGame(p.gameSettings())
 	p.expectPause("POST", "a", http.StatusNoContent)
@@ -119,7 +117,6 @@ func TestRestartedAgentTurnsAutosaveOn(t *testing.T) {
 }
 
 func TestStopDuringPauseTurnsAutosaveOnBeforeSaving(t *testing.T) {
-	t.Parallel()
 	p := newPod(t)
 	p.startSavingGame(p.gameSettings())
 	p.expectPause("POST", "a", http.StatusNoContent)
@@ -146,7 +143,6 @@ func TestPauseIsRefusedWithReason(t *testing.T) {
 		"a plugin replaces a command": {token, plugin, http.StatusServiceUnavailable, `"No." to save-all flush`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			p := newPod(t)
 			settings := p.gameSettings()
 			settings.Management, settings.RCON = nil, test.rcon

@@ -198,3 +198,15 @@ func TestForwardingProblemSuggestsImageType(t *testing.T) {
 		}
 	}
 }
+
+func TestStopLeavesTenSecondsOfGracePeriod(t *testing.T) {
+	for want, spec := range map[time.Duration]serverspec.Spec{
+		50 * time.Second: {GraceSeconds: 60},
+		2 * time.Second:  {GraceSeconds: 12},
+		time.Second:      {GraceSeconds: 5},
+	} {
+		if got := stopTimeout(spec); got != want {
+			t.Errorf("stopTimeout() with a grace period of %d s = %s, want %s", spec.GraceSeconds, got, want)
+		}
+	}
+}

@@ -57,10 +57,16 @@ func (a *Agent) serveStop(ctx context.Context) http.HandlerFunc {
 	}
 }
 
+// stopTimeout returns the time that the game has to stop. The rest of the grace period is left for
+// the kubelet's stop signal.
+func stopTimeout(spec serverspec.Spec) time.Duration {
+	return time.Duration(max(1, spec.GraceSeconds-gameconfig.StopMarginSeconds)) * time.Second
+}
+
 // stopGame saves the world, requests a stop and waits until the game has exited.
 func (a *Agent) stopGame(ctx context.Context) {
 	log := logr.FromContextOrDiscard(ctx)
-	timeout := time.Duration(max(1, a.cfg.Spec.GraceSeconds-gameconfig.StopMarginSeconds)) * time.Second
+	timeout := stopTimeout(a.cfg.Spec)
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	a.updateState(func(s *state) { s.stopping = true })

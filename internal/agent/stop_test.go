@@ -103,19 +103,16 @@ func TestStopHookWaitsForGameExit(t *testing.T) {
 
 func TestStopHookReturnsImmediatelyWithoutManagementProtocol(t *testing.T) {
 	p := newPod(t)
+	p.spec.GraceSeconds = 3600 // A hook that waits for the grace period fails the test.
 	settings := p.gameSettings()
 	settings.Management = nil
 	p.startGame(settings)
 	p.startAgent()
 	p.waitForReady()
-	start := time.Now()
 	expectHookStatus(t, p.callStop(t.Context(), "stop-token"), http.StatusNoContent)
-	if took := time.Since(start); took > 2*time.Second {
-		t.Errorf("the hook took %s, want at most 2s", took)
-	}
 }
 
-func TestStopHookLeavesTenSecondsOfGracePeriod(t *testing.T) {
+func TestStopHookWaitsForHungGameUntilItsTimeout(t *testing.T) {
 	p := newPod(t)
 	p.spec.GraceSeconds = 12
 	h := startFreezableGame(p)
@@ -123,8 +120,8 @@ func TestStopHookLeavesTenSecondsOfGracePeriod(t *testing.T) {
 	h.management.freeze()
 	start := time.Now()
 	expectHookStatus(t, p.callStop(t.Context(), "stop-token"), http.StatusNoContent)
-	if took := time.Since(start); took < time.Second || took > 4*time.Second {
-		t.Errorf("the hook took %s, want about 2s", took)
+	if took := time.Since(start); took < 2*time.Second {
+		t.Errorf("the hook took %s, want at least 2s", took)
 	}
 }
 
@@ -184,17 +181,13 @@ func TestStopContinuesAfterKubeletDisconnects(t *testing.T) {
 	expectHookStatus(t, p.callStop(t.Context(), "stop-token"), http.StatusNoContent)
 }
 
-func TestAgentExitsInTimeDuringGameStop(t *testing.T) {
+func TestAgentExitsWithoutWaitingForGameStop(t *testing.T) {
 	p := newPod(t)
+	p.spec.GraceSeconds = 3600 // An agent that waits for the grace period fails the test.
 	h := startFreezableGame(p)
 	p.waitForReady()
 	h.management.freeze()
 	p.callStop(t.Context(), "stop-token")
 	p.waitForNotReady("the game is stopping")
-	start := time.Now()
-	p.stop()
-	<-p.stopped
-	if took := time.Since(start); took > 2*time.Second {
-		t.Errorf("shutdown took %s, want at most 2s", took)
-	}
+	p.stopAgent()
 }

@@ -154,7 +154,7 @@ func (a *testClient) start() {
 			if !errors.Is(err, context.Canceled) {
 				a.Errorf("RunServer() = %v, want context.Canceled", err)
 			}
-		case <-time.After(10 * time.Second):
+		case <-time.After(time.Minute):
 			a.Error("RunServer did not return after its context ended")
 		}
 	})
@@ -163,7 +163,7 @@ func (a *testClient) start() {
 
 func eventually(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(20 * time.Second)
+	deadline := time.Now().Add(time.Minute)
 	for !condition() {
 		if time.Now().After(deadline) {
 			t.Fatalf("timed out waiting for %s", what)

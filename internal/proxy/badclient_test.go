@@ -36,7 +36,7 @@ func (n *network) newRawClient(p *Proxy) *rawClient {
 		n.t.Fatal(err)
 	}
 	n.t.Cleanup(func() { nc.Close() })
-	if err := nc.SetDeadline(time.Now().Add(20 * time.Second)); err != nil {
+	if err := nc.SetDeadline(time.Now().Add(testTimeout)); err != nil {
 		n.t.Fatal(err)
 	}
 	return &rawClient{Conn: protocol.NewConn(nc), t: n.t, protocol: p.configMaps.Content().Protocols.Oldest()}
@@ -118,7 +118,7 @@ func (h *rawClient) expectClosed() {
 }
 
 func TestDuplicateLoginFloodDoesNotEvictPlayer(t *testing.T) {
-	n := newNetwork(t)
+	n := newSerialNetwork(t)
 	n.addServer("lobby-a", serverOptions{})
 	p := n.startProxy()
 	victim := n.connect(p, "Ada", func(s *mctest.BotSettings) { s.Latency = 300 * time.Millisecond })
@@ -185,7 +185,7 @@ func TestOversizedClientDataClosesConnection(t *testing.T) {
 }
 
 func TestChannelFloodIsCheap(t *testing.T) {
-	n := newNetwork(t)
+	n := newSerialNetwork(t)
 	p := n.startProxy()
 	h := n.configuringClient(p, "Mallory")
 	var names []string
@@ -194,7 +194,7 @@ func TestChannelFloodIsCheap(t *testing.T) {
 	}
 	id := h.protocol.ConfigServer.PluginMessage
 	h.send(id, protocol.PluginMessage{Channel: protocol.RegisterChannel, Data: []byte(strings.Join(names, "\x00"))}.Payload())
-	before := time.Now()
+	before := usedCPU(t)
 	for range 150 {
 		h.send(id, protocol.PluginMessage{Channel: protocol.UnregisterChannel, Data: bytes.Repeat([]byte("q:q\x00"), 60000)}.Payload())
 	}
@@ -202,10 +202,9 @@ func TestChannelFloodIsCheap(t *testing.T) {
 	// packets in order, so the close shows that it has handled all the messages above.
 	h.send(h.protocol.ConfigServer.Finish, nil)
 	h.expectClosed()
-	// If the proxy parsed every channel name in these messages, this would take minutes. The
-	// threshold is generous, because the test may run with the race detector on a busy machine.
-	if took := time.Since(before); took > 30*time.Second {
-		t.Errorf("150 messages took %s, want at most 30s", took)
+	// If the proxy parsed every channel name in these messages, this would take minutes.
+	if used := usedCPU(t) - before; used > 20*time.Second {
+		t.Errorf("150 messages used %s of CPU time, want at most 20s", used)
 	}
 }
 
@@ -268,7 +267,7 @@ func TestMalformedHandshakesAndLoginsAreRefused(t *testing.T) {
 }
 
 func TestDisconnectsLeakNoGoroutines(t *testing.T) {
-	n := newNetwork(t)
+	n := newSerialNetwork(t)
 	lobby := n.addServer("lobby-a", serverOptions{})
 	p := n.startProxy()
 	round := func() {

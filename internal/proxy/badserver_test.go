@@ -32,7 +32,7 @@ func (n *network) addFaultyServer(name string, behave func(*protocol.Conn, *prot
 			if err != nil {
 				return
 			}
-			_ = nc.SetDeadline(time.Now().Add(5 * time.Second))
+			_ = nc.SetDeadline(time.Now().Add(time.Minute))
 			conn := protocol.NewConn(nc)
 			var f protocol.Frame
 			for range 2 {

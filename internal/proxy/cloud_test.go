@@ -45,7 +45,7 @@ func newCloudFixture(t *testing.T) *cloudFixture {
 		Name: "staff", TrustOfflineNames: true, Players: []string{"Ada"}, Permissions: []string{"spawnery.cloud.*", "spawnery.command.*"},
 	}}
 	lobby, duels := n.addServer("lobby-a", serverOptions{}), n.addServer("duels-a", serverOptions{})
-	m := n.startStoreManager()
+	m := n.startStoreManager(clock.RealClock{})
 	s := &cloudFixture{network: n, store: m.store, recorder: events.NewFakeRecorder(100)}
 	s.a, s.b = n.startProxyPair(m)
 	m.publish(n, lobby, duels)
@@ -119,6 +119,7 @@ func TestCloudCommandScalesGroup(t *testing.T) {
 	s := newCloudFixture(t)
 	ada := s.join(s.a, "Ada", "lobby-a")
 	s.eventually("Ada may run /cloud", func() bool { return slices.Contains(ada.Commands(), "cloud") })
+	before := time.Now().Truncate(time.Second)
 	s.runCommand(ada, "cloud scale lobby 3")
 	s.expectChat(ada, "lobby is pinned to 3 servers until ")
 	s.expectChat(ada, "The group's spec is unchanged. To undo: /cloud scale lobby reset")
@@ -126,8 +127,8 @@ func TestCloudCommandScalesGroup(t *testing.T) {
 	if len(boosts) != 1 || boosts[0].Spec.Mode != v1alpha1.BoostExact || *boosts[0].Spec.Replicas != 3 || boosts[0].OwnerReferences[0].Name != "lobby" {
 		t.Fatalf("boosts = %+v, want one pin of lobby at 3", boosts)
 	}
-	if left := time.Until(boosts[0].Spec.ExpiresAt.Time); left < 58*time.Minute || left > time.Hour {
-		t.Errorf("the pin lasts %s, want one hour", left)
+	if began := boosts[0].Spec.ExpiresAt.Add(-time.Hour); began.Before(before) || began.After(time.Now()) {
+		t.Errorf("the pin ends at %s, want one hour after the command at %s", boosts[0].Spec.ExpiresAt, before)
 	}
 	s.expectChat(ada, boosts[0].Spec.ExpiresAt.UTC().Format("2006-01-02 15:04 UTC"))
 	s.runCommand(ada, "cloud scale lobby 5")

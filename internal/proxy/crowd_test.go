@@ -98,7 +98,7 @@ func (n *network) reportDisconnects(bots []*mctest.Bot) int {
 
 func TestRushThroughTwoProxiesFillsExactlyTheSeats(t *testing.T) {
 	const players, seats = 200, 12
-	n := newNetwork(t)
+	n := newSerialNetwork(t)
 	n.settings.HoldSeconds = 0
 	n.settings.FallbackGroups = []string{"bedwars"}
 	bedwars := n.addServer("bedwars-a", serverOptions{playable: seats, realAgent: true})
@@ -133,7 +133,7 @@ func TestRushThroughTwoProxiesFillsExactlyTheSeats(t *testing.T) {
 
 func TestDrainOverFiveLobbiesKeepsLimitsAndPlayers(t *testing.T) {
 	const players, lobbies, limit = 340 / crowdDivisor, 5, 70 / crowdDivisor
-	n := newNetwork(t)
+	n := newSerialNetwork(t)
 	leaving := n.addServer("lobby-a", serverOptions{playable: players, realAgent: true})
 	proxies := []*Proxy{n.startProxy(), n.startProxy()}
 	bots := n.connectMany(players, proxies, func(s *mctest.BotSettings) { s.Moves = 5 })
@@ -178,8 +178,8 @@ func TestHeldPlayersSurviveJoiningNewServer(t *testing.T) {
 	seed := uint64(time.Now().UnixNano())
 	t.Logf("seed %d, %d joins", seed, joins)
 	random := rand.New(rand.NewPCG(seed, 0))
-	n := newNetwork(t)
-	n.settings.MaxHeld, n.settings.HoldSeconds = new(int32(joins)), 120
+	n := newSerialNetwork(t)
+	n.settings.MaxHeld, n.settings.HoldSeconds = new(int32(joins)), longHold
 	p := n.startProxy()
 	delay := time.Duration(random.IntN(6_000)) * time.Millisecond
 	lobby := n.startServer("lobby-a", serverOptions{playable: joins, realAgent: true})
@@ -208,7 +208,7 @@ func TestHeldPlayersSurviveJoiningNewServer(t *testing.T) {
 
 func TestTwoProxiesSpreadPlayersOverTwoLobbies(t *testing.T) {
 	const players = 60
-	n := newNetwork(t)
+	n := newSerialNetwork(t)
 	a, b := n.addServer("lobby-a", serverOptions{playable: players, realAgent: true}), n.addServer("lobby-b", serverOptions{playable: players, realAgent: true})
 	proxies := []*Proxy{n.startProxy(), n.startProxy()}
 	differences := map[int]int{}

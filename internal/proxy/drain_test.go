@@ -27,7 +27,7 @@ func (p *Proxy) drainProgress() *agentv1alpha1.MoveProgress {
 
 func TestServerDrainMovesAllPlayers(t *testing.T) {
 	const players = 100
-	n := newNetwork(t)
+	n := newSerialNetwork(t)
 	leaving := n.addServer("lobby-a", serverOptions{})
 	p := n.startProxy()
 	bots := make([]*mctest.Bot, players)

@@ -27,10 +27,13 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
+	"github.com/spawnery/spawnery-operator/internal/testing/parallel"
 	"github.com/spawnery/spawnery-operator/internal/testing/seatstest"
 )
 
 const secret = "a forwarding secret"
+
+func TestMain(m *testing.M) { os.Exit(parallel.Run(m, 16)) }
 
 // network is a test fixture of game servers, their agents and proxies. The test acts as the manager
 // and writes directly to each proxy's directory.
@@ -79,8 +82,8 @@ func testSize(short, full int) int {
 	return short
 }
 
-// newSerialNetwork creates a network without calling t.Parallel. It is for tests that measure time
-// or memory, which parallel tests would disturb.
+// newSerialNetwork creates a network without calling t.Parallel. It is for tests that measure the
+// process, and for tests whose load would delay the others.
 func newSerialNetwork(t testing.TB) *network {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
@@ -231,6 +234,7 @@ func (n *network) config() Config {
 		Secrets: [][]byte{[]byte(secret)}, SessionServer: "http://127.0.0.1:1",
 		Sessions: login.SessionLimits{Burst: 1000, PerSecond: 1000, RetryFor: time.Second},
 		Limits:   guard.DefaultLimits(), DrainTimeout: 20 * time.Second, Clock: clock.RealClock{},
+		loginClaimTimeout: time.Hour,
 	}
 }
 
@@ -373,11 +377,11 @@ func respondsOK(ctx context.Context, page string) bool {
 // first.
 func (n *network) eventually(what string, condition func() bool) {
 	n.t.Helper()
-	for !condition() {
+	for pause := time.Millisecond; !condition(); pause = min(2*pause, 20*time.Millisecond) {
 		select {
 		case <-n.ctx.Done():
 			n.t.Fatalf("timed out waiting until %s", what)
-		case <-time.After(2 * time.Millisecond):
+		case <-time.After(pause):
 		}
 	}
 }

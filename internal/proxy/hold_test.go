@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 )
@@ -112,14 +113,32 @@ func TestDisconnectReasonWithoutSeat(t *testing.T) {
 			n := newNetwork(t)
 			n.settings.HoldSeconds = tt.hold
 			tt.prepare(n)
-			p := n.startProxy()
+			p := n.startProxy(func(c *Config) {
+				if tt.hold == 0 {
+					// The clock stands still, so a player who is held is never disconnected.
+					c.Clock, c.DrainTimeout = clocktesting.NewFakeClock(time.Now()), 0
+				}
+			})
 			start := time.Now()
 			n.expectDisconnect(n.connect(p, "Ada"), tt.want)
-			if took, held := time.Since(start), time.Duration(tt.hold)*time.Second; took < held || took > held+3*time.Second {
-				t.Errorf("the hold took %s, want about %s", took, held)
+			if took, held := time.Since(start), time.Duration(tt.hold)*time.Second; took < held {
+				t.Errorf("the hold took %s, want at least %s", took, held)
 			}
 		})
 	}
+}
+
+func TestHoldEndsAtItsDeadline(t *testing.T) {
+	n := newNetwork(t)
+	n.settings.HoldSeconds = 3
+	clk := clocktesting.NewFakeClock(time.Now())
+	p := n.startProxy(func(c *Config) { c.Clock, c.DrainTimeout = clk, 0 })
+	b := n.connect(p, "Ada")
+	n.eventually("the player is held", func() bool { return p.held.Count() == 1 })
+	clk.Step(3 * time.Second)
+	// A new directory repeats the search, in case the player's timer was set after the step.
+	n.eventually("the player is disconnected", func() bool { n.publish(); return b.Err() != nil })
+	n.expectDisconnect(b, "No slot became available in lobby. Please try again in a moment.")
 }
 
 func TestExpiredHoldUsesNonPlayableSeat(t *testing.T) {
@@ -156,7 +175,7 @@ func TestHeldClientGetsKeepAlives(t *testing.T) {
 }
 
 func TestConcurrentJoinsAreSpread(t *testing.T) {
-	n := newNetwork(t)
+	n := newSerialNetwork(t)
 	a, b := n.addServer("lobby-a", serverOptions{}), n.addServer("lobby-b", serverOptions{})
 	proxies := []*Proxy{n.startProxy(), n.startProxy()}
 	for i := range 100 {

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -47,11 +46,7 @@ func TestProxyFollowsTheSecretAndStillReachesOldServers(t *testing.T) {
 
 	for i, value := range []string{"second", "third"} {
 		mountSecret(t, file, value)
-		for deadline := time.Now().Add(10 * secretPollInterval); len(p.secrets.Load().retired) <= i; time.Sleep(10 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("the proxy did not read the secret %q", value)
-			}
-		}
+		n.eventually("the proxy has read the secret "+value, func() bool { return len(p.secrets.Load().retired) > i })
 	}
 	expectDigests(t, p, "third", "second", secret)
 	for _, to := range []string{"survival-1", "survival-0", "lobby-a"} {

@@ -3,6 +3,7 @@
 package proxy
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -49,7 +50,8 @@ func (p *Proxy) claimLogin(ctx context.Context, player *session.Player, rule age
 	response, err := p.loginClaims.Do(ctx, channel.Request[agentv1alpha1.ProxyMessage, agentv1alpha1.NewcomerAnswer]{
 		ID: claim.GetId(), Capability: agentv1alpha1.CapabilityNewcomers,
 		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Newcomer{Newcomer: claim}},
-		Timeout: loginClaimTimeout, ResendInterval: loginClaimResendInterval, OnDisconnect: channel.FailImmediately, Abort: player.Disconnecting(),
+		Timeout: cmp.Or(p.config.loginClaimTimeout, loginClaimTimeout), ResendInterval: loginClaimResendInterval,
+		OnDisconnect: channel.FailImmediately, Abort: player.Disconnecting(),
 		// Confirm the player on the roster before the manager's next order is handled. That order
 		// may evict the player, and handleEviction ignores unconfirmed players.
 		OnResponse: func(response *agentv1alpha1.NewcomerAnswer) {

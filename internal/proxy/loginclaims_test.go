@@ -15,6 +15,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -29,9 +30,15 @@ type storeManager struct {
 	leaders []*proxytest.Leader
 }
 
-func (n *network) startStoreManager() *storeManager {
+// startFrozenManager starts a manager whose clock stands still. A login that waits for one of its
+// timeouts never succeeds.
+func (n *network) startFrozenManager() *storeManager {
+	return n.startStoreManager(clocktesting.NewFakeClock(time.Now()))
+}
+
+func (n *network) startStoreManager(clk clock.WithTicker) *storeManager {
 	n.t.Helper()
-	m := &storeManager{store: sessions.New(sessions.Config{Version: "1.2.3", Clock: clock.RealClock{}})}
+	m := &storeManager{store: sessions.New(sessions.Config{Version: "1.2.3", Clock: clk})}
 	ctx, stop := context.WithCancel(n.ctx)
 	go m.store.Run(ctx)
 	n.t.Cleanup(func() { stop(); m.stop() })
@@ -79,25 +86,17 @@ func (p *Proxy) canClaimLogins() bool {
 	return p.loginClaims.Check(agentv1alpha1.CapabilityNewcomers) == nil
 }
 
-// settleTimeout limits how long two proxies may take to resolve a duplicate session. It is long
-// enough for a slow machine, but shorter than the timeout for a proxy that never responds.
-const settleTimeout = 7 * time.Second
-
 func TestDuplicateSessionOnTwoProxies(t *testing.T) {
 	t.Run("the new session wins in online mode", func(t *testing.T) {
 		n := newNetwork(t)
 		sessions, online := n.startSessionServer()
 		lobby := n.addServer("lobby-a", serverOptions{})
-		a, b := n.startProxyPair(n.startStoreManager(), online)
+		a, b := n.startProxyPair(n.startFrozenManager(), online)
 		older := n.connect(a, "Ada", withAccount(sessions, ada))
 		n.waitForServer(older)
-		start := time.Now()
 		newer := n.connect(b, "Ada", withAccount(sessions, ada))
 		n.waitForServer(newer)
 		n.expectDisconnect(older, "Your account logged in from somewhere else.")
-		if took := time.Since(start); took > settleTimeout {
-			t.Errorf("the login took %s, want at most %s", took, settleTimeout)
-		}
 		n.eventually("the first proxy is empty", func() bool { return a.roster.size() == 0 })
 		if got := len(lobby.Players()); got != 1 || newer.Err() != nil {
 			t.Errorf("players, error of the new session = %d, %v, want 1, nil", got, newer.Err())
@@ -106,13 +105,9 @@ func TestDuplicateSessionOnTwoProxies(t *testing.T) {
 	t.Run("the old session stays in offline mode, in any letter case", func(t *testing.T) {
 		n := newNetwork(t)
 		n.addServer("lobby-a", serverOptions{})
-		a, b := n.startProxyPair(n.startStoreManager())
+		a, b := n.startProxyPair(n.startFrozenManager())
 		older := n.join(a, "Ada")
-		start := time.Now()
 		n.expectDisconnect(n.connect(b, "aDA"), "Ada is already online.")
-		if took := time.Since(start); took > settleTimeout {
-			t.Errorf("the refusal took %s, want at most %s", took, settleTimeout)
-		}
 		if older.Err() != nil || b.roster.size() != 0 {
 			t.Errorf("error of the old session, second roster's size = %v, %d, want nil, 0", older.Err(), b.roster.size())
 		}
@@ -120,7 +115,7 @@ func TestDuplicateSessionOnTwoProxies(t *testing.T) {
 	t.Run("without a manager, each proxy checks only its own players", func(t *testing.T) {
 		n := newNetwork(t)
 		n.addServer("lobby-a", serverOptions{})
-		m := n.startStoreManager()
+		m := n.startFrozenManager()
 		a, b := n.startProxyPair(m)
 		n.join(a, "Ada")
 		m.stop()
@@ -144,19 +139,15 @@ func TestDeadSessionOnAnotherProxyIsEvicted(t *testing.T) {
 	t.Run("the dead session ends before the new session joins", func(t *testing.T) {
 		n := newNetwork(t)
 		n.addServer("lobby-a", serverOptions{})
-		a, b := n.startProxyPair(n.startStoreManager())
+		a, b := n.startProxyPair(n.startFrozenManager())
 		n.joinDeadClient(a, "Ben")
-		start := time.Now()
 		n.waitForServer(n.connect(b, "Ben"))
-		if took := time.Since(start); took > evictionTimeout+settleTimeout {
-			t.Errorf("the login took %s, want at most %s", took, evictionTimeout+settleTimeout)
-		}
 		n.eventually("the first proxy is empty", func() bool { return a.roster.size() == 0 })
 	})
 	t.Run("a pending login is not reported", func(t *testing.T) {
 		n := newNetwork(t)
 		n.addServer("lobby-a", serverOptions{})
-		a, b := n.startProxyPair(n.startStoreManager())
+		a, b := n.startProxyPair(n.startFrozenManager())
 		n.joinDeadClient(a, "Ada")
 		n.connect(b, "Ada")
 		n.eventually("the new login is pending", func() bool { return b.roster.size() == 1 })
@@ -169,7 +160,7 @@ func TestDeadSessionOnAnotherProxyIsEvicted(t *testing.T) {
 func TestPendingLoginIsAdmittedWhenManagerStops(t *testing.T) {
 	n := newNetwork(t)
 	n.addServer("lobby-a", serverOptions{})
-	m := n.startStoreManager()
+	m := n.startFrozenManager()
 	a, b := n.startProxyPair(m)
 	n.joinDeadClient(a, "Ada")
 	newer := n.connect(b, "Ada")
@@ -181,7 +172,7 @@ func TestPendingLoginIsAdmittedWhenManagerStops(t *testing.T) {
 func TestConcurrentDuplicateLoginsAdmitOnePlayer(t *testing.T) {
 	n := newNetwork(t)
 	lobby := n.addServer("lobby-a", serverOptions{})
-	a, b := n.startProxyPair(n.startStoreManager())
+	a, b := n.startProxyPair(n.startFrozenManager())
 	var bots []*mctest.Bot
 	for i := range 20 {
 		bots = append(bots, n.connect([]*Proxy{a, b}[i%2], []string{"Ada", "aDA"}[i/2%2]))
@@ -209,7 +200,7 @@ func TestPlayersOfKilledProxyRejoinThroughAnother(t *testing.T) {
 	const players = 20
 	n := newNetwork(t)
 	lobby := n.addServer("lobby-a", serverOptions{playable: players, slots: players})
-	m := n.startStoreManager()
+	m := n.startFrozenManager()
 	other := n.channelDir(m, "front-b")
 	killed := launchProxyIn(t, n, n.channelDir(m, "front-a"))
 	b := n.startProxy(func(c *Config) { c.Channel.Directory, c.Channel.TokenFile = other, filepath.Join(other, "token") })
@@ -234,15 +225,9 @@ func TestPlayersOfKilledProxyRejoinThroughAnother(t *testing.T) {
 	if err := killed.cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	start := time.Now()
 	for _, bot := range lost {
 		n.waitForDisconnect(bot)
 		n.waitForServer(n.connect(b, bot.Name()), "lobby-a")
-	}
-	if took := time.Since(start); took > 10*time.Second {
-		t.Errorf("the players were back after %s, want at most 10s", took)
-	} else {
-		t.Logf("%d players were back after %s", players, took)
 	}
 	n.eventually("each player has one seat", func() bool { return len(lobby.Players()) == players && lobby.agent.Pending() == 0 })
 	n.eventually("the manager counts each player once", func() bool {
@@ -272,7 +257,7 @@ func TestTransferredPlayerIsNotDuplicate(t *testing.T) {
 	n := newNetwork(t)
 	n.addServer("lobby-a", serverOptions{})
 	n.addServer("lobby-b", serverOptions{})
-	a, b := n.startProxyPair(n.startStoreManager())
+	a, b := n.startProxyPair(n.startFrozenManager())
 	lb := n.newLoadBalancer(a)
 	before := n.connect(a, "Ada", lb.through)
 	n.waitForServer(before)
@@ -292,17 +277,20 @@ func TestTransferredPlayerIsNotDuplicate(t *testing.T) {
 // that checks the client then blocks. A new login must still evict the session.
 func TestDeadSessionThatStopsReadingIsEvicted(t *testing.T) {
 	n := newNetwork(t)
-	n.addServer("lobby-a", serverOptions{settings: mctest.Settings{Traffic: mctest.Traffic{Large: 400}}})
-	p := n.startProxy()
+	n.addServer("lobby-a", serverOptions{settings: mctest.Settings{Traffic: mctest.Traffic{Large: 400}, Timeout: time.Hour}})
+	// Only the eviction may end the session, so the usual read and write timeouts are off.
+	onlyShort := func(deadline time.Time) time.Time {
+		if time.Until(deadline) > evictionTimeout {
+			return time.Time{}
+		}
+		return deadline
+	}
+	p := n.startProxy(withDeadlines(onlyShort, onlyShort))
 	link := n.newCuttableLink(p)
 	n.waitForServer(n.connect(p, "Ada", func(s *mctest.BotSettings) { s.Address = link.Addr().String() }))
 	link.cut.Store(true)
 	time.Sleep(3 * time.Second) // let the server's traffic fill all buffers
-	start := time.Now()
 	n.waitForServer(n.connect(p, "Ada"))
-	if took := time.Since(start); took > evictionTimeout+settleTimeout {
-		t.Errorf("the login took %s, want at most %s", took, evictionTimeout+settleTimeout)
-	}
 }
 
 // cuttableLink forwards one client's connection to a proxy. When cut is set, it stops forwarding to

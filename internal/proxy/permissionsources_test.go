@@ -6,8 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
+	"sync/atomic"
 	"testing"
-	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/proxy/grants"
@@ -74,13 +75,7 @@ func TestFailingPermissionSourceDoesNotBlockJoin(t *testing.T) {
 			n.addServer("calm-a", serverOptions{})
 			n.addServer("lobby-a", serverOptions{})
 			p := n.startProxy(online, func(c *Config) { c.Permissions = row.sources })
-			start := time.Now()
 			n.waitForServer(n.connect(p, "", withAccount(sessions, ada)), row.on)
-			// If the proxy waited for a hanging source once per group, the join would take at least
-			// 20 s.
-			if took := time.Since(start); took > 10*time.Second {
-				t.Errorf("the join took %s, want at most 10s", took)
-			}
 			if row.on == "calm-a" {
 				if got, want := n.trySwitch(p, "Ada", "vip7"), "You do not have permission to join vip7."; got != want {
 					t.Errorf("refusal = %q, want %q", got, want)
@@ -89,4 +84,30 @@ func TestFailingPermissionSourceDoesNotBlockJoin(t *testing.T) {
 			n.expectNoViolations()
 		})
 	}
+}
+
+// If the proxy waited for a hanging source once per group, only one lookup would run at a time.
+func TestJoinDoesNotWaitForHangingSourceOncePerGroup(t *testing.T) {
+	n := newNetwork(t)
+	n.joinPermissions, n.settings.FallbackGroups = map[string]*agentv1alpha1.JoinPermission{}, nil
+	for i := range 50 {
+		group := fmt.Sprint("vip", i)
+		n.joinPermissions[group] = requires("spawnery.join." + group)
+		n.settings.FallbackGroups = append(n.settings.FallbackGroups, group)
+	}
+	n.settings.FallbackGroups = append(n.settings.FallbackGroups, "lobby")
+	n.addServer("lobby-a", serverOptions{})
+	var running atomic.Int32
+	var overlapped atomic.Bool
+	source := sourceFunc(func(ctx context.Context, node string) (permissions.Decision, error) {
+		if strings.HasPrefix(node, "spawnery.join.vip") {
+			defer running.Add(-1)
+			if running.Add(1) == 5 {
+				overlapped.Store(true)
+			}
+		}
+		return hangs(ctx, node)
+	})
+	n.join(n.startProxy(func(c *Config) { c.Permissions = []grants.Source{source} }), "Ada", "lobby-a")
+	n.eventually("five lookups have run at once", overlapped.Load)
 }

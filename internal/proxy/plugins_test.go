@@ -64,7 +64,7 @@ func pluginInbox(server *server, player string) [][]byte {
 // connection.
 func (n *network) expectPluginMessage(server *server, player string, want []byte) {
 	n.t.Helper()
-	deadline := time.After(20 * time.Second)
+	deadline := time.After(testTimeout)
 	for !slices.ContainsFunc(pluginInbox(server, player), func(got []byte) bool { return bytes.Equal(got, want) }) {
 		select {
 		case <-deadline:

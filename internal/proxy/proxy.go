@@ -75,8 +75,8 @@ type Config struct {
 	// Clock is used for timers and timestamps.
 	Clock clock.WithTicker
 
-	// closureGrace replaces the constant of that name in tests.
-	closureGrace time.Duration
+	// These replace the constants of the same names in tests.
+	closureGrace, loginClaimTimeout time.Duration
 }
 
 // Proxy is one proxy instance.

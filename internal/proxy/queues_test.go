@@ -54,7 +54,7 @@ func newQueueFixtureWith(t *testing.T, sources []grants.Source, seats int, fallb
 	t.Helper()
 	n := newNetwork(t)
 	var cancel context.CancelFunc
-	n.ctx, cancel = context.WithTimeout(n.ctx, 2*time.Minute)
+	n.ctx, cancel = context.WithCancel(n.ctx)
 	t.Cleanup(cancel)
 	n.settings.FallbackGroups, n.settings.HoldSeconds, n.settings.MaxHeld = fallback, 0, new(int32(0))
 	n.settings.ForcedHosts = []*agentv1alpha1.ForcedHost{{Host: survivalHost, Groups: []string{"survival"}}}

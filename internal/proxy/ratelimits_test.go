@@ -24,7 +24,7 @@ func (p *Proxy) expectMetric(t testing.TB, line string) {
 	t.Helper()
 	series, want, _ := strings.Cut(line, " ")
 	var got string
-	for deadline := time.Now().Add(settleTimeout); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 		if got = p.metricText(t, series); got == want {
 			return
 		}

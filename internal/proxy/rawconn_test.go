@@ -21,7 +21,7 @@ func dial(t testing.TB, p *Proxy) *protocol.Conn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { nc.Close() })
-	_ = nc.SetDeadline(time.Now().Add(30 * time.Second))
+	_ = nc.SetDeadline(time.Now().Add(testTimeout))
 	return protocol.NewConn(nc)
 }
 
@@ -110,4 +110,38 @@ func readPacket(t testing.TB, conn *protocol.Conn) (int32, []byte) {
 		t.Fatal(err)
 	}
 	return frame.ID, payload
+}
+
+// deadlineFilter returns the deadline that applies instead of the given one.
+type deadlineFilter func(time.Time) time.Time
+
+// withDeadlines filters the deadlines that the proxy sets on its clients' connections.
+func withDeadlines(read, write deadlineFilter) func(*Config) {
+	return func(c *Config) { c.Listener = deadlineListener{c.Listener, read, write} }
+}
+
+type deadlineListener struct {
+	net.Listener
+	read, write deadlineFilter
+}
+
+func (l deadlineListener) Accept() (net.Conn, error) {
+	nc, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return deadlineConn{nc.(*net.TCPConn), l.read, l.write}, nil
+}
+
+type deadlineConn struct {
+	*net.TCPConn
+	read, write deadlineFilter
+}
+
+func (c deadlineConn) SetReadDeadline(t time.Time) error {
+	return c.TCPConn.SetReadDeadline(c.read(t))
+}
+
+func (c deadlineConn) SetWriteDeadline(t time.Time) error {
+	return c.TCPConn.SetWriteDeadline(c.write(t))
 }

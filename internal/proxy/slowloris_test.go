@@ -3,8 +3,10 @@
 package proxy
 
 import (
+	"errors"
 	"io"
-	"sync"
+	"os"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -16,50 +18,51 @@ func TestSlowlorisConnectionsTimeOut(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the test takes half a minute")
 	}
-	n := newNetwork(t)
-	p := n.startProxy()
-	tests := map[string]struct {
+	t.Parallel()
+	for name, test := range map[string]struct {
 		begin  func(*rawClient)
 		within time.Duration
 	}{
-		"before the handshake": {func(*rawClient) {}, 11 * time.Second},
+		"before the handshake": {func(*rawClient) {}, 10 * time.Second},
 		"in the server list": {func(h *rawClient) {
 			h.send(protocol.HandshakeIntention, protocol.Handshake{Protocol: 769, Intent: protocol.IntentStatus}.Payload())
-		}, 11 * time.Second},
+		}, 10 * time.Second},
 		"before the name": {func(h *rawClient) {
 			h.send(protocol.HandshakeIntention, protocol.Handshake{Protocol: 769, Intent: protocol.IntentLogin}.Payload())
-		}, 31 * time.Second},
+		}, 30 * time.Second},
 		"before the acknowledgement": {func(h *rawClient) {
 			h.startLogin("Mallory")
 			if err := h.awaitLoginSuccess(); err != nil {
 				h.t.Error(err)
 			}
-		}, 31 * time.Second},
-	}
-	var all sync.WaitGroup
-	for name, test := range tests {
-		h := n.newRawClient(p)
-		if err := h.NetConn().SetDeadline(time.Now().Add(60 * time.Second)); err != nil {
-			t.Fatal(err)
-		}
-		test.begin(h)
-		start := time.Now()
-		go func() {
-			// Announce a frame of 4096 bytes, and then send only two bytes per second.
-			_, err := h.NetConn().Write([]byte{0x80, 0x20})
-			for err == nil {
-				time.Sleep(500 * time.Millisecond)
-				_, err = h.NetConn().Write([]byte{1})
-			}
-		}()
-		all.Go(func() {
+		}, 30 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNetwork(t)
+			var readTimeout atomic.Int64
+			record := func(deadline time.Time) time.Time { readTimeout.Store(int64(time.Until(deadline))); return deadline }
+			p := n.startProxy(withDeadlines(record, func(deadline time.Time) time.Time { return deadline }))
+			h := n.newRawClient(p)
+			test.begin(h)
+			go h.dribble()
 			// The proxy may send a refusal before it closes the connection.
-			_, _ = io.Copy(io.Discard, h.NetConn())
-			if took := time.Since(start); took > test.within+3*time.Second {
-				t.Errorf("%s: dropped after %s, want %s", name, took, test.within)
+			if _, err := io.Copy(io.Discard, h.NetConn()); errors.Is(err, os.ErrDeadlineExceeded) {
+				t.Fatal("the connection was not closed")
 			}
+			if got := time.Duration(readTimeout.Load()); got > test.within {
+				t.Errorf("the proxy's read timeout is %s, want at most %s", got, test.within)
+			}
+			n.eventually("the connection is closed", func() bool { return p.gate.Count() == 0 && p.roster.size() == 0 })
 		})
 	}
-	all.Wait()
-	n.eventually("all connections are closed", func() bool { return p.gate.Count() == 0 && p.roster.size() == 0 })
+}
+
+// dribble announces a frame of 4096 bytes, and then sends two bytes per second. That takes longer
+// than testTimeout.
+func (h *rawClient) dribble() {
+	_, err := h.NetConn().Write([]byte{0x80, 0x20})
+	for err == nil {
+		time.Sleep(500 * time.Millisecond)
+		_, err = h.NetConn().Write([]byte{1})
+	}
 }

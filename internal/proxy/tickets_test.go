@@ -68,7 +68,7 @@ func TestTicketIsAcceptedOncePerNetwork(t *testing.T) {
 // it.
 func TestConcurrentTicketUseIsAcceptedOnce(t *testing.T) {
 	const players = 300
-	n := newNetwork(t)
+	n := newSerialNetwork(t)
 	m := n.startRPCManager()
 	both := []*Proxy{m.startProxy("front-a"), m.startProxy("front-b")}
 	var accepted [players]atomic.Int32
@@ -107,12 +107,12 @@ func TestTicketIsAcceptedOncePerProxyWithoutManager(t *testing.T) {
 	n.eventually("the manager is disconnected", func() bool { return !a.connected.Load() && !b.connected.Load() })
 	cookie := sealTicket(t, a, ada)
 	for name, p := range map[string]*Proxy{"one proxy": a, "the other proxy": b} {
-		start := time.Now()
+		// The check must fail by itself, and not when its context ends.
+		if _, err := p.ticketChecker.MarkUsed(n.ctx, uuid.New()); !errors.Is(err, errNoTicketManager) {
+			t.Errorf("%s: check with the manager = %v, want errNoTicketManager", name, err)
+		}
 		if err := p.redeem(n.ctx, cookie, ada); err != nil {
 			t.Errorf("%s: first use = %v, want nil", name, err)
-		}
-		if took := time.Since(start); took > time.Second {
-			t.Errorf("%s: first use took %s, want at most 1s", name, took)
 		}
 		if err := p.redeem(n.ctx, cookie, ada); !errors.Is(err, ticket.ErrUsed) {
 			t.Errorf("%s: second use = %v, want ErrUsed", name, err)

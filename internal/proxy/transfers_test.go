@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -140,7 +141,8 @@ func TestRolloutByTransferNeedsNoAuthentication(t *testing.T) {
 	all.Wait()
 	slices.Sort(took)
 	t.Logf("%d players were transferred: median %s, slowest %s", players, took[players/2], took[players-1])
-	if within := time.Duration(testSize(20, 5)) * time.Second; took[players-1] > within {
+	// Only the measurement for a release, on an idle machine, has a time limit.
+	if within := 5 * time.Second; os.Getenv("SPAWNERY_EVIDENCE") != "" && took[players-1] > within {
 		t.Errorf("the slowest transfer took %s, want at most %s", took[players-1], within)
 	}
 	if n := sessions.HasJoinedRequests() - before; n != 0 {

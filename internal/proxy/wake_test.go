@@ -3,7 +3,6 @@
 package proxy
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -46,9 +45,6 @@ type wakeFixture struct {
 func newWakeFixture(t *testing.T) *wakeFixture {
 	t.Helper()
 	n := newNetwork(t)
-	var cancel context.CancelFunc
-	n.ctx, cancel = context.WithTimeout(n.ctx, 2*time.Minute)
-	t.Cleanup(cancel)
 	n.sizes = map[string]groupSize{"duels": {v1alpha1.GroupEphemeral, 2}, "arena": {v1alpha1.GroupEphemeral, 2}}
 	f := &wakeFixture{network: n, lobby: n.addServer("lobby-a", serverOptions{}), proxy: n.startProxy()}
 	f.ada = n.join(f.proxy, "Ada", "lobby-a")

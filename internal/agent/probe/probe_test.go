@@ -141,7 +141,7 @@ func TestLoginDetectsForwardingState(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			got, err := probe.Login(ctx, startGame(t, test.script))
 			if err != nil || got != test.want {
@@ -181,7 +181,7 @@ func TestInconclusiveLoginIsAnError(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			if got, err := probe.Login(ctx, startGame(t, test.script)); err == nil || !strings.Contains(err.Error(), test.want) {
 				t.Errorf("Login() = %v, %v, want an error with %q", got, err, test.want)

@@ -16,7 +16,7 @@ import (
 // order returns the next order of a server session.
 func (f *fixture) order(session *ServerSession) *agentv1alpha1.ServerOrder {
 	f.Helper()
-	ctx, cancel := context.WithTimeout(f.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(f.Context(), time.Minute)
 	defer cancel()
 	got, err := session.Next(ctx)
 	if err != nil {

@@ -365,7 +365,7 @@ func TestNextReturnsWhenSessionIsTerminated(t *testing.T) {
 		if !errors.Is(err, ErrTerminated) {
 			t.Errorf("Next() error = %v, want ErrCut", err)
 		}
-	case <-time.After(5 * time.Second):
+	case <-time.After(time.Minute):
 		t.Fatal("Next() is still blocked")
 	}
 }

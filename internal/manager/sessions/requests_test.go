@@ -25,7 +25,7 @@ func (f *fixture) sendRequest(session *ServerSession, id string) {
 // nextRequest returns the next queued request.
 func (f *fixture) nextRequest() Request {
 	f.Helper()
-	ctx, cancel := context.WithTimeout(f.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(f.Context(), time.Minute)
 	defer cancel()
 	request, err := f.NextRequest(ctx)
 	if err != nil {

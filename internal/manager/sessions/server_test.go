@@ -81,7 +81,7 @@ func (f *fixture) takeTriggers() map[Trigger]struct{} { return f.triggers.take()
 
 func (f *fixture) wantOrder(session *ServerSession, want *agentv1alpha1.ServerOrder) {
 	f.Helper()
-	ctx, cancel := context.WithTimeout(f.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(f.Context(), time.Minute)
 	defer cancel()
 	got, err := session.Next(ctx)
 	if err != nil {
@@ -94,7 +94,7 @@ func (f *fixture) wantOrder(session *ServerSession, want *agentv1alpha1.ServerOr
 
 func (f *fixture) proxyOrder(session *ProxySession) *agentv1alpha1.ProxyOrder {
 	f.Helper()
-	ctx, cancel := context.WithTimeout(f.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(f.Context(), time.Minute)
 	defer cancel()
 	got, err := session.Next(ctx)
 	if err != nil {

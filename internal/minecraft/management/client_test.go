@@ -49,7 +49,7 @@ func startFakeServer(t *testing.T, result string, notifications ...string) strin
 
 func dial(t *testing.T, address string, notify func(Notification)) *Client {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	client, err := Dial(ctx, address, "good", notify)
 	if err != nil {

@@ -240,7 +240,7 @@ func assertStrictFrame(t *testing.T, wire []byte, threshold int, want []byte) {
 func TestEncryptionStartsMidStream(t *testing.T) {
 	a, b := net.Pipe()
 	defer func() { _ = errors.Join(a.Close(), b.Close()) }()
-	deadline := time.Now().Add(10 * time.Second)
+	deadline := time.Now().Add(time.Minute)
 	_ = errors.Join(a.SetDeadline(deadline), b.SetDeadline(deadline))
 	secret := []byte("0123456789abcdef")
 	client, server := NewConn(a), NewConn(b)

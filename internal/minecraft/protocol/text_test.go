@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"errors"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 	"unicode/utf8"
@@ -182,6 +183,17 @@ func assertStable(t *testing.T, text Text) {
 	}
 }
 
+// usedCPU returns the CPU time of this process. Unlike real time, it does not grow while other
+// programs run.
+func usedCPU(t *testing.T) time.Duration {
+	t.Helper()
+	var usage syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+		t.Fatal(err)
+	}
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
+
 func TestStringIsLimitedInSizeAndTime(t *testing.T) {
 	large := strings.Repeat("é", 100_000)
 	tests := map[string]Text{
@@ -195,13 +207,13 @@ func TestStringIsLimitedInSizeAndTime(t *testing.T) {
 	}
 	for name, text := range tests {
 		t.Run(name, func(t *testing.T) {
-			start := time.Now()
+			before := usedCPU(t)
 			plain := text.String()
 			if len(plain) > maxPlainBytes || !utf8.ValidString(plain) {
 				t.Errorf("String() has %d bytes and valid UTF-8 = %t, want valid UTF-8 within the size limit", len(plain), utf8.ValidString(plain))
 			}
-			if elapsed := time.Since(start); elapsed > 2*time.Second {
-				t.Errorf("String() took %s, want at most 2s", elapsed)
+			if used := usedCPU(t) - before; used > 2*time.Second {
+				t.Errorf("String() used %s of CPU time, want at most 2s", used)
 			}
 		})
 	}

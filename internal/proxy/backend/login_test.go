@@ -40,7 +40,7 @@ func startServer(t *testing.T, s script) Target {
 			return
 		}
 		defer nc.Close()
-		_ = nc.SetDeadline(time.Now().Add(20 * time.Second))
+		_ = nc.SetDeadline(time.Now().Add(time.Minute))
 		conn := protocol.NewConn(nc)
 		receive(t, conn, protocol.HandshakeIntention)
 		receive(t, conn, protocol.LoginStart)
@@ -106,7 +106,7 @@ func sendLoginSuccess(t *testing.T, conn *protocol.Conn) {
 
 func login(t *testing.T, target Target, player Player) (*protocol.Conn, error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	conn, err := Login(ctx, clock.RealClock{}, target, player)
 	if conn != nil {

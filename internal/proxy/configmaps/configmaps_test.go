@@ -313,7 +313,7 @@ func TestWatchAppliesEdits(t *testing.T) {
 	}
 	for i, step := range steps {
 		step.change()
-		until := time.Now().Add(5 * time.Second)
+		until := time.Now().Add(time.Minute)
 		for !step.check(r.Content()) {
 			if time.Now().After(until) {
 				t.Fatalf("%s: %+v", step.name, r.Content())

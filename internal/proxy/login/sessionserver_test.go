@@ -64,6 +64,7 @@ func TestHasJoinedAcceptsOnlyValidResponses(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			server := httptest.NewServer(test.handler)
 			t.Cleanup(server.Close)
 			sessions, err := NewSessionServer(server.URL, SessionLimits{Burst: 1, PerSecond: 1}, clock.RealClock{})
@@ -146,25 +147,24 @@ func TestLoginsOverRateLimitWaitOrFail(t *testing.T) {
 		respondWith(http.StatusOK, profile)(w, r)
 	}))
 	t.Cleanup(server.Close)
-	// The token bucket allows two requests at once, and then one per minute. The third login has a
-	// deadline of ten seconds, so it must fail without waiting.
-	sessions, err := NewSessionServer(server.URL, SessionLimits{Burst: 2, PerSecond: 1.0 / 60}, clock.RealClock{})
+	// The token bucket allows two requests at once, and then one per hour. The third login has a
+	// deadline of one minute, so it must fail without waiting.
+	sessions, err := NewSessionServer(server.URL, SessionLimits{Burst: 2, PerSecond: 1.0 / 3600}, clock.RealClock{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	for range 2 {
 		if _, err := sessions.HasJoined(ctx, "Ada", "-hash"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	start := time.Now()
 	if _, err := sessions.HasJoined(ctx, "Ada", "-hash"); !errors.Is(err, ErrQueueTimeout) || errors.Is(err, ErrRateLimited) {
 		t.Errorf("HasJoined() error = %v, want ErrQueueTimeout", err)
 	}
-	if waited := time.Since(start); waited > 5*time.Second {
-		t.Errorf("HasJoined() failed after %s, want it to fail at once", waited)
+	if ctx.Err() != nil {
+		t.Fatal("HasJoined() waited for the deadline, want it to fail at once")
 	}
 	if requests.Load() != 2 {
 		t.Errorf("requests = %d, want 2", requests.Load())

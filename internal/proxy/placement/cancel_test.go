@@ -36,7 +36,7 @@ func TestSeatIsReleasedIfPlayerLeavesDuringRequest(t *testing.T) {
 	if err == nil {
 		place.Close()
 	}
-	for deadline := time.Now().Add(5 * time.Second); a.Requests() == 0 || a.Pending() > 0; time.Sleep(5 * time.Millisecond) {
+	for deadline := time.Now().Add(time.Minute); a.Requests() == 0 || a.Pending() > 0; time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("requests = %d, pending seats = %d; want a request and no pending seat", a.Requests(), a.Pending())
 		}

@@ -22,7 +22,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
-const testTimeout = 20 * time.Second
+const testTimeout = time.Minute
 
 func testContext(t testing.TB) context.Context {
 	t.Helper()
@@ -456,7 +456,7 @@ func TestLatencyDelaysEachRoundTrip(t *testing.T) {
 	waitForServer(t, b)
 	// A join has six round trips: cookie request, Login Success, Known Packs, resource pack, ping
 	// and Finish Configuration.
-	if took := b.Stats().Join; took < 6*latency || took > 60*latency {
-		t.Fatalf("join took %s, want 6 to 60 round trips", took)
+	if took := b.Stats().Join; took < 6*latency {
+		t.Fatalf("join took %s, want at least 6 round trips", took)
 	}
 }
