@@ -22,6 +22,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/test/javasdk"
 )
 
 // java is a connection to the running Java program Readers.
@@ -41,8 +42,7 @@ func startJava(t *testing.T) java {
 	if err != nil {
 		t.Fatal(err)
 	}
-	program := exec.CommandContext(t.Context(), "java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-		"-cp", "target/classes:"+string(classpath), "cloud.spawnery.readers.Readers")
+	program := javasdk.Command(t.Context(), "java", "-cp", "target/classes:"+string(classpath), "cloud.spawnery.readers.Readers")
 	program.Stderr = t.Output()
 	in, err := program.StdinPipe()
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -32,6 +33,21 @@ func Build(ctx context.Context, root, out string) (string, error) {
 	return path, nil
 }
 
+// Command returns a command that runs a program of the JDK in JAVA_HOME, or else of the JDK in PATH.
+func Command(ctx context.Context, program string, args ...string) *exec.Cmd {
+	// The runs are short, so the optimizing compiler only costs time.
+	options := []string{"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"}
+	if program != "java" {
+		for i := range options {
+			options[i] = "-J" + options[i]
+		}
+	}
+	if home := os.Getenv("JAVA_HOME"); home != "" {
+		program = filepath.Join(home, "bin", program)
+	}
+	return exec.CommandContext(ctx, program, append(options, args...)...)
+}
+
 // compile runs javac and treats warnings as errors.
 func compile(ctx context.Context, sources, classes, path string) error {
 	files, err := javaFiles(sources)
@@ -39,7 +55,7 @@ func compile(ctx context.Context, sources, classes, path string) error {
 		return err
 	}
 	args := append([]string{"--release", "17", "-Xlint:all,-path", "-Werror", "-encoding", "UTF-8", "-d", classes, "-cp", path}, files...)
-	if out, err := exec.CommandContext(ctx, "javac", args...).CombinedOutput(); err != nil {
+	if out, err := Command(ctx, "javac", args...).CombinedOutput(); err != nil {
 		return fmt.Errorf("compiling %s: %w\n%s", sources, err, out)
 	}
 	return nil

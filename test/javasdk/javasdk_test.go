@@ -15,10 +15,18 @@ import (
 
 const root = "../.."
 
-// junit lists the Debian jars that JUnit and its console launcher need.
-var junit = []string{
-	"junit-jupiter-api", "junit-jupiter-engine", "junit-platform-commons", "junit-platform-console", "junit-platform-engine",
-	"junit-platform-launcher", "junit-platform-reporting", "opentest4j", "apiguardian-api", "picocli", "univocity-parsers",
+// junit is the Maven artifact that holds JUnit, its console launcher and their libraries.
+const junit = "org.junit.platform:junit-platform-console-standalone:1.13.4"
+
+// fetchJUnit copies JUnit to a folder and returns the path of its jar.
+func fetchJUnit(t *testing.T, out string) string {
+	t.Helper()
+	fetch := exec.CommandContext(t.Context(), root+"/hack/mvn.sh", "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy",
+		"-Dartifact="+junit, "-DoutputDirectory="+out, "-Dmdep.stripVersion")
+	if output, err := fetch.CombinedOutput(); err != nil {
+		t.Fatalf("fetching %s: %v\n%s", junit, err, output)
+	}
+	return filepath.Join(out, "junit-platform-console-standalone.jar")
 }
 
 // Each JUnit test is reported as a subtest.
@@ -28,17 +36,13 @@ func TestJUnitSuitePassesAgainstAgent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	jars := []string{path}
-	for _, jar := range junit {
-		jars = append(jars, "/usr/share/java/"+jar+".jar")
-	}
-	path = strings.Join(jars, ":")
+	path += ":" + fetchJUnit(t, out)
 	tests := filepath.Join(out, "tests")
 	if err := compile(t.Context(), filepath.Join(root, "sdk/java/src/test/java"), tests, path); err != nil {
 		t.Fatal(err)
 	}
-	output, runErr := exec.CommandContext(t.Context(), "java", "-cp", tests+":"+path, "-Dspawnery.api="+serveLocal(t, out),
-		"org.junit.platform.console.ConsoleLauncher", "--disable-banner", "--details=none",
+	output, runErr := Command(t.Context(), "java", "-cp", tests+":"+path, "-Dspawnery.api="+serveLocal(t, out),
+		"org.junit.platform.console.ConsoleLauncher", "execute", "--disable-banner", "--details=none",
 		"--scan-class-path", tests, "--reports-dir", out).CombinedOutput()
 	cases := readReport(t, filepath.Join(out, "TEST-junit-jupiter.xml"), output)
 	if runErr != nil || len(cases) == 0 {
@@ -59,7 +63,7 @@ func TestJavadocIsComplete(t *testing.T) {
 		t.Fatal(err)
 	}
 	args := append([]string{"--release", "17", "-Xdoclint:all", "-Werror", "-encoding", "UTF-8", "-quiet", "-d", t.TempDir()}, files...)
-	if output, err := exec.CommandContext(t.Context(), "javadoc", args...).CombinedOutput(); err != nil {
+	if output, err := Command(t.Context(), "javadoc", args...).CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, output)
 	}
 }
