@@ -118,6 +118,7 @@ func (b *agentFixture) waitForNotReady(wantReason string) {
 // The servers support neither the management protocol nor Spawnery's files. The agent must detect
 // readiness, players and hangs from server list pings alone.
 func TestAgentNeedsOnlyServerListPing(t *testing.T) {
+	t.Parallel()
 	for name, tc := range map[string]struct {
 		ip    string
 		start func(context.Context, ...string) (*Peer, error)

@@ -71,6 +71,7 @@ func writeRules(t *testing.T, manifest []byte, to string) {
 
 // promtool checks the rules and evaluates them against hours and days of simulated metrics.
 func TestAlertRulesPassPromtool(t *testing.T) {
+	t.Parallel()
 	promtool, folder := tool(t, "promtool"), t.TempDir()
 	manifest := copyFile(t, filepath.Join(project, "config/prometheus/rules.yaml"), filepath.Join(folder, "manifest.yaml"))
 	writeRules(t, manifest, filepath.Join(folder, "rules.yaml"))
@@ -82,6 +83,7 @@ func TestAlertRulesPassPromtool(t *testing.T) {
 // The default installation must work on a cluster without the Prometheus Operator, so only the
 // optional kustomize component may add monitoring objects.
 func TestPrometheusComponentAddsMonitoring(t *testing.T) {
+	t.Parallel()
 	kustomize, folder := tool(t, "kustomize"), t.TempDir()
 	root, err := filepath.Abs(project)
 	if err != nil {

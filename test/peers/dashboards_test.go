@@ -100,6 +100,7 @@ func proxySeries(t *testing.T) []string {
 // promtool evaluates each query on the series that the manager and a proxy declare. A query fails if it
 // does not parse, or if a metric, a label or a label value in it does not exist.
 func TestDashboardQueriesReturnData(t *testing.T) {
+	t.Parallel()
 	queries, err := dashboards.Queries(filepath.Join(project, "config/grafana"), dashboards.Selection{
 		Namespace: "minecraft", ManagerNamespace: "spawnery-system", ServerGroup: "hub", RateInterval: "4m",
 	})

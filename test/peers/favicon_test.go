@@ -33,6 +33,7 @@ func writeFavicon(t *testing.T, dir string) []byte {
 }
 
 func TestNpmClientSeesProxyFavicon(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	picture := writeFavicon(t, dir)
 	settings := &agentv1alpha1.ProxySettings{Network: "production", Motd: "<gold>A network", PlayerLimit: 70, FaviconKey: "icon.png"}

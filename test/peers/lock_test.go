@@ -12,6 +12,7 @@ import (
 // package-lock.json must contain no registry URLs, so that npm uses the registry that the user
 // configured. Each package must have a version and a checksum.
 func TestLockFilePinsPackagesWithoutRegistry(t *testing.T) {
+	t.Parallel()
 	data, err := os.ReadFile("package-lock.json")
 	if err != nil {
 		t.Fatal(err)

@@ -46,6 +46,7 @@ func startManagedDouble(t *testing.T) (*mctest.Server, *Peer) {
 }
 
 func TestManagementClientSeesPlayersOfDouble(t *testing.T) {
+	t.Parallel()
 	s, p := startManagedDouble(t)
 	if status := call(t, p, "status"); status.Message != "" || len(status.Names) != 0 || status.State != "started" || status.Text != "26.3" {
 		t.Fatalf("status of an empty server: %+v", status)
@@ -69,6 +70,7 @@ func TestManagementClientSeesPlayersOfDouble(t *testing.T) {
 }
 
 func TestManagementClientControlsDouble(t *testing.T) {
+	t.Parallel()
 	s, p := startManagedDouble(t)
 	if got := call(t, p, "max"); got.Port != 7 {
 		t.Fatalf("max players: %+v", got)

@@ -41,7 +41,7 @@ func (f *proxyFixture) serveMinestom(name, build, secret string) *minestom {
 		f.t.Fatalf("finding a JDK: %v", err)
 	}
 	java := exec.CommandContext(f.t.Context(), filepath.Join(strings.TrimSpace(string(jdk)), "bin/java"),
-		"-XX:TieredStopAtLevel=1", "-Xmx256m", "-Dspawnery.api=http://127.0.0.1:1",
+		"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-Dspawnery.api=http://127.0.0.1:1",
 		"-cp", filepath.Join(tool(f.t, build), "*"), "cloud.spawnery.examples.Lobby")
 	java.Env = append(os.Environ(), "SERVER_IP=127.0.0.1", "SERVER_PORT=0", "SPAWNERY_SERVER="+name, "FORWARDING_SECRET="+secret)
 	output, err := java.StderrPipe()
@@ -91,6 +91,7 @@ func (m *minestom) waitForLog(text string) string {
 }
 
 func TestNpmClientPlaysOnMinestomThroughProxy(t *testing.T) {
+	t.Parallel()
 	f := startProxy(t, &agentv1alpha1.ProxySettings{Network: "production"}, "http://127.0.0.1:1")
 	lobby := f.serveMinestom("lobby-1", exampleMinestom, forwardingSecret)
 	f.serveMinestom("survival-0", exampleMinestom, forwardingSecret)
@@ -111,6 +112,7 @@ func TestNpmClientPlaysOnMinestomThroughProxy(t *testing.T) {
 }
 
 func TestMinestomRefusesAProxyWithAnotherSecret(t *testing.T) {
+	t.Parallel()
 	f := startProxy(t, &agentv1alpha1.ProxySettings{Network: "production"}, "http://127.0.0.1:1")
 	f.serve("lobby-1", "26.1")
 	f.serveMinestom("survival-0", exampleMinestom, "another secret")
@@ -121,6 +123,7 @@ func TestMinestomRefusesAProxyWithAnotherSecret(t *testing.T) {
 
 // No npm client supports newestMinestomProtocol, so the test uses the mctest bot.
 func TestAuthenticatedPlayerPlaysOnNewestMinestom(t *testing.T) {
+	t.Parallel()
 	sessions, err := mctest.StartSessionServer(t.Context())
 	if err != nil {
 		t.Fatal(err)

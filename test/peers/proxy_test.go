@@ -141,6 +141,7 @@ func (f *proxyFixture) setDoor(name string, door agentv1alpha1.DoorState) {
 var proxyVersions = []string{"1.20.6", "1.21.4", "1.21.11", "26.1"}
 
 func TestNpmClientPlaysOnNpmServersThroughProxy(t *testing.T) {
+	t.Parallel()
 	for _, version := range proxyVersions {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
@@ -213,6 +214,7 @@ func expectReply(t *testing.T, client *Peer, line, want string) {
 }
 
 func TestNpmClientTransfersWithoutSecondAuthentication(t *testing.T) {
+	t.Parallel()
 	for _, version := range proxyVersions {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
@@ -252,6 +254,7 @@ func TestNpmClientTransfersWithoutSecondAuthentication(t *testing.T) {
 // A client that joins before any server exists waits at the proxy, in the configuration state of
 // the Minecraft protocol.
 func TestProxyHoldsNpmClient(t *testing.T) {
+	t.Parallel()
 	for _, version := range []string{"1.21.4", "26.1"} {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
@@ -273,6 +276,7 @@ func TestProxyHoldsNpmClient(t *testing.T) {
 // The survival server refuses the player after it has sent its registries. It is an mctest fake,
 // because the npm server cannot refuse a player that late.
 func TestNpmClientReturnsToLobbyAfterLateRefusal(t *testing.T) {
+	t.Parallel()
 	for _, version := range proxyVersions {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
@@ -291,6 +295,7 @@ func TestNpmClientReturnsToLobbyAfterLateRefusal(t *testing.T) {
 }
 
 func TestNpmClientsSeeQueueDialogAndCanLeave(t *testing.T) {
+	t.Parallel()
 	for _, version := range []string{"1.21.6", "26.1"} {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()

@@ -11,6 +11,7 @@ import (
 
 // Spawnery's RCON client is tested against the double, so this test keeps both from sharing a mistake.
 func TestRCONClientRunsCommandOnDouble(t *testing.T) {
+	t.Parallel()
 	s := startDouble(t, mctest.Settings{MaxPlayers: 7, RCON: &mctest.RCONSettings{Password: "right"}})
 	host, port, _ := net.SplitHostPort(s.RCONAddress())
 	run := func(password string) *Peer {

@@ -19,7 +19,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
-const testTimeout = time.Minute
+// testTimeout limits one wait. It is generous, because many programs start at once.
+const testTimeout = 3 * time.Minute
 
 // versions maps the commonly tested versions to their protocol numbers.
 var versions = map[string]int32{"1.20.6": 766, "1.21.4": 769, "1.21.11": 774, "26.1": 775}
@@ -84,6 +85,7 @@ func expectEvent(t *testing.T, p *Peer, kind, contains string) Event {
 }
 
 func TestNpmClientPlaysOnDouble(t *testing.T) {
+	t.Parallel()
 	for _, version := range clientVersions {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
@@ -125,6 +127,7 @@ func TestNpmClientPlaysOnDouble(t *testing.T) {
 }
 
 func TestNpmClientAuthenticatesOnDouble(t *testing.T) {
+	t.Parallel()
 	sessions, err := mctest.StartSessionServer(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -140,6 +143,7 @@ func TestNpmClientAuthenticatesOnDouble(t *testing.T) {
 }
 
 func TestBotPlaysOnNpmServer(t *testing.T) {
+	t.Parallel()
 	for version, protocol := range versions {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
@@ -173,6 +177,7 @@ func TestBotPlaysOnNpmServer(t *testing.T) {
 }
 
 func TestNpmServerVerifiesForwarding(t *testing.T) {
+	t.Parallel()
 	profile := protocol.Profile{
 		ID: uuid.MustParse("01234567-89ab-cdef-0123-456789abcdef"), Name: "Forwarded",
 		Properties: []protocol.Property{{Name: "textures", Value: "ZmFrZQ==", Signature: "c2ln"}},
@@ -328,6 +333,7 @@ func publishedIDs(t *testing.T) map[int32]map[string]map[string]int32 {
 }
 
 func TestPacketIDsMatchPublishedData(t *testing.T) {
+	t.Parallel()
 	published := publishedIDs(t)
 	table, err := protocol.DefaultTable()
 	if err != nil {
