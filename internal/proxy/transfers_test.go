@@ -94,6 +94,17 @@ func (n *network) follow(b *mctest.Bot, servers ...string) *mctest.Bot {
 	return next
 }
 
+// reportTransferTimes logs the times. Only the measurement for a release, on an idle machine, has a limit.
+func reportTransferTimes(t *testing.T, took []time.Duration) {
+	t.Helper()
+	slices.Sort(took)
+	slowest := took[len(took)-1]
+	t.Logf("%d players were transferred: median %s, slowest %s", len(took), took[len(took)/2], slowest)
+	if os.Getenv("SPAWNERY_EVIDENCE") != "" && slowest > 5*time.Second {
+		t.Errorf("the slowest transfer took %s, want at most 5s", slowest)
+	}
+}
+
 func TestRolloutByTransferNeedsNoAuthentication(t *testing.T) {
 	players := testSize(100, 300)
 	n := newSerialNetwork(t)
@@ -139,12 +150,7 @@ func TestRolloutByTransferNeedsNoAuthentication(t *testing.T) {
 		})
 	}
 	all.Wait()
-	slices.Sort(took)
-	t.Logf("%d players were transferred: median %s, slowest %s", players, took[players/2], took[players-1])
-	// Only the measurement for a release, on an idle machine, has a time limit.
-	if within := 5 * time.Second; os.Getenv("SPAWNERY_EVIDENCE") != "" && took[players-1] > within {
-		t.Errorf("the slowest transfer took %s, want at most %s", took[players-1], within)
-	}
+	reportTransferTimes(t, took)
 	if n := sessions.HasJoinedRequests() - before; n != 0 {
 		t.Errorf("session server requests during the transfers = %d, want 0", n)
 	}
