@@ -80,6 +80,8 @@ type Reconciler struct {
 	NewStopToken func() string
 	// ClaimLocks is shared with the controllers of Backups and Restores.
 	ClaimLocks *claims.Locks
+	// CountInterval replaces status.CountInterval, unless it is zero. SetupWithManager reads it.
+	CountInterval time.Duration
 	// Metrics may be nil.
 	Metrics *metrics.Recorder
 

@@ -36,6 +36,7 @@ const (
 // SetupWithManager registers the controller. The wakes source enqueues the Servers that are
 // affected by reports from agents and proxies.
 func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wakes source.Source) error {
+	r.writes.pacer.Interval = r.CountInterval
 	isServing := func(request reconcile.Request) bool { return r.urgencyOf(ctx, request.NamespacedName) == serving }
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Server{}).

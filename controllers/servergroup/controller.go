@@ -5,6 +5,7 @@
 package servergroup
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -64,6 +65,9 @@ type Reconciler struct {
 	Version string
 	// Random generates the suffixes of Server names.
 	Random podspec.IntN
+	// ResyncInterval and CountInterval replace the default intervals, unless they are zero.
+	// SetupWithManager reads them.
+	ResyncInterval, CountInterval time.Duration
 	// Metrics may be nil.
 	Metrics *metrics.Recorder
 
@@ -145,6 +149,9 @@ func (r *Reconciler) recheck(group *v1alpha1.ServerGroup, observed observation, 
 // resyncTracker records each group's last resync. A reconcile between two resyncs may scale up immediately,
 // but does not scale down for lack of demand.
 type resyncTracker struct {
+	// interval replaces resyncInterval, unless it is zero.
+	interval time.Duration
+
 	mu   sync.Mutex
 	last map[types.NamespacedName]time.Time
 }
@@ -156,7 +163,7 @@ func (t *resyncTracker) startIfDue(group types.NamespacedName, now time.Time) bo
 	if t.last == nil {
 		t.last = map[types.NamespacedName]time.Time{}
 	}
-	if last, ok := t.last[group]; ok && now.Sub(last) < resyncInterval {
+	if last, ok := t.last[group]; ok && now.Sub(last) < cmp.Or(t.interval, resyncInterval) {
 		return false
 	}
 	t.last[group] = now
@@ -167,7 +174,7 @@ func (t *resyncTracker) startIfDue(group types.NamespacedName, now time.Time) bo
 func (t *resyncTracker) untilNext(group types.NamespacedName, now time.Time) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return max(time.Millisecond, resyncInterval-now.Sub(t.last[group]))
+	return max(time.Millisecond, cmp.Or(t.interval, resyncInterval)-now.Sub(t.last[group]))
 }
 
 func (t *resyncTracker) forget(group types.NamespacedName) {

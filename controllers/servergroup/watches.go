@@ -40,6 +40,7 @@ const (
 // SetupWithManager registers the controller. The wakes source enqueues the groups that are affected
 // by reports from agents and proxies.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
+	r.resyncs.interval, r.limits.pacer.Interval = r.ResyncInterval, r.CountInterval
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ServerGroup{}, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.ServerGroup{}, r.forgetOnDelete()).

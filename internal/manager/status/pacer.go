@@ -3,6 +3,7 @@
 package status
 
 import (
+	"cmp"
 	"sync"
 	"time"
 
@@ -29,6 +30,9 @@ func RetryLimiter() workqueue.TypedRateLimiter[reconcile.Request] {
 // Pacer tracks when the status of each object was last written. The zero value is ready to use and
 // is safe for concurrent use.
 type Pacer struct {
+	// Interval replaces CountInterval, unless it is zero.
+	Interval time.Duration
+
 	mu      sync.Mutex
 	written map[types.UID]time.Time
 }
@@ -36,7 +40,7 @@ type Pacer struct {
 // Wait returns how long a status write must wait if it changes only counts. It returns 0 if the
 // write is allowed now.
 func (p *Pacer) Wait(object types.UID, now time.Time) time.Duration {
-	return p.WaitFor(object, CountInterval, now)
+	return p.WaitFor(object, cmp.Or(p.Interval, CountInterval), now)
 }
 
 // WaitFor returns the time until the given interval has passed since the object's last write.
