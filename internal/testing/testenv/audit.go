@@ -23,7 +23,8 @@ rules:
 - level: Metadata
 `
 
-// Calls returns the requests for resources that a user has made so far, oldest first.
+// Calls returns the requests for resources that a user has made since the start or the last Reset,
+// oldest first.
 func (e *Env) Calls(t testing.TB, user string) []auditlog.Call {
 	t.Helper()
 	return slices.DeleteFunc(e.AllCalls(t), func(call auditlog.Call) bool { return call.User != user })
@@ -36,7 +37,7 @@ func (e *Env) AllCalls(t testing.TB) []auditlog.Call {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return slices.DeleteFunc(calls, func(call auditlog.Call) bool { return call.Resource == "" })
+	return slices.DeleteFunc(calls, func(call auditlog.Call) bool { return call.Resource == "" || call.At.Before(e.resetAt) })
 }
 
 // TailAuditLog returns a reader of the audit log, for a test that reads a long log repeatedly.

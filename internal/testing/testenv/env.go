@@ -4,11 +4,11 @@
 package testenv
 
 import (
-	"cmp"
 	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/discovery"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
@@ -27,7 +28,7 @@ import (
 )
 
 // startTimeout is long because several suites start at once on few cores.
-const startTimeout = 2 * time.Minute
+const startTimeout = 5 * time.Minute
 
 // Env is a running API server. RBAC, Pod Security, the ServiceAccount admission plugin and the
 // enforcement of owner references are on, as in a real cluster. Pods are not scheduled or run.
@@ -41,6 +42,8 @@ type Env struct {
 	Client client.Client
 
 	auditLog string
+	// resetAt is the time of the last Reset.
+	resetAt time.Time
 }
 
 // Start starts an API server with Spawnery's CRDs, and stops it when the test or suite ends. If the
@@ -87,7 +90,11 @@ func start(t testing.TB, policy string, crds []string, flags map[string]string) 
 		Scheme:                   env.Scheme,
 		ControlPlaneStartTimeout: startTimeout,
 		ControlPlaneStopTimeout:  startTimeout,
+		CRDInstallOptions:        envtest.CRDInstallOptions{MaxTime: startTimeout},
+		ControlPlane:             envtest.ControlPlane{Etcd: &envtest.Etcd{}},
 	}
+	// envtest sets this flag only if etcd's help lists it. etcd 3.4.23 has it, but does not list it.
+	control.ControlPlane.Etcd.Configure().Set("unsafe-no-fsync", "true")
 	control.ControlPlane.GetAPIServer().Configure().
 		Append("enable-admission-plugins", "OwnerReferencesPermissionEnforcement").
 		// Enable the ServiceAccount admission plugin, which envtest disables by default.
@@ -116,10 +123,31 @@ func start(t testing.TB, policy string, crds []string, flags map[string]string) 
 	return env
 }
 
-// Assets returns the folder that has the Kubernetes binaries.
+// Assets returns the folder that has etcd and the Kubernetes binaries: KUBEBUILDER_ASSETS, or else
+// bin/kube if it has an API server, or else bin.
 func Assets(t testing.TB) string {
 	t.Helper()
-	return cmp.Or(os.Getenv("KUBEBUILDER_ASSETS"), Path(t, "bin"))
+	if assets := os.Getenv("KUBEBUILDER_ASSETS"); assets != "" {
+		return assets
+	}
+	if _, err := os.Stat(Path(t, "bin/kube/kube-apiserver")); err == nil {
+		return Path(t, "bin/kube")
+	}
+	return Path(t, "bin")
+}
+
+// MinorVersion returns the minor version of the API server, such as 37 for Kubernetes 1.37.2.
+func (e *Env) MinorVersion(t testing.TB) int {
+	t.Helper()
+	version, err := discovery.NewDiscoveryClientForConfigOrDie(e.Config).ServerVersion()
+	if err != nil {
+		t.Fatalf("reading the Kubernetes version: %v", err)
+	}
+	minor, err := strconv.Atoi(strings.TrimSuffix(version.Minor, "+"))
+	if err != nil {
+		t.Fatalf("reading the Kubernetes version: %v", err)
+	}
+	return minor
 }
 
 // Namespace creates a namespace with a unique name and a default ServiceAccount, and returns its
