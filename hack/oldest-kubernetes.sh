@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs the API package's tests and the admission and rbac suites against the API
-# server of the oldest Kubernetes that the bundle supports. That server and its
-# controllers come from conda-forge. etcd and kubectl are the ones in bin/.
+# Runs the tests of make test-env against the API server of the oldest Kubernetes
+# that the bundle supports. That server, its controllers and kubectl come from
+# conda-forge. etcd is the one that the other tests use.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$(realpath "${BIN:-bin}")
@@ -11,17 +11,19 @@ bin=$(realpath "${BIN:-bin}")
 version=$(sed -n 's/^  minKubeVersion: \([0-9]*\.[0-9]*\).*/\1/p' bundle/manifests/*.clusterserviceversion.yaml)
 prefix=$bin/kubernetes-${version:?the bundle has no minKubeVersion}
 
-if [[ ! -x $prefix/bin/kube-apiserver ]]; then
+if [[ ! -x $prefix/bin/kube-apiserver || ! -x $prefix/bin/kubectl || -L $prefix/bin/kubectl ]]; then
 	if ! command -v micromamba >/dev/null; then
 		echo "missing: micromamba, which installs Kubernetes $version from conda-forge. Put it into PATH." >&2
 		exit 1
 	fi
-	micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "kubernetes-server=$version"
+	rm -rf "$prefix"
+	micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge \
+		"kubernetes-server=$version" "kubernetes-client=$version"
 fi
-ln -sf "$bin/etcd" "$bin/kubectl" "$prefix/bin/"
+assets=$bin
+if [[ -x $bin/kube/kube-apiserver ]]; then assets=$bin/kube; fi
+ln -sf "$(realpath "${KUBEBUILDER_ASSETS:-$assets}/etcd")" "$prefix/bin/etcd"
 
 "$prefix/bin/kube-apiserver" --version
 export KUBEBUILDER_ASSETS=$prefix/bin
-go test -vet=off -count=1 ./api/v1alpha1
-# The feature VolumeAttributesClass is off by default in 1.33, so the API server drops the field.
-go test -vet=off -count=1 ./test/integration/{admission,rbac} -ginkgo.skip VolumeAttributesClass
+hack/packages.sh env | xargs go test -vet=off -count=1 -timeout 25m

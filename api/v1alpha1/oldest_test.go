@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"k8s.io/client-go/discovery"
 
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
@@ -15,15 +14,11 @@ import (
 // quotedValue matches the value that a validation error repeats before its message.
 var quotedValue = regexp.MustCompile(`(?m)(Invalid value: )(?:"[^"]*": |-?\d+: )?|(Duplicate value: ).*$`)
 
-// errorOptions returns how to compare validation errors. Kubernetes 1.33, which make
-// test-oldest-kubernetes runs, prints a type in place of the value. Only there the value is ignored.
+// errorOptions returns how to compare validation errors. The expected errors are those of Kubernetes
+// 1.37. Older versions, such as 1.33 and 1.34, print a type in place of the value, so there it is ignored.
 func errorOptions(t *testing.T, env *testenv.Env) cmp.Options {
 	t.Helper()
-	version, err := discovery.NewDiscoveryClientForConfigOrDie(env.Config).ServerVersion()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if version.Minor != "33" {
+	if env.MinorVersion(t) >= 37 {
 		return nil
 	}
 	return cmp.Options{cmp.Transformer("withoutValue", func(text string) []byte {

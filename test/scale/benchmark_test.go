@@ -68,7 +68,7 @@ func BenchmarkScale(b *testing.B) {
 	}
 	must(b, os.MkdirAll(options.folder, 0o755))
 	if options.binary == "" {
-		options.binary = buildManager(ctx, b, out)
+		options.binary = buildManager(b)
 	}
 	fmt.Printf("%d servers, %d proxies, %d players; the results go to %s\n", size, size.Proxies(), size.Players(), options.folder)
 	ctx, bed := startTestbed(ctx, b, size, options)

@@ -31,7 +31,7 @@ const (
 // TestCounts is the short form of the benchmark. Its subtests share one network and run in order.
 func TestCounts(t *testing.T) {
 	options := managerOptions{folder: t.TempDir(), memoryLimit: defaultMemoryLimit(t)}
-	options.binary = buildManager(t.Context(), t, options.folder)
+	options.binary = buildManager(t)
 	t.Cleanup(func() {
 		if log, err := os.ReadFile(options.logFile()); err == nil && t.Failed() {
 			t.Logf("the manager's log:\n%s", log)

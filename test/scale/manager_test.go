@@ -3,7 +3,6 @@
 package scale
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -121,16 +120,10 @@ func freeAddresses(t testing.TB, count int) []string {
 	return nil
 }
 
-// buildManager builds the manager into a folder, with the linker flags of the image.
-func buildManager(ctx context.Context, t testing.TB, folder string) string {
+// buildManager builds the manager with the linker flags of the image.
+func buildManager(t testing.TB) string {
 	t.Helper()
-	binary := filepath.Join(folder, "manager")
-	build := exec.CommandContext(ctx, "go", "build", "-ldflags", "-s -w -X main.version="+projectVersion(t), "-o", binary, ".")
-	build.Dir = testenv.Path(t)
-	if output, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("building the manager: %v\n%s", err, output)
-	}
-	return binary
+	return testenv.Build(t, "manager", ".", "-ldflags=-s -w -X main.version="+projectVersion(t))
 }
 
 // defaultMemoryLimit returns the limit of the manager's container in config/manager.

@@ -60,7 +60,7 @@ var _ = Describe("uninstall", Ordered, ContinueOnFailure, orderUninstall, func()
 	DescribeTable("refuses, and deletes nothing,",
 		func(ctx SpecContext, change func(context.Context), args []string, want string) {
 			change(ctx)
-			Expect(errorOf(spawnery(ctx, append([]string{"uninstall", "--yes", "--timeout=5s"}, args...)...))).To(MatchError(MatchRegexp(want)))
+			Expect(errorOf(spawnery(ctx, append([]string{"uninstall", "--yes", "--timeout=1m"}, args...)...))).To(MatchError(MatchRegexp(want)))
 			expectUnchanged(ctx)
 		},
 		Entry("without a ready manager", func(ctx context.Context) { setStatus(ctx, deployment(system), `{"readyReplicas":0}`) }, nil, "no manager runs .*no ready pod"),

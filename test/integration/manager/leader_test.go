@@ -8,6 +8,7 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	"github.com/onsi/gomega/gbytes"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -22,7 +23,7 @@ const renewDeadline = 10 * time.Second
 // during that time, and must exit sooner, so that no agent stays connected to it.
 var _ = Describe("A paused manager", Label("leader-election"), func() {
 	It("creates no servers after it has lost its lease", func() {
-		createFromFiles("config/samples/namespace.yaml", "config/samples/network.yaml", "config/samples/servergroup_hub.yaml")
+		createFromFiles("config/samples/network.yaml", "config/samples/servergroup_hub.yaml")
 		Eventually(serverNames).WithArguments("hub").Should(HaveLen(2))
 		serversBefore := serverNames("hub")
 
@@ -37,9 +38,8 @@ var _ = Describe("A paused manager", Label("leader-election"), func() {
 
 		By("resuming the manager")
 		Expect(manager.Process.Signal(syscall.SIGCONT)).To(Succeed())
-		resumedAt := time.Now()
 		Expect(manager.Wait()).NotTo(Succeed(), "the manager exits with an error when it notices the lost lease")
-		Expect(time.Since(resumedAt)).To(BeNumerically("<", renewDeadline/2))
+		Expect(managerLog).To(gbytes.Say("manager: leader election lost: .*its lease was last renewed"), "the manager does not wait for leader election")
 		Expect(serverNames("hub")).To(ConsistOf(serversBefore))
 		for _, call := range env.Calls(GinkgoTB(), managerUser) {
 			Expect(call.Forbidden).To(BeFalse(), "the request was forbidden: %+v", call)

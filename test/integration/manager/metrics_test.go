@@ -32,8 +32,7 @@ const metricsHost = "127.0.0.2"
 
 var _ = Describe("The manager's metrics", Label("metrics"), func() {
 	It("are served as plain HTTP, or over HTTPS to readers only", func() {
-		createFromFiles("config/rbac/metrics_reader_role.yaml", "config/samples/namespace.yaml",
-			"config/samples/network.yaml", "config/samples/servergroup_survival.yaml")
+		createFromFiles("config/rbac/metrics_reader_role.yaml", "config/samples/network.yaml", "config/samples/servergroup_survival.yaml")
 		stranger, reader := accountToken("stranger"), accountToken("reader")
 		bindMetricsReader("reader")
 		// The suite's manager is the leader from here on, so the others start as standbys.

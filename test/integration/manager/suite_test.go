@@ -6,15 +6,16 @@ package manager
 
 import (
 	"context"
+	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	"github.com/onsi/gomega/gbytes"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -36,9 +37,14 @@ var (
 	ctx           = context.Background()
 	managerBinary string
 
-	// Each spec has a new API server and a new manager process.
-	env     *testenv.Env
-	manager *exec.Cmd
+	// At the checkpoint installed, sharedEnv has only the manager's roles and two namespaces.
+	sharedEnv *testenv.Env
+	installed testenv.Checkpoint
+
+	// env is the API server of the running spec. Each spec has a new manager process.
+	env        *testenv.Env
+	manager    *exec.Cmd
+	managerLog *gbytes.Buffer
 )
 
 func TestManager(t *testing.T) { suite.Run(t, "Manager") }
@@ -49,27 +55,29 @@ var _ = BeforeSuite(func() {
 	SetDefaultEventuallyPollingInterval(200 * time.Millisecond)
 
 	// make test-arm64 sets the variable.
-	if managerBinary = os.Getenv("SPAWNERY_TEST_MANAGER"); managerBinary != "" {
-		return
+	if managerBinary = os.Getenv("SPAWNERY_TEST_MANAGER"); managerBinary == "" {
+		managerBinary = testenv.Build(GinkgoTB(), "manager", ".")
 	}
-	managerBinary = filepath.Join(GinkgoTB().TempDir(), "manager")
-	build := exec.CommandContext(ctx, "go", "build", "-o", managerBinary, ".")
-	build.Dir = testenv.Path(GinkgoTB())
-	output, err := build.CombinedOutput()
-	Expect(err).NotTo(HaveOccurred(), "building the manager:\n%s", output)
+
+	sharedEnv = testenv.Start(GinkgoTB())
+	env = sharedEnv
+	createFromFiles("config/manager/namespace.yaml", "config/rbac/service_account.yaml",
+		"config/rbac/role.yaml", "config/rbac/role_binding.yaml", "config/samples/namespace.yaml")
+	Expect(env.WaitForPermissions(ctx, managerUser)).To(Succeed())
+	installed = env.Checkpoint(GinkgoTB())
 })
 
 var _ = BeforeEach(func() {
-	env = testenv.Start(GinkgoTB())
 	if slices.Contains(CurrentSpecReport().Labels(), namespacesLabel) {
+		env = testenv.Start(GinkgoTB())
 		return
 	}
-	createFromFiles("config/manager/namespace.yaml", "config/rbac/service_account.yaml",
-		"config/rbac/role.yaml", "config/rbac/role_binding.yaml")
-	Expect(env.WaitForPermissions(ctx, managerUser)).To(Succeed())
+	env = sharedEnv
+	env.Reset(GinkgoTB(), installed)
 
+	managerLog = gbytes.NewBuffer()
 	manager = managerCommand()
-	manager.Stdout, manager.Stderr = GinkgoWriter, GinkgoWriter
+	manager.Stdout, manager.Stderr = GinkgoWriter, io.MultiWriter(GinkgoWriter, managerLog)
 	Expect(manager.Start()).To(Succeed())
 	DeferCleanup(func() {
 		if manager.ProcessState == nil {

@@ -9,18 +9,16 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
-	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
 )
 
-const responseTimeout = 30 * time.Second
-
 // fakeAgent is a server's agent without a game. It reports a ready game with the gameState that the
 // test sets, over a real gRPC connection to the manager.
 type fakeAgent struct {
 	server  string
+	clock   *offsetClock
 	stop    context.CancelFunc
 	changed chan struct{}
 	// responses receives the manager's responses to the method request.
@@ -39,16 +37,16 @@ type gameState struct {
 	closed bool
 }
 
-func startFakeAgent(ctx context.Context, server, directory string, game gameState) *fakeAgent {
-	ctx, cancel := context.WithCancel(ctx)
-	agent := &fakeAgent{server: server, stop: cancel, changed: make(chan struct{}, 1), responses: make(chan *agentv1alpha1.Answer, 8), game: game}
+// start connects to the manager with the channel's files in directory.
+func (a *fakeAgent) start(ctx context.Context, directory string) {
+	ctx, a.stop = context.WithCancel(ctx)
+	a.changed, a.responses = make(chan struct{}, 1), make(chan *agentv1alpha1.Answer, 8)
 	go func() {
 		_ = channel.RunServer(ctx, channel.Config{
-			Directory: directory, TokenFile: filepath.Join(directory, "token"), Version: "test", Clock: clock.RealClock{},
+			Directory: directory, TokenFile: filepath.Join(directory, "token"), Version: "test", Clock: a.clock,
 			Timing: channel.Timing{RetryMax: time.Second},
-		}, channel.ServerPeer{Report: agent.report, Changed: agent.changed, OnOrder: agent.handleOrder})
+		}, channel.ServerPeer{Report: a.report, Changed: a.changed, OnOrder: a.handleOrder})
 	}()
-	return agent
 }
 
 func (a *fakeAgent) setGame(game gameState) {
@@ -64,7 +62,7 @@ func (a *fakeAgent) setGame(game gameState) {
 func (a *fakeAgent) report() *agentv1alpha1.ServerMessage {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return &agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Report{Report: buildReport(a.game)}}
+	return &agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Report{Report: buildReport(a.game, a.clock.Now())}}
 }
 
 // request sends a plugin's request to the manager. It returns the response, or nil on timeout.
@@ -76,7 +74,7 @@ func (a *fakeAgent) request(request *agentv1alpha1.Ask) *agentv1alpha1.Answer {
 	select {
 	case response := <-a.responses:
 		return response
-	case <-time.After(responseTimeout):
+	case <-time.After(timeout):
 		return nil
 	}
 }
@@ -99,9 +97,9 @@ func (a *fakeAgent) handleOrder(_ context.Context, order *agentv1alpha1.ServerOr
 	}
 }
 
-func buildReport(game gameState) *agentv1alpha1.ServerReport {
+func buildReport(game gameState, now time.Time) *agentv1alpha1.ServerReport {
 	return &agentv1alpha1.ServerReport{
-		SampledAt:  timestamppb.Now(),
+		SampledAt:  timestamppb.New(now),
 		GameState:  agentv1alpha1.GameState_GAME_STATE_READY,
 		Forwarding: agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE,
 		Online:     game.players,

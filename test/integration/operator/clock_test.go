@@ -28,14 +28,13 @@ func (o *offsetClock) Since(then time.Time) time.Duration { return o.Now().Sub(t
 
 func (o *offsetClock) NewTimer(d time.Duration) clock.Timer {
 	if o.shortenTimers.Load() && d >= 30*time.Second {
-		d = 4 * pollInterval
+		d = 2 * pollInterval
 	}
 	return o.RealClock.NewTimer(d)
 }
 
-// advanceClock moves the manager's clock forward. Requeue timers use real time, so it also
-// annotates every ServerGroup and Server to trigger a reconcile. No agent may be running, because
-// agents use the real clock.
+// advanceClock moves the clock of the manager and the agents forward. Timers use real time, so it
+// also makes the agents report, and annotates every ServerGroup and Server to trigger a reconcile.
 func (c *cluster) advanceClock(d time.Duration) {
 	GinkgoHelper()
 	c.clock.offset.Add(int64(d))
@@ -48,6 +47,7 @@ func (c *cluster) advanceClock(d time.Duration) {
 	}
 	servers := c.servers()
 	for i := range servers {
+		c.kubelet.updateGame(servers[i].Name, func(*gameState) {})
 		objects = append(objects, &servers[i])
 	}
 	for _, object := range objects {

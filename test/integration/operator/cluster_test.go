@@ -11,6 +11,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -43,8 +44,8 @@ const (
 	probeClaim = "probe"
 )
 
-// cluster is an API server with a manager and a fake kubelet. Each top-level Describe starts a
-// separate cluster, because the specs change nodes and StorageClasses and read the audit log.
+// cluster is an API server with a manager and a fake kubelet. Each top-level Describe has the API
+// server to itself, because the specs change nodes and StorageClasses and read the audit log.
 type cluster struct {
 	*testenv.Env
 	namespace string
@@ -62,28 +63,23 @@ type cluster struct {
 	workDir  string
 	shellEnv []string
 	pages    map[string]*page
+
+	// lastCommand is the last command that the shell ran.
+	lastCommand atomic.Value
 }
 
-// startCluster starts an API server and a fake kubelet, and installs the manager's roles and
-// admission policy. It does not start the manager.
-func startCluster(createNamespace func(*testenv.Env, testing.TB) string) *cluster {
+// startCluster resets the API server, and starts a fake kubelet for a namespace. It does not start
+// the manager.
+func startCluster(namespace func(*testenv.Env, testing.TB) string) *cluster {
 	GinkgoHelper()
-	c := &cluster{Env: testenv.Start(GinkgoTB()), clock: &offsetClock{}, startupDeadline: time.Minute}
-	for _, file := range []string{
-		"config/manager/namespace.yaml", "config/rbac/service_account.yaml", "config/rbac/role.yaml", "config/rbac/role_binding.yaml",
-		"config/admission/claims.yaml",
-	} {
-		for _, object := range testenv.ReadManifests(GinkgoTB(), testenv.Path(GinkgoTB(), file)) {
-			Expect(c.Client.Create(ctx, object)).To(Succeed(), file)
-		}
-	}
-	Expect(c.WaitForPermissions(ctx, managerUser)).To(Succeed())
+	env.Reset(GinkgoTB(), installed)
+	c := &cluster{Env: env, clock: &offsetClock{}, startupDeadline: 10 * timeout}
 	c.kube = newClientset(c.Config)
-	c.namespace = createNamespace(c.Env, GinkgoTB())
+	c.namespace = namespace(c.Env, GinkgoTB())
 	c.waitForClaimPolicy()
 	c.addNode(nodeName, "203.0.113.7")
 	c.channelAddress = freeAddress()
-	c.kubelet = newFakeKubelet(c.Client, c.namespace)
+	c.kubelet = newFakeKubelet(c.Client, c.namespace, c.clock)
 	runPeriodically(c.kubelet.syncPods)
 	return c
 }
@@ -128,6 +124,7 @@ func (c *cluster) startManager() func() {
 		Version: "test", Namespace: managerNamespace, Image: "spawnery.test/operator:dev",
 		StartupDeadline: c.startupDeadline, ChannelAddress: c.channelAddress, ChannelEndpoint: c.channelAddress,
 		Kube: newClientset(restConfig), Reviews: newClientset(restConfig), Clock: c.clock,
+		ResyncInterval: resyncInterval, CountInterval: resyncInterval,
 	})).To(Succeed())
 	stopped := make(chan error, 1)
 	go func() { stopped <- mgr.Start(managerCtx) }()

@@ -22,11 +22,16 @@ var _ = Describe("docs/guides/server-content.md", Label("docs"), func() {
 		page := c.page("docs/guides/server-content.md")
 		c.writeFile("creative.yaml", page.block("kind: ServerGroup"))
 		Expect(c.run(page.block("apply -f creative.yaml"))).To(ContainSubstring("creative created"))
+		if c.MinorVersion(GinkgoTB()) < 35 {
+			By("removing the image layer, which needs Kubernetes 1.35")
+			Eventually(c.run).WithArguments("kubectl get servergroup creative -n minecraft -o yaml").Should(ContainSubstring("reason: TemplateUnsupported"))
+			c.run(`kubectl patch servergroup creative -n minecraft --type json -p '[{"op":"remove","path":"/spec/server/template/2"}]'`)
+		}
 		c.waitForRow("kubectl get servergroup creative -n minecraft", row{"PHASE": "Ready", "READY": "1"})
 		Expect(c.describePods()).To(Equal([]string{"creative-0 install template prepare agent: maps"}))
 		before := c.podUID("creative-0")
 		c.run(page.block("restartedAt"))
-		Eventually(func() string { return c.podUID("creative-0") }, 4*timeout).ShouldNot(BeElementOf("", before))
+		Eventually(func() string { return c.podUID("creative-0") }).ShouldNot(BeElementOf("", before))
 		c.waitForRow(page.block("kubectl get servers"), row{"NAME": "creative-0", "PHASE": "Ready"})
 		Expect(c.run(page.block(`@.type=="Accepted"`))).To(HavePrefix("Accepted: "))
 		page.expectAllUsedInOrder()

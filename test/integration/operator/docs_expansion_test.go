@@ -39,7 +39,7 @@ var _ = Describe("docs/operations/volume-expansion.md", Label("docs", "storage")
 
 		By("allowing expansion")
 		c.run(page.block("patch storageclass"))
-		Eventually(resize, 4*timeout).Should(HavePrefix("StorageResized: "))
+		Eventually(resize).Should(HavePrefix("StorageResized: "))
 		c.waitForSizes(showSizes, "20Gi", "20Gi")
 
 		By("expanding one claim")
@@ -65,7 +65,7 @@ var _ = Describe("docs/operations/volume-expansion.md", Label("docs", "storage")
 // waitForSizes waits until the command shows the given sizes for survival-0 and survival-1.
 func (c *cluster) waitForSizes(command, first, second string) {
 	GinkgoHelper()
-	Eventually(func() string { return c.run(command) }, 2*timeout).Should(And(
+	Eventually(func() string { return c.run(command) }).Should(And(
 		MatchRegexp(`survival-0-data +standard +`+first+` +`+first), MatchRegexp(`survival-1-data +standard +`+second+` +`+second)))
 }
 

@@ -28,7 +28,7 @@ var _ = Describe("docs/guides/server-files.md", Label("docs"), func() {
 		c.writeFile("hub-overlay.yaml", page.block("configOverlay:"))
 		c.run(page.block("--patch-file hub-overlay.yaml"))
 		var overlaid []*corev1.Pod
-		Eventually(func() []*corev1.Pod { overlaid = c.podsWithOverlay(); return overlaid }, 4*timeout).Should(HaveLen(2))
+		Eventually(func() []*corev1.Pod { overlaid = c.podsWithOverlay(); return overlaid }).Should(HaveLen(2))
 
 		By("preparing the files of a server")
 		data := c.runPrepare(overlaid[0], map[string]string{"plugins/Shop/config.yml": page.block("currency: emerald")})
@@ -54,7 +54,7 @@ var _ = Describe("docs/guides/server-files.md", Label("docs"), func() {
 				}
 			}
 			return kept
-		}, 4*timeout).Should(BeEmpty())
+		}).Should(BeEmpty())
 		Expect(c.run(page.block("kubectl get servers"))).To(ContainSubstring("WHY"))
 		page.expectAllUsedInOrder()
 	})

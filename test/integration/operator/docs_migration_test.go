@@ -91,7 +91,7 @@ var _ = Describe("Moving in, as the manual describes it,", Ordered, Label("docs"
 		}
 		c.run(guide.block("label pvc survival-import"))
 		c.run(guide.block("patch servergroup"))
-		Eventually(mountedClaim, 2*timeout).Should(Equal("survival-import"))
+		Eventually(mountedClaim).Should(Equal("survival-import"))
 		Eventually(c.orphanSeries).Should(MatchRegexp(`survival.* 1\b`), "the first claim is an orphan")
 		guide.expectAllUsed()
 	})

@@ -35,7 +35,7 @@ var _ = Describe(alertsPage, Label("docs"), func() {
 		failures := func() string { return c.gaugeSeries("spawnery_servergroup_consecutive_failures") }
 		const deleteServer, retry, noOrphans = "delete server", "spawnery.cloud/retry", "no orphans in namespace minecraft\n"
 		c.run(page.block(deleteServer))
-		Eventually(func() v1alpha1.ServerPhase { return c.server("survival-1").Status.Phase }, 2*timeout).Should(Equal(v1alpha1.ServerReady))
+		Eventually(func() v1alpha1.ServerPhase { return c.server("survival-1").Status.Phase }).Should(Equal(v1alpha1.ServerReady))
 		Eventually(failures).Should(HaveSuffix(" 0"), "every required ordinal is Ready")
 		c.crashGame("survival-1")
 		Eventually(failures).Should(HaveSuffix(" 1"))

@@ -46,7 +46,7 @@ var _ = Describe(orphansPage, Label("docs", "storage"), func() {
 
 		By("scaling down, which leaves an orphan")
 		run("", scaleDown)
-		Eventually(c.survivalServers, 2*timeout).Should(Equal([]string{"survival-0"}))
+		Eventually(c.survivalServers).Should(Equal([]string{"survival-0"}))
 		c.waitForUnused("survival-1-data", "True")
 		Eventually(c.orphanSeries).Should(Equal(`{group="survival",namespace="minecraft"} 1`))
 		run(scaleDown, listOrphans)
@@ -54,13 +54,13 @@ var _ = Describe(orphansPage, Label("docs", "storage"), func() {
 
 		By("scaling up, which uses the claim again")
 		run("", scaleUp)
-		Eventually(c.survivalServers, 2*timeout).Should(Equal([]string{"survival-0", "survival-1"}))
+		Eventually(c.survivalServers).Should(Equal([]string{"survival-0", "survival-1"}))
 		Eventually(c.orphanSeries).Should(Equal(`{group="survival",namespace="minecraft"} 0`))
 		run(scaleUp, listOrphans)
 
 		By("deleting an orphan")
 		c.run(page.block(scaleDown))
-		Eventually(c.survivalServers, 2*timeout).Should(Equal([]string{"survival-0"}))
+		Eventually(c.survivalServers).Should(Equal([]string{"survival-0"}))
 		c.waitForUnused("survival-1-data", "True")
 		suggested := run("", "--commands")
 		Expect(suggested).To(ContainSubstring(page.block(remove)+"\n"), "the plugin prints the page's next command")
@@ -94,15 +94,23 @@ func (c *cluster) markBound(names ...string) {
 	}
 }
 
-// waitForUnused waits until a claim's Unused condition has the given status.
+// tracksClaimUse reports whether Kubernetes sets the condition Unused on claims.
+func tracksClaimUse() bool { return env.MinorVersion(GinkgoTB()) >= 37 }
+
+// waitForUnused waits until a claim's Unused condition has the given status. If Kubernetes does not
+// set that condition, it waits for a pod that uses the claim, or until there is none.
 func (c *cluster) waitForUnused(name string, unused corev1.ConditionStatus) {
 	GinkgoHelper()
+	if !tracksClaimUse() {
+		Eventually(func() bool { return c.podUID(strings.TrimSuffix(name, "-data")) == "" }).Should(Equal(unused == corev1.ConditionTrue))
+		return
+	}
 	Eventually(func(g Gomega) {
 		var claim corev1.PersistentVolumeClaim
 		g.Expect(c.Client.Get(ctx, c.key(name), &claim)).To(Succeed())
 		g.Expect(claim.Status.Conditions).To(ContainElement(SatisfyAll(
 			HaveField("Type", corev1.PersistentVolumeClaimUnused), HaveField("Status", unused))))
-	}, 2*timeout).Should(Succeed())
+	}).Should(Succeed())
 }
 
 func (c *cluster) orphanSeries() string { return c.gaugeSeries("spawnery_orphaned_claims") }
@@ -150,8 +158,9 @@ var (
 )
 
 // normalize replaces ages such as 5m with "AGE" and collapses repeated spaces, because ages and
-// column widths differ between runs.
+// column widths differ between runs. It also removes the namespace that only kubectl 1.34 and later print.
 func normalize(text string) string {
+	text = strings.ReplaceAll(text, " deleted from minecraft namespace", " deleted")
 	return spaces.ReplaceAllString(ages.ReplaceAllString(text, "AGE"), " ")
 }
 
@@ -161,11 +170,16 @@ func (p *consolePage) expectOutputMatches() {
 	GinkgoHelper()
 	if !*updateOrphans {
 		for i, command := range p.blocks {
-			Expect(normalize(p.printed[i])).To(Equal(normalize(p.shown[i])),
+			want := normalize(p.shown[i])
+			if !tracksClaimUse() {
+				want = strings.ReplaceAll(want, "AGE ago", "not known")
+			}
+			Expect(normalize(p.printed[i])).To(Equal(want),
 				"the output of %q differs from %s; -update-orphans rewrites the page", command, p.path)
 		}
 		return
 	}
+	Expect(tracksClaimUse()).To(BeTrue(), "the page shows the output on Kubernetes 1.37 or later")
 	for i, command := range p.blocks {
 		_, after, _ := strings.Cut(p.parts[i+1], "```\n")
 		p.parts[i+1] = command + "\n" + p.printed[i] + "```\n" + after

@@ -29,7 +29,7 @@ var _ = Describe("docs/guides/network-policies.md", Label("docs"), func() {
 			// The manager writes the policy before the status.
 			return ptr.Deref(status.ObservedGeneration, 0) == group.Generation &&
 				ptr.Deref(status.UpdatedReplicas, 0) > 0 && ptr.Deref(status.UpdatedReplicas, 0) == ptr.Deref(status.Replicas, 0)
-		}, 4*timeout).Should(BeTrue(), "servers declare the ports")
+		}).Should(BeTrue(), "servers declare the ports")
 		before := c.serverNames("hub")
 		c.run(page.block(`"Strict"`))
 		Eventually(func() string { return c.run(describe) }).Should(And(

@@ -20,7 +20,7 @@ const getLobby = "kubectl get servergroup lobby -n minecraft"
 // The specs check the manual's scaling rules with kubectl. Each spec continues from the state that
 // the previous one left. Some specs lower scaleDownStabilizationSeconds from its five minutes.
 // Plugin requests, enforcePlayableSlots and the /cloud command are not covered here.
-var _ = Describe("Scaling, as the manual describes it,", Ordered, Label("docs", "scaling"), func() {
+var _ = Describe("Scaling, as the manual describes it,", Ordered, orderLong, Label("docs", "scaling"), func() {
 	var c *cluster
 
 	BeforeAll(func() { c = startDocsCluster() })
@@ -89,19 +89,15 @@ spec:
 		oldest := c.hubServers()[:2]
 		c.run("kubectl delete boost hub-friday -n minecraft")
 		c.waitForRow(getHub, row{"BOOSTED": "0", "REPLICAS": "8"})
-		Consistently(c.hubServers, 6*time.Second, pollInterval).Should(HaveLen(8), "the stabilization time of five minutes has not passed")
-		c.setStabilization("hub", 3)
-		lastDeletion, remaining := time.Now(), 8
-		Eventually(func(g Gomega) {
-			if current := len(c.hubServers()); current != remaining {
-				Expect(current).To(Equal(remaining-1), "each resync deletes one server")
-				if remaining < 8 {
-					Expect(time.Since(lastDeletion)).To(BeNumerically(">", time.Second), "resyncs are five seconds apart")
-				}
-				lastDeletion, remaining = time.Now(), current
-			}
-			g.Expect(remaining).To(Equal(2))
-		}, 4*timeout).Should(Succeed())
+		Consistently(c.hubServers).Should(HaveLen(8), "the stabilization time of five minutes has not passed")
+		c.waitUntilEmptyForASecond(c.hubServers()...)
+		start := time.Now()
+		c.setStabilization("hub", 1)
+		Eventually(c.hubServers).Should(HaveLen(2))
+		Eventually(c.serverDeletions).Should(HaveLen(6))
+		for i, deletedAt := range c.serverDeletions() {
+			Expect(deletedAt).To(BeTemporally(">=", start.Add(time.Duration(i)*resyncInterval)), "each resync deletes one server")
+		}
 		Expect(c.hubServers()).To(Equal(oldest), "the youngest servers are deleted first")
 		c.setStabilization("hub", 300)
 	})
@@ -114,7 +110,7 @@ spec:
 		Eventually(c.hubServers).Should(HaveLen(3), "5 of the 30 spare seats are missing, and one server adds 50")
 		c.waitForRow(getHub, row{"REPLICAS": "3", "READY": "2", "PLAYERS": "75", "FREE SLOTS": "25"})
 		c.waitForDecision("hub", "provisional 75,", "spare 30,", "wanted 0,")
-		Consistently(c.hubServers, 11*time.Second, pollInterval).Should(HaveLen(3), "the seats of a starting server count as capacity")
+		Consistently(c.hubServers).Should(HaveLen(3), "the seats of a starting server count as capacity")
 		c.kubelet.holdPending.Store(false)
 		c.waitForRow(getHub, row{"READY": "3", "PLAYERS": "75", "FREE SLOTS": "75"})
 	})
@@ -133,24 +129,28 @@ spec:
 	It("first deletes a server that never had players", func() {
 		servers := c.hubServers()
 		c.setPlayers(servers[0], 0)
-		Eventually(func() *metav1.Time { return c.server(servers[0]).Status.EmptySince }).ShouldNot(BeNil())
+		c.waitUntilEmptyForASecond(servers[0], servers[3])
 		c.setStabilization("hub", 1)
 		// The four servers now have 50, 25, 2 and 50 free seats, and the group must keep 30 free.
 		Eventually(c.hubServers).Should(Equal(servers[:3]), "the fourth server never had a player, so it is deleted first")
-		Consistently(c.hubServers, 6*time.Second, pollInterval).Should(HaveLen(3), "without the first server, only 27 of the 30 spare seats would be free")
+		Consistently(c.hubServers).Should(HaveLen(3), "without the first server, only 27 of the 30 spare seats would be free")
+		c.setStabilization("hub", 300)
+		Eventually(func() *int64 { return c.group("hub").Status.ObservedGeneration }).Should(HaveValue(Equal(c.group("hub").Generation)))
 		c.setPlayers(servers[1], 0)
 		c.setPlayers(servers[2], 0)
+		c.waitUntilEmptyForASecond(servers[1], servers[2])
+		c.setStabilization("hub", 1)
 		Eventually(c.hubServers).Should(Equal(servers[:2]), "all servers had players, so the youngest is deleted")
-		Consistently(c.hubServers, 6*time.Second, pollInterval).Should(HaveLen(2), "the group stays at its floor")
+		Consistently(c.hubServers).Should(HaveLen(2), "the group stays at its floor")
 	})
 
 	It("ends a boost at its expiry time", func() {
-		const lifetime = 15 * time.Second
-		expires := time.Now().Add(lifetime).Truncate(time.Second)
-		c.apply("boost.yaml", boostManifest("hub-friday", "hub", 2, expires.UTC().Format(time.RFC3339)))
+		c.apply("boost.yaml", boostManifest("hub-friday", "hub", 2, fromNow(time.Hour)))
 		Eventually(c.hubServers).Should(HaveLen(4))
 		c.waitForRow(getHub, row{"BOOSTED": "2"})
-		Expect(time.Now()).To(BeTemporally("<", expires), "the boost must be observed before it expires")
+		// The expiry comes close only now, so that it does not race with the start of the servers.
+		expires := time.Now().Add(3 * time.Second).Truncate(time.Second)
+		c.apply("boost.yaml", boostManifest("hub-friday", "hub", 2, expires.UTC().Format(time.RFC3339)))
 		c.waitForRow(getHub, row{"BOOSTED": "0"})
 		Expect(time.Now()).To(BeTemporally(">=", expires))
 		c.run("kubectl get boost hub-friday -n minecraft")
@@ -164,9 +164,9 @@ spec:
 		limited := c.waitForScalingLimited("hub", "True")
 		Expect(limited.Reason).To(Equal("MaxReplicasReached"))
 		Expect(limited.Message).To(And(ContainSubstring("the rollout needs 3 servers"), ContainSubstring("allows 2")))
-		Consistently(c.hubServers, 6*time.Second, pollInterval).Should(Equal(old))
+		Consistently(c.hubServers).Should(Equal(old))
 		c.run(`kubectl patch servergroup hub -n minecraft --type merge -p '{"spec":{"scaling":{"maxReplicas":3}}}'`)
-		Eventually(c.hubServers, 2*timeout).Should(And(HaveLen(2), Not(ContainElements(BeElementOf(old)))))
+		Eventually(c.hubServers).Should(And(HaveLen(2), Not(ContainElements(BeElementOf(old)))))
 		Expect(c.waitForScalingLimited("hub", "False").Reason).To(Equal("WithinLimits"))
 	})
 
@@ -203,7 +203,7 @@ spec:
 		Eventually(c.lobbyServers).Should(Equal([]string{occupied}), "empty servers are deleted without waiting for the stabilization time")
 		c.waitForRow("kubectl get server "+occupied+" -n minecraft", row{"PHASE": "Retiring", "PLAYERS": "5", "REGISTERED": "false"})
 		c.waitForRow(getLobby, row{"PHASE": "Ready", "PLAYERS": "5", "FREE SLOTS": "0", "BOOSTED": "0"})
-		Consistently(c.lobbyServers, 6*time.Second, pollInterval).Should(Equal([]string{occupied}), "the server stays until its players leave")
+		Consistently(c.lobbyServers).Should(Equal([]string{occupied}), "the server stays until its players leave")
 	})
 
 	// The newer pin, "exactly-two", sorts before the older pin, "none". If the last name won
@@ -223,7 +223,7 @@ spec:
 		limited := c.waitForScalingLimited("lobby", "True")
 		Expect(limited.Reason).To(Equal("Pinned"))
 		Expect(limited.Message).To(And(ContainSubstring("exactly-two"), ContainSubstring("3 servers"), ContainSubstring("2")))
-		Consistently(c.lobbyServers, 6*time.Second, pollInterval).Should(HaveLen(2), "a pin is also the ceiling")
+		Consistently(c.lobbyServers).Should(HaveLen(2), "a pin is also the ceiling")
 
 		for _, name := range c.lobbyServers() {
 			c.setPlayers(name, 5)
@@ -275,9 +275,10 @@ spec:
 		const getGroup = "kubectl get servergroup rounds -n minecraft"
 		c.waitForRow(getGroup, row{"READY": "2", "FREE SLOTS": "24"})
 		rounds := func() []string { return c.serverNames("rounds") }
-		Consistently(rounds, 6*time.Second, pollInterval).Should(HaveLen(2), "a new group starts with only one extra server")
+		Consistently(rounds).Should(HaveLen(2), "a new group starts with only one extra server")
 		c.setStabilization("rounds", 1)
 		Eventually(rounds).Should(HaveLen(1), "normal scale-down deletes the extra server")
+		c.setStabilization("rounds", 300)
 		c.waitForRow(getGroup, row{"FREE SLOTS": "12"})
 		first := rounds()[0]
 		c.kubelet.holdPending.Store(true)
@@ -287,7 +288,7 @@ spec:
 		c.kubelet.holdPending.Store(false)
 		c.setPlayers(first, 40)
 		c.waitForRow(getGroup, row{"PLAYERS": "40", "FREE SLOTS": "12", "READY": "2"})
-		Consistently(rounds, 6*time.Second, pollInterval).Should(HaveLen(2), "spectators do not add demand")
+		Consistently(rounds).Should(HaveLen(2), "spectators do not add demand")
 		c.kubelet.updateGame(rounds()[1], func(game *gameState) { game.closed = true })
 		Eventually(rounds).Should(HaveLen(3), "the seats behind a closed door are not free")
 		c.run("kubectl delete servergroup rounds -n minecraft --wait=false")
@@ -299,7 +300,7 @@ spec:
 		c.waitForRow(getGroup, row{"TYPE": "Persistent", "READY": "2", "REPLICAS": "2", "BOOSTED": "0"})
 		c.apply("worlds.yaml", boostManifest("worlds", "survival", 3, fromNow(time.Hour)))
 		c.waitForRow(getGroup, row{"REPLICAS": "2", "BOOSTED": "3"})
-		Consistently(c.survivalServers, 6*time.Second, pollInterval).Should(HaveLen(2))
+		Consistently(c.survivalServers).Should(HaveLen(2))
 	})
 
 	It("never writes the spec of a group", func() {
@@ -357,6 +358,18 @@ spec:
 `, name, replicas, expires)
 }
 
+// serverDeletions returns the time at which the manager first deleted each Server, oldest first.
+func (c *cluster) serverDeletions() []time.Time {
+	var times []time.Time
+	deleted := map[string]bool{}
+	for _, call := range c.managerCalls() {
+		if call.Verb == "delete" && call.Resource == "servers" && !deleted[call.Name] {
+			times, deleted[call.Name] = append(times, call.At), true
+		}
+	}
+	return times
+}
+
 func (c *cluster) lobbyServers() []string { return c.serverNames("lobby") }
 
 // waitForScalingLimited waits until a group's ScalingLimited condition has the given status, and
@@ -392,6 +405,20 @@ func (c *cluster) waitForPin(replicas, until string) {
 	Eventually(func() string {
 		return c.run(getLobby + " -o jsonpath='{.status.pinnedReplicas} {.status.pinnedUntil}'")
 	}).Should(Equal(replicas + " " + until))
+}
+
+// waitUntilEmptyForASecond waits until a stabilization time of one second has passed for all of these
+// servers, so that a scale-down may choose any of them.
+func (c *cluster) waitUntilEmptyForASecond(servers ...string) {
+	GinkgoHelper()
+	for _, name := range servers {
+		Eventually(func(g Gomega) {
+			since := c.server(name).Status.EmptySince
+			g.Expect(since).NotTo(BeNil())
+			// The status has whole seconds.
+			g.Expect(time.Now()).To(BeTemporally(">", since.Add(2*time.Second)))
+		}).Should(Succeed(), name)
+	}
 }
 
 // setStabilization sets how long a server must be empty before a scale-down deletes it.

@@ -7,10 +7,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -37,7 +40,7 @@ const (
 
 // The specs run the commands of storagePage and deadNodePage, and check what those pages promise.
 // Each spec continues from the state that the previous one left.
-var _ = Describe("Persistent storage, as the manual describes it,", Ordered, Label("docs", "storage"), func() {
+var _ = Describe("Persistent storage, as the manual describes it,", Ordered, orderLong, Label("docs", "storage"), func() {
 	var c *cluster
 
 	BeforeAll(func() {
@@ -89,7 +92,7 @@ var _ = Describe("Persistent storage, as the manual describes it,", Ordered, Lab
 			recreated := c.server("survival-1")
 			g.Expect(recreated.UID).NotTo(Or(Equal(serverUID), BeEmpty()))
 			g.Expect(recreated.Status.Phase).To(Equal(v1alpha1.ServerReady))
-		}, 2*timeout).Should(Succeed())
+		}).Should(Succeed())
 		Expect(c.claim("survival-1-data").UID).To(Equal(before.UID))
 		mounted := c.run(`kubectl get pod survival-1 -n minecraft -o jsonpath='{.spec.volumes[*].persistentVolumeClaim.claimName}'`)
 		Expect(mounted).To(Equal("survival-1-data"))
@@ -105,10 +108,10 @@ var _ = Describe("Persistent storage, as the manual describes it,", Ordered, Lab
 		Eventually(func() string {
 			return c.run(`kubectl get server survival-2 -n minecraft -o jsonpath='{.status.phase} {.status.conditions[?(@.type=="Ready")].reason}'`)
 		}).Should(Equal("Draining SurplusOrdinal"), "the highest ordinal is drained although it has players")
-		Consistently(c.survivalServers, 3*time.Second, pollInterval).
+		Consistently(c.survivalServers).
 			Should(ConsistOf("survival-0", "survival-1"), "survival-1 waits for survival-2 although it is empty")
 		c.run(`kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"drain":{"timeoutSeconds":1}}}'`)
-		Eventually(c.survivalServers, 2*timeout).Should(Equal([]string{"survival-0"}))
+		Eventually(c.survivalServers).Should(Equal([]string{"survival-0"}))
 		c.waitForSurvivalReady("1")
 		Expect(parseTable(c.runStorageCommand(findClaims))).To(HaveLen(3), "all claims remain")
 		Expect(c.runStorageCommand(compareClaims)).NotTo(ContainSubstring("server.spawnery.cloud/survival-2"), "the claim of survival-2 is an orphan")
@@ -136,25 +139,21 @@ var _ = Describe("Persistent storage, as the manual describes it,", Ordered, Lab
 
 	It("rolls out a new image one ordinal at a time", func() {
 		const image = "ghcr.io/spawnery/purpur:26.4-0.1.0"
+		outages := c.recordOutages()
 		c.kubelet.holdPending.Store(true)
 		c.run(`kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"image":"` + image + `"}}'`)
-		Eventually(func() string { return c.runStorageCommand(showAvailable) }, 2*timeout).Should(
+		Eventually(func() string { return c.runStorageCommand(showAvailable) }).Should(
 			HavePrefix("MinimumReplicasUnready: ready servers: 2, minimum: 3; survival-2 has been starting since "))
-		Consistently(c.outOfService, 3*time.Second, pollInterval).Should(Equal([]string{"survival-2"}))
+		Eventually(outages).Should(HaveLen(2))
+		Consistently(outages).Should(Equal([]string{"", "survival-2"}))
 		c.kubelet.holdPending.Store(false)
-		replaced := []string{"survival-2"}
 		Eventually(func(g Gomega) {
-			down := c.outOfService()
-			Expect(len(down)).To(BeNumerically("<=", 1), "%v are out of service", down)
-			if len(down) == 1 && !slices.Contains(replaced, down[0]) {
-				replaced = append(replaced, down[0])
-			}
 			status := c.group("survival").Status
 			g.Expect(status.UpdatedReplicas).To(HaveValue(BeEquivalentTo(3)))
 			g.Expect(status.ReadyReplicas).To(HaveValue(BeEquivalentTo(3)))
-		}, 4*timeout).Should(Succeed())
-		Expect(replaced).To(Equal([]string{"survival-2", "survival-1", "survival-0"}), "the highest ordinal is replaced first")
-		for _, name := range replaced {
+		}).Should(Succeed())
+		Eventually(outages).Should(Equal([]string{"", "survival-2", "", "survival-1", "", "survival-0", ""}), "the highest ordinal is replaced first")
+		for _, name := range []string{"survival-0", "survival-1", "survival-2"} {
 			Expect(c.run("kubectl get pod " + name + " -n minecraft -o jsonpath='{.spec.containers[0].image}'")).To(Equal(image))
 		}
 	})
@@ -167,16 +166,18 @@ var _ = Describe("Persistent storage, as the manual describes it,", Ordered, Lab
 		before := c.server("survival-0").UID
 		c.kubelet.holdTerminating.Store(true)
 		c.run("kubectl delete pod survival-0 -n minecraft --grace-period=1 --wait=false")
+		c.advanceClock(29 * time.Second) // The manager's own timer covers the rest of the wait.
 		Eventually(func(g Gomega) {
 			g.Expect(c.server("survival-0").UID).NotTo(Or(Equal(before), BeEmpty()))
 			g.Expect(c.runStorageCommand(showAccepted)).To(HavePrefix(`PodNameTerminating: pod survival-0 is still terminating on node "` + nodeName + `".`))
-		}, 3*timeout).Should(Succeed(), "the operator stops waiting for the pod 30 seconds after its grace period")
+		}).Should(Succeed(), "the operator stops waiting for the pod 30 seconds after its grace period")
 		Expect(c.run(guide.block(showAccepted))).To(Equal(c.runStorageCommand(showAccepted)))
+		c.advanceClock(6 * time.Second) // The manager checks the pod every five seconds.
 		Consistently(func(g Gomega) {
 			state := c.run(`kubectl get server survival-0 -n minecraft -o jsonpath='{.status.phase}{.status.startedAt}{.status.failedAt}'`)
 			g.Expect(state).To(Equal("Pending"), "the server has not failed, and its startup deadline has not started")
 			g.Expect(c.runStorageCommand(showFailures)).To(HavePrefix("0 "))
-		}, 6*time.Second, time.Second).Should(Succeed())
+		}).WithPolling(resyncInterval).Should(Succeed())
 		Expect(c.run(guide.block("get volumeattachments"))).To(ContainSubstring(nodeName))
 		Expect(c.runStorageCommand(showAccepted)).To(ContainSubstring(strings.TrimSpace(c.page(storagePage).block(forceDeletePod))), "the message contains the page's command")
 		Expect(strings.TrimSpace(guide.block(forceDeletePod))).To(Equal(strings.TrimSpace(c.page(storagePage).block(forceDeletePod))))
@@ -240,7 +241,7 @@ var _ = Describe(stalledPage, Label("docs", "storage"), func() {
 		Eventually(func() string { return c.run(guide.block(showAvailable)) }).Should(ContainSubstring("ordinal 0 is waiting because too many starts have failed"))
 		c.kubelet.holdPending.Store(false)
 		c.advanceClock(24 * time.Hour)
-		Consistently(c.servers, 3*time.Second, pollInterval).Should(BeEmpty(), "the group waits for a manual retry")
+		Consistently(c.servers).Should(BeEmpty(), "the group waits for a manual retry")
 
 		By("retrying")
 		c.run(guide.block("spawnery.cloud/retry"))
@@ -282,14 +283,43 @@ func (c *cluster) waitForSurvivalReady(replicas string) {
 	c.waitForRow(getSurvival, row{"PHASE": "Ready", "READY": replicas, "REPLICAS": replicas})
 }
 
-// outOfService returns the servers among the first three ordinals that are missing, deleted or not
-// Ready.
-func (c *cluster) outOfService() []string {
+// recordOutages watches the first three ordinals until the spec ends. The returned function lists
+// each state so far: the names of the servers that are missing, deleted or not Ready. Polling could
+// miss a short outage.
+func (c *cluster) recordOutages() func() []string {
+	GinkgoHelper()
+	watcher, err := client.NewWithWatch(c.Config, client.Options{Scheme: c.Scheme})
+	Expect(err).NotTo(HaveOccurred())
+	var servers v1alpha1.ServerList
+	Expect(watcher.List(ctx, &servers, client.InNamespace(c.namespace))).To(Succeed())
+	events, err := watcher.Watch(ctx, &servers, &client.ListOptions{Namespace: c.namespace, Raw: &metav1.ListOptions{ResourceVersion: servers.ResourceVersion}})
+	Expect(err).NotTo(HaveOccurred())
+	DeferCleanup(events.Stop)
+
 	serving := map[string]bool{}
-	for _, server := range c.servers() {
+	update := func(server *v1alpha1.Server) string {
 		serving[server.Name] = server.DeletionTimestamp == nil && server.Status.Phase == v1alpha1.ServerReady
+		return strings.Join(slices.DeleteFunc([]string{"survival-0", "survival-1", "survival-2"}, func(name string) bool { return serving[name] }), " ")
 	}
-	return slices.DeleteFunc([]string{"survival-0", "survival-1", "survival-2"}, func(name string) bool { return serving[name] })
+	var states []string
+	for i := range servers.Items {
+		states = []string{update(&servers.Items[i])}
+	}
+	var mu sync.Mutex
+	go func() {
+		for event := range events.ResultChan() {
+			if server, ok := event.Object.(*v1alpha1.Server); ok {
+				mu.Lock()
+				states = slices.Compact(append(states, update(server)))
+				mu.Unlock()
+			}
+		}
+	}()
+	return func() []string {
+		mu.Lock()
+		defer mu.Unlock()
+		return slices.Clone(states)
+	}
 }
 
 // survivalCondition returns the status, reason and message of a condition of the group survival.

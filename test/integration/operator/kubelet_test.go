@@ -25,6 +25,8 @@ import (
 type fakeKubelet struct {
 	client    client.Client
 	namespace string
+	// clock is the clock of the agents.
+	clock *offsetClock
 	// mountsDir has one folder for the mounted files of each pod.
 	mountsDir string
 
@@ -39,9 +41,9 @@ type fakeKubelet struct {
 	games map[string]gameState
 }
 
-func newFakeKubelet(apiClient client.Client, namespace string) *fakeKubelet {
+func newFakeKubelet(apiClient client.Client, namespace string, agentClock *offsetClock) *fakeKubelet {
 	return &fakeKubelet{
-		client: apiClient, namespace: namespace, mountsDir: GinkgoTB().TempDir(),
+		client: apiClient, namespace: namespace, clock: agentClock, mountsDir: GinkgoTB().TempDir(),
 		agents: map[types.UID]*fakeAgent{}, games: map[string]gameState{},
 	}
 }
@@ -135,7 +137,8 @@ func (k *fakeKubelet) startAgent(ctx context.Context, pod *corev1.Pod) {
 	game := k.games[pod.Name]
 	game.slots = group.Spec.MaxPlayers
 	k.games[pod.Name] = game
-	k.agents[pod.UID] = startFakeAgent(ctx, pod.Name, directory, game)
+	k.agents[pod.UID] = &fakeAgent{server: pod.Name, clock: k.clock, game: game}
+	k.agents[pod.UID].start(ctx, directory)
 }
 
 // agentOf returns the agent of a server. It fails the spec if the server has no agent.

@@ -24,11 +24,15 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
-const secondNode = "node2"
+const (
+	secondNode = "node2"
+	// hubStabilizationSeconds is how long a server of the hub must be empty before it is deleted.
+	hubStabilizationSeconds = 3
+)
 
 // The specs share one cluster and one Network. Each spec continues from the state that the previous
 // one left.
-var _ = Describe("The operator", Ordered, Label("lifecycle"), func() {
+var _ = Describe("The operator", Ordered, orderLong, Label("lifecycle"), func() {
 	var (
 		c           *cluster
 		stopManager func()
@@ -40,7 +44,9 @@ var _ = Describe("The operator", Ordered, Label("lifecycle"), func() {
 		// PodDisruptionBudgets.
 		c.StartControllers(GinkgoTB(), "disruption-controller")
 		stopManager = c.startManager()
-		c.create(newNetwork(), newHubGroup(), newSurvivalGroup(2), newProxyGroup())
+		hub := newHubGroup()
+		hub.Spec.Drain.TimeoutSeconds = 600
+		c.create(newNetwork(), hub, newSurvivalGroup(2), newProxyGroup())
 	})
 
 	It("accepts a Network and prepares its namespace", func() {
@@ -63,11 +69,11 @@ var _ = Describe("The operator", Ordered, Label("lifecycle"), func() {
 			g.Expect(status.ReadyReplicas).To(HaveValue(BeNumerically(">=", 2)))
 			g.Expect(status.FreeSlots).To(HaveValue(BeNumerically(">=", 100)))
 			g.Expect(c.group("survival").Status.ReadyReplicas).To(HaveValue(BeEquivalentTo(2)))
+			for _, server := range c.servers() {
+				g.Expect(server.Status.WasRegistered).To(HaveValue(BeTrue()), server.Name)
+				g.Expect(server.Status.Players).To(HaveValue(BeEquivalentTo(0)), server.Name)
+			}
 		}).Should(Succeed())
-		for _, server := range c.servers() {
-			Expect(server.Status.WasRegistered).To(HaveValue(BeTrue()), server.Name)
-			Expect(server.Status.Players).To(HaveValue(BeEquivalentTo(0)), server.Name)
-		}
 	})
 
 	It("scales a full group up and an empty group down", func() {
@@ -142,7 +148,7 @@ var _ = Describe("The operator", Ordered, Label("lifecycle"), func() {
 	})
 
 	// No real proxy runs, so the player is never moved and the drain lasts until
-	// drain.timeoutSeconds.
+	// drain.timeoutSeconds. The spec lowers that field after it has observed the drain.
 	It("drains and replaces a deleted server", func() {
 		name := c.readyHubs()[0]
 		c.setPlayers(name, 1)
@@ -150,6 +156,7 @@ var _ = Describe("The operator", Ordered, Label("lifecycle"), func() {
 		Expect(c.Client.Delete(ctx, c.server(name))).To(Succeed())
 		Eventually(func() v1alpha1.ServerPhase { return c.server(name).Status.Phase }).Should(Equal(v1alpha1.ServerDraining))
 		Expect(c.server(name).Status.Registered).To(HaveValue(BeFalse()))
+		c.patchGroup("hub", func(group *v1alpha1.ServerGroup) { group.Spec.Drain.TimeoutSeconds = 3 })
 		Eventually(func() bool {
 			err := c.Client.Get(ctx, c.key(name), &v1alpha1.Server{})
 			return apierrors.IsNotFound(err)
@@ -230,7 +237,7 @@ var _ = Describe("The operator", Ordered, Label("lifecycle"), func() {
 		}
 		withStandby := And(ContainElements(before), HaveLen(len(before)+1))
 		Eventually(c.serverUIDs).Should(withStandby)
-		Consistently(c.serverUIDs, 6*time.Second, time.Second).Should(withStandby, "no server is replaced during a whole resync interval")
+		Consistently(c.serverUIDs).Should(withStandby, "no resync replaces a server")
 		Expect(c.readyHubs()).To(HaveLen(2))
 	})
 
@@ -253,7 +260,7 @@ var _ = Describe("The operator", Ordered, Label("lifecycle"), func() {
 			g.Expect(c.readyHubs()).To(HaveLen(2))
 			g.Expect(c.group("survival").Status.ReadyReplicas).To(HaveValue(BeEquivalentTo(2)))
 			g.Expect(apimeta.IsStatusConditionFalse(c.group("hub").Status.Conditions, v1alpha1.ConditionNodeDraining)).To(BeTrue())
-		}).WithTimeout(2 * timeout).Should(Succeed())
+		}).Should(Succeed())
 	})
 
 	It("explains a Backup and a Restore of a group without a repository", func() {
@@ -296,7 +303,7 @@ var _ = Describe("The operator", Ordered, Label("lifecycle"), func() {
 		// A new leader first waits for the agents to report. status.freeSlots shows that they have
 		// done so.
 		Eventually(func() *int32 { return c.group("hub").Status.FreeSlots }).Should(HaveValue(BeEquivalentTo(100)))
-		Consistently(c.serverUIDs, 8*time.Second, time.Second).Should(Equal(before))
+		Consistently(c.serverUIDs, hubStabilizationSeconds*time.Second+severalResyncs).Should(Equal(before))
 	})
 
 	// This spec must be last: it checks the API requests that the manager sent during all other
@@ -330,7 +337,7 @@ func newHubGroup() *v1alpha1.ServerGroup {
 		NetworkRef: v1alpha1.NetworkReference{Name: "production"},
 		Type:       v1alpha1.GroupEphemeral, Image: "ghcr.io/spawnery/purpur:26.3-0.34.0", MaxPlayers: 50,
 		Scaling: v1alpha1.Scaling{
-			MinReplicas: new(int32(2)), MaxReplicas: 5, SpareSlots: new(int32(30)), ScaleDownStabilizationSeconds: new(int32(3)),
+			MinReplicas: new(int32(2)), MaxReplicas: 5, SpareSlots: new(int32(30)), ScaleDownStabilizationSeconds: new(int32(hubStabilizationSeconds)),
 		},
 		Drain: v1alpha1.ServerDrain{TimeoutSeconds: 3},
 	}

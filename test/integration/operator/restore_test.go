@@ -34,7 +34,7 @@ var (
 
 const serverKind = "Server.v1alpha1.spawnery.cloud"
 
-var _ = Describe("A namespace that has lost its owner references", Ordered, ContinueOnFailure, Label("restore"), func() {
+var _ = Describe("A namespace that has lost its owner references", Ordered, ContinueOnFailure, orderLong, Label("restore"), func() {
 	var (
 		c      *cluster
 		backup map[string][]unstructured.Unstructured
@@ -53,6 +53,7 @@ var _ = Describe("A namespace that has lost its owner references", Ordered, Cont
 		c.create(newNetwork())
 		createGroups()
 		c.waitForRecovery()
+		Eventually(c.servers).Should(HaveLen(3), "the hub's extra server from the start is deleted")
 		backup = map[string][]unstructured.Unstructured{}
 		for _, kind := range slices.Concat(unownedKinds, laterKinds) {
 			backup[kind] = c.listKinds(kind)
@@ -77,7 +78,7 @@ var _ = Describe("A namespace that has lost its owner references", Ordered, Cont
 
 		BeforeEach(func() {
 			target = &cluster{Env: c.Env, namespace: c.Namespace(GinkgoTB())}
-			target.kubelet = newFakeKubelet(c.Client, target.namespace)
+			target.kubelet = newFakeKubelet(c.Client, target.namespace, c.clock)
 			runPeriodically(target.kubelet.syncPods)
 			restore(resetLikeVelero, unownedKinds...)
 			claim := target.claim("survival-0-data")

@@ -22,28 +22,34 @@ const (
 	getSurvival = "kubectl get servergroup survival -n minecraft"
 )
 
+// repeatDelay is the pause before a command is repeated. Polling with kubectl would otherwise keep
+// a core busy.
+const repeatDelay = 400 * time.Millisecond
+
 // startDocsCluster starts the cluster that the manual assumes. It has a manager, the namespace
 // minecraft and a shell with kubectl. The options are applied before the manager starts.
 func startDocsCluster(options ...func(*cluster)) *cluster {
 	GinkgoHelper()
-	assets := testenv.Assets(GinkgoTB())
-	Expect(filepath.Join(assets, "kubectl")).To(BeAnExistingFile(), "run make kube-api-binaries")
-	c := startCluster(createSampleNamespace)
+	c := startCluster(sampleNamespace)
 	for _, option := range options {
 		option(c)
 	}
 	c.startManager()
 	c.workDir, c.pages = GinkgoTB().TempDir(), map[string]*page{}
-	c.shellEnv = append(os.Environ(),
-		"KUBECONFIG="+testenv.Kubeconfig(GinkgoTB(), c.Config), "PATH="+assets+string(os.PathListSeparator)+os.Getenv("PATH"))
+	c.prepareShell()
 	return c
 }
 
-func createSampleNamespace(env *testenv.Env, t testing.TB) string {
+// sampleNamespace returns the name of the namespace in config/samples, which BeforeSuite creates.
+func sampleNamespace(*testenv.Env, testing.TB) string { return "minecraft" }
+
+// prepareShell gives the shell kubectl and an administrator's kubeconfig.
+func (c *cluster) prepareShell() {
 	GinkgoHelper()
-	namespace := testenv.ReadManifests(t, testenv.Path(t, "config/samples/namespace.yaml"))[0]
-	Expect(env.Client.Create(ctx, namespace)).To(Succeed())
-	return namespace.GetName()
+	assets := testenv.Assets(GinkgoTB())
+	Expect(filepath.Join(assets, "kubectl")).To(BeAnExistingFile(), "run make kube-api-binaries")
+	c.shellEnv = append(os.Environ(), "KUBECONFIG="+testenv.Kubeconfig(GinkgoTB(), c.Config), "KUBECACHEDIR="+kubectlCache,
+		"PATH="+assets+string(os.PathListSeparator)+os.Getenv("PATH"))
 }
 
 // run runs a shell command that must succeed, and returns its standard output.
@@ -57,6 +63,9 @@ func (c *cluster) run(command string) string {
 // tryRun runs a shell command and returns its standard output. If the command fails, the second
 // result contains its standard error and exit status. Otherwise the second result is empty.
 func (c *cluster) tryRun(command string) (string, string) {
+	if c.lastCommand.Swap(command) == command {
+		time.Sleep(repeatDelay)
+	}
 	shell := exec.CommandContext(ctx, "sh", "-c", command)
 	shell.Dir, shell.Env = c.workDir, c.shellEnv
 	var stdout, stderr strings.Builder
@@ -92,11 +101,8 @@ func (c *cluster) applySamples(files ...string) {
 // installPlugin builds the kubectl plugin and adds it to the shell's PATH.
 func (c *cluster) installPlugin() {
 	GinkgoHelper()
-	build := exec.CommandContext(ctx, "go", "build", "-o", c.workDir, "./cmd/kubectl-spawnery")
-	build.Dir = testenv.Path(GinkgoTB())
-	out, err := build.CombinedOutput()
-	Expect(err).NotTo(HaveOccurred(), string(out))
-	c.shellEnv = append(c.shellEnv, "PATH="+c.workDir+string(os.PathListSeparator)+testenv.Assets(GinkgoTB())+string(os.PathListSeparator)+os.Getenv("PATH"))
+	folder := filepath.Dir(testenv.Build(GinkgoTB(), "kubectl-spawnery", "./cmd/kubectl-spawnery"))
+	c.shellEnv = append(c.shellEnv, "PATH="+folder+string(os.PathListSeparator)+testenv.Assets(GinkgoTB())+string(os.PathListSeparator)+os.Getenv("PATH"))
 }
 
 // row holds the cells of a table row by column name.
@@ -105,7 +111,7 @@ type row map[string]string
 // waitForRow repeats a command until its table has a row with the given cells.
 func (c *cluster) waitForRow(command string, cells row) {
 	GinkgoHelper()
-	Eventually(func() []row { return parseTable(c.run(command)) }, 2*timeout).
+	Eventually(func() []row { return parseTable(c.run(command)) }).
 		Should(ContainElement(SatisfyAll(hasCells(cells)...)), command)
 }
 

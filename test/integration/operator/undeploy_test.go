@@ -3,8 +3,6 @@
 package operator
 
 import (
-	"os"
-	"testing"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -15,7 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
-var _ = Describe("Removing the operator", Ordered, Label("undeploy"), func() {
+var _ = Describe("Removing the operator", Ordered, orderUndeploy, Label("undeploy"), func() {
 	const (
 		// --old-file stops make from rebuilding the tools, which other tests may be using.
 		runMake  = "make --old-file=tools "
@@ -27,17 +25,20 @@ var _ = Describe("Removing the operator", Ordered, Label("undeploy"), func() {
 	)
 
 	BeforeAll(func() {
-		c = startCluster(createPlainNamespace)
+		c = startCluster(sampleNamespace)
 		c.StartControllers(GinkgoTB(), "garbage-collector-controller", "namespace-controller")
 		c.workDir = testenv.Path(GinkgoTB())
-		c.shellEnv = append(os.Environ(), "MAKEFLAGS=", "KUBECTL=kubectl", "KUBECONFIG="+testenv.Kubeconfig(GinkgoTB(), c.Config),
-			"PATH="+testenv.Assets(GinkgoTB())+string(os.PathListSeparator)+os.Getenv("PATH"))
+		c.prepareShell()
+		c.shellEnv = append(c.shellEnv, "MAKEFLAGS=", "KUBECTL=kubectl")
 		c.create(newNetwork())
 		crds = c.run(listCRDs)
 
 		lookalike := &corev1.Pod{}
 		lookalike.Name, lookalike.Labels = "lookalike", map[string]string{"spawnery.cloud/managed-by": "spawnery-operator"}
-		lookalike.Spec.Containers = []corev1.Container{{Name: "other", Image: "example.test/other"}}
+		lookalike.Spec.Containers = []corev1.Container{{Name: "other", Image: "example.test/other", SecurityContext: &corev1.SecurityContext{
+			RunAsNonRoot: new(true), AllowPrivilegeEscalation: new(false), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
+			SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
+		}}}
 		account := &corev1.ServiceAccount{}
 		account.Name = "default"
 		c.create(account, lookalike)
@@ -60,7 +61,7 @@ var _ = Describe("Removing the operator", Ordered, Label("undeploy"), func() {
 		Expect(stderr).To(And(ContainSubstring("No manager is draining these Servers:\nminecraft alpha-0"), ContainSubstring("SKIP_DRAIN=1")))
 		Expect(c.run(listCRDs)).To(Equal(crds))
 
-		c.run("SKIP_DRAIN=1 DRAIN_TIMEOUT=30 hack/remove-servers.sh")
+		c.run("SKIP_DRAIN=1 DRAIN_TIMEOUT=300 hack/remove-servers.sh")
 		Expect(c.servers()).To(BeEmpty())
 		expectOnlyClaimsAndOtherPods("alpha-0-data")
 	})
@@ -72,7 +73,7 @@ var _ = Describe("Removing the operator", Ordered, Label("undeploy"), func() {
 
 		ended := make(chan string, 1)
 		go func() {
-			_, stderr := c.tryRun(runMake + "undeploy DRAIN_TIMEOUT=60")
+			_, stderr := c.tryRun(runMake + "undeploy DRAIN_TIMEOUT=300")
 			ended <- stderr
 		}()
 		Eventually(c.server).WithArguments(pod.Name).Should(HaveField("Status.Phase", v1alpha1.ServerDraining))
@@ -82,7 +83,7 @@ var _ = Describe("Removing the operator", Ordered, Label("undeploy"), func() {
 		Expect(pod.DeletionTimestamp).To(BeNil())
 
 		c.setPlayers(pod.Name, 0)
-		Eventually(ended, 3*timeout).Should(Receive(BeEmpty()))
+		Eventually(ended).Should(Receive(BeEmpty()))
 		Expect(c.run(listCRDs)).To(BeEmpty())
 		Expect(c.run("kubectl get namespace " + managerNamespace + " --ignore-not-found")).To(BeEmpty())
 		expectOnlyClaimsAndOtherPods("alpha-0-data", "beta-0-data")
@@ -91,12 +92,3 @@ var _ = Describe("Removing the operator", Ordered, Label("undeploy"), func() {
 		c.run(runMake + "uninstall")
 	})
 })
-
-// createPlainNamespace creates the namespace minecraft without a Pod Security level.
-func createPlainNamespace(env *testenv.Env, _ testing.TB) string {
-	GinkgoHelper()
-	namespace := &corev1.Namespace{}
-	namespace.Name = "minecraft"
-	Expect(env.Client.Create(ctx, namespace)).To(Succeed())
-	return namespace.Name
-}

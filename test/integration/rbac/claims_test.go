@@ -50,7 +50,8 @@ var _ = Describe("The manager's roles", Label("rbac"), func() {
 	})
 })
 
-var _ = Describe("The admission policy for claims", Label("admission"), func() {
+// These specs run last, because they make the manager a cluster-admin.
+var _ = Describe("The admission policy for claims", Label("admission"), SpecPriority(-1), func() {
 	// This Context is Ordered because its specs share an API server, and the last spec deletes the
 	// claim.
 	Context("when the manager is a cluster-admin", Ordered, ContinueOnFailure, func() {
@@ -64,13 +65,13 @@ var _ = Describe("The admission policy for claims", Label("admission"), func() {
 		)
 
 		BeforeAll(func() {
-			control = newClaimFixture(startWithRoles())
+			control = newClaimFixture(sharedEnv)
 			controlManager = control.grantClusterAdmin(managerNamespace, managerAccount)
 
-			f = newClaimFixture(startWithRoles())
+			f = newClaimFixture(policyEnv)
 			manager = f.grantClusterAdmin(managerNamespace, managerAccount)
 			otherAdmin = f.grantClusterAdmin(f.namespace, "other")
-			f.enforcePolicy(readManifests(policyFile), manager)
+			f.waitForPolicy(manager)
 		})
 
 		// beImmutable matches a change that the API server's own validation refuses, before the
@@ -124,7 +125,7 @@ var _ = Describe("The admission policy for claims", Label("admission"), func() {
 			Entry("leaves adding a limit to validation", mergePatch(`{"spec":{"resources":{"limits":{"storage":"50Gi"}}}}`), beImmutable),
 			Entry("denies setting the volume", patchClaim(unboundClaim, types.MergePatchType, `{"spec":{"volumeName":"mine"}}`),
 				beDenied(otherFieldMessage+"spec.volumeName")),
-			Entry("denies setting a VolumeAttributesClass", mergePatch(`{"spec":{"volumeAttributesClassName":"gold"}}`),
+			Entry("denies setting a VolumeAttributesClass", setAttributesClass,
 				beDenied(otherFieldMessage+"spec.volumeAttributesClassName")),
 			Entry("denies adding a label with server-side apply",
 				patchClaim(boundClaim, types.ApplyPatchType,
@@ -142,7 +143,7 @@ var _ = Describe("The admission policy for claims", Label("admission"), func() {
 	})
 
 	It("applies to the manager after Kustomize changes its namespace and name", func() {
-		f := newClaimFixture(testenv.Start(GinkgoTB()))
+		f := newClaimFixture(sharedEnv)
 		var account *unstructured.Unstructured
 		var policy []*unstructured.Unstructured
 		for _, object := range renderOverlay("namespace: elsewhere\nnamePrefix: europe-\nnameSuffix: -two\n") {
@@ -156,7 +157,8 @@ var _ = Describe("The admission policy for claims", Label("admission"), func() {
 		Expect(account.GetNamespace() + "/" + account.GetName()).To(Equal("elsewhere/europe-spawnery-manager-two"))
 		Expect(policy).To(HaveLen(2), "config/default must contain the policy and its binding")
 		manager := f.grantClusterAdmin(account.GetNamespace(), account.GetName())
-		f.enforcePolicy(policy, manager)
+		createAll(f.Env, policy)
+		f.waitForPolicy(manager)
 		Expect(deleteClaim(f, manager)).To(beDenied(deleteMessage))
 		Expect(expandClaim(f, manager)).To(Succeed())
 	})
@@ -164,13 +166,10 @@ var _ = Describe("The admission policy for claims", Label("admission"), func() {
 	// The status controller type-checks each CEL expression of the policy against the
 	// PersistentVolumeClaim schema.
 	It("has no type-checking warnings", func() {
-		env := testenv.Start(GinkgoTB())
-		env.StartControllers(GinkgoTB(), "validatingadmissionpolicy-status-controller")
-		manifests := readManifests(policyFile)
-		createAll(env, manifests)
-		policy := manifests[0]
+		policyEnv.StartControllers(GinkgoTB(), "validatingadmissionpolicy-status-controller")
+		policy := readManifests(policyFile)[0]
 		Eventually(func(g Gomega) {
-			g.Expect(env.Client.Get(ctx, client.ObjectKeyFromObject(policy), policy)).To(Succeed())
+			g.Expect(policyEnv.Client.Get(ctx, client.ObjectKeyFromObject(policy), policy)).To(Succeed())
 			observed, _, _ := unstructured.NestedInt64(policy.Object, "status", "observedGeneration")
 			g.Expect(observed).To(Equal(policy.GetGeneration()))
 		}, time.Minute).Should(Succeed())

@@ -12,7 +12,6 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -38,7 +37,7 @@ type claimFixture struct {
 func newClaimFixture(env *testenv.Env) *claimFixture {
 	GinkgoHelper()
 	f := &claimFixture{Env: env, namespace: env.Namespace(GinkgoTB())}
-	Expect(f.Client.Create(ctx, newStorageClass())).To(Succeed())
+	Expect(client.IgnoreAlreadyExists(f.Client.Create(ctx, newStorageClass()))).To(Succeed())
 	Expect(f.Client.Create(ctx, f.newClaim(unboundClaim))).To(Succeed())
 	restoring := f.newClaim(restoringClaim)
 	restoring.Labels["spawnery.cloud/world-of"], restoring.Labels["spawnery.cloud/restoring"] = "survival", "rescue"
@@ -53,7 +52,7 @@ func newClaimFixture(env *testenv.Env) *claimFixture {
 	Expect(f.Client.Status().Update(ctx, claim)).To(Succeed())
 	claim.Spec.Resources.Requests[corev1.ResourceStorage] = resource.MustParse("20Gi")
 	// Admission refuses the expansion until its cache has the StorageClass.
-	Eventually(func() error { return f.Client.Update(ctx, claim) }, 30*time.Second).Should(Succeed())
+	Eventually(func() error { return f.Client.Update(ctx, claim) }, time.Minute).Should(Succeed())
 	return f
 }
 
@@ -93,11 +92,10 @@ func (f *claimFixture) grantClusterAdmin(namespace, account string) client.Clien
 	return f.clientFor(namespace, account)
 }
 
-// enforcePolicy creates the admission policy and waits until the API server enforces it.
-func (f *claimFixture) enforcePolicy(manifests []*unstructured.Unstructured, manager client.Client) {
+// waitForPolicy waits until the API server enforces the admission policy.
+func (f *claimFixture) waitForPolicy(manager client.Client) {
 	GinkgoHelper()
-	createAll(f.Env, manifests)
-	Eventually(func() error { return createClaim(addOwner)(f, manager) }, 30*time.Second).
+	Eventually(func() error { return createClaim(addOwner)(f, manager) }, time.Minute).
 		Should(MatchError(ContainSubstring("denied request")))
 }
 
@@ -137,6 +135,13 @@ func mergePatch(body string) claimWrite { return patchClaim(boundClaim, types.Me
 // patchRestoring returns a claimWrite that patches the labels of the claim that is being restored.
 func patchRestoring(labels string) claimWrite {
 	return patchClaim(restoringClaim, types.MergePatchType, `{"metadata":{"labels":`+labels+`}}`)
+}
+
+func setAttributesClass(f *claimFixture, sender client.Client) error {
+	if f.MinorVersion(GinkgoTB()) < 34 {
+		Skip("the feature VolumeAttributesClass is off before Kubernetes 1.34, so the API server drops the field")
+	}
+	return mergePatch(`{"spec":{"volumeAttributesClassName":"gold"}}`)(f, sender)
 }
 
 // updateClaim adds a label to the bound claim with an update.

@@ -25,21 +25,20 @@ const (
 
 var (
 	ctx = context.Background()
-	// sharedEnv has the project's roles and no admission policy. A spec that adds a role binding or a
-	// policy starts a separate API server.
-	sharedEnv *testenv.Env
+	// Both API servers have the project's roles. Only policyEnv has the admission policy.
+	sharedEnv, policyEnv *testenv.Env
 )
 
 func TestRBAC(t *testing.T) { suite.Run(t, "RBAC") }
 
 var _ = BeforeSuite(func() {
-	sharedEnv = startWithRoles()
+	sharedEnv, policyEnv = withRoles(testenv.Start(GinkgoTB())), withRoles(testenv.StartWith(GinkgoTB()))
+	createAll(policyEnv, readManifests(policyFile))
 })
 
-// startWithRoles starts an API server with the roles from config/.
-func startWithRoles() *testenv.Env {
+// withRoles creates the roles from config/.
+func withRoles(env *testenv.Env) *testenv.Env {
 	GinkgoHelper()
-	env := testenv.Start(GinkgoTB())
 	for _, file := range []string{
 		"config/manager/namespace.yaml", "config/rbac/service_account.yaml", "config/rbac/role.yaml",
 		"config/rbac/role_binding.yaml", "config/rbac/user_roles.yaml",

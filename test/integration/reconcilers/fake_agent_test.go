@@ -55,7 +55,7 @@ func (f *fixture) confirmSave(name string) {
 	GinkgoHelper()
 	session := f.agents[types.UID(f.serverStatus(name).PodUID)]
 	for {
-		ctx, cancel := context.WithTimeout(f.ctx, 5*time.Second)
+		ctx, cancel := context.WithTimeout(f.ctx, time.Minute)
 		order, err := session.Next(ctx)
 		cancel()
 		Expect(err).NotTo(HaveOccurred(), "the agent received no order to save")

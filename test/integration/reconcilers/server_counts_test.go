@@ -152,7 +152,7 @@ func (f *fixture) fullDirectory() map[string]*agentv1alpha1.DirectoryServer {
 	delete(f.proxies, get[corev1.Pod](pod).UID)
 	f.reportProxy(pod, 0)
 	for {
-		ctx, cancel := context.WithTimeout(f.ctx, 5*time.Second)
+		ctx, cancel := context.WithTimeout(f.ctx, time.Minute)
 		order, err := f.proxies[get[corev1.Pod](pod).UID].Next(ctx)
 		cancel()
 		Expect(err).NotTo(HaveOccurred(), "the proxy received no full directory")

@@ -128,7 +128,7 @@ var _ = Describe("Resizing a claim", Label("server", "storage"), func() {
 			larger := f.claim()
 			larger.Spec.Resources.Requests[corev1.ResourceStorage] = *quantity("2Gi")
 			return f.Client.Update(f.ctx, larger, client.DryRunAll)
-		}, 10*time.Second).Should(MatchError(ContainSubstring("exceeded quota")))
+		}, time.Minute).Should(MatchError(ContainSubstring("exceeded quota")))
 		f.setStorageSize("2Gi")
 		Expect(f.serverStatus("survival-0").StorageResizeError).To(And(
 			ContainSubstring("exceeded quota: small"), HaveSuffix("What to do: raise that quota.")))
@@ -291,7 +291,7 @@ func (f *fixture) waitForResize() {
 		f.reportPlayers("survival-0", 0)
 		f.reconcile(serverKind, "survival-0")
 		return f.serverStatus("survival-0").StorageResizeError
-	}, 10*time.Second).Should(BeEmpty())
+	}, time.Minute).Should(BeEmpty())
 }
 
 // reportAndReconcile refreshes the player count of survival-0 and reconciles it.

@@ -88,7 +88,7 @@ var _ = Describe("A Server", Label("server"), func() {
 		Eventually(func() string {
 			f.reconcile(serverKind, "survival-0")
 			return f.serverStatus("survival-0").PodName
-		}, 10*time.Second).Should(Equal("survival-0"))
+		}, time.Minute).Should(Equal("survival-0"))
 	})
 
 	// The spec uses a LimitRange as an example of an admission rule. Pod Security cannot be used

@@ -16,9 +16,14 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
+// auditNothing saves the API server work, because no spec reads the audit log.
+const auditNothing = "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n"
+
 var (
 	// env is the API server that all specs share.
 	env *testenv.Env
+	// reads caches the reads from env.
+	reads *readCache
 	// f is the fixture of the running spec.
 	f *fixture
 )
@@ -29,7 +34,8 @@ func TestReconcilers(t *testing.T) {
 
 var _ = BeforeSuite(func(ctx SpecContext) {
 	ctrl.SetLogger(logr.Discard())
-	env = testenv.Start(GinkgoTB())
+	env = testenv.StartAuditing(GinkgoTB(), auditNothing, testenv.Path(GinkgoTB(), "config/crd/bases"))
+	reads = cacheReads(env)
 	for name, address := range map[string]string{node1: "203.0.113.7", node2: "203.0.113.8"} {
 		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}
 		Expect(env.Client.Create(ctx, node)).To(Succeed())
@@ -43,5 +49,6 @@ var _ = BeforeSuite(func(ctx SpecContext) {
 })
 
 var _ = BeforeEach(func() {
+	reads.clear()
 	f = newFixture(env)
 })
