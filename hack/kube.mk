@@ -35,7 +35,7 @@ kube-binaries: ## Build all programs of a cluster from source. The first build t
 	@BIN=$(BIN) hack/binaries.sh $(KUBE_API_BINARIES) $(KUBE_NODE_BINARIES)
 
 .PHONY: test-oldest-kubernetes
-test-oldest-kubernetes: tools kube-api-binaries ## Run the api, admission and rbac tests against Kubernetes 1.33. It needs micromamba.
+test-oldest-kubernetes: test-tools kube-api-programs ## Run the tests of test-env against Kubernetes 1.33. It needs micromamba.
 	@BIN=$(BIN) hack/oldest-kubernetes.sh
 
 ##@ Test cluster

@@ -20,9 +20,7 @@ if [[ ! -x $prefix/bin/kube-apiserver || ! -x $prefix/bin/kubectl || -L $prefix/
 	micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge \
 		"kubernetes-server=$version" "kubernetes-client=$version"
 fi
-assets=$bin
-if [[ -x $bin/kube/kube-apiserver ]]; then assets=$bin/kube; fi
-ln -sf "$(realpath "${KUBEBUILDER_ASSETS:-$assets}/etcd")" "$prefix/bin/etcd"
+ln -sf "$bin/kube/etcd" "$prefix/bin/etcd"
 
 "$prefix/bin/kube-apiserver" --version
 export KUBEBUILDER_ASSETS=$prefix/bin

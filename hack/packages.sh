@@ -47,7 +47,11 @@ unit)
 	;;
 race) race ;;
 norace) grep -rl --include='*_test.go' '^func TestNoRace' internal cmd | xargs dirname | sort -u | sed 's|^|./|' ;;
-env) tested | { grep -E "$needs_api_server" || true; } | { grep -vE "$needs_more" || true; } | cut -d' ' -f1 ;;
+env)
+	# The longest suites start first.
+	go list ./test/integration/{reconcilers,operator,doctor,manager}
+	tested | { grep -E "$needs_api_server" || true; } | { grep -vE "$needs_more|^[^ ]*/integration/(reconcilers|operator|doctor|manager) " || true; } | cut -d' ' -f1
+	;;
 changed) changed ;;
 *)
 	echo "packages: no kind $1" >&2

@@ -61,6 +61,10 @@ race)
 		export CGO_ENABLED=1 GORACE=atexit_sleep_ms=0
 	fi
 	;;
+env)
+	# go test's cache does not notice what the suites' own processes read.
+	flags+=(-count=1)
+	;;
 norace) flags+=(-run '^TestNoRace') ;;
 imports) packages=(./hack/imports) ;;
 restic)

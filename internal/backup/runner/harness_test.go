@@ -31,7 +31,7 @@ var realRestic string
 func TestMain(m *testing.M) {
 	var err error
 	if realRestic, err = exec.LookPath("restic"); err != nil {
-		fmt.Println("these tests need restic; run hack/debian-packages.sh restic")
+		fmt.Println("these tests need restic; run make test-unit, which installs it")
 		os.Exit(1)
 	}
 	wrapper, _ := filepath.Abs("testdata/bin")
