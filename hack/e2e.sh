@@ -1,44 +1,95 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs the end-to-end tests on a cluster of their own, beside the one of
-# `make cluster`, and leaves go test's report in bin/reports.
+# Runs the end-to-end tests on clusters of their own, beside the one of
+# `make cluster`, and leaves go test's report in bin/reports. Without RUN, two
+# lanes of specs run side by side, each on its own cluster.
 #
 #   RUN=name     only the specs with a label: proxy (or network), persistent, sizing, agent, content
 #   RUN=slow     only the slow specs, which are skipped without RUN and with any other label
 #   RUN=regexp   only the specs whose texts match, including slow ones
 #   SAVE=100s    how long the save takes that must not be cut short; 50s if unset
-#   KEEP=1       leave the cluster up; the next run goes on with it
+#   KEEP=1       leave the clusters up; the next run goes on with them
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$(realpath "${BIN:-bin}")
-folder=$bin/e2e
+suite=$bin/e2e.test
+report=$bin/reports/e2e.json
+declare -A folders=([1]=$bin/e2e [2]=$bin/e2e-2)
 
+go test -c -vet=off -o "$suite" ./test/e2e
 # Reject a RUN that selects no spec before the cluster starts.
-if [[ -n ${RUN:-} ]] && ! preview=$(go test -vet=off ./test/e2e -selection "$RUN" -ginkgo.dry-run 2>&1); then
+if [[ -n ${RUN:-} ]] && ! preview=$(cd test/e2e && "$suite" -selection "$RUN" -ginkgo.dry-run 2>&1); then
 	echo "$preview" >&2
 	exit 1
 fi
 
+# cluster NUMBER ARGUMENTS... controls the cluster of a lane.
+cluster() { "$bin/testcluster" -bin "$bin" -folder "${folders[$1]}" "${@:2}"; }
+
+start_cluster() { cluster "$1" -nodes 2 up && cluster "$1" load "$bin"/image/*.tar; }
+
+stop_clusters() {
+	local status=0
+	cluster 1 down || status=$?
+	cluster 2 down && return $status
+}
+
+# run_specs NAME NUMBER FLAGS... runs specs on the cluster of a lane, and adds them to the report.
+# NAME is their package there, so that a part that passes cannot hide one that has crashed.
+run_specs() {
+	local name=$1 folder=${folders[$2]} status=0
+	# go test reports the specs only at the end, so Ginkgo's own output shows the progress.
+	(cd test/e2e && "$bin/gotestsum" --format standard-verbose --hide-summary=skipped,output --jsonfile "$folder/report.json" --raw-command -- \
+		go tool test2json -t -p "$name" "$suite" -test.v=test2json -test.paniconexit0 -test.timeout 50m \
+		-ginkgo.timeout 45m -ginkgo.v -ginkgo.no-color -ginkgo.silence-skips ${SAVE:+-save "$SAVE"} \
+		-kubeconfig "$folder/kubeconfig" -kubectl "$bin/kubectl" -audit-logs "$folder/audit.log" "${@:3}") || status=$?
+	# The lock keeps the lines of two lanes apart.
+	flock "$suite" cat "$folder/report.json" >>"$report"
+	return $status
+}
+
+run_lane() { run_specs "test/e2e/lane-$1" "$1" -lane "$1" 2>&1 | tee "${folders[$1]}/specs.log"; }
+
+# in_both_lanes FUNCTION calls it with each lane's number at once, and starts its lines with that number.
+in_both_lanes() {
+	local lane status=0 pids=()
+	for lane in 1 2; do
+		("$1" $lane 2>&1 | sed -u "s/^/[$lane] /") &
+		pids[lane]=$!
+	done
+	for lane in 1 2; do wait "${pids[lane]}" || status=$?; done
+	return $status
+}
+
+# summarize_lane NUMBER repeats a lane's failures and duration, which the other lane may have buried.
+summarize_lane() {
+	local log=${folders[$1]}/specs.log
+	echo "Lane $1, from $log:"
+	sed -n '/^Summarizing [0-9]* Failure/,/^Ran /{p;d}; /^Ran [0-9]* of /p' "$log"
+}
+
 hack/debian-packages.sh default-jdk-headless
-cluster() { "$bin/testcluster" -bin "$bin" -folder "$folder" "$@"; }
+hack/binaries.sh gotestsum >/dev/null
 if [[ -z ${KEEP:-} ]]; then
-	cluster down
-	trap 'cluster down' EXIT
+	stop_clusters
+	trap 'wait; stop_clusters' EXIT
 	# make passes a signal on that its whole group has had: the second one must not
 	# keep the cluster from going down.
 	trap 'trap "" TERM; exit 143' TERM
 fi
-cluster -nodes 2 up
-cluster load "$bin"/image/*.tar
-
 mkdir -p "$bin/reports"
-report=$bin/reports/e2e.json
-hack/binaries.sh gotestsum >/dev/null
-# go test reports the specs only at the end, so Ginkgo's own output shows the progress.
-"$bin/gotestsum" --format standard-verbose --hide-summary=skipped,output --jsonfile "$report" --raw-command -- \
-	go test -json -vet=off -count=1 -timeout 50m ./test/e2e -selection "${RUN:-}" \
-	-ginkgo.timeout 45m -ginkgo.v -ginkgo.no-color -ginkgo.silence-skips \
-	${SAVE:+-save "$SAVE"} \
-	-kubeconfig "$folder/kubeconfig" -kubectl "$bin/kubectl" -audit-log "$folder/audit.log"
-go run ./hack/test-report "$report"
+: >"$report"
+
+failed=0
+if [[ -n ${RUN:-} ]]; then
+	start_cluster 1
+	run_specs test/e2e 1 -selection "$RUN" || failed=1
+else
+	in_both_lanes start_cluster
+	in_both_lanes run_lane || failed=1
+	run_specs test/e2e/audit 1 -lane audit -audit-logs "${folders[1]}/audit.log:${folders[2]}/audit.log" || failed=1
+	summarize_lane 1
+	summarize_lane 2
+fi
+go run ./hack/test-report -failed-parts $failed "$report"

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -14,21 +15,12 @@ import (
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
+const managerAccount = "system:serviceaccount:" + framework.SystemNamespace + ":" + framework.Manager
+
 // These specs check the manager's API calls during all earlier specs, so they run last.
 var _ = Describe("The manager's ServiceAccount", Label(auditLabel), orderAudit, func() {
-	const account = "system:serviceaccount:" + framework.SystemNamespace + ":" + framework.Manager
-
 	// claimVerbs are the only verbs that the manager may use on PersistentVolumeClaims.
 	claimVerbs := []string{"create", "get", "list", "patch", "watch"}
-
-	managerCalls := func() []auditlog.Call {
-		GinkgoHelper()
-		calls, err := auditlog.Read(*auditLog)
-		Expect(err).NotTo(HaveOccurred())
-		calls = slices.DeleteFunc(calls, func(call auditlog.Call) bool { return call.User != account })
-		Expect(calls).NotTo(BeEmpty(), "%s contains no call by %s", *auditLog, account)
-		return calls
-	}
 
 	It("was never denied a call", func() {
 		var denied []string
@@ -64,7 +56,7 @@ var _ = Describe("The manager's ServiceAccount", Label(auditLabel), orderAudit, 
 	})
 
 	It("has exactly five verbs on claims and no wildcard resource", func(ctx SpecContext) {
-		rules := kubectl(ctx, "auth", "can-i", "--list", "--as="+account, inNetwork)
+		rules := kubectl(ctx, "auth", "can-i", "--list", "--as="+managerAccount, inNetwork)
 		found := false
 		for line := range strings.Lines(rules) {
 			Expect(line).NotTo(HavePrefix("*"))
@@ -77,3 +69,20 @@ var _ = Describe("The manager's ServiceAccount", Label(auditLabel), orderAudit, 
 		Expect(found).To(BeTrue(), "no rule for persistentvolumeclaims in:\n%s", rules)
 	})
 })
+
+// managerCalls returns the calls of the manager's ServiceAccount from the audit logs of all clusters.
+func managerCalls() []auditlog.Call {
+	GinkgoHelper()
+	paths := filepath.SplitList(*auditLogs)
+	Expect(paths).NotTo(BeEmpty(), "the flag -audit-logs is missing")
+	var all []auditlog.Call
+	for _, path := range paths {
+		calls, err := auditlog.Read(path)
+		Expect(err).NotTo(HaveOccurred())
+		calls = slices.DeleteFunc(calls, func(call auditlog.Call) bool { return call.User != managerAccount })
+		Expect(calls).NotTo(BeEmpty(), "%s contains no call by %s", path, managerAccount)
+		GinkgoWriter.Printf("%s has %d calls by the manager\n", path, len(calls))
+		all = append(all, calls...)
+	}
+	return all
+}

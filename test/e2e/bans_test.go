@@ -104,7 +104,7 @@ const admitted = "admitted"
 
 // tryLogin logs in at one proxy and leaves again. It returns admitted, or why the login failed.
 func tryLogin(ctx context.Context, proxy corev1.Pod, name string) string {
-	ctx, cancel := context.WithTimeout(ctx, countTimeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	bot, err := mctest.Join(ctx, mctest.BotSettings{Address: podAddress(proxy), Name: name})
 	if err != nil {

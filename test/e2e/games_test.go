@@ -12,7 +12,6 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
@@ -29,7 +28,7 @@ var _ = Describe("A game server", Label("agent"), orderGames, func() {
 	// The main thread of two games hangs, but both still respond to a Server List Ping. The game in
 	// hung-occupied has a player. The game in hung-empty has none, and would be scaled down if the
 	// manager treated it as empty.
-	It("gets no players while it hangs, counts as occupied and is replaced after its deadline", Label(slowLabel), func(ctx SpecContext) {
+	It("gets no players while it hangs, counts as occupied and is replaced after its deadline", func(ctx SpecContext) {
 		const occupiedGroup, emptyGroup = "hung-occupied", "hung-empty"
 		const extraSpec = `
   image: spawnery.test/double:dev
@@ -46,9 +45,9 @@ var _ = Describe("A game server", Label("agent"), orderGames, func() {
 			runConsoleCommand(ctx, server, "hang", "The main thread hangs")
 		}
 		for group, server := range servers {
-			Expect(errorOf(cluster.WaitForServers(ctx, group, server+" to lose readiness", 3*occupancy.StaleAfter,
-				func(ready []string, _ []v1alpha1.Server) bool { return !slices.Contains(ready, server) },
-			))).To(Succeed())
+			waitForServers(ctx, group, server+" to lose readiness", func(ready []string, _ []v1alpha1.Server) bool {
+				return !slices.Contains(ready, server)
+			})
 		}
 		patchGroup(ctx, emptyGroup, `{"spec":{"scaling":{"minReplicas":0}}}`)
 
@@ -65,6 +64,8 @@ var _ = Describe("A game server", Label("agent"), orderGames, func() {
 			Expect(server.Status.Phase).To(Equal(v1alpha1.ServerFailed), "phase of %s after Starting", name)
 			Expect(server).To(haveCondition(v1alpha1.ConditionReady, v1alpha1.ReasonUnresponsive))
 		}
+		// The short deadline also applies to the replacement, which may start slowly on a busy machine.
+		patchGroup(ctx, occupiedGroup, `{"spec":{"startupDeadlineSeconds":60}}`)
 
 		By("checking that the player was moved before the server stopped")
 		waitUntilMoved(ctx, players, occupied, "Hana")

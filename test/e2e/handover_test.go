@@ -128,8 +128,7 @@ func pauseLeader(_ context.Context, leader *corev1.Pod) func(context.Context) {
 	DeferCleanup(replaceManagerPod, leader.Name)
 	return func(ctx context.Context) {
 		Expect(syscall.Kill(pid, syscall.SIGCONT)).To(Succeed())
-		Eventually(ctx, func() error { return syscall.Kill(pid, 0) }).WithTimeout(resyncPeriod).
-			Should(MatchError(syscall.ESRCH), "the resumed manager must exit")
+		Eventually(ctx, func() error { return syscall.Kill(pid, 0) }).Should(MatchError(syscall.ESRCH), "the resumed manager must exit")
 	}
 }
 
@@ -197,9 +196,7 @@ func managerLease(ctx context.Context) *coordinationv1.Lease {
 // which store nothing, and the Lease and the events of leader election.
 func managerWritesSince(start time.Time) []auditlog.Call {
 	GinkgoHelper()
-	calls, err := auditlog.Read(*auditLog)
-	Expect(err).NotTo(HaveOccurred())
-	return slices.DeleteFunc(calls, func(call auditlog.Call) bool {
+	return slices.DeleteFunc(managerCalls(), func(call auditlog.Call) bool {
 		isElection := call.Namespace == framework.SystemNamespace && (call.Resource == "leases" || call.Resource == "events")
 		return !strings.HasPrefix(call.Pod, framework.Manager) || call.At.Before(start) ||
 			slices.Contains([]string{"get", "list", "watch"}, call.Verb) || call.Resource == "tokenreviews" || isElection

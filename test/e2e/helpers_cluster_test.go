@@ -56,11 +56,13 @@ func networkKey(name string) client.ObjectKey {
 // initial size and no players.
 func installOperator(ctx context.Context) {
 	GinkgoHelper()
+	installed := kubectl(ctx, "get", managerDeployment, inSystem, "--ignore-not-found", "-o", "name") != ""
 	kubectl(ctx, "apply", "-k", operatorOverlay)
-	// Restart the manager, because a cluster from an earlier test run may still run an older image
-	// with the same tag.
-	kubectl(ctx, "rollout", "restart", managerDeployment, inSystem)
-	kubectl(ctx, "rollout", "status", managerDeployment, inSystem, "--timeout=90s")
+	if installed {
+		// A cluster from an earlier test run may still run an older image with the same tag.
+		kubectl(ctx, "rollout", "restart", managerDeployment, inSystem)
+	}
+	kubectl(ctx, "rollout", "status", managerDeployment, inSystem, timeoutArg)
 	applyNetwork(ctx)
 	waitForAddress(ctx, edge)
 	resetNetwork(ctx)

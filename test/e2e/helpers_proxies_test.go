@@ -61,6 +61,5 @@ func patchProxyGroup(ctx context.Context, name, patch string) {
 
 func waitForConnectedPlayers(ctx context.Context, want int) {
 	GinkgoHelper()
-	Eventually(ctx, cluster.ProxyGroup).WithArguments(edge).WithTimeout(countTimeout).
-		Should(HaveField("Status.ConnectedPlayers", pointTo(want)))
+	Eventually(ctx, cluster.ProxyGroup).WithArguments(edge).Should(HaveField("Status.ConnectedPlayers", pointTo(want)))
 }

@@ -105,14 +105,12 @@ func waitForNewPod(ctx context.Context, server, oldUID string) {
 
 func waitForPlayerCount(ctx context.Context, server string, want int) {
 	GinkgoHelper()
-	Eventually(ctx, cluster.Server).WithArguments(server).WithTimeout(countTimeout).
-		Should(HaveField("Status.Players", pointTo(want)), "Server %s", server)
+	Eventually(ctx, cluster.Server).WithArguments(server).Should(HaveField("Status.Players", pointTo(want)), "Server %s", server)
 }
 
 func waitForJoinsOpen(ctx context.Context, server string, want bool) {
 	GinkgoHelper()
-	Eventually(ctx, cluster.Server).WithArguments(server).WithTimeout(countTimeout).
-		Should(HaveField("Status.JoinsOpen", HaveValue(Equal(want))), "Server %s", server)
+	Eventually(ctx, cluster.Server).WithArguments(server).Should(HaveField("Status.JoinsOpen", HaveValue(Equal(want))), "Server %s", server)
 }
 
 // podImages returns the image of each server pod in a group.

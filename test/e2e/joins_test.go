@@ -3,7 +3,6 @@
 package e2e
 
 import (
-	"context"
 	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -56,12 +55,9 @@ var _ = Describe("A joining player", Label("proxy", "network"), orderJoins, func
 		guest.ClearLines()
 		Expect(guest.Command("cloud list")).To(Succeed())
 		// The proxy forwards the command to the lobby, which replies that the command is unknown.
-		waitCtx, cancel := context.WithTimeout(ctx, timeout)
-		defer cancel()
-		reply, err := guest.WaitLine(waitCtx, func(string) bool { return true })
-		Expect(err).NotTo(HaveOccurred())
+		Eventually(ctx, guest.Lines).Should(ContainElement(HavePrefix("Unknown or incomplete command")))
 		for _, server := range ready {
-			Expect(reply).NotTo(ContainSubstring(server))
+			Expect(guest.Lines()).NotTo(ContainElement(ContainSubstring(server)))
 		}
 	})
 })

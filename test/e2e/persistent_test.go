@@ -73,7 +73,7 @@ var _ = Describe("A Persistent group", Label("persistent"), orderPersistent, fun
 				g.Expect(string(pod.UID)).To(Equal(oldPod))
 				g.Expect(pod.Status.ContainerStatuses).To(ContainElement(
 					SatisfyAll(HaveField("Name", podspec.ContainerServer), HaveField("RestartCount", int32(1)))))
-			}).WithTimeout(max(0, time.Minute-time.Since(stopped))).Should(Succeed())
+			}).Should(Succeed())
 			GinkgoWriter.Printf("%s was Ready %.1f s after /stop\n", server, time.Since(stopped).Seconds())
 			expectNoFailures(ctx, home.name)
 

@@ -29,13 +29,13 @@ var _ = Describe("A plugin", Label("agent"), orderPlugins, func() {
 	})
 
 	It("changes the free seats of its group and closes its door", func(ctx SpecContext) {
-		eventuallyGroup(ctx, survival).WithTimeout(countTimeout).Should(HaveField("Status.FreeSlots", Not(BeNil())))
+		eventuallyGroup(ctx, survival).Should(HaveField("Status.FreeSlots", Not(BeNil())))
 		initialSeats := int(*getGroup(ctx, survival).Status.FreeSlots)
 		api := forwardPluginAPI(ctx, survivalServer)
 
 		By("setting the playable seats from a JVM")
 		runExamplePlugin(ctx, api, 2)
-		eventuallyGroup(ctx, survival).WithTimeout(countTimeout).Should(HaveField("Status.FreeSlots", pointTo(2)))
+		eventuallyGroup(ctx, survival).Should(HaveField("Status.FreeSlots", pointTo(2)))
 
 		By("closing and opening the door")
 		Expect(sendRequest(ctx, http.MethodPut, api+pluginapi.JoinsPath, `{"joins": "Closed"}`)).To(HaveHTTPStatus(http.StatusOK))
@@ -45,7 +45,7 @@ var _ = Describe("A plugin", Label("agent"), orderPlugins, func() {
 
 		By("resetting the playable seats")
 		Expect(sendRequest(ctx, http.MethodDelete, api+pluginapi.PlayableSlotsPath, "")).To(HaveHTTPStatus(http.StatusOK))
-		eventuallyGroup(ctx, survival).WithTimeout(countTimeout).Should(HaveField("Status.FreeSlots", pointTo(initialSeats)))
+		eventuallyGroup(ctx, survival).Should(HaveField("Status.FreeSlots", pointTo(initialSeats)))
 	})
 
 	It("boosts its group, reads the network, ends a round and moves a player", func(ctx SpecContext) {

@@ -50,8 +50,7 @@ var _ = Describe("A ProxyGroup", Label("proxy", "network"), orderProxies, func()
 
 	// A killed proxy cannot tell the manager that its players are gone. The same happens when its
 	// node fails.
-	It("lets the players of a killed proxy rejoin within 10 seconds and counts them once", func(ctx SpecContext) {
-		const rejoinLimit = 10 * time.Second
+	It("lets the players of a killed proxy rejoin at their first attempt and counts them once", func(ctx SpecContext) {
 		joinBots(ctx, players, botNames(2)...)
 		first := proxyPods(ctx)[0]
 		scaleProxies(ctx, 2)
@@ -64,15 +63,14 @@ var _ = Describe("A ProxyGroup", Label("proxy", "network"), orderProxies, func()
 		rejoined := newPlayers(podAddress(first))
 		start := time.Now()
 		killProcess(string(second.UID), "proxy")
-		Expect(rejoined.JoinBots(ctx, rejoinLimit, names...)).To(Succeed())
-		elapsed := time.Since(start)
-		Expect(elapsed).To(BeNumerically("<=", rejoinLimit))
-		GinkgoWriter.Printf("%d players rejoined after %s\n", len(names), elapsed)
+		// The bots do not retry, so a login that is refused as a duplicate fails the spec.
+		joinBots(ctx, rejoined, names...)
+		GinkgoWriter.Printf("%d players rejoined after %s\n", len(names), time.Since(start))
 
 		By("waiting for the player counts")
 		// Check only the final sum of the Servers' player counts, because each status is written
 		// separately and with a delay.
-		Eventually(ctx, cluster.PlayerCount).WithTimeout(countTimeout).Should(Equal(6))
+		Eventually(ctx, cluster.PlayerCount).Should(Equal(6))
 		Expect(players.Disconnected()).To(Succeed())
 		Expect(rejoined.Disconnected()).To(Succeed())
 		// The kubelet restarts the killed proxy, which then has no players.

@@ -23,9 +23,10 @@ import (
 var (
 	kubeconfig   = flag.String("kubeconfig", "", "path of the cluster's kubeconfig")
 	kubectlPath  = flag.String("kubectl", "", "path of the kubectl binary")
-	auditLog     = flag.String("audit-log", "", "path of the API server's audit log")
+	auditLogs    = flag.String("audit-logs", "", "paths of the API servers' audit logs, separated by colons")
 	saveDuration = flag.Duration("save", 50*time.Second, "duration of the slow save; the pod's grace period is 1.8 times as long")
 	selection    = flag.String("selection", "", "run only the specs with this label, or whose text matches this regular expression")
+	lane         = flag.String("lane", "", "run only this part of the default specs: 1, 2 or audit")
 )
 
 const (
@@ -50,9 +51,6 @@ const (
 	// timeout is the default limit for a wait. It is long enough for any successful operation, even
 	// on a machine with two busy CPU cores.
 	timeout = 2 * time.Minute
-	// countTimeout is how long a player count may take to appear in a status. The manager writes a
-	// count at once if it affects a decision, and otherwise every 15 seconds.
-	countTimeout = 30 * time.Second
 )
 
 // auditLabel marks the specs that check the manager's API calls. They always run, even if another
@@ -63,9 +61,23 @@ const auditLabel = "audit"
 // regular expression selects them.
 const slowLabel = "slow"
 
-// Ginkgo shuffles top-level containers that have the same priority. The specs share one cluster,
-// so these priorities give them a reproducible order. A container without a priority runs first.
-// The removal of the operator and the audit checks must stay last.
+// secondLane selects about half of the default specs, by their duration. These specs mostly wait.
+// Specs that need much CPU, such as those with a JVM or hundreds of players, must stay in the first
+// lane, so that they never overlap.
+const secondLane = "(sizing || persistent || backup)"
+
+// lanes maps each part of the default specs to its label filter. hack/e2e.sh runs the numbered lanes
+// side by side. Each has its own cluster, because many specs kill the manager or drain a node. The
+// audit checks follow, and read the logs of both clusters.
+var lanes = map[string]string{
+	"1":        "!" + secondLane + " && !" + auditLabel,
+	"2":        secondLane + " && !" + auditLabel,
+	auditLabel: auditLabel,
+}
+
+// Ginkgo shuffles top-level containers that have the same priority. The specs of a lane share a
+// cluster, so these priorities give them a reproducible order. A container without a priority runs
+// first. The removal of the operator and the audit checks must stay last.
 const (
 	orderContent SpecPriority = -1 - iota
 	orderActions
@@ -91,7 +103,7 @@ const (
 	orderAudit
 )
 
-// cluster is shared by all specs.
+// cluster is shared by all specs of a lane.
 var cluster *framework.Cluster
 
 func TestE2E(t *testing.T) {
@@ -108,6 +120,11 @@ func TestE2E(t *testing.T) {
 	slices.Sort(labels)
 
 	switch {
+	case *lane != "":
+		if lanes[*lane] == "" || *selection != "" {
+			t.Fatalf("-lane=%s is invalid; use 1, 2 or audit, and no -selection", *lane)
+		}
+		config.LabelFilter = lanes[*lane] + " && !" + slowLabel
 	case *selection == "":
 		config.LabelFilter = "!" + slowLabel
 	case *selection == slowLabel:
@@ -137,7 +154,10 @@ var _ = BeforeSuite(func(ctx SpecContext) {
 	var err error
 	cluster, err = framework.Open(*kubeconfig, *kubectlPath)
 	Expect(err).NotTo(HaveOccurred())
-	installOperator(ctx)
+	// The audit checks inspect the installation that the first lane has left.
+	if *lane != auditLabel {
+		installOperator(ctx)
+	}
 })
 
 var _ = ReportAfterSuite("print the cluster's state after a failure", func(ctx SpecContext, report Report) {
