@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync/atomic"
+	"time"
 )
 
 const (
@@ -20,6 +21,7 @@ const (
 
 // supervise starts the node's components in dependency order and blocks until ctx is canceled.
 func (n node) supervise(ctx context.Context) error {
+	begin := time.Now()
 	logs := filepath.Join(n.folder(), "logs")
 	if err := os.MkdirAll(logs, 0o755); err != nil {
 		return err
@@ -46,6 +48,18 @@ func (n node) supervise(ctx context.Context) error {
 	if err := waitFor(ctx, math.MaxInt64, "the API server", func() bool { return api.ready(ctx) == nil }); err != nil {
 		return err
 	}
+	n.apiServerStart = time.Since(begin)
+	if err := n.startClients(s); err != nil {
+		return err
+	}
+	ready.Store(true)
+	log.Print("all components are started")
+	<-ctx.Done()
+	return nil
+}
+
+// startClients starts the components that need the API server.
+func (n node) startClients(s *supervisor) error {
 	if n.runsControlPlane() {
 		s.keepRunning(n.controllerManager())
 		s.keepRunning(n.scheduler())
@@ -55,10 +69,11 @@ func (n node) supervise(ctx context.Context) error {
 	if err := createCgroups(n.Network.node(n.Number)); err != nil {
 		return err
 	}
+	// The kubelet's configuration depends on apiServerStart, which is known only now.
+	if err := n.renderFile("kubelet.yaml"); err != nil {
+		return err
+	}
 	s.keepRunning(n.kubelet())
-	ready.Store(true)
-	log.Print("all components are started")
-	<-ctx.Done()
 	return nil
 }
 

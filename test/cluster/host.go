@@ -43,7 +43,7 @@ func waitFor(ctx context.Context, timeout time.Duration, what string, done func(
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("waiting for %s: %w", what, ctx.Err())
-		case <-time.After(min(50*time.Millisecond+time.Since(start)/50, time.Second)):
+		case <-time.After(min(50*time.Millisecond+time.Since(start)/50, 3*time.Second)):
 		}
 	}
 	return nil

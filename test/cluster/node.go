@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+	"time"
 )
 
 // Paths inside a node. They are short and do not depend on where the project is checked out,
@@ -35,6 +36,9 @@ type node struct {
 	// GraceSeconds is how long a node may be unresponsive before it is marked not ready. 0 selects
 	// the Kubernetes default.
 	GraceSeconds int `json:"graceSeconds"`
+
+	// apiServerStart is the time from the node's start until the API server was ready.
+	apiServerStart time.Duration
 }
 
 func nodeName(number int) string { return fmt.Sprintf("node%d", number) }

@@ -19,8 +19,8 @@ var files embed.FS
 
 // values is the data for the embedded templates.
 type values struct {
-	Node, Cgroup, DNS, NodePods, Pods string
-	LeaseSeconds, MaxRestartSeconds   int
+	Node, Cgroup, DNS, NodePods, Pods              string
+	LeaseSeconds, MaxRestartSeconds, StatusSeconds int
 }
 
 func (n node) values() values {
@@ -34,9 +34,13 @@ func (n node) values() values {
 		LeaseSeconds: 40,
 		// 300 is the default and the maximum of maxContainerRestartPeriod (k8s.io/kubelet v0.37).
 		MaxRestartSeconds: 300,
+		// The period of status updates is also the timeout of each heartbeat (cmd/kubelet/app/server.go in
+		// Kubernetes 1.37). A slow machine therefore gets up to the default of 10 seconds.
+		StatusSeconds: min(max(2, int(n.apiServerStart.Seconds())/10), 10),
 	}
 	if n.GraceSeconds > 0 {
 		v.LeaseSeconds = n.GraceSeconds
+		v.StatusSeconds = 2
 		v.MaxRestartSeconds = min(v.MaxRestartSeconds, n.GraceSeconds)
 	}
 	return v
@@ -52,20 +56,24 @@ func (n node) render() error {
 		return err
 	}
 	for _, file := range found {
-		content, err := renderTemplate(filepath.Join("config", file.Name()), n.values())
-		if err != nil {
-			return err
-		}
-		target := filepath.Join(configFolder, file.Name())
-		if filepath.Ext(target) == ".conflist" {
-			// The CNI configuration needs a separate folder.
-			target = filepath.Join(configFolder, "cni", file.Name())
-		}
-		if err := os.WriteFile(target, content, 0o644); err != nil {
+		if err := n.renderFile(file.Name()); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (n node) renderFile(name string) error {
+	content, err := renderTemplate(filepath.Join("config", name), n.values())
+	if err != nil {
+		return err
+	}
+	target := filepath.Join(configFolder, name)
+	if filepath.Ext(target) == ".conflist" {
+		// The CNI configuration needs a separate folder.
+		target = filepath.Join(configFolder, "cni", name)
+	}
+	return os.WriteFile(target, content, 0o644)
 }
 
 // manifests returns the objects that are applied to a new cluster.

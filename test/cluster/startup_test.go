@@ -69,6 +69,24 @@ func TestWaitsStretchOnASlowMachine(t *testing.T) {
 	}
 }
 
+func TestHeartbeatsGetMoreTimeOnASlowMachine(t *testing.T) {
+	for name, test := range map[string]struct {
+		node node
+		want string
+	}{
+		"a fast machine reports often":   {node{apiServerStart: 5 * time.Second}, "2s"},
+		"a slow machine has the default": {node{apiServerStart: 3 * time.Minute}, "10s"},
+		"a grace period has priority":    {node{apiServerStart: 3 * time.Minute, GraceSeconds: 4}, "2s"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			content, err := renderTemplate("config/kubelet.yaml", test.node.values())
+			if want := "nodeStatusUpdateFrequency: " + test.want; err != nil || !strings.Contains(string(content), want) {
+				t.Errorf("the configuration lacks %q: %v", want, err)
+			}
+		})
+	}
+}
+
 func TestFailedWaitNamesTheCause(t *testing.T) {
 	self, err := identify(os.Getpid())
 	if err != nil {

@@ -19,7 +19,7 @@ enforceNodeAllocatable: []
 # Lowering oom_score_adj needs CAP_SYS_RESOURCE, which root may lack in a sandbox.
 oomScoreAdj: 0
 failSwapOn: false
-nodeStatusUpdateFrequency: 2s
+nodeStatusUpdateFrequency: {{.StatusSeconds}}s
 nodeLeaseDurationSeconds: {{.LeaseSeconds}}
 # The gate is off by default before Kubernetes 1.35.
 featureGates: {KubeletCrashLoopBackOffMax: true}
