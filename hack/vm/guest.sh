@@ -20,8 +20,10 @@ fail() {
 
 # machine_state prints everything that the cluster must leave as it was.
 machine_state() {
-	# Kernel threads and the workers of udev come and go.
-	ps --no-headers -o comm,pidns,netns,mntns --deselect --ppid 2 -p 2 | sed -E '/^(\(udev-worker\)|ps|sed|sort|guest\.sh) /d; s/^/process /' | sort -u
+	# Kernel threads and the workers of udev come and go. A service that waits to start has
+	# its name in parentheses.
+	ps --no-headers -o comm,pidns,netns,mntns --deselect --ppid 2 -p 2 |
+		sed -E 's/[()]//g; s/ +/ /g; /^(udev-worker|ps|sed|sort|guest\.sh) /d; s/^/process /' | sort -u
 	ip netns list | sed 's/^/namespace /'
 	ip -brief link | sed 's/^/link /'
 	ip route show table all | sed 's/^/route /'
@@ -50,6 +52,9 @@ run_demo() {
 	systemctl daemon-reload || return
 	if [[ $cgroup = v2 ]]; then grep -w cpuset /sys/fs/cgroup/spawnery-0-n1/cgroup.controllers || return; fi
 	step 'Install the operator and connect a player'
+	# The emulated API server can stall for longer than the 10 seconds in which a leader must
+	# renew its lease. The demo has one manager, so this copy of the manifest needs no election.
+	sed -i '/- --leader-elect$/d' config/manager/manager.yaml
 	bin/demo -short -patience 10 -load "${cluster[*]} load" || return
 	"${cluster[@]}" status
 }

@@ -19,8 +19,9 @@ fail() {
 	exit 1
 }
 
-# The mitigations of processor flaws only slow emulation down.
-kernel_options='root=/dev/vda rw console=ttyS0 quiet panic=-1 mitigations=off systemd.debug_shell=ttyS2'
+# The mitigations of processor flaws only slow emulation down. Without tsc=reliable, the
+# kernel reads the time from the emulated HPET, which is far slower.
+kernel_options='root=/dev/vda rw console=ttyS0 quiet panic=-1 mitigations=off tsc=reliable systemd.debug_shell=ttyS2'
 case $cgroup in
 v1) kernel_options+=' systemd.unified_cgroup_hierarchy=0' ;;
 v2) ;;
