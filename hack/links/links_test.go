@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package links tests the links between the project's Markdown pages.
+// Package links tests what the project's pages and samples refer to: other pages, and images.
 package links
 
 import (
@@ -28,7 +28,7 @@ func TestLinksResolve(t *testing.T) {
 	if err != nil {
 		t.Fatalf("listing the pages with git: %v", err)
 	}
-	checked := 0
+	checked, anchorsOf := 0, map[string][]string{}
 	for name := range strings.FieldsSeq(string(list)) {
 		page := filepath.Join(root, name)
 		for _, match := range link.FindAllStringSubmatch(codeSpan.ReplaceAllString(readWithoutCode(t, page), ""), -1) {
@@ -39,7 +39,7 @@ func TestLinksResolve(t *testing.T) {
 			}
 			if _, err := os.Stat(target); err != nil {
 				t.Errorf("%s links to %s, which does not exist", name, match[1])
-			} else if anchor != "" && !slices.Contains(anchors(readWithoutCode(t, target)), anchor) {
+			} else if anchor != "" && !slices.Contains(cachedAnchors(t, anchorsOf, target), anchor) {
 				t.Errorf("%s links to %s#%s, but that page has no such heading", name, match[1], anchor)
 			}
 		}
@@ -47,6 +47,15 @@ func TestLinksResolve(t *testing.T) {
 	if checked == 0 {
 		t.Error("found no links")
 	}
+}
+
+// cachedAnchors reads each page only once. The reference has hundreds of links to itself.
+func cachedAnchors(t *testing.T, cache map[string][]string, page string) []string {
+	t.Helper()
+	if _, ok := cache[page]; !ok {
+		cache[page] = anchors(readWithoutCode(t, page))
+	}
+	return cache[page]
 }
 
 // readWithoutCode returns a page without its code blocks.

@@ -8,6 +8,8 @@ import (
 	"encoding/json"
 	"net"
 	"net/http"
+	"path"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -251,7 +253,7 @@ func (f *fixture) serveWith(manager grpc.ServerOption) string {
 	return listener.Addr().String()
 }
 
-// A released proxy reads the strategy Adaptive as an unknown number, for which it uses Spread.
+// A proxy from before the strategy Adaptive reads it as an unknown number, for which it uses Spread.
 func TestProxiesOfReleasedVersionsAcceptAdaptive(t *testing.T) {
 	eachRelease(t, func(t *testing.T, release *channeltest.Schema) {
 		f := newFixture(t, Limits{}, clock.RealClock{})
@@ -260,7 +262,11 @@ func TestProxiesOfReleasedVersionsAcceptAdaptive(t *testing.T) {
 			sessions.Directory{Groups: []*agentv1alpha1.DirectoryGroup{{Name: "lobby", StayingServers: 2}}})
 		proxy := f.dialAsRelease(release, channeltest.ProxySession, "spawnery-proxy/p")
 		proxy.send(`{"hello":{"version":"0.1.0"}}`)
-		proxy.expect("settings", `"network":"production"`, `"strategy":3`)
+		strategy := `"strategy":"ROUTING_STRATEGY_ADAPTIVE"`
+		if slices.Contains([]string{"0.1.0", "615ca04", "0.2.0"}, path.Base(t.Name())) {
+			strategy = `"strategy":3`
+		}
+		proxy.expect("settings", `"network":"production"`, strategy)
 		proxy.expect("directory", `"name":"lobby"`)
 	})
 }
