@@ -4,8 +4,11 @@
 package cron
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
+	"strconv"
 	"strings"
 	"time"
 	_ "time/tzdata" // The manager's image has no time zone database.
@@ -44,7 +47,7 @@ func parseFields(schedule string) (*robfig.SpecSchedule, error) {
 	if strings.Contains(schedule, "TZ=") {
 		return nil, errors.New("it must not contain a time zone; set timeZone instead")
 	}
-	parsed, err := robfig.ParseStandard(schedule)
+	parsed, err := robfig.ParseStandard(withSundayAsZero(schedule))
 	if err != nil {
 		return nil, fmt.Errorf("%w; %s", err, example)
 	}
@@ -58,6 +61,33 @@ func parseFields(schedule string) (*robfig.SpecSchedule, error) {
 		return nil, errors.New("no date and time match it; " + example)
 	}
 	return wall, nil
+}
+
+// endsOnSeven matches the day of the week 7, and a range up to it with an optional step.
+var endsOnSeven = regexp.MustCompile(`^(?:([0-7])-)?7(?:/([1-9]\d?))?$`)
+
+// withSundayAsZero rewrites 7 in the day of the week. Most crons accept it for Sunday, and the
+// library does not (robfig/cron v3.0.1, spec.go).
+func withSundayAsZero(schedule string) string {
+	fields := strings.Fields(schedule)
+	if len(fields) != 5 {
+		return schedule
+	}
+	var days []string
+	for item := range strings.SplitSeq(fields[4], ",") {
+		match := endsOnSeven.FindStringSubmatch(item)
+		if match == nil {
+			days = append(days, item)
+			continue
+		}
+		// The pattern allows only digits.
+		first, _ := strconv.Atoi(cmp.Or(match[1], "7"))
+		step, _ := strconv.Atoi(cmp.Or(match[2], "1"))
+		for day := first; day <= 7; day += step {
+			days = append(days, strconv.Itoa(day%7))
+		}
+	}
+	return strings.Join(append(fields[:4], strings.Join(days, ",")), " ")
 }
 
 // Next returns the first due time after the given time.

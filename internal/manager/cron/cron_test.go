@@ -36,6 +36,7 @@ func parse(t *testing.T, schedule, zone string) *cron.Schedule {
 func TestParseNamesTheWrongField(t *testing.T) {
 	for name, tt := range map[string]struct{ schedule, zone, want string }{
 		"six fields":           {"0 0 4 * * *", "", "expected exactly 5 fields"},
+		"an eighth day":        {"0 4 * * 8", "", "above maximum"},
 		"only spaces":          {"  ", "", "such as"},
 		"an hour out of range": {"0 24 * * *", "", "above maximum"},
 		"a time zone prefix":   {"TZ=Europe/Berlin 0 4 * * *", "", "set timeZone instead"},
@@ -68,6 +69,9 @@ func TestNext(t *testing.T) {
 		"UTC is the default":      {"@daily", "", []string{"2027-01-01 00:00", "2027-01-02 00:00"}},
 		"a leap day":              {"0 4 29 2 *", "", []string{"2027-01-01 00:00", "2028-02-29 04:00", "2032-02-29 04:00"}},
 		"a weekday in the zone":   {"0 1 * * MON", "Asia/Tokyo", []string{"2027-01-01 00:00", "2027-01-03 16:00"}},
+		"Sunday as 7":             {"0 4 * * 7", "", []string{"2027-01-01 00:00", "2027-01-03 04:00", "2027-01-10 04:00"}},
+		"a range up to 7":         {"0 4 * * 2,6-7", "", []string{"2027-01-01 00:00", "2027-01-02 04:00", "2027-01-03 04:00", "2027-01-05 04:00"}},
+		"a step that skips 7":     {"0 4 * * 4-7/2", "", []string{"2027-01-01 00:00", "2027-01-02 04:00", "2027-01-07 04:00"}},
 		"a skipped time":          {"30 2 * * *", "Europe/Berlin", []string{"2026-03-28 01:30", "2026-03-29 01:00", "2026-03-30 00:30"}},
 		"two skipped times":       {"0,30 2 * * *", "Europe/Berlin", []string{"2026-03-28 01:30", "2026-03-29 01:00", "2026-03-30 00:00"}},
 		"a repeated time":         {"30 2 * * *", "Europe/Berlin", []string{"2026-10-24 00:30", "2026-10-25 00:30", "2026-10-26 01:30"}},
