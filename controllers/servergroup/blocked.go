@@ -65,6 +65,7 @@ func findStartProblems(observed observation) startProblems {
 // reportBlocked sets the StartBlocked condition. It must run after reportAccepted.
 func reportBlocked(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation, decided plan.Plan) {
 	problems := findStartProblems(observed)
+	problems.blocked = problems.blocked.WithStorageClass(group.Spec.Storage.StorageClassName)
 	accepted, _ := conditions.Get(v1alpha1.ConditionAccepted)
 	previous, _ := conditions.Previous(v1alpha1.ConditionStartBlocked)
 	failing := decided.Failures.Streak.Failures > 0 && (problems.starting || !needsNoNewServer(group, observed, decided))

@@ -108,3 +108,14 @@ func setProperties(into *propertiesFile, settings []setting) ([]byte, error) {
 	}
 	return into.write()
 }
+
+// LevelName returns the directory of the main world, given the content of server.properties. It
+// returns the game's default if the file is missing or invalid.
+func LevelName(content []byte) string {
+	if file, err := parseProperties(content); err == nil {
+		if name, _ := file.get("level-name"); name != "" {
+			return name
+		}
+	}
+	return "world"
+}

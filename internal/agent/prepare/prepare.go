@@ -74,7 +74,10 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	return dir.apply(log, changes)
+	if err := dir.apply(log, changes); err != nil {
+		return err
+	}
+	return dir.checkWorld()
 }
 
 func warn(log logr.Logger, message string) {
@@ -108,15 +111,18 @@ type dataDir struct {
 // permissions is not enough, because a volume may be full, read-only, or on a file server that
 // remaps users.
 func (d dataDir) checkWritable() error {
-	const name = serverspec.InternalFileMarker + "write-test"
-	err := d.write(name, []byte("x"), 0o664)
-	if err == nil {
-		err = d.root.Remove(name)
-	}
-	if err != nil {
+	if err := d.tryWrite("."); err != nil {
 		return d.volumeError(err)
 	}
 	return nil
+}
+
+func (d dataDir) tryWrite(directory string) error {
+	name := path.Join(directory, serverspec.InternalFileMarker+"write-test")
+	if err := d.write(name, []byte("x"), 0o664); err != nil {
+		return err
+	}
+	return d.root.Remove(name)
 }
 
 // volumeError adds the volume's name and a suggested fix to a write error.

@@ -293,6 +293,44 @@ func TestUnwritableVolumeIsNamed(t *testing.T) {
 	}
 }
 
+func TestWorldOfAnotherUserIsNamed(t *testing.T) {
+	if os.Getuid() != 0 {
+		t.Skip("needs root to act as other users")
+	}
+	tests := map[string]struct{ ofRoot, want string }{
+		"the world":       {"smp", "/smp (owned by user 0"},
+		"only its lock":   {"smp/session.lock", "/smp/session.lock (owned by user 0"},
+		"an unused world": {"world", ""},
+	}
+	for name, test := range tests {
+		t.Run(name, func(t *testing.T) {
+			cfg := newConfig(t)
+			for _, file := range []string{"server.properties", "smp/level.dat", "smp/session.lock", "world/level.dat"} {
+				write(t, filepath.Join(cfg.Spec.DataDir, file), "level-name=smp\n", 0o644)
+			}
+			for _, owned := range []string{".", "smp", "smp/session.lock", "world"} {
+				if owned != test.ofRoot {
+					chown(t, filepath.Join(cfg.Spec.DataDir, owned))
+				}
+			}
+			chown(t, cfg.RunDir)
+			asUser(t, 1000, func() {
+				if err := prepare.Run(t.Context(), cfg); (err == nil) != (test.want == "") || (err != nil && !strings.Contains(err.Error(), test.want)) {
+					t.Errorf("got the error %v, want %q", err, test.want)
+				}
+			})
+		})
+	}
+}
+
+// chown gives a file to the game's user.
+func chown(t *testing.T, name string) {
+	t.Helper()
+	if err := os.Chown(name, 1000, 1000); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestFileOfAnotherUserBecomesWritable(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("needs root to act as other users")
@@ -300,11 +338,8 @@ func TestFileOfAnotherUserBecomesWritable(t *testing.T) {
 	cfg := newConfig(t)
 	path := filepath.Join(cfg.Spec.DataDir, "server.properties")
 	write(t, path, "motd=mine\n", 0o644)
-	for _, dir := range []string{cfg.Spec.DataDir, cfg.RunDir} {
-		if err := os.Chown(dir, 1000, 1000); err != nil {
-			t.Fatal(err)
-		}
-	}
+	chown(t, cfg.Spec.DataDir)
+	chown(t, cfg.RunDir)
 	asUser(t, 1000, func() {
 		if err := prepare.Run(t.Context(), cfg); err != nil {
 			t.Error(err)

@@ -10,13 +10,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/magiconair/properties"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 )
 
 const (
 	// levelFile is in the directory of each world.
 	levelFile          = "level.dat"
-	defaultLevel       = "world"
 	maxPropertiesBytes = 1 << 20
 	// maxLinks ends a loop of links.
 	maxLinks = 40
@@ -76,13 +75,9 @@ func (l layout) firstDetour(relative string) (string, string) {
 func (l layout) levelName() string {
 	relative, exit := l.trace("server.properties")
 	name := filepath.Join(l.root, relative)
-	if info, err := os.Lstat(name); exit != "" || err != nil || !info.Mode().IsRegular() || info.Size() > maxPropertiesBytes {
-		return defaultLevel
+	var content []byte
+	if info, err := os.Lstat(name); exit == "" && err == nil && info.Mode().IsRegular() && info.Size() <= maxPropertiesBytes {
+		content, _ = os.ReadFile(name)
 	}
-	loader := properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}
-	settings, err := loader.LoadFile(name)
-	if err != nil {
-		return defaultLevel
-	}
-	return cmp.Or(settings.GetString("level-name", ""), defaultLevel)
+	return gameconfig.LevelName(content)
 }

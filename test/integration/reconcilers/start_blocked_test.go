@@ -81,6 +81,27 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 		Entry("a missing Secret or ConfigMap", "VolumesNotMounted", "Secret production-forwarding", func() { f.setUnmounted(world) }),
 	)
 
+	It("names the StorageClass of an unbound claim", func() {
+		f.createNetwork()
+		group := newPersistentGroup(1)
+		group.Spec.Storage.StorageClassName = new("fast-sdd")
+		f.create(group)
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.reconcileUntilStable(serverKind, world)
+		f.refuseScheduling(world, unboundClaims+noPreemption)
+		f.clock.Step(2 * time.Minute)
+		f.expectDocumentedCause("ClaimNotBound")
+		Expect(f.groupCondition("survival", "StartBlocked")).To(ContainSubstring(`StorageClass "fast-sdd"`))
+	})
+
+	It("asks for the registry if the node refuses a short image name", func() {
+		f.createPersistentGroup()
+		f.reconcileUntilStable(serverKind, world)
+		f.setWaiting(world, podspec.ContainerServer, "ImageInspectError", "short name mode is enforcing, but image name paper:1 returns ambiguous list")
+		f.reconcile(serverGroupKind, "survival")
+		Expect(f.groupCondition("survival", "StartBlocked")).To(And(HavePrefix("True ImagePullFailed"), ContainSubstring("with its registry")))
+	})
+
 	DescribeTable("names why a Server gets no pod",
 		func(reason, serverReason string, block func()) {
 			f.createPersistentGroup()

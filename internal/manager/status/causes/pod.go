@@ -44,13 +44,35 @@ func ofWaitingPod(pod *corev1.Pod, now time.Time) Cause {
 				Reason:  v1alpha1.ReasonImagePullFailed,
 				problem: fmt.Sprintf("pod %s cannot pull an image for container %s", pod.Name, container.Name),
 				quote:   backOffWrapper.ReplaceAllString(waiting.Message, ""),
-				remedy:  "Correct the image, or set defaults.imagePullSecrets in the Network",
+				remedy:  pullRemedy(waiting.Message, "the image"),
 			}
 		case slices.Contains(createFailures, waiting.Reason):
 			return containerNotStarted(pod, container.Name, waiting.Message)
 		}
 	}
 	return ofUnmountedPod(pod, now)
+}
+
+// pullRemedy returns the remedy for a failed pull. CRI-O 1.34 refuses a name without a registry if
+// the node searches several (cri-o/cri-o, pull request 9401).
+func pullRemedy(message, image string) string {
+	if strings.Contains(message, "short name mode is enforcing") {
+		return "Write " + image + " with its registry, which is docker.io for Docker Hub"
+	}
+	return "Correct " + image + ", or set defaults.imagePullSecrets in the Network"
+}
+
+// WithStorageClass names the class of a group's claims if c is about an unbound claim. The manager
+// may not read StorageClasses, so it cannot tell whether the class exists. nil is the default class.
+func (c Cause) WithStorageClass(class *string) Cause {
+	switch {
+	case c.Reason != v1alpha1.ReasonClaimNotBound:
+	case class == nil:
+		c.remedy += ". The group's claims need a default StorageClass: kubectl get storageclass"
+	case *class != "":
+		c.remedy += fmt.Sprintf(". The group's claims need StorageClass %q: kubectl get storageclass", *class)
+	}
+	return c
 }
 
 func containerNotStarted(pod *corev1.Pod, container, message string) Cause {

@@ -15,7 +15,7 @@ func OfRun(pod *corev1.Pod, now time.Time) Cause {
 	cause := ofWaitingPod(pod, now)
 	switch cause.Reason {
 	case v1alpha1.ReasonImagePullFailed:
-		cause.remedy = "Correct repository.image, or set defaults.imagePullSecrets in the Network"
+		cause.remedy = pullRemedy(cause.quote, "repository.image")
 	case v1alpha1.ReasonContainerNotStarted:
 		cause.remedy = "Check that the Secret in repository.secretRef exists in this namespace"
 	case v1alpha1.ReasonUnschedulable:

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package prepare
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"syscall"
+
+	"github.com/spawnery/spawnery-operator/internal/gameconfig"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+)
+
+// checkWorld refuses an existing world that the game could not lock or save, such as one that root
+// has copied to the claim. Otherwise only the game's log would have the cause. Other faults are left
+// to the game, and so is a Custom game, which may only read its world.
+func (d dataDir) checkWorld() error {
+	settings, _, _ := d.read("server.properties")
+	world := gameconfig.LevelName(settings)
+	// An empty directory may be the mount point of a volume that only the game has.
+	if _, err := d.root.Stat(path.Join(world, "level.dat")); errors.Is(err, fs.ErrNotExist) || d.spec.Flavor == serverspec.FlavorCustom {
+		return nil
+	}
+	culprit, err := world, d.tryWrite(world)
+	if err == nil {
+		culprit = path.Join(world, "session.lock")
+		err = d.tryOpen(culprit)
+	}
+	if errors.Is(err, fs.ErrPermission) {
+		return fmt.Errorf("the world and all its files must be writable, but %w", d.permissionError(culprit, err))
+	}
+	return nil
+}
+
+func (d dataDir) tryOpen(name string) error {
+	file, err := d.root.OpenFile(name, os.O_WRONLY|syscall.O_NONBLOCK, 0)
+	if err != nil {
+		return err
+	}
+	return file.Close()
+}
