@@ -4,7 +4,7 @@
 #
 # Go cross-compiles, so the compiler runs on the builder's own platform and needs
 # no emulation. The default is for builders that do not set BUILDPLATFORM.
-FROM --platform=${BUILDPLATFORM:-linux} golang:1.26 AS build
+FROM --platform=${BUILDPLATFORM:-linux} docker.io/library/golang:1.26 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

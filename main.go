@@ -29,6 +29,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
 	"github.com/spawnery/spawnery-operator/internal/manager/memorylimit"
 	"github.com/spawnery/spawnery-operator/internal/manager/metricsserver"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 // A standby reads the Lease every 1 to 2.2 retry periods, and counts the lease duration from the
@@ -66,6 +67,8 @@ func main() {
 	flag.StringVar(&opts.Namespace, "namespace", cmp.Or(os.Getenv("POD_NAMESPACE"), "spawnery-system"), "namespace that the manager runs in")
 	flag.Func("watch-namespaces", "comma-separated namespaces to watch; can be repeated (default all namespaces)", opts.WatchNamespaces.Add)
 	flag.StringVar(&opts.Image, "operator-image", os.Getenv("OPERATOR_IMAGE"), "image of agents and proxies")
+	flag.StringVar(&opts.ResticImage, "restic-image", os.Getenv("RELATED_IMAGE_RESTIC"),
+		"image of restic for repositories that name none (default "+podspec.DefaultResticImage+")")
 	flag.DurationVar(&opts.StartupDeadline, "startup-deadline", 5*time.Minute, "how long a server may take to accept players, if its group does not set startupDeadlineSeconds")
 	flag.Func("drain-taint", "key of a taint that marks a node for draining, in addition to the autoscalers' taints; can be repeated", func(key string) error {
 		opts.DrainTaints = append(opts.DrainTaints, key)

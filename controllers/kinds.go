@@ -123,7 +123,7 @@ func (s *setup) addRuns() error {
 	driver := func(name string) runs.Driver {
 		return runs.Driver{
 			Client: s.mgr.GetClient(), Live: s.mgr.GetAPIReader(), Events: s.mgr.GetEventRecorder(name), Clock: s.Clock,
-			Image: s.Image, ClaimLocks: &s.claimLocks,
+			Image: s.Image, ResticImage: s.ResticImage, ClaimLocks: &s.claimLocks,
 		}
 	}
 	return errors.Join(

@@ -33,6 +33,8 @@ type Options struct {
 	WatchNamespaces Namespaces
 	// Image is the operator's image. Agents and proxies run from it.
 	Image string
+	// ResticImage is for backup repositories that name no image. Empty means the built-in default.
+	ResticImage string
 	// StartupDeadline applies to groups that do not set startupDeadlineSeconds.
 	StartupDeadline time.Duration
 	// DrainTaints are additional taint keys that mark a node as about to be removed.

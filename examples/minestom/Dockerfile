@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Run `mvn package` first: this image takes the jars from target/app.
-FROM eclipse-temurin:25-jre
+FROM docker.io/library/eclipse-temurin:25-jre
 COPY target/app /app
 COPY start.sh /start.sh
 USER 1000:1000

@@ -17,7 +17,7 @@ spec:
   networkRef:
     name: production
   type: Persistent
-  image: itzg/minecraft-server:2026.8.1-java25
+  image: docker.io/itzg/minecraft-server:2026.8.1-java25
   env:
   - {name: TYPE, value: PAPER}
   - {name: VERSION, value: "26.1.2"}

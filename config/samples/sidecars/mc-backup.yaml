@@ -26,7 +26,7 @@ spec:
   networkRef:
     name: production
   type: Persistent
-  image: itzg/minecraft-server:2026.8.1-java25
+  image: docker.io/itzg/minecraft-server:2026.8.1-java25
   env:
   - {name: TYPE, value: PAPER}
   - {name: VERSION, value: "26.1.2"}
@@ -54,7 +54,7 @@ spec:
       claimName: smp-backups
   sidecars:
   - name: backup
-    image: itzg/mc-backup:2026.8.2
+    image: docker.io/itzg/mc-backup:2026.8.2
     env:
     - name: RCON_PASSWORD
       valueFrom:

@@ -118,7 +118,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: velocity
-        image: itzg/mc-proxy:java25
+        image: docker.io/itzg/mc-proxy:java25
         env:
         - {name: TYPE, value: VELOCITY}
         - {name: MEMORY, value: 1g}

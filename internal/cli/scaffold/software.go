@@ -14,7 +14,7 @@ import (
 )
 
 // imageRelease is the release of itzg/docker-minecraft-server that the project was compared with.
-const imageRelease = "itzg/minecraft-server:2026.8.1"
+const imageRelease = "docker.io/itzg/minecraft-server:2026.8.1"
 
 // software is what a server type needs in a ServerGroup. An empty field keeps the API's default.
 type software struct {

@@ -52,7 +52,7 @@ const ContainerRestic = "restic"
 
 // DefaultResticImage is Alpine with /usr/bin/restic and CA certificates. It sets no user
 // (restic/restic, docker/Dockerfile.release).
-const DefaultResticImage = "restic/restic:0.18.1"
+const DefaultResticImage = "docker.io/restic/restic:0.18.1"
 
 // RunDeadline is the longest time that the pod of a run may exist.
 const RunDeadline = 12 * time.Hour
@@ -77,6 +77,8 @@ type Run struct {
 	Repository     v1alpha1.BackupRepository
 	Claim, SubPath string
 	OperatorImage  string
+	// ResticImage replaces DefaultResticImage, unless it is empty.
+	ResticImage string
 	// Job lacks the fields that follow from the other inputs.
 	Job job.Spec
 }
@@ -199,7 +201,7 @@ func (r Run) container(document string) corev1.Container {
 	}
 	return corev1.Container{
 		Name:       ContainerRestic,
-		Image:      cmp.Or(r.Repository.Image, DefaultResticImage),
+		Image:      cmp.Or(r.Repository.Image, r.ResticImage, DefaultResticImage),
 		Command:    []string{path.Join(serverspec.ProgramDir, path.Base(agentProgram))},
 		Args:       []string{command},
 		WorkingDir: job.ScratchDir,

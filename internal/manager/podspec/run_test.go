@@ -93,3 +93,15 @@ func TestBackupIsToldOfOtherVolumesInTheDataDirectory(t *testing.T) {
 		}
 	}
 }
+
+func TestResticImageIsTheRepositorysThenTheManagers(t *testing.T) {
+	for want, images := range map[string]struct{ repository, manager string }{
+		"own": {"own", "mirror"}, "mirror": {"", "mirror"}, podspec.DefaultResticImage: {},
+	} {
+		run := newRun(podspec.KindRestore)
+		run.Repository.Image, run.ResticImage = images.repository, images.manager
+		if got := runPod(t, run, "survival").Spec.Containers[0].Image; got != want {
+			t.Errorf("with %+v, the image is %q, want %q", images, got, want)
+		}
+	}
+}

@@ -23,7 +23,7 @@ const (
 	repository = "../../.."
 	// The samples must use this image and Paper version. Paper 26.1.2 has stable builds
 	// (PaperMC/Paper, gradle.properties at that tag). It needs Java 25, which this image has.
-	sampleImage   = "itzg/minecraft-server:2026.8.1-java25"
+	sampleImage   = "docker.io/itzg/minecraft-server:2026.8.1-java25"
 	sampleVersion = "26.1.2"
 )
 

@@ -38,6 +38,8 @@ type Driver struct {
 	Clock  clock.PassiveClock
 	// Image is the operator's image, which contains the agent.
 	Image string
+	// ResticImage is for repositories that name no image. It may be empty.
+	ResticImage string
 	// ClaimLocks is shared with the controller of Servers.
 	ClaimLocks *claims.Locks
 }
@@ -91,7 +93,7 @@ func (d *Driver) Launch(ctx context.Context, lock *Lock, observed *Observation, 
 		return decision, nil
 	}
 	run := observed.Run
-	objects.Pod.OperatorImage = d.Image
+	objects.Pod.OperatorImage, objects.Pod.ResticImage = d.Image, d.ResticImage
 	pod, err := podspec.BuildRunPod(objects.Pod, run.Group)
 	if err != nil {
 		return Decision{}, err

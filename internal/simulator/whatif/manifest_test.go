@@ -38,7 +38,7 @@ func TestReadGroupAppliesDefaults(t *testing.T) {
 	want := v1alpha1.ServerGroupSpec{
 		NetworkRef: v1alpha1.NetworkReference{Name: "production"},
 		Type:       v1alpha1.GroupEphemeral,
-		Image:      "itzg/minecraft-server:2026.8.1-java25",
+		Image:      "docker.io/itzg/minecraft-server:2026.8.1-java25",
 		MaxPlayers: 40,
 		Scaling: v1alpha1.Scaling{
 			MinReplicas: new(int32(1)), MaxReplicas: 8, SpareSlots: new(int32(20)),

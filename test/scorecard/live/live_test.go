@@ -99,7 +99,7 @@ var _ = Describe("The live test", func() {
 		createSecret := func() { Expect(env.Client.Create(ctx, secret)).To(Succeed()) }
 		Expect(run(ctx, createSecret, setGroup(v1alpha1.GroupPending), setGroup(v1alpha1.GroupReady))).To(Succeed())
 		Expect(group.Spec.NetworkRef.Name).To(Equal(network.Name))
-		Expect(group.Spec.Image).To(HavePrefix("itzg/minecraft-server:"))
+		Expect(group.Spec.Image).To(HavePrefix("docker.io/itzg/minecraft-server:"))
 		Expect(group.Spec.Resources).NotTo(BeNil())
 		Expect(group.Spec.Scaling.MinReplicas).To(HaveValue(BeEquivalentTo(1)))
 		expectDeleted(network, group, secret)

@@ -47,7 +47,7 @@ spec:
     envFrom:
     - secretRef:
         name: restic
-    image: restic/restic:0.18.1
+    image: docker.io/restic/restic:0.18.1
     name: restic
     resources:
       requests:
@@ -169,7 +169,7 @@ spec:
     envFrom:
     - secretRef:
         name: restic
-    image: restic/restic:0.18.1
+    image: docker.io/restic/restic:0.18.1
     name: restic
     resources:
       requests:
