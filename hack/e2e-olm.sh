@@ -4,15 +4,18 @@
 # Tests the operator under OLM on a real node, and leaves go test's report in
 # bin/reports. It needs root, and the old commits that it upgrades from.
 #
-#   RUN=label    only one of release, commit or sdk
+#   RUN=label    only one of release, commit, tickets or sdk
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$(realpath "${BIN:-bin}")
 work=$bin/e2e-olm
 export BIN=$bin
 
-hack/released.sh 0.1.0
-if [[ ! -d $work/615ca04 ]]; then
+if [[ ${RUN:-} != tickets ]]; then
+	hack/released.sh 0.1.0
+fi
+hack/released.sh 0.2.0
+if [[ ${RUN:-} != tickets && ! -d $work/615ca04 ]]; then
 	hack/rebuild.sh 615ca04 "$work/615ca04.part"
 	mv "$work/615ca04.part" "$work/615ca04"
 fi

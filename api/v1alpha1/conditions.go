@@ -38,13 +38,16 @@ const (
 	// ConditionRestartScheduled indicates whether the scheduled restarts of a group take place.
 	ConditionRestartScheduled = "RestartScheduled"
 	// ConditionNamespacePrepared indicates whether the namespace has the ServiceAccounts and the
-	// ConfigMap that pods need to connect to the manager.
+	// ConfigMap that pods need to connect to the manager, and the Secret with the ticket key.
 	ConditionNamespacePrepared = "NamespacePrepared"
 	// ConditionForwardingSecretReady indicates whether the forwarding secret exists.
 	ConditionForwardingSecretReady = "ForwardingSecretReady"
 	// ConditionForwardingSecretRotating indicates whether servers and proxies are changing to a new
 	// value of the forwarding secret.
 	ConditionForwardingSecretRotating = "ForwardingSecretRotating"
+	// ConditionTicketKeyEnforced indicates whether the proxies accept only transfer tickets that are
+	// signed with the ticket key, and none that are signed with the forwarding secret.
+	ConditionTicketKeyEnforced = "TicketKeyEnforced"
 	// ConditionOnlineModeSettled indicates whether the value of spec.onlineMode is in effect.
 	ConditionOnlineModeSettled = "OnlineModeSettled"
 	// ConditionJoinRulesEnforced indicates whether the proxies enforce all JoinRules of a Network.
@@ -222,6 +225,12 @@ const (
 	ReasonConfirmationRequired = "ConfirmationRequired"
 	ReasonAgentsSilent         = "AgentsSilent"
 	ReasonAgentsReporting      = "AgentsReporting"
+)
+
+// Reasons of the condition TicketKeyEnforced. It also uses ReasonProxiesOutdated.
+const (
+	ReasonKeyRequired     = "KeyRequired"
+	ReasonTicketsExpiring = "TicketsExpiring"
 )
 
 // Reasons of the condition JoinRulesEnforced. It also uses ReasonGroupNotFound.

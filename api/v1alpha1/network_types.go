@@ -224,7 +224,8 @@ type PermissionGroup struct {
 // +kubebuilder:validation:MinProperties=1
 type NetworkStatus struct {
 	// conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
-	// ForwardingSecretReady, ForwardingSecretRotating, OnlineModeSettled and ChannelDegraded.
+	// ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled and
+	// ChannelDegraded.
 	// Reconciling and Stalled are present only while they are True.
 	//
 	// +optional

@@ -53,7 +53,7 @@ func main() {
 	flag.StringVar(&opts.secretFile, "secret-file", "/etc/spawnery/forwarding/secret", "file with the network's forwarding secret; during a rotation, the file \"previous\" in the same directory holds the old secret")
 	flag.StringVar(&opts.upstreamSecretFile, "upstream-secret-file", "", "file with the forwarding secret of a Velocity proxy in front of this one; if set, all other logins are refused")
 	flag.StringVar(&opts.stateDir, "state-dir", "", "directory in which the last server list is saved for a restart; empty saves nothing")
-	flag.StringVar(&opts.configDir, "config-dir", "/etc/spawnery/config", "directory with the user's optional ConfigMaps, in the subdirectories favicon, protocols and messages")
+	flag.StringVar(&opts.configDir, "config-dir", "/etc/spawnery/config", "directory with the user's optional ConfigMaps, in the subdirectories favicon, protocols and messages, and with the key for transfer tickets in tickets")
 	flag.StringVar(&opts.sessionServer, "session-server", login.DefaultSessionServer, "base URL of the session server that authenticates players")
 	flag.IntVar(&opts.sessions.Burst, "session-server-burst", opts.sessions.Burst, "number of logins that may query the session server at once, unless the ProxyGroup sets it")
 	flag.Float64Var(&opts.sessions.PerSecond, "session-server-rate", opts.sessions.PerSecond, "number of logins per second that may query the session server, unless the ProxyGroup sets it; other logins wait")

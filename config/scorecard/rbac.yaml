@@ -19,10 +19,10 @@ rules:
   resources: [networks, servergroups]
   resourceNames: [spawnery-scorecard]
   verbs: [get, delete]
-# The operator creates this Secret for the test's Network, and would keep it.
+# The operator creates these Secrets for the test's Network, and would keep them.
 - apiGroups: [""]
   resources: [secrets]
-  resourceNames: [spawnery-scorecard-forwarding]
+  resourceNames: [spawnery-scorecard-forwarding, spawnery-scorecard-tickets]
   verbs: [delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -37,12 +38,12 @@ const rejectedRetryDelay = 30 * time.Second
 // certificateRetryDelay is the delay between checks for the manager's certificate.
 const certificateRetryDelay = time.Second
 
-// secretBytes is the number of random bytes in a generated forwarding secret.
+// secretBytes is the number of random bytes in a generated secret.
 const secretBytes = sha256.Size
 
 // actResult holds the results of the writes of one reconcile.
 type actResult struct {
-	// prepareErr is the error from creating the ServiceAccounts and the ConfigMap.
+	// prepareErr is the error from creating the ServiceAccounts, the ConfigMap and the ticket key.
 	prepareErr error
 	// secretErr is the error from creating the forwarding secret.
 	secretErr error
@@ -74,7 +75,10 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 	directory.Rules, acted.omittedRules = rulelist.Build(observed.rules)
 	r.Sessions.SetDirectory(key, directory)
 	acted.recheck, acted.prepareErr = r.prepareNamespace(ctx, network, observed.now)
-	acted.secretErr = r.ensureSecret(ctx, network, observed)
+	if network.Spec.ForwardingSecretRef.Name == "" {
+		acted.secretErr = r.ensureSecret(ctx, network, observed, podspec.BuildForwardingSecret)
+	}
+	acted.prepareErr = cmp.Or(acted.prepareErr, r.ensureSecret(ctx, network, observed, podspec.BuildTicketSecret))
 	if observed.volumesOverdue || kube.RejectionReason(acted.secretErr) != "" {
 		acted.recheck = result.Soonest(acted.recheck, secretRetryInterval)
 	}
@@ -141,30 +145,28 @@ func (r *Reconciler) ensureChannel(ctx context.Context, namespace string, channe
 	return nil
 }
 
-// ensureSecret creates the forwarding secret for a Network without a forwardingSecretRef. It tries
-// once per process, and again once a minute while pods wait for their volumes. AlreadyExists counts
-// as success. The operator cannot check for the Secret first, because it has no permission to read
-// it.
-func (r *Reconciler) ensureSecret(ctx context.Context, network *v1alpha1.Network, observed observation) error {
-	if network.Spec.ForwardingSecretRef.Name != "" {
-		return nil
-	}
-	last, tried := r.secrets.get(network.UID)
+// secretBuilder builds one Secret of a Network.
+type secretBuilder func(namespace, network string, value []byte) *corev1.Secret
+
+// ensureSecret creates a Secret with a random value. It tries once per process, and again once a
+// minute while pods wait for their volumes. AlreadyExists counts as success. The operator cannot
+// check for the Secret first, because it has no permission to read it.
+func (r *Reconciler) ensureSecret(ctx context.Context, network *v1alpha1.Network, observed observation, build secretBuilder) error {
+	id := networkSecret{network: network.UID, name: build(network.Namespace, network.Name, nil).Name}
+	last, tried := r.secrets.get(id)
 	if tried && (!observed.volumesOverdue || observed.now.Sub(last) < secretRetryInterval) {
 		return nil
 	}
 	raw := make([]byte, secretBytes)
 	if _, err := r.Random(raw); err != nil {
-		return fmt.Errorf("generate a forwarding secret: %w", err)
+		return fmt.Errorf("generate the value of secret %s: %w", id.name, err)
 	}
-	encoded := make([]byte, base64.RawURLEncoding.EncodedLen(len(raw)))
-	base64.RawURLEncoding.Encode(encoded, raw)
-	secret := podspec.BuildForwardingSecret(network.Namespace, network.Name, encoded)
+	secret := build(network.Namespace, network.Name, base64.RawURLEncoding.AppendEncode(nil, raw))
 	_, err := r.Kube.CoreV1().Secrets(network.Namespace).Create(ctx, secret, metav1.CreateOptions{FieldManager: string(fieldOwner)})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("create secret %s: %w", secret.Name, err)
+		return fmt.Errorf("create secret %s: %w", id.name, err)
 	}
-	r.secrets.record(network.UID, observed.now)
+	r.secrets.record(id, observed.now)
 	return nil
 }
 

@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/spacing"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
@@ -33,6 +34,8 @@ const fieldOwner = client.FieldOwner("spawnery-network")
 type Sessions interface {
 	// Server returns the latest state that the agent in a pod reported.
 	Server(uid types.UID) sessions.ServerState
+	// Proxy returns the latest state of the proxy in a pod.
+	Proxy(uid types.UID) sessions.ProxyState
 	// Presence returns the players that the proxies report on a server.
 	Presence(server types.NamespacedName) sessions.Presence
 	// SetDirectory replaces the directory that is sent to the proxies of a network.
@@ -59,7 +62,7 @@ type Reconciler struct {
 	Clock          clock.PassiveClock
 	// LeaderSince returns the time at which this manager became the leader.
 	LeaderSince func() time.Time
-	// Random generates forwarding secrets. It must be cryptographically secure.
+	// Random generates forwarding secrets and ticket keys. It must be cryptographically secure.
 	Random func([]byte) (int, error)
 
 	secrets   secretAttempts
@@ -99,7 +102,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, network *v1alpha1.Network) (
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	return ctrl.Result{RequeueAfter: result.Soonest(due, result.Soonest(acted.recheck, result.Until(observed.recheck, observed.now)))}, nil
+	recheck := model.Earliest(observed.recheck, decided.tickets.until)
+	return ctrl.Result{RequeueAfter: result.Soonest(due, result.Soonest(acted.recheck, result.Until(recheck, observed.now)))}, nil
 }
 
 // ByName wraps the reconciler so that it also handles deleted Networks. It removes their
@@ -118,26 +122,32 @@ func (r *Reconciler) ByName(reader client.Client) reconcile.Reconciler {
 	})
 }
 
-// secretAttempts records when this process last tried to create each Network's forwarding secret.
+// secretAttempts records when this process last tried to create each Secret of a Network.
 // The operator may create Secrets but not read them. After a restart, it therefore tries to create
 // the Secret once, and gets AlreadyExists if it exists.
 type secretAttempts struct {
 	mu   sync.Mutex
-	last map[types.UID]time.Time
+	last map[networkSecret]time.Time
 }
 
-func (a *secretAttempts) get(uid types.UID) (time.Time, bool) {
+// networkSecret identifies one Secret of a Network.
+type networkSecret struct {
+	network types.UID
+	name    string
+}
+
+func (a *secretAttempts) get(secret networkSecret) (time.Time, bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	at, ok := a.last[uid]
+	at, ok := a.last[secret]
 	return at, ok
 }
 
-func (a *secretAttempts) record(uid types.UID, now time.Time) {
+func (a *secretAttempts) record(secret networkSecret, now time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.last == nil {
-		a.last = map[types.UID]time.Time{}
+		a.last = map[networkSecret]time.Time{}
 	}
-	a.last[uid] = now
+	a.last[secret] = now
 }

@@ -18,7 +18,7 @@ import (
 
 const (
 	// volumeWaitTimeout is how long a pod may wait for its volumes before the controller suspects that
-	// the forwarding secret is missing.
+	// a Secret is missing.
 	volumeWaitTimeout = 30 * time.Second
 	// secretRetryInterval is the time between attempts to create the secret while pods wait.
 	secretRetryInterval = time.Minute
@@ -39,6 +39,7 @@ type plan struct {
 	// pendingModeMessage explains why spec.onlineMode is not in effect. It is empty if the spec is in
 	// effect.
 	pendingModeMessage string
+	tickets            ticketPlan
 }
 
 // decide selects the accepted Network of the namespace and the effective online mode.
@@ -49,6 +50,7 @@ func decide(network *v1alpha1.Network, observed observation) plan {
 		return decided
 	}
 	decided.degraded = observed.channel == model.ChannelDegraded
+	decided.tickets = decideTickets(network, observed.signers, observed.now)
 	desired := ptr.Deref(network.Spec.OnlineMode, true)
 	effective := network.Status.OnlineMode
 	confirmed := network.Annotations[v1alpha1.AnnotationConfirmOnlineMode] == strconv.FormatBool(desired)

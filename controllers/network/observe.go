@@ -36,6 +36,8 @@ type observation struct {
 	rules []v1alpha1.JoinRule
 	// proxiesWithoutRules are the connected proxies that are too old to enforce rules.
 	proxiesWithoutRules []string
+	// signers are the proxies that may lack the ticket key.
+	signers ticketSigners
 	// players is the number of players on the Network's proxies.
 	players int32
 	// claims are the names of the namespace's PersistentVolumeClaims that the operator manages.
@@ -112,6 +114,7 @@ func (r *Reconciler) observePods(ctx context.Context, network *v1alpha1.Network,
 	for i := range pods.Items {
 		pod := &pods.Items[i]
 		ready[pod.UID] = podstatus.Available(pod)
+		r.observeTicketSigner(pod, &observed.signers)
 		if !waitsForVolumes(pod) {
 			continue
 		}

@@ -30,6 +30,7 @@ func (r *Reconciler) report(
 		reportPrepared(conditions, acted)
 		reportSecret(conditions, network, observed, acted)
 		reportRotation(conditions, network, observed)
+		reportTickets(conditions, network, observed.signers, decided.tickets)
 		reportMode(conditions, decided)
 		reportRules(conditions, observed, acted)
 		reportChannel(conditions, decided)

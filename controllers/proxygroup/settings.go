@@ -4,6 +4,7 @@ package proxygroup
 
 import (
 	"google.golang.org/protobuf/proto"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/utils/ptr"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -29,6 +30,8 @@ func buildSettings(group *v1alpha1.ProxyGroup, network *v1alpha1.Network) *agent
 		FaviconKey:         group.Spec.Config.Favicon.Key,
 		FallbackLocale:     group.Spec.Config.Messages.FallbackLocale,
 	}
+	// The condition is absent just after an upgrade, when all proxies lack the key.
+	settings.AcceptForwardingTickets = !apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionTicketKeyEnforced)
 	if settings.Motd == "" {
 		settings.Motd = network.Name
 	}

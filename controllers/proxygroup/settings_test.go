@@ -18,6 +18,7 @@ import (
 
 func TestSettingsFollowSpec(t *testing.T) {
 	network := &v1alpha1.Network{ObjectMeta: metav1.ObjectMeta{Name: "production"}}
+	network.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionTicketKeyEnforced, Status: metav1.ConditionTrue}}
 	for name, row := range map[string]struct {
 		spec v1alpha1.ProxyGroupSpec
 		want *agentv1alpha1.ProxySettings

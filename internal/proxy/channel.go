@@ -56,6 +56,9 @@ func (p *forwardingProblems) list(view *directory.View) []*agentv1alpha1.Forward
 func (p *Proxy) channelConfig() channel.Config {
 	config := p.config.Channel
 	config.Capabilities = capabilities
+	if p.hasTicketKey() {
+		config.Capabilities = append(slices.Clone(capabilities), agentv1alpha1.CapabilityTicketKey)
+	}
 	return config
 }
 

@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	// secretPollInterval is the time between two reads of the mounted forwarding Secret.
+	// secretPollInterval is the time between two reads of a mounted Secret.
 	secretPollInterval = 2 * time.Second
 	// maxSecrets limits the secrets that a proxy keeps. The oldest is dropped first.
 	maxSecrets = 8
@@ -28,12 +28,12 @@ const (
 	keyringFile = "secrets/forwarding.json"
 )
 
-// keyring holds the forwarding secrets of a proxy. It is never modified.
+// keyring holds the forwarding secrets or the ticket keys of a proxy. It is never modified.
 type keyring struct {
 	// mounted are the secrets that the Secret holds now.
 	mounted [][]byte
 	// retired are the secrets that it held earlier, newest first. The proxy signs with them to reach
-	// servers that have not been replaced yet. It accepts nothing that is signed with them.
+	// servers and proxies that lack the new one. It accepts nothing that is signed with them.
 	retired [][]byte
 }
 
@@ -77,6 +77,9 @@ func (p *Proxy) watchSecrets(ctx context.Context) {
 	if p.config.SecretFile != "" {
 		watches.Go(func() { p.pollSecret(ctx, func() error { return p.reloadSecrets(p.config.SecretFile) }) })
 	}
+	if p.hasTicketKey() {
+		watches.Go(func() { p.pollSecret(ctx, p.reloadTicketKey) })
+	}
 	if p.behindUpstream() {
 		watches.Go(func() { p.pollSecret(ctx, p.loadUpstreamSecrets) })
 	}
@@ -96,7 +99,7 @@ func (p *Proxy) pollSecret(ctx context.Context, reload func() error) {
 		}
 		err := reload()
 		if err != nil && !failing {
-			p.log.Error(err, "cannot use the mounted forwarding secret; keeping the earlier one")
+			p.log.Error(err, "cannot use a mounted secret; keeping the earlier one")
 		}
 		failing = err != nil
 	}

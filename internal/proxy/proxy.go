@@ -53,8 +53,8 @@ type Config struct {
 	// for use after a restart. It also holds the socket for the kubectl plugin. It is optional.
 	StateDir string
 	// ConfigDir is the path under which the user's ConfigMaps are mounted, in the subdirectories
-	// favicon, protocols and messages. The subdirectory luckperms holds the Secret for LuckPerms. It is
-	// optional.
+	// favicon, protocols and messages. The subdirectories luckperms and tickets hold the Secrets for
+	// LuckPerms and for transfer tickets. It is optional.
 	ConfigDir string
 	// SessionServer is the base URL of the service that authenticates players.
 	SessionServer string
@@ -98,6 +98,7 @@ type Proxy struct {
 	luckPerms         luckPermsLink
 	forwarding        forwardingProblems
 	secrets           atomic.Pointer[keyring]
+	ticketKeys        atomic.Pointer[keyring]
 	upstreamSecrets   atomic.Pointer[[][]byte]
 	handovers         *handovers
 	agents            *seats.Client
@@ -175,6 +176,7 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 	if err := p.initSecrets(); err != nil {
 		return nil, err
 	}
+	p.initTicketKey()
 	return p, p.initUpstream()
 }
 

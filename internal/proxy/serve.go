@@ -327,8 +327,9 @@ func (p *Proxy) identifyDirect(ctx context.Context, in incoming, handshake proto
 	p.sessions.SetRateLimit(int(limits.GetBurst()), int(limits.GetRequestsPerMinute()))
 	return p.login.Identify(ctx, in.packets, handshake, login.Rules{
 		Mode: modeOf(settings), Network: settings.GetNetwork(), From: in.from, OnMissingTicket: checkNewLogin,
-		Cluster:      guard.ParseRanges(settings.GetClusterCidrs()),
-		Authenticate: func(attempt func() guard.Outcome) error { return p.authenticate(ctx, in, handshake, attempt) },
+		AcceptForwardingTickets: settings.GetAcceptForwardingTickets(),
+		Cluster:                 guard.ParseRanges(settings.GetClusterCidrs()),
+		Authenticate:            func(attempt func() guard.Outcome) error { return p.authenticate(ctx, in, handshake, attempt) },
 	})
 }
 

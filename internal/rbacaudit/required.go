@@ -134,8 +134,8 @@ func supportPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "secrets", Verbs: []string{"create"},
-			Reason: "The manager creates a forwarding secret for a Network that names none. It has no get, so it cannot " +
-				"read the Secrets in a network's namespace.",
+			Reason: "The manager creates each Network's ticket key, and a forwarding secret for a Network that names none. " +
+				"It has no get, so it cannot read the Secrets in a network's namespace.",
 		},
 		{
 			Scope: Cluster, Resource: "events", Verbs: []string{"create", "patch"},

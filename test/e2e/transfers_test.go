@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"net"
 	"slices"
@@ -20,6 +21,8 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/ticket"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
@@ -40,11 +43,12 @@ var _ = Describe("A proxy rollout with transfers", Label("proxy", "network"), or
 
 		By("connecting the players")
 		bots := map[string]*framework.TransferBot{}
+		var account mctest.Account
 		for _, name := range botNames(playerCount) {
 			profile := protocol.Profile{Name: name, ID: uuid.New(), Properties: []protocol.Property{
 				{Name: "textures", Value: strings.Repeat("v", 900), Signature: strings.Repeat("s", 684)},
 			}}
-			account := mctest.Account{Profile: profile, Token: sessionServer.Register(profile), SessionServer: sessionServer.URL()}
+			account = mctest.Account{Profile: profile, Token: sessionServer.Register(profile), SessionServer: sessionServer.URL()}
 			bot, err := players.ConnectTransferBot(ctx, account)
 			Expect(err).NotTo(HaveOccurred())
 			bots[name] = bot
@@ -56,7 +60,9 @@ var _ = Describe("A proxy rollout with transfers", Label("proxy", "network"), or
 		}
 		sessionServer.SetRateLimit(60)
 
-		By("replacing all proxies")
+		By("replacing the ticket key, and all proxies at once afterwards")
+		kubectl(ctx, "patch", "secret", framework.TicketKey.Secret, "-n", onlineNamespace, "--type=merge",
+			"-p", fmt.Sprintf(`{"stringData":{%q:%q}}`, framework.TicketKey.Key, rand.Text()))
 		restartProxies(ctx, onlineNamespace)
 		Expect(players.WaitForCount(ctx, timeout, playerCount)).To(Succeed())
 
@@ -73,6 +79,16 @@ var _ = Describe("A proxy rollout with transfers", Label("proxy", "network"), or
 		Expect(durations[len(durations)*95/100]).To(BeNumerically("<=", target), "the 95th percentile")
 		Expect(slowest).To(BeNumerically("<=", limit), "the slowest transfer")
 		Expect(sessionServer.HasJoinedRequests()).To(Equal(playerCount), "requests to the session server")
+
+		By("presenting tickets that no proxy has signed")
+		players.Leave(account.Profile.Name)
+		for signer, requests := range map[framework.Signer]int{framework.TicketKey: 0, framework.ForwardingSecret: 1} {
+			before := sessionServer.HasJoinedRequests()
+			sealed, err := cluster.InNamespace(onlineNamespace).SignTicket(ctx, signer, ticket.Ticket{Profile: account.Profile, Authentication: permissions.Authenticated})
+			Expect(err).NotTo(HaveOccurred())
+			Expect(players.JoinWithTicket(ctx, account, sealed)).NotTo(BeEmpty())
+			Expect(sessionServer.HasJoinedRequests()-before).To(Equal(requests), "authentications for a ticket signed with %s", signer.Secret)
+		}
 	})
 
 	// A retiring server is deleted when it is empty, and it looks empty while its only player

@@ -33,6 +33,8 @@ const (
 	CapabilityJoinRules = "join-rules"
 	// CapabilityTickets means that a manager accepts TicketUse.
 	CapabilityTickets = "tickets"
+	// CapabilityTicketKey means that a proxy signs its tickets with the Network's ticket key.
+	CapabilityTicketKey = "ticket-key"
 	// CapabilityQueues means that a proxy accepts Queues.
 	CapabilityQueues = "queues"
 	// CapabilityHandovers means that a manager accepts PutHandover and TakeHandover.

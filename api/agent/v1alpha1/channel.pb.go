@@ -5910,6 +5910,9 @@ type ProxySettings struct {
 	Commands *Commands `protobuf:"bytes,21,opt,name=commands,proto3" json:"commands,omitempty"`
 	// If unset, a draining proxy keeps its players until they leave.
 	Transfer *Transfer `protobuf:"bytes,25,opt,name=transfer,proto3" json:"transfer,omitempty"`
+	// If true, a proxy with the ticket key also accepts tickets that are signed only with the
+	// forwarding secret. The manager sets it while the Network has proxies without that key.
+	AcceptForwardingTickets bool `protobuf:"varint,26,opt,name=accept_forwarding_tickets,json=acceptForwardingTickets,proto3" json:"accept_forwarding_tickets,omitempty"`
 	// The key of the mounted ConfigMap that holds the server list icon. If empty, no icon is shown.
 	FaviconKey string `protobuf:"bytes,30,opt,name=favicon_key,json=faviconKey,proto3" json:"favicon_key,omitempty"`
 	// The locale to use when a message has no translation in the player's language. If empty, the
@@ -6085,6 +6088,13 @@ func (x *ProxySettings) GetTransfer() *Transfer {
 		return x.Transfer
 	}
 	return nil
+}
+
+func (x *ProxySettings) GetAcceptForwardingTickets() bool {
+	if x != nil {
+		return x.AcceptForwardingTickets
+	}
+	return false
 }
 
 func (x *ProxySettings) GetFaviconKey() string {
@@ -7473,7 +7483,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04from\x18\x03 \x01(\tR\x04from\x12\x0e\n" +
 	"\x02to\x18\x04 \x01(\tR\x02to\x12\x1d\n" +
 	"\n" +
-	"skip_queue\x18P \x01(\bR\tskipQueue\"\xa2\t\n" +
+	"skip_queue\x18P \x01(\bR\tskipQueue\"\xde\t\n" +
 	"\rProxySettings\x12\x18\n" +
 	"\anetwork\x18\x01 \x01(\tR\anetwork\x12\x1f\n" +
 	"\vonline_mode\x18\x02 \x01(\bR\n" +
@@ -7496,7 +7506,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x16refuse_while_withdrawn\x18\x14 \x01(\bR\x14refuseWhileWithdrawn\x12#\n" +
 	"\rcluster_cidrs\x18\x1f \x03(\tR\fclusterCidrs\x12=\n" +
 	"\bcommands\x18\x15 \x01(\v2!.spawnery.agent.v1alpha1.CommandsR\bcommands\x12=\n" +
-	"\btransfer\x18\x19 \x01(\v2!.spawnery.agent.v1alpha1.TransferR\btransfer\x12\x1f\n" +
+	"\btransfer\x18\x19 \x01(\v2!.spawnery.agent.v1alpha1.TransferR\btransfer\x12:\n" +
+	"\x19accept_forwarding_tickets\x18\x1a \x01(\bR\x17acceptForwardingTickets\x12\x1f\n" +
 	"\vfavicon_key\x18\x1e \x01(\tR\n" +
 	"faviconKey\x12'\n" +
 	"\x0ffallback_locale\x18! \x01(\tR\x0efallbackLocale\x12`\n" +

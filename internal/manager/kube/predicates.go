@@ -61,7 +61,7 @@ func CreatedOrDeleted() predicate.Predicate {
 }
 
 // NetworkChanged accepts Network updates that change the spec, the effective online mode, or the
-// condition Accepted or ChannelDegraded.
+// condition Accepted, ChannelDegraded or TicketKeyEnforced.
 func NetworkChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, okBefore := e.ObjectOld.(*v1alpha1.Network)
@@ -71,6 +71,7 @@ func NetworkChanged() predicate.Predicate {
 		}
 		return before.Generation != after.Generation || conditionTrue(before, v1alpha1.ConditionAccepted) != conditionTrue(after, v1alpha1.ConditionAccepted) ||
 			conditionTrue(before, v1alpha1.ConditionChannelDegraded) != conditionTrue(after, v1alpha1.ConditionChannelDegraded) ||
+			conditionTrue(before, v1alpha1.ConditionTicketKeyEnforced) != conditionTrue(after, v1alpha1.ConditionTicketKeyEnforced) ||
 			!equality.Semantic.DeepEqual(before.Status.OnlineMode, after.Status.OnlineMode)
 	}}
 }

@@ -21,6 +21,7 @@ func TestNamespaceObjectsAreGolden(t *testing.T) {
 	objects := []any{
 		podspec.BuildChannelConfig("minecraft", podspec.Channel{Endpoint: "manager.test:9443", CA: []byte("PEM\n")}),
 		podspec.BuildForwardingSecret("minecraft", "production", []byte("not-so-secret")),
+		podspec.BuildTicketSecret("minecraft", "production", []byte("not-so-secret")),
 	}
 	for _, account := range podspec.BuildServiceAccounts("minecraft") {
 		objects = append(objects, account)

@@ -120,7 +120,7 @@ func TestNamesAreDNSLabelsForLongestGroupName(t *testing.T) {
 	server := podspec.PersistentServerName(group, 1<<31-1)
 	for _, name := range []string{
 		server, podspec.DataClaimName(server), podspec.ProxyPodName(group, last),
-		podspec.ProxyServiceName(group), podspec.ForwardingSecretName(group),
+		podspec.ProxyServiceName(group), podspec.ForwardingSecretName(group), podspec.TicketSecretName(group),
 		podspec.BudgetName(podspec.RoleServer, group), podspec.EphemeralServerName(group, last),
 	} {
 		if problems := validation.IsDNS1123Label(name); len(problems) > 0 {

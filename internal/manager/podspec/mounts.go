@@ -46,10 +46,11 @@ func preparedFiles(spec v1alpha1.ServerGroupSpec) []string {
 }
 
 // ValidateMounts returns an error for every mount or data directory that would hide files of the
-// operator. The errors appear in the group's Accepted condition with the reason InvalidMount.
+// operator, and for every use of the ticket key. The errors appear in the group's Accepted condition
+// with the reason InvalidMount.
 func ValidateMounts(group *v1alpha1.ServerGroup) error {
 	dataDir := path.Clean(cmp.Or(group.Spec.Server.DataDir, defaultDataDir))
-	var errs []error
+	errs := validateSecrets(group.Spec)
 	// The data directory is also mounted in the prepare container, where it must not hide the agent
 	// binary.
 	if reserved := findOverlap(dataDir, append(reservedDirs(), agentProgram)); reserved != "" {

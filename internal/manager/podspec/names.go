@@ -104,6 +104,11 @@ func ForwardingSecretName(network string) string {
 	return network + "-forwarding"
 }
 
+// TicketSecretName returns the name of the Secret with a Network's ticket key.
+func TicketSecretName(network string) string {
+	return network + "-tickets"
+}
+
 func randomSuffix(random IntN) string {
 	letters := make([]byte, suffixLength)
 	for i := range letters {

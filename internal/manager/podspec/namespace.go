@@ -53,12 +53,16 @@ func BuildChannelConfig(namespace string, channel Channel) *corev1.ConfigMap {
 // BuildForwardingSecret builds the default forwarding Secret of a Network. It has no owner, so that
 // a recreated Network reuses it and existing worlds keep working.
 func BuildForwardingSecret(namespace, network string, secret []byte) *corev1.Secret {
+	return networkSecret(namespace, network, ForwardingSecretName(network), ForwardingSecretKey, secret)
+}
+
+func networkSecret(namespace, network, name, key string, value []byte) *corev1.Secret {
 	labels := ManagedLabels()
 	labels[LabelNetwork] = network
 	return &corev1.Secret{
-		ObjectMeta: unownedMeta(namespace, ForwardingSecretName(network), labels),
+		ObjectMeta: unownedMeta(namespace, name, labels),
 		Type:       corev1.SecretTypeOpaque,
-		Data:       map[string][]byte{ForwardingSecretKey: secret},
+		Data:       map[string][]byte{key: value},
 	}
 }
 

@@ -100,6 +100,7 @@ func BuildProxyPod(in ProxyInputs, runtime ProxyRuntime) *corev1.Pod {
 		mounts := &pod.Spec.Containers[0].VolumeMounts
 		*mounts = append(*mounts, readOnly(source.volume, path.Join(proxyConfigDir, source.directory)))
 	}
+	mountTicketKey(&pod.Spec, network)
 	mountLuckPerms(&pod.Spec, in.luckPermsSecret)
 	addUpstream(&pod.Spec, in.upstreamSecret)
 	applyScheduling(&pod.Spec, in.scheduling)

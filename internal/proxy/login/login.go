@@ -120,6 +120,8 @@ type Rules struct {
 	From netip.Addr
 	// Cluster holds the address ranges of nodes and pods.
 	Cluster guard.Ranges
+	// AcceptForwardingTickets is true while tickets may be signed with the forwarding secret alone.
+	AcceptForwardingTickets bool
 	// OnMissingTicket is called before authentication for a transferred client without a valid ticket. An
 	// error ends the login.
 	OnMissingTicket func() error
@@ -252,6 +254,7 @@ func (h *Handler) requestTicket(ctx context.Context, conn *protocol.Conn, name s
 	}
 	bearer := ticket.Bearer{
 		Name: name, Address: rules.From, Cluster: rules.Cluster, Network: rules.Network, Authentication: rules.Mode.Authentication(),
+		FromOldProxy: rules.AcceptForwardingTickets,
 	}
 	redeemed, err := h.tickets.Redeem(ctx, cookie.Value, bearer)
 	if err != nil {

@@ -30,7 +30,10 @@ type UsedTickets interface {
 
 // Authority issues and redeems tickets. It is safe for concurrent use.
 type Authority struct {
-	keys        atomic.Pointer[keySet]
+	// own is derived from the ticket key, which only proxies hold. It is empty on a proxy without
+	// that key. forwarding is derived from the forwarding secret, which every server holds too.
+	own, forwarding atomic.Pointer[keySet]
+
 	clock       clock.WithTicker
 	networkUsed UsedTickets
 
@@ -38,50 +41,81 @@ type Authority struct {
 	used map[uuid.UUID]time.Time // expiry times of the tickets redeemed here
 }
 
-// keySet holds the keys with which tickets are signed, and those whose signatures are accepted.
+// keySet holds the keys that are derived from one Secret. Tickets are also signed with the retired
+// keys, for proxies that have not seen the change yet. A signature with a retired key is not
+// accepted, because that key may have leaked.
 type keySet struct {
-	signing, accepted []key
+	current, retired []key
 }
 
-// NewAuthority returns an Authority that signs with the network's current and previous secrets. If
-// networkUsed is nil or fails, the Authority detects only the reuse of tickets that this proxy has
-// redeemed.
+// NewAuthority returns an Authority that signs with the network's current and previous forwarding
+// secrets. If networkUsed is nil or fails, the Authority detects only the reuse of tickets that this
+// proxy has redeemed.
 func NewAuthority(secrets [][]byte, clk clock.WithTicker, networkUsed UsedTickets) (*Authority, error) {
 	a := &Authority{clock: clk, networkUsed: networkUsed, used: map[uuid.UUID]time.Time{}}
+	a.own.Store(&keySet{})
 	if err := a.SetSecrets(secrets, nil); err != nil {
 		return nil, err
 	}
 	return a, nil
 }
 
-// SetSecrets replaces the secrets. Tickets are also signed with the retired secrets, for proxies
-// that have not seen the change yet. A signature with a retired secret is not accepted, because that
-// secret may have leaked.
+// SetSecrets replaces the forwarding secrets.
 func (a *Authority) SetSecrets(current, retired [][]byte) error {
+	return storeKeys(&a.forwarding, current, retired)
+}
+
+// SetTicketKeys replaces the ticket keys. From then on, the forwarding secret is accepted only from
+// a Bearer with FromOldProxy.
+func (a *Authority) SetTicketKeys(current, retired [][]byte) error {
+	return storeKeys(&a.own, current, retired)
+}
+
+func storeKeys(set *atomic.Pointer[keySet], current, retired [][]byte) error {
 	keys, err := deriveKeys(slices.Concat(current, retired))
 	if err != nil {
 		return err
 	}
-	a.keys.Store(&keySet{signing: keys, accepted: keys[:min(len(current), len(keys))]})
+	count := min(len(current), len(keys))
+	set.Store(&keySet{current: keys[:count], retired: keys[count:]})
 	return nil
+}
+
+// signingKeys always includes the forwarding secret, because the next proxy may lack the ticket key.
+// That signature reveals nothing. If there are too many keys, the retired ones are left out first.
+func (a *Authority) signingKeys() []key {
+	own, forwarding := a.own.Load(), a.forwarding.Load()
+	keys := slices.Concat(own.current, forwarding.current, own.retired, forwarding.retired)
+	return keys[:min(len(keys), maxKeys)]
+}
+
+func (a *Authority) acceptedKeys(bearer Bearer) []key {
+	own := a.own.Load().current
+	if len(own) > 0 && !bearer.FromOldProxy {
+		return own
+	}
+	return slices.Concat(own, a.forwarding.Load().current)
 }
 
 // Seal sets the ID and expiry of a ticket and signs it. It shortens the messages if the ticket is
 // too large for a cookie, and fails if that is not enough.
 func (a *Authority) Seal(t Ticket) ([]byte, error) {
 	t.ID, t.Expires = uuid.New(), a.clock.Now().Add(Lifetime)
-	return t.seal(a.keys.Load().signing)
+	return t.seal(a.signingKeys())
 }
 
 // Redeem verifies a ticket and marks it as used, so that it is accepted only once.
 func (a *Authority) Redeem(ctx context.Context, sealed []byte, bearer Bearer) (*Ticket, error) {
-	t, err := open(a.keys.Load().accepted, sealed)
+	t, err := open(a.acceptedKeys(bearer), sealed)
 	if err != nil {
 		return nil, err
 	}
 	now := a.clock.Now()
 	if !now.Before(t.Expires) {
 		return nil, ErrExpired
+	}
+	if t.Expires.After(now.Add(Lifetime + maxClockSkew)) {
+		return nil, ErrTooLong
 	}
 	if !t.belongsTo(bearer) {
 		return nil, ErrWrongBearer

@@ -24,3 +24,23 @@ func TestRetiredSecretSignsButIsNotAccepted(t *testing.T) {
 		t.Errorf("Redeem() of a ticket with the retired secret = %v, want ErrForged", err)
 	}
 }
+
+// A ticket has room for four signatures, and proxies of earlier releases refuse one with more.
+func TestBothSecretsRotateAtOnce(t *testing.T) {
+	clk := clocktesting.NewFakeClock(start)
+	withKeys := func(a *Authority, current, retired [][]byte) *Authority {
+		if err := a.SetTicketKeys(current, retired); err != nil {
+			t.Fatal(err)
+		}
+		return a
+	}
+	issuer := withKeys(newTestAuthority(t, clk, nil, "new", "old"), [][]byte{[]byte("new key"), []byte("old key")}, [][]byte{[]byte("oldest key")})
+	for name, receiver := range map[string]*Authority{
+		"the old forwarding secret": newTestAuthority(t, clk, nil, "old"),
+		"the old ticket key":        withKeys(newTestAuthority(t, clk, nil, "other"), [][]byte{[]byte("old key")}, nil),
+	} {
+		if _, err := receiver.Redeem(t.Context(), seal(t, issuer, adaTicket()), adaBearer()); err != nil {
+			t.Errorf("Redeem() with %s = %v, want nil", name, err)
+		}
+	}
+}

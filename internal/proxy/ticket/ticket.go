@@ -30,6 +30,9 @@ const (
 	// Lifetime is the time for which a ticket is valid. A client reconnects immediately after a
 	// transfer, so this leaves enough time for a slow login.
 	Lifetime = 30 * time.Second
+	// maxClockSkew is how far the clock of the issuing proxy may be ahead. Together with Lifetime, it
+	// must not exceed the minute for which the manager remembers a used ticket.
+	maxClockSkew = 30 * time.Second
 	// MaxBytes is the largest cookie that a client stores.
 	MaxBytes = 5 << 10
 
@@ -52,6 +55,8 @@ var (
 	ErrForged = errors.New("the ticket is not signed by this network")
 	// ErrExpired means that the ticket is older than Lifetime.
 	ErrExpired = errors.New("the ticket has expired")
+	// ErrTooLong means that the ticket claims to be valid for longer than Lifetime.
+	ErrTooLong = errors.New("the ticket expires too late; check the clocks of the nodes")
 	// ErrWrongBearer means that the ticket does not match the client that presents it.
 	ErrWrongBearer = errors.New("the ticket was issued for another player, address or network")
 	// ErrUsed means that the ticket was already redeemed.
@@ -296,6 +301,8 @@ type Bearer struct {
 	Network        string
 	Authentication permissions.Authentication // the level that this network requires
 	Cluster        guard.Ranges               // the addresses of nodes and pods
+	// FromOldProxy is true if the client may come from a proxy without the ticket key.
+	FromOldProxy bool
 }
 
 // matchesAddress reports whether the bearer's address matches the ticket's address. All internal

@@ -97,6 +97,8 @@ func TestRedeemAcceptsOnlyValidTickets(t *testing.T) {
 		"only the second secret is known":  {secrets: []string{"b"}},
 		"just before expiry":               {later: Lifetime - time.Millisecond},
 		"at expiry":                        {later: Lifetime, want: ErrExpired},
+		"issuer's clock is ahead":          {later: -maxClockSkew},
+		"expires too late":                 {later: -maxClockSkew - time.Millisecond, want: ErrTooLong},
 		"unknown secret":                   {secrets: []string{"other"}, want: ErrForged},
 		"modified":                         {tamper: func(b []byte) []byte { b[len(b)-2] ^= 1; return b }, want: ErrForged},
 		"truncated":                        {tamper: func(b []byte) []byte { return b[:20] }, want: ErrForged},

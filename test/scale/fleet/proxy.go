@@ -16,7 +16,7 @@ import (
 // proxyCapabilities are those of internal/proxy.
 var proxyCapabilities = []string{
 	agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
-	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas,
+	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityTicketKey,
 }
 
 // proxy reports at the same moments as the real proxy does in internal/proxy/channel.go.

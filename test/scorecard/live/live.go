@@ -132,16 +132,17 @@ func (r *run) groupIsGone(ctx context.Context) (bool, error) {
 	return apierrors.IsNotFound(err), nil
 }
 
-// deleteNetwork deletes the Network and its forwarding Secret, which the operator would keep.
+// deleteNetwork deletes the Network and its Secrets, which the operator would keep.
 func (r *run) deleteNetwork(ctx context.Context) error {
 	err := cmp.Or(
 		ignoreNotFound(r.networks.Delete(ctx, Name, metav1.DeleteOptions{})),
 		ignoreNotFound(r.secrets.Delete(ctx, podspec.ForwardingSecretName(Name), metav1.DeleteOptions{})),
+		ignoreNotFound(r.secrets.Delete(ctx, podspec.TicketSecretName(Name), metav1.DeleteOptions{})),
 	)
 	if err != nil {
-		return fmt.Errorf("delete the Network %s and its Secret: %w", Name, err)
+		return fmt.Errorf("delete the Network %s and its Secrets: %w", Name, err)
 	}
-	r.log.WriteString("Deleted the Network and its Secret.\n")
+	r.log.WriteString("Deleted the Network and its Secrets.\n")
 	return nil
 }
 

@@ -62,7 +62,7 @@ func networkConditions() []Entry {
 	)
 	rows = append(rows, entries(kind, v1alpha1.ConditionNamespacePrepared,
 		isTrue(v1alpha1.ReasonNamespacePrepared, "The ServiceAccounts and the channel ConfigMap exist in the namespace."),
-		isFalse(v1alpha1.ReasonNamespaceNotPrepared, "The ServiceAccounts or the channel ConfigMap could not be created. The message gives the cause."),
+		isFalse(v1alpha1.ReasonNamespaceNotPrepared, "The ServiceAccounts, the channel ConfigMap or the Secret with the ticket key could not be created. The message gives the cause."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingSecretReady,
 		isTrue(v1alpha1.ReasonSecretPresent, "The forwarding secret was created or already existed."),
@@ -74,6 +74,12 @@ func networkConditions() []Entry {
 		isTrue(v1alpha1.ReasonSecretMismatch, "A proxy cannot log in to some servers, because it lacks their secret. The message names them."),
 		isTrue(v1alpha1.ReasonSecretOutdated, "The servers with an earlier value of the secret are being replaced. The message names them."),
 		isFalse(v1alpha1.ReasonSecretInUse, "No server reports an earlier value of the secret."),
+	)...)
+	rows = append(rows, entries(kind, v1alpha1.ConditionTicketKeyEnforced,
+		isTrue(v1alpha1.ReasonKeyRequired, "The proxies accept only transfer tickets that are signed with the ticket key, which no server has."),
+		isFalse(v1alpha1.ReasonProxiesOutdated, "Some proxies lack the ticket key, so all proxies accept tickets that are signed with the forwarding secret. "+
+			"The message names them. Restart their ProxyGroup."),
+		isUnknown(v1alpha1.ReasonTicketsExpiring, "The last proxy without the ticket key is gone. Its tickets are accepted for one more minute."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionOnlineModeSettled,
 		isTrue(v1alpha1.ReasonOnlineModeInForce, "The online mode in the spec is in effect."),
@@ -160,7 +166,7 @@ func serverGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonNetworkNotFound, "The Network does not exist in the namespace. Running servers are kept."),
 		isFalse(v1alpha1.ReasonNetworkNotAccepted, "The Network is not accepted."),
 		isFalse(v1alpha1.ReasonPodRefused, "A value in the spec of the group or the Network cannot be read. The message names the field. Running servers are kept."),
-		isFalse(v1alpha1.ReasonInvalidMount, "A mount is invalid. The message names it."),
+		isFalse(v1alpha1.ReasonInvalidMount, "A mount is invalid, or the group uses the Secret with the ticket key. The message names the field."),
 		isFalse(v1alpha1.ReasonTemplateUnsupported, "A layer of server.template is an image, but this Kubernetes version cannot mount images. The "+
 			"message names the layer and the alternatives."),
 		isFalse(v1alpha1.ReasonServerNameTaken, "A Server of another group already has the name that an ordinal needs. The message names that Server."),

@@ -14,7 +14,8 @@ import (
 // NetworkStatus is the observed state of a Network.
 type NetworkStatusApplyConfiguration struct {
 	// conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
-	// ForwardingSecretReady, ForwardingSecretRotating, OnlineModeSettled and ChannelDegraded.
+	// ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled and
+	// ChannelDegraded.
 	// Reconciling and Stalled are present only while they are True.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// observedGeneration is the generation of the spec that this status is based on.

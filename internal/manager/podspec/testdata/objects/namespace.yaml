@@ -18,6 +18,16 @@ metadata:
   namespace: minecraft
 type: Opaque
 ---
+data:
+  ticket-key: bm90LXNvLXNlY3JldA==
+metadata:
+  labels:
+    spawnery.cloud/managed-by: spawnery-operator
+    spawnery.cloud/network: production
+  name: production-tickets
+  namespace: minecraft
+type: Opaque
+---
 automountServiceAccountToken: false
 metadata:
   labels:

@@ -75,6 +75,9 @@ spec:
     - mountPath: /etc/spawnery/config/messages
       name: spawnery-messages
       readOnly: true
+    - mountPath: /etc/spawnery/config/tickets
+      name: spawnery-tickets
+      readOnly: true
   enableServiceLinks: false
   restartPolicy: Always
   securityContext:
@@ -120,4 +123,8 @@ spec:
       name: words
       optional: true
     name: spawnery-messages
+  - name: spawnery-tickets
+    secret:
+      defaultMode: 292
+      secretName: production-tickets
 status: {}

@@ -66,6 +66,9 @@ spec:
     - mountPath: /var/run/secrets/spawnery
       name: spawnery-token
       readOnly: true
+    - mountPath: /etc/spawnery/config/tickets
+      name: spawnery-tickets
+      readOnly: true
   enableServiceLinks: false
   restartPolicy: Always
   securityContext:
@@ -96,4 +99,8 @@ spec:
           audience: spawnery-operator
           expirationSeconds: 600
           path: token
+  - name: spawnery-tickets
+    secret:
+      defaultMode: 292
+      secretName: production-tickets
 status: {}
