@@ -5,6 +5,7 @@ package doctor
 import (
 	"fmt"
 
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -58,6 +59,13 @@ func checkVersions(facts *Facts, found *findings) {
 func checkPeers(facts *Facts, found *findings) {
 	found.skip(facts.NamespacesGap)
 	for _, namespace := range facts.Namespaces {
+		for i := range namespace.Networks {
+			network := &namespace.Networks[i]
+			tickets := apimeta.FindStatusCondition(network.Status.Conditions, v1alpha1.ConditionTicketKeyEnforced)
+			if tickets != nil && tickets.Reason == v1alpha1.ReasonProxiesOutdated {
+				found.warn(describe("Network", network), "The manager reports that "+sentence(tickets.Message), "Replace those pods as docs/operations/upgrade.md describes.")
+			}
+		}
 		for _, group := range namespace.groups() {
 			if message := group.reported(v1alpha1.ReasonAgentOutdated); message != "" {
 				found.fail(group.object, "The manager reports that "+sentence(message), "Replace those pods as docs/operations/upgrade.md describes.")
