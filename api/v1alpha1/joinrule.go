@@ -8,3 +8,8 @@ import "time"
 func (r *JoinRule) InEffect(now time.Time) bool {
 	return r.DeletionTimestamp == nil && (r.Spec.ExpiresAt == nil || now.Before(r.Spec.ExpiresAt.Time))
 }
+
+// Outlasts reports whether the rule ends later than another.
+func (r *JoinRule) Outlasts(other *JoinRule) bool {
+	return other.Spec.ExpiresAt != nil && (r.Spec.ExpiresAt == nil || r.Spec.ExpiresAt.After(other.Spec.ExpiresAt.Time))
+}

@@ -135,13 +135,13 @@ func (h *Handler) addRule(ctx context.Context, sender staffRequest, change *agen
 	if same >= 0 {
 		rule = &current.own[same]
 	} else {
-		if refusal, err := h.createRule(ctx, sender, current, rule); err != nil || refusal != nil {
+		if refusal, err := h.createRule(ctx, subject, current, rule); err != nil || refusal != nil {
 			return refusal, err
 		}
 		ruleAddedEvent.Record(ctx, h.Events, &current.network, rule, describeNewRule(sender, subject, rule))
 	}
 	for i := range current.own {
-		if i == same {
+		if i == same || current.own[i].Outlasts(rule) {
 			continue
 		}
 		if err := kube.DeleteChild(ctx, h.Client, &current.own[i]); err != nil {
@@ -195,17 +195,36 @@ func (h *Handler) buildRule(sender staffRequest, subject ruleSubject, current *n
 	return rule
 }
 
-// createRule creates a rule. It returns a refusal if the proxies would not receive it.
-func (h *Handler) createRule(ctx context.Context, sender staffRequest, current *networkRules, rule *v1alpha1.JoinRule) (*agentv1alpha1.CloudAnswer, error) {
+// createRule creates a rule. It returns a refusal if the rule would replace a longer one, or if the
+// proxies would not receive it.
+func (h *Handler) createRule(ctx context.Context, subject ruleSubject, current *networkRules, rule *v1alpha1.JoinRule) (*agentv1alpha1.CloudAnswer, error) {
+	longest := rule
+	for i := range current.own {
+		if current.own[i].Outlasts(longest) {
+			longest = &current.own[i]
+		}
+	}
+	if longest != rule {
+		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, describeLongerRule(subject, longest)), nil
+	}
 	if _, omitted := rulelist.Build(slices.Concat(current.others, []v1alpha1.JoinRule{*rule})); slices.Contains(omitted, rule.Name) {
 		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, fmt.Sprintf(
-			"the rules of network %s have reached the limit of %s; remove some bans or allowlist entries first", sender.Proxy.Network, rulelist.Limit)), nil
+			"the rules of network %s have reached the limit of %s; remove some bans or allowlist entries first", current.network.Name, rulelist.Limit)), nil
 	}
 	// The name is derived from the request, so an existing rule is from an earlier attempt.
 	if err := h.Client.Create(ctx, rule, fieldOwner); err != nil && !apierrors.IsAlreadyExists(err) {
 		return nil, fmt.Errorf("create join rule %s: %w", rule.Name, err)
 	}
 	return nil, nil
+}
+
+func describeLongerRule(subject ruleSubject, rule *v1alpha1.JoinRule) string {
+	end := "is permanent"
+	if expiry := rule.Spec.ExpiresAt; expiry != nil {
+		end = "lasts until " + expiry.UTC().Format("2006-01-02 15:04 UTC")
+	}
+	return fmt.Sprintf("%s %s (JoinRule %s), so nothing was changed; to shorten it, run %s and then repeat this command",
+		subject, end, rule.Name, subject.undoCommand())
 }
 
 func describeNewRule(sender staffRequest, subject ruleSubject, rule *v1alpha1.JoinRule) string {

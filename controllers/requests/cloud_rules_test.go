@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/google/uuid"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -103,6 +104,31 @@ func TestNewBanReplacesTheOldOneAndKeepsTheUUID(t *testing.T) {
 	}
 	if got := len(f.recorded.Events); got != 2 {
 		t.Errorf("%d events, want 2, because the last command changes nothing", got)
+	}
+}
+
+func TestShorterRuleDoesNotReplaceALongerOne(t *testing.T) {
+	const allowType = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOW
+	for want, change := range map[string]*agentv1alpha1.RuleChange{
+		"the ban of eve lasts until ":                 {Type: banType, Player: "eve", Seconds: 3},
+		"run /cloud unban " + evesID + " and then":    {Type: banType, Player: evesID, Seconds: 3599},
+		"the allowlist entry of Bob is permanent":     {Type: allowType, Player: "Bob", Seconds: 3},
+		"run /cloud allowlist remove BOB and then re": {Type: allowType, Player: "BOB", Seconds: 3},
+	} {
+		f := newRuleFixture(t, nil)
+		f.banEveOnline()
+		f.handle(adding(&agentv1alpha1.RuleChange{Type: allowType, Player: "Bob"}))
+		before := f.rules()
+		if response := f.handle(adding(change)); response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || !strings.Contains(response.GetDetail(), want) {
+			t.Errorf("response = %v, want a refusal that contains %q", response, want)
+		}
+		if after := f.rules(); !equality.Semantic.DeepEqual(before, after) {
+			t.Errorf("%v: rules = %v, want them unchanged", change, after)
+		}
+		f.handle(&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RemoveRule{RemoveRule: change}})
+		if response := f.handle(adding(change)); len(response.GetRules()) != 1 {
+			t.Errorf("%v: response after the remedy = %v, want the shorter rule", change, response)
+		}
 	}
 }
 

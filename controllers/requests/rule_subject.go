@@ -72,6 +72,15 @@ func shortDigest(text string) string {
 	return strings.ToLower(base32.StdEncoding.EncodeToString(digest[:])[:10])
 }
 
+// undoCommand returns the command that deletes the subject's rules.
+func (s ruleSubject) undoCommand() string {
+	command := map[v1alpha1.JoinRuleType]string{
+		v1alpha1.JoinRuleBan: "unban", v1alpha1.JoinRuleAllow: "allowlist remove", v1alpha1.JoinRuleAllowlistOnly: "allowlist off",
+		v1alpha1.JoinRuleMaintenance: "maintenance off", v1alpha1.JoinRuleQueue: "queue off",
+	}[s.kind]
+	return strings.TrimSpace("/cloud " + command + " " + s.player + s.group)
+}
+
 // String describes the subject in an event.
 func (s ruleSubject) String() string {
 	switch s.kind {
