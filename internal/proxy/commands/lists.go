@@ -3,18 +3,14 @@
 package commands
 
 import (
-	"strings"
-	"time"
-
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/limits"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
 const (
-	usageBan       = "/cloud ban <player> [duration, such as 90m or 7d] [reason]"
+	usageBan       = "/cloud ban <player> [duration, such as 90m, 7d or forever] [reason]"
 	usageUnban     = "/cloud unban <player>"
 	usageAllowlist = "/cloud allowlist on|off, /cloud allowlist add|remove <player>, /cloud allowlist list [page]"
 
@@ -25,20 +21,14 @@ func (c *Console) ban(caller Caller, arguments []string) Reply {
 	if len(arguments) == 0 {
 		return usage(usageBan)
 	}
-	player, rest := arguments[0], arguments[1:]
+	player := arguments[0]
 	if isCaller(caller, player) {
 		return refuse(messages.CommandBanSelf)
 	}
 	change := &agentv1alpha1.RuleChange{Type: joinrules.Ban, Player: player}
-	// A word that starts with a digit must be a duration, or a typing error would ban forever.
-	if len(rest) > 0 && '0' <= rest[0][0] && rest[0][0] <= '9' {
-		length, ok := limits.ParseDuration(rest[0])
-		if !ok {
-			return usage(usageBan)
-		}
-		change.Seconds, rest = int64(length/time.Second), rest[1:]
+	if refusal := parseBanTerms(change, arguments, usageBan); refusal != nil {
+		return *refusal
 	}
-	change.Reason = strings.Join(rest, " ")
 	return c.addRule(caller, change, messages.Text(messages.CommandBanned, protocol.Plain(player)), "/cloud unban "+player)
 }
 
@@ -62,7 +52,7 @@ func (c *Console) suggestBan(before []string) []string {
 	case 0:
 		return c.manager.Names()
 	case 1:
-		return []string{"1h", "1d", "7d", "30d"}
+		return []string{"1h", "1d", "7d", "30d", foreverWord}
 	}
 	return nil
 }

@@ -96,6 +96,7 @@ const (
 	CommandBanned           Key = "spawnery.command.ban.added"
 	CommandUnbanned         Key = "spawnery.command.ban.removed"
 	CommandBanSelf          Key = "spawnery.command.ban.self"
+	CommandBanDuration      Key = "spawnery.command.ban.duration"
 	CommandBans             Key = "spawnery.command.ban.list"
 	CommandAllowed          Key = "spawnery.command.allowlist.added"
 	CommandDisallowed       Key = "spawnery.command.allowlist.removed"
