@@ -127,6 +127,17 @@ spec:
           A server or proxy of {{ $labels.group }} in namespace {{ $labels.namespace }} was not known to be empty after
           drain.timeoutSeconds. Its remaining players are disconnected when its pod stops.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerydrainpastdeadline
+    - alert: SpawneryJoinRulesNotEnforced
+      expr: min by (namespace, network) (spawnery_network_join_rules_enforced) == 0
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: Some JoinRules of {{ $labels.network }} in {{ $labels.namespace }} are not enforced
+        description: >-
+          Banned players may be able to join the network {{ $labels.network }} in namespace {{ $labels.namespace }}.
+          The Network's condition JoinRulesEnforced gives the cause.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryjoinrulesnotenforced
     # The manager replaces a certificate 30 days before it expires, so this fires after two days of failures.
     - alert: SpawneryCertificateExpires
       expr: min by (namespace, certificate) (spawnery_certificate_expiration_timestamp_seconds) - time() < 28 * 86400

@@ -313,6 +313,27 @@ tests:
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerycertificateexpires
   - {eval_time: 62m, alertname: SpawneryCertificateExpires}
 
+- name: rules that are not enforced alert after five minutes, and a short gap does not
+  interval: 1m
+  input_series:
+  - series: spawnery_network_join_rules_enforced{namespace="minecraft",network="production"}
+    values: 1x4 0x14 1x10
+  - series: spawnery_network_join_rules_enforced{namespace="arcade",network="games"}
+    values: 1x8 0x3 1x17
+  alert_rule_test:
+  - {eval_time: 8m, alertname: SpawneryJoinRulesNotEnforced}
+  - eval_time: 12m
+    alertname: SpawneryJoinRulesNotEnforced
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: minecraft, network: production}
+      exp_annotations:
+        summary: Some JoinRules of production in minecraft are not enforced
+        description: >-
+          Banned players may be able to join the network production in namespace minecraft.
+          The Network's condition JoinRulesEnforced gives the cause.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryjoinrulesnotenforced
+  - {eval_time: 21m, alertname: SpawneryJoinRulesNotEnforced}
+
 - name: a failed backup alerts until a later one succeeds, also if it was the first
   interval: 1m
   input_series:

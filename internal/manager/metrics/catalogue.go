@@ -90,6 +90,8 @@ var (
 		"Players on all servers of the Network.", namespaceLabel, networkLabel)
 	channelDegradedMetric = define(Gauge, "spawnery_network_channel_degraded",
 		"1 while the manager cannot reach most agents and therefore does not scale, otherwise 0.", namespaceLabel, networkLabel)
+	rulesEnforcedMetric = define(Gauge, "spawnery_network_join_rules_enforced",
+		"0 while the Network's condition JoinRulesEnforced is False, otherwise 1.", namespaceLabel, networkLabel)
 	peersMetric = perGroup(Gauge, "spawnery_channel_peers",
 		"Agents of Ready, Retiring and Draining servers, and running proxies. A silent peer is connected, "+
 			"but its player count is more than ten seconds old.", roleLabel, stateLabel)
@@ -140,7 +142,7 @@ var (
 // All returns the metrics that a Collector exports, in the order of the manual.
 func All() []*Metric {
 	return []*Metric{
-		leaderMetric, certificateMetric, networkPlayersMetric, channelDegradedMetric, peersMetric, drainsMetric,
+		leaderMetric, certificateMetric, networkPlayersMetric, channelDegradedMetric, rulesEnforcedMetric, peersMetric, drainsMetric,
 		proxyPlayersMetric, proxiesMetric, readyProxiesMetric,
 		playersMetric, waitingPlayersMetric, queueLengthMetric, freeSeatsMetric, playableSeatsMetric, spareSeatsMetric,
 		serversMetric, floorMetric, ceilingMetric, withheldMetric, boostedMetric, pinnedMetric,

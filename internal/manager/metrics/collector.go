@@ -148,6 +148,7 @@ func (c *Collector) collectNetworks(ctx context.Context, out output) error {
 		out := out.forObject(client.ObjectKeyFromObject(network))
 		out.set(networkPlayersMetric, valueOf(network.Status.OnlinePlayers))
 		out.set(channelDegradedMetric, oneIf(apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionChannelDegraded)))
+		out.set(rulesEnforcedMetric, oneIf(!apimeta.IsStatusConditionFalse(network.Status.Conditions, v1alpha1.ConditionJoinRulesEnforced)))
 	}
 	return nil
 }

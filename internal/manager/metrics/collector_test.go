@@ -211,10 +211,19 @@ func TestNetworkProxiesAndManagerAreMeasured(t *testing.T) {
 		`spawnery_channel_peers{group="edge",namespace="minecraft",role="proxy",state="silent"} 1`,
 		`spawnery_manager_leader{version="1.2.3"} 1`,
 		`spawnery_network_channel_degraded{namespace="minecraft",network="production"} 1`,
+		`spawnery_network_join_rules_enforced{namespace="minecraft",network="production"} 1`,
 		`spawnery_network_players{namespace="minecraft",network="production"} 30`,
 		`spawnery_proxygroup_desired_proxies{group="edge",namespace="minecraft"} 3`,
 		`spawnery_proxygroup_players{group="edge",namespace="minecraft"} 37`,
 		`spawnery_proxygroup_ready_proxies{group="edge",namespace="minecraft"} 2`,
+	)
+}
+
+func TestRulesThatAreNotEnforcedAreMeasured(t *testing.T) {
+	network := &v1alpha1.Network{ObjectMeta: named("production")}
+	network.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionJoinRulesEnforced, Status: metav1.ConditionFalse}}
+	expect(t, newCollector(t, builder(t).WithObjects(network).Build()), "join_rules",
+		`spawnery_network_join_rules_enforced{namespace="minecraft",network="production"} 0`,
 	)
 }
 
