@@ -229,6 +229,7 @@ const (
 	ReasonRulesSent       = "RulesSent"
 	ReasonTooManyRules    = "TooManyRules"
 	ReasonProxiesOutdated = "ProxiesOutdated"
+	ReasonInvalidRule     = "InvalidRule"
 )
 
 // Reasons of the other conditions of Servers.

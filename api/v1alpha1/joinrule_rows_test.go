@@ -9,7 +9,7 @@ func joinRuleRows() map[string]admissionRow {
 	return map[string]admissionRow{
 		"rule type is an enum": {
 			base: "rule", accept: "spec: {type: AllowlistOnly}", reject: "spec: {type: Whitelist}",
-			want: `spec.type: Unsupported value: "Whitelist": supported values: "Ban", "Allow", "AllowlistOnly", "Maintenance", "Queue"`,
+			want: `spec.type: Unsupported value: "Whitelist": supported values: "Ban", "Allow", "AllowlistOnly", "Maintenance", "Queue", "BanName", "AllowName"`,
 		},
 		"a ban needs players": {
 			base: "rule", accept: "spec: {type: Ban, players: [Steve]}", reject: "spec: {type: Ban}",
@@ -21,6 +21,10 @@ func joinRuleRows() map[string]admissionRow {
 			reject: "spec: {type: Allow, players: [two words]}",
 			want: `spec.players[0]: Invalid value: "two words": spec.players[0] in body should match ` +
 				"'^([A-Za-z0-9_]{1,16}|[.][A-Za-z0-9_]{1,15}|[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12})$'",
+		},
+		"a rule lists any name that can log in": {
+			base: "rule", accept: `spec: {type: BanName, names: ["*Bedrock", max-m]}`, reject: "spec: {type: BanName, names: [two words]}",
+			want: `spec.names[0]: Invalid value: "two words": spec.names[0] in body should match '^[!-~]+$'`,
 		},
 		"a queue needs a group": {
 			base: "rule", accept: "spec: {groupRef: {name: hub}}", reject: "spec: {type: Queue}",

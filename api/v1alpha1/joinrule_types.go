@@ -6,7 +6,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // JoinRuleType selects what a JoinRule does.
 //
-// +kubebuilder:validation:Enum=Ban;Allow;AllowlistOnly;Maintenance;Queue
+// +kubebuilder:validation:Enum=Ban;Allow;AllowlistOnly;Maintenance;Queue;BanName;AllowName
 type JoinRuleType string
 
 const (
@@ -20,6 +20,10 @@ const (
 	JoinRuleMaintenance JoinRuleType = "Maintenance"
 	// JoinRuleQueue lets players wait in order for a seat in a full group.
 	JoinRuleQueue JoinRuleType = "Queue"
+	// JoinRuleBanName is a Ban that has names and no players.
+	JoinRuleBanName JoinRuleType = "BanName"
+	// JoinRuleAllowName is an Allow that has names and no players.
+	JoinRuleAllowName JoinRuleType = "AllowName"
 )
 
 // JoinRuleSpec defines who may join a network or a group, and until when the rule applies.
@@ -35,7 +39,7 @@ type JoinRuleSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Network"
 	NetworkRef NetworkReference `json:"networkRef,omitzero"`
 
-	// type is Ban, Allow, AllowlistOnly, Maintenance or Queue.
+	// type is Ban, Allow, AllowlistOnly, Maintenance, Queue, BanName or AllowName.
 	//
 	// +required
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Type"
@@ -52,6 +56,19 @@ type JoinRuleSpec struct {
 	// +kubebuilder:validation:items:Pattern=`^([A-Za-z0-9_]{1,16}|[.][A-Za-z0-9_]{1,15}|[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12})$`
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Players"
 	Players []string `json:"players,omitempty"`
+
+	// names lists players by any name that can log in, such as *Bedrock or max-m. It is required for
+	// the types BanName and AllowName, and optional for Ban and Allow.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=1000
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=16
+	// +kubebuilder:validation:items:Pattern=`^[!-~]+$`
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Names"
+	Names []string `json:"names,omitempty"`
 
 	// groupRef names a ServerGroup. It is required for the type Queue, and limits the type Maintenance
 	// to one group.
@@ -101,6 +118,7 @@ type JoinRuleSpec struct {
 // +kubebuilder:resource:categories=minecraft
 // +kubebuilder:printcolumn:name="Type",type=string,JSONPath=`.spec.type`
 // +kubebuilder:printcolumn:name="Players",type=string,JSONPath=`.spec.players`
+// +kubebuilder:printcolumn:name="Names",type=string,JSONPath=`.spec.names`,priority=1
 // +kubebuilder:printcolumn:name="Group",type=string,JSONPath=`.spec.groupRef.name`
 // +kubebuilder:printcolumn:name="Expires",type=string,JSONPath=`.spec.expiresAt`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`

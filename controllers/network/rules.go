@@ -58,6 +58,8 @@ func reportRules(conditions *status.Conditions, observed observation, acted actR
 		"some proxies are too old to enforce JoinRules (%s); restart their ProxyGroup with the annotation "+v1alpha1.AnnotationRestartedAt)
 	report(v1alpha1.ReasonTooManyRules, acted.omittedRules,
 		"some JoinRules are not enforced (%s), because the rules exceed the limit of "+rulelist.Limit+"; delete rules that you no longer need")
+	report(v1alpha1.ReasonInvalidRule, invalidRules(observed.rules),
+		"some JoinRules are not fully enforced (%s); correct or delete them")
 	report(v1alpha1.ReasonGroupNotFound, rulesWithoutGroup(observed),
 		"some JoinRules name a ServerGroup that is not in this Network (%s); correct spec.groupRef, or delete them")
 	if len(problems) == 0 {
@@ -65,6 +67,17 @@ func reportRules(conditions *status.Conditions, observed observation, acted actR
 		return
 	}
 	conditions.False(v1alpha1.ConditionJoinRulesEnforced, reasons[0], strings.Join(problems, "; "))
+}
+
+// invalidRules returns the name of each invalid rule with its problem.
+func invalidRules(rules []v1alpha1.JoinRule) []string {
+	var invalid []string
+	for i := range rules {
+		if problem := rulelist.Problem(&rules[i].Spec); problem != "" {
+			invalid = append(invalid, rules[i].Name+": "+problem)
+		}
+	}
+	return invalid
 }
 
 func rulesWithoutGroup(observed observation) []string {

@@ -87,7 +87,7 @@ func (n *networkRules) players(subject ruleSubject) []string {
 	}
 	players := []string{subject.player}
 	for i := range n.own {
-		players = appendNew(players, n.own[i].Spec.Players...)
+		players = appendNew(players, rulelist.Entries(&n.own[i].Spec)...)
 	}
 	return players
 }
@@ -173,7 +173,10 @@ func (h *Handler) checkNewRule(ctx context.Context, sender staffRequest, change 
 
 // buildRule builds the rule for a request. It has no owner, so it outlives its Network.
 func (h *Handler) buildRule(sender staffRequest, subject ruleSubject, current *networkRules) *v1alpha1.JoinRule {
-	change := sender.Cloud.GetAddRule()
+	change, players := sender.Cloud.GetAddRule(), current.players(subject)
+	if id, err := uuid.FromBytes(sender.Rule.Online.GetUuid()); err == nil && subject.kind == v1alpha1.JoinRuleBan {
+		players = appendNew(players, id.String())
+	}
 	labels := podspec.ManagedLabels()
 	labels[podspec.LabelNetwork], labels[labelSubject] = current.network.Name, subject.label()
 	rule := &v1alpha1.JoinRule{
@@ -181,14 +184,9 @@ func (h *Handler) buildRule(sender staffRequest, subject ruleSubject, current *n
 			Namespace: current.network.Namespace, Name: subject.ruleName(sender), Labels: labels,
 			Annotations: map[string]string{v1alpha1.AnnotationRequestedBy: sender.displayName()},
 		},
-		Spec: v1alpha1.JoinRuleSpec{
-			NetworkRef: v1alpha1.NetworkReference{Name: current.network.Name}, Type: subject.kind, Players: current.players(subject),
-			GroupRef: v1alpha1.GroupReference{Name: subject.group}, Reason: change.GetReason(),
-		},
+		Spec: rulelist.NewSpec(current.network.Name, subject.kind, players),
 	}
-	if id, err := uuid.FromBytes(sender.Rule.Online.GetUuid()); err == nil && subject.kind == v1alpha1.JoinRuleBan {
-		rule.Spec.Players = appendNew(rule.Spec.Players, id.String())
-	}
+	rule.Spec.GroupRef.Name, rule.Spec.Reason = subject.group, change.GetReason()
 	if seconds := change.GetSeconds(); seconds > 0 {
 		rule.Spec.ExpiresAt = &metav1.Time{Time: h.Clock.Now().Add(time.Duration(seconds) * time.Second)}
 	}

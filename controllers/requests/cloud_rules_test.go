@@ -132,6 +132,19 @@ func TestShorterRuleDoesNotReplaceALongerOne(t *testing.T) {
 	}
 }
 
+func TestEveryNameCanBeBannedAndUnbanned(t *testing.T) {
+	for _, name := range []string{"*Bedrock", "max-m", "Eve/../x"} {
+		f := newRuleFixture(t, nil)
+		response := f.handle(adding(&agentv1alpha1.RuleChange{Type: banType, Player: name}))
+		if rules := f.rules(); len(rules) != 1 || rules[0].Spec.Type != v1alpha1.JoinRuleBanName || !slices.Equal(rules[0].Spec.Names, []string{name}) {
+			t.Errorf("ban %s: response = %v and rules = %v, want one of the type BanName", name, response, rules)
+		}
+		if response := f.handle(unbanning(strings.ToUpper(name))); len(f.rules()) > 0 {
+			t.Errorf("unban %s: response = %v, want no rule left", name, response)
+		}
+	}
+}
+
 func TestUnbanKeepsAndNamesTheRulesOfUsers(t *testing.T) {
 	for _, player := range []string{"EVE", evesID} {
 		f := newRuleFixture(t, map[string][]string{"griefers": {"Bob", evesID}, "others": {"Bob"}})
@@ -154,7 +167,7 @@ func TestRefusedRuleSaysWhy(t *testing.T) {
 	}
 	f := newRuleFixture(t, map[string][]string{"full": full})
 	for want, change := range map[string]*agentv1alpha1.RuleChange{
-		"up to 16 letters":       {Type: banType, Player: "Eve/../x"},
+		"up to 16 letters":       {Type: banType, Player: "Évé"},
 		"at most 256 characters": {Type: banType, Player: "Eve", Reason: strings.Repeat("x", 257)},
 		"between 1s and 36500d":  {Type: banType, Player: "Eve", Seconds: 1 << 62},
 		"reached the limit":      {Type: banType, Player: "Eve"},

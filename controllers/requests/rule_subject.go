@@ -8,7 +8,6 @@ import (
 	"encoding/base32"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,9 +15,6 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
 )
-
-// playerPattern is the API's pattern for an entry of a JoinRule's players.
-var playerPattern = regexp.MustCompile(`^([A-Za-z0-9_]{1,16}|[.][A-Za-z0-9_]{1,15}|[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12})$`)
 
 // ruleSubject is what a JoinRule is about. Commands keep one rule for each subject.
 type ruleSubject struct {
@@ -31,8 +27,8 @@ func parseSubject(change *agentv1alpha1.RuleChange) (ruleSubject, error) {
 	subject := ruleSubject{kind: rulelist.APIType(change.GetType())}
 	switch subject.kind {
 	case v1alpha1.JoinRuleBan, v1alpha1.JoinRuleAllow:
-		if subject.player = change.GetPlayer(); !playerPattern.MatchString(subject.player) {
-			return subject, errors.New("give a player's name of up to 16 letters, digits and underscores, or a UUID with hyphens")
+		if subject.player = change.GetPlayer(); !rulelist.IsPlayer(subject.player) {
+			return subject, errors.New("give a player's name of up to 16 letters, digits and other ASCII characters, or a UUID with hyphens")
 		}
 	case v1alpha1.JoinRuleMaintenance:
 		subject.group = change.GetGroup()
@@ -49,7 +45,7 @@ func parseSubject(change *agentv1alpha1.RuleChange) (ruleSubject, error) {
 
 // matches reports whether a rule is about the subject.
 func (s ruleSubject) matches(rule *v1alpha1.JoinRule) bool {
-	return rule.Spec.Type == s.kind && rule.Spec.GroupRef.Name == s.group && (s.player == "" || lists(rule.Spec.Players, s.player))
+	return rulelist.Kind(&rule.Spec) == s.kind && rule.Spec.GroupRef.Name == s.group && (s.player == "" || lists(rulelist.Entries(&rule.Spec), s.player))
 }
 
 func lists(players []string, player string) bool {

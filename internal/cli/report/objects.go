@@ -99,7 +99,7 @@ func (s *scrubber) learnObject(object map[string]any) {
 		switch {
 		case isKept(parent, key, text), scrubbedTexts.Has(parent + "." + key):
 			s.harmless.Insert(text)
-		case key == "players":
+		case key == "players", key == "names":
 			s.learnPlayer(text)
 		case secretTexts.HasAny(key, parent):
 			s.learnSecret(text)

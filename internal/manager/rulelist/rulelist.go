@@ -39,10 +39,11 @@ func APIType(wanted agentv1alpha1.JoinRuleType) v1alpha1.JoinRuleType {
 	return ""
 }
 
-// Convert returns the message for one rule. It shares the rule's list of players.
+// Convert returns the message for one rule. It can share the rule's list of players. Names become
+// players, which proxies of all versions compare as plain text.
 func Convert(rule *v1alpha1.JoinRule) *agentv1alpha1.JoinRule {
 	converted := &agentv1alpha1.JoinRule{
-		Name: rule.Name, Type: types[rule.Spec.Type], Players: rule.Spec.Players,
+		Name: rule.Name, Type: types[Kind(&rule.Spec)], Players: Entries(&rule.Spec),
 		Group: rule.Spec.GroupRef.Name, Reason: rule.Spec.Reason, Motd: rule.Spec.MOTD,
 	}
 	if expiry := rule.Spec.ExpiresAt; expiry != nil {
@@ -60,7 +61,7 @@ func Build(rules []v1alpha1.JoinRule) (*agentv1alpha1.JoinRules, []string) {
 	entries, bytes := 0, 0
 	for _, withPlayers := range []bool{false, true} {
 		for i := range rules {
-			players := len(rules[i].Spec.Players)
+			players := len(rules[i].Spec.Players) + len(rules[i].Spec.Names)
 			if (players > 0) != withPlayers {
 				continue
 			}

@@ -44,3 +44,26 @@ func TestLongReasonsStayBelowTheMessageLimit(t *testing.T) {
 		t.Errorf("Build() has %d bytes and omits %d rules, want at most %d bytes with the rule closed", size, len(omitted), MaxBytes)
 	}
 }
+
+func TestEveryNameReachesTheProxiesAsAPlayer(t *testing.T) {
+	for want, entries := range map[v1alpha1.JoinRuleType][]string{
+		v1alpha1.JoinRuleBanName: {"*Bedrock", "max-m"}, v1alpha1.JoinRuleBan: {"*Bedrock", "069a79f4-44e9-4726-a5be-fca90e38aaf5"},
+	} {
+		spec := NewSpec("production", v1alpha1.JoinRuleBan, entries)
+		got := Convert(&v1alpha1.JoinRule{Spec: spec})
+		if spec.Type != want || Problem(&spec) != "" || APIType(got.GetType()) != v1alpha1.JoinRuleBan || !slices.Equal(got.GetPlayers(), entries) {
+			t.Errorf("%q give the spec %+v and the message %v, want the type %s and a ban of all", entries, spec, got, want)
+		}
+	}
+}
+
+func TestMistakesAreNamed(t *testing.T) {
+	for want, spec := range map[string]v1alpha1.JoinRuleSpec{
+		"spec.names is required for the type AllowName": {Type: v1alpha1.JoinRuleAllowName},
+		"spec.names has no effect with the type Queue":  {Type: v1alpha1.JoinRuleQueue, Names: []string{"max-m"}},
+	} {
+		if got := Problem(&spec); got != want || len(Entries(&spec)) > 0 {
+			t.Errorf("Problem() = %q and Entries() = %q, want %q and none", got, Entries(&spec), want)
+		}
+	}
+}

@@ -61,6 +61,8 @@ var _ = Describe("JoinRules", Label("network"), func() {
 
 		createRule("typo", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleMaintenance, GroupRef: v1alpha1.GroupReference{Name: "loby"}})
 		Expect(condition()).To(MatchRegexp(`^False GroupNotFound: .*\(typo\)`))
+		createRule("nobody", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleBanName})
+		Expect(condition()).To(MatchRegexp(`^False InvalidRule: .*\(nobody: spec.names is required`))
 		openProxy("front-old")
 		Expect(condition()).To(MatchRegexp(`^False ProxiesOutdated: .*\(front-old\).*\(typo\)`))
 	}, SpecTimeout(2*time.Minute))
@@ -86,6 +88,8 @@ var _ = Describe("JoinRules", Label("network"), func() {
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN, Player: ".Bed_Rock_", Seconds: 60, Reason: "spam"},
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN, Player: "069A79F4-44E9-4726-A5BE-FCA90E38AAF5"},
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOW, Player: "___"},
+			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN, Player: "*Bedrock"},
+			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOW, Player: `!"max-m\~`},
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOWLIST_ONLY},
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE},
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE, Group: "survival"},
