@@ -50,7 +50,7 @@ func TestKindsAreNamedAndListedAsDocumented(t *testing.T) {
 		"ServerGroup": {[]string{"mcgroup"}, []string{"Type", "Phase", "Ready", "Replicas", "Players", "Free Slots", "Boosted", "Age"}},
 		"Server":      {[]string{"mcsrv"}, []string{"Group", "Phase", "Players", "Slots", "Registered", "Age"}},
 		"ScaleBoost":  {[]string{"boost", "boosts"}, []string{"Group", "Mode", "Replicas", "Expires", "Age"}},
-		"JoinRule":    {nil, []string{"Type", "Players", "Names", "Group", "Expires", "Age"}},
+		"JoinRule":    {nil, []string{"Type", "Players", "Names", "Addresses", "Group", "Expires", "Age"}},
 		"Backup":      {[]string{"mcbackup"}, []string{"Group", "Claim", "Phase", "Reason", "Bytes", "Age"}},
 		"Restore":     {[]string{"mcrestore"}, []string{"Group", "Claim", "Phase", "Reason", "Age"}},
 	}

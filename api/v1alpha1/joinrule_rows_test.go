@@ -9,7 +9,7 @@ func joinRuleRows() map[string]admissionRow {
 	return map[string]admissionRow{
 		"rule type is an enum": {
 			base: "rule", accept: "spec: {type: AllowlistOnly}", reject: "spec: {type: Whitelist}",
-			want: `spec.type: Unsupported value: "Whitelist": supported values: "Ban", "Allow", "AllowlistOnly", "Maintenance", "Queue", "BanName", "AllowName"`,
+			want: `spec.type: Unsupported value: "Whitelist": supported values: "Ban", "Allow", "AllowlistOnly", "Maintenance", "Queue", "BanName", "AllowName", "BanAddress"`,
 		},
 		"a ban needs players": {
 			base: "rule", accept: "spec: {type: Ban, players: [Steve]}", reject: "spec: {type: Ban}",
@@ -25,6 +25,11 @@ func joinRuleRows() map[string]admissionRow {
 		"a rule lists any name that can log in": {
 			base: "rule", accept: `spec: {type: BanName, names: ["*Bedrock", max-m]}`, reject: "spec: {type: BanName, names: [two words]}",
 			want: `spec.names[0]: Invalid value: "two words": spec.names[0] in body should match '^[!-~]+$'`,
+		},
+		"a rule cannot ban all addresses": {
+			base: "rule", accept: `spec: {type: BanAddress, addresses: [203.0.113.7, "2001:db8::/48", "::ffff:198.51.100.0/120"]}`,
+			reject: "spec: {type: BanAddress, addresses: [0.0.0.0/0]}",
+			want:   `spec.addresses[0]: Invalid value: "0.0.0.0/0": spec.addresses[0] in body should match '^[0-9a-fA-F:.]+(/[1-9][0-9]{0,2})?$'`,
 		},
 		"a queue needs a group": {
 			base: "rule", accept: "spec: {groupRef: {name: hub}}", reject: "spec: {type: Queue}",

@@ -6,7 +6,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // JoinRuleType selects what a JoinRule does.
 //
-// +kubebuilder:validation:Enum=Ban;Allow;AllowlistOnly;Maintenance;Queue;BanName;AllowName
+// +kubebuilder:validation:Enum=Ban;Allow;AllowlistOnly;Maintenance;Queue;BanName;AllowName;BanAddress
 type JoinRuleType string
 
 const (
@@ -24,6 +24,8 @@ const (
 	JoinRuleBanName JoinRuleType = "BanName"
 	// JoinRuleAllowName is an Allow that has names and no players.
 	JoinRuleAllowName JoinRuleType = "AllowName"
+	// JoinRuleBanAddress disconnects the players who connect from the listed addresses, and refuses their logins.
+	JoinRuleBanAddress JoinRuleType = "BanAddress"
 )
 
 // JoinRuleSpec defines who may join a network or a group, and until when the rule applies.
@@ -39,7 +41,7 @@ type JoinRuleSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Network"
 	NetworkRef NetworkReference `json:"networkRef,omitzero"`
 
-	// type is Ban, Allow, AllowlistOnly, Maintenance, Queue, BanName or AllowName.
+	// type is Ban, Allow, AllowlistOnly, Maintenance, Queue, BanName, AllowName or BanAddress.
 	//
 	// +required
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Type"
@@ -69,6 +71,19 @@ type JoinRuleSpec struct {
 	// +kubebuilder:validation:items:Pattern=`^[!-~]+$`
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Names"
 	Names []string `json:"names,omitempty"`
+
+	// addresses lists IP addresses and ranges, such as 203.0.113.7 or 2001:db8:1::/48. It is required
+	// for the type BanAddress. A range that is wider than /8, or /16 for IPv6, is not enforced.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=1000
+	// +kubebuilder:validation:items:MinLength=2
+	// +kubebuilder:validation:items:MaxLength=49
+	// +kubebuilder:validation:items:Pattern=`^[0-9a-fA-F:.]+(/[1-9][0-9]{0,2})?$`
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Addresses"
+	Addresses []string `json:"addresses,omitempty"`
 
 	// groupRef names a ServerGroup. It is required for the type Queue, and limits the type Maintenance
 	// to one group.
@@ -119,6 +134,7 @@ type JoinRuleSpec struct {
 // +kubebuilder:printcolumn:name="Type",type=string,JSONPath=`.spec.type`
 // +kubebuilder:printcolumn:name="Players",type=string,JSONPath=`.spec.players`
 // +kubebuilder:printcolumn:name="Names",type=string,JSONPath=`.spec.names`,priority=1
+// +kubebuilder:printcolumn:name="Addresses",type=string,JSONPath=`.spec.addresses`,priority=1
 // +kubebuilder:printcolumn:name="Group",type=string,JSONPath=`.spec.groupRef.name`
 // +kubebuilder:printcolumn:name="Expires",type=string,JSONPath=`.spec.expiresAt`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`

@@ -38,7 +38,8 @@ func (r *Reconciler) observeRules(ctx context.Context, network *v1alpha1.Network
 			observed.recheck = model.Earliest(observed.recheck, expiry.Time)
 		}
 	}
-	observed.proxiesWithoutRules = r.Sessions.ProxiesWithoutRules(client.ObjectKeyFromObject(network))
+	addresses := slices.ContainsFunc(observed.rules, func(rule v1alpha1.JoinRule) bool { return rule.Spec.Type == v1alpha1.JoinRuleBanAddress })
+	observed.proxiesWithoutRules = r.Sessions.ProxiesWithoutRules(client.ObjectKeyFromObject(network), addresses)
 	return nil
 }
 
@@ -55,7 +56,7 @@ func reportRules(conditions *status.Conditions, observed observation, acted actR
 		}
 	}
 	report(v1alpha1.ReasonProxiesOutdated, observed.proxiesWithoutRules,
-		"some proxies are too old to enforce JoinRules (%s); restart their ProxyGroup with the annotation "+v1alpha1.AnnotationRestartedAt)
+		"some proxies are too old to enforce all JoinRules (%s); restart their ProxyGroup with the annotation "+v1alpha1.AnnotationRestartedAt)
 	report(v1alpha1.ReasonTooManyRules, acted.omittedRules,
 		"some JoinRules are not enforced (%s), because the rules exceed the limit of "+rulelist.Limit+"; delete rules that you no longer need")
 	report(v1alpha1.ReasonInvalidRule, invalidRules(observed.rules),

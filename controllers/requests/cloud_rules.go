@@ -18,6 +18,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
 	"github.com/spawnery/spawnery-operator/internal/manager/gitops"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -80,12 +81,12 @@ func fromCommand(rule *v1alpha1.JoinRule) bool {
 	return rule.Labels[podspec.LabelManagedBy] == podspec.ManagedBy && rule.Labels[labelSubject] != "" && !gitops.Tracks(rule)
 }
 
-// players returns the subject's player, and the other names and UUIDs that its own rules record.
-func (n *networkRules) players(subject ruleSubject) []string {
-	if subject.player == "" {
+// entries returns the subject's entry, and the other names and UUIDs that its own rules record.
+func (n *networkRules) entries(subject ruleSubject) []string {
+	if subject.entry == "" {
 		return nil
 	}
-	players := []string{subject.player}
+	players := []string{subject.entry}
 	for i := range n.own {
 		players = appendNew(players, rulelist.Entries(&n.own[i].Spec)...)
 	}
@@ -101,20 +102,27 @@ func appendNew(players []string, more ...string) []string {
 	return players
 }
 
-// kept returns the names of the other rules about the subject, which a command does not delete.
-func (n *networkRules) kept(subject ruleSubject) []string {
+// newResponse returns a response that names the other rules about the subject, which the command
+// does not change. For a rule from the game, such as a wider range, it gives the command.
+func (n *networkRules) newResponse(subject ruleSubject) *agentv1alpha1.CloudAnswer {
 	subjects := []ruleSubject{subject}
-	for _, player := range n.players(subject) {
-		subjects = append(subjects, ruleSubject{kind: subject.kind, player: player})
+	for _, entry := range n.entries(subject) {
+		subjects = append(subjects, ruleSubject{kind: subject.kind, entry: entry})
 	}
-	var names []string
+	response := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
 	for i := range n.others {
-		if slices.ContainsFunc(subjects, func(s ruleSubject) bool { return s.matches(&n.others[i]) }) {
-			names = append(names, n.others[i].Name)
+		rule := &n.others[i]
+		if !subject.overlaps(rule) && !slices.ContainsFunc(subjects, func(s ruleSubject) bool { return s.matches(rule) }) {
+			continue
+		}
+		if entries := rulelist.Entries(&rule.Spec); fromCommand(rule) && len(entries) > 0 {
+			response.Detail = fmt.Sprintf("JoinRule %s also applies; to delete it, run %s", rule.Name, ruleSubject{kind: subject.kind, entry: entries[0]}.undoCommand())
+		} else {
+			response.ByHand = append(response.ByHand, rule.Name)
 		}
 	}
-	slices.Sort(names)
-	return names
+	slices.Sort(response.GetByHand())
+	return response
 }
 
 // addRule creates a JoinRule for a /cloud request, and then deletes the rules that it replaces. In
@@ -148,7 +156,7 @@ func (h *Handler) addRule(ctx context.Context, sender staffRequest, change *agen
 			return nil, err
 		}
 	}
-	return addedResponse(sender, rule, current.kept(subject)), nil
+	return addedResponse(sender, subject, current, rule), nil
 }
 
 // checkNewRule returns the subject of a valid request, and otherwise a response that says what is wrong.
@@ -173,7 +181,7 @@ func (h *Handler) checkNewRule(ctx context.Context, sender staffRequest, change 
 
 // buildRule builds the rule for a request. It has no owner, so it outlives its Network.
 func (h *Handler) buildRule(sender staffRequest, subject ruleSubject, current *networkRules) *v1alpha1.JoinRule {
-	change, players := sender.Cloud.GetAddRule(), current.players(subject)
+	change, players := sender.Cloud.GetAddRule(), current.entries(subject)
 	if id, err := uuid.FromBytes(sender.Rule.Online.GetUuid()); err == nil && subject.kind == v1alpha1.JoinRuleBan {
 		players = appendNew(players, id.String())
 	}
@@ -236,11 +244,17 @@ func describeNewRule(sender staffRequest, subject ruleSubject, rule *v1alpha1.Jo
 	return note
 }
 
-func addedResponse(sender staffRequest, rule *v1alpha1.JoinRule, kept []string) *agentv1alpha1.CloudAnswer {
-	response := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Rules: []*agentv1alpha1.JoinRule{rulelist.Convert(rule)}, ByHand: kept}
+func addedResponse(sender staffRequest, subject ruleSubject, current *networkRules, rule *v1alpha1.JoinRule) *agentv1alpha1.CloudAnswer {
+	response := current.newResponse(subject)
+	notes := []string{response.GetDetail()}
 	if outdated := sender.Rule.OutdatedProxies; len(outdated) > 0 {
-		response.Detail = "these proxies are too old to enforce the rule and must be restarted: " + strings.Join(outdated, ", ")
+		notes = append(notes, "these proxies are too old to enforce the rule and must be restarted: "+strings.Join(outdated, ", "))
 	}
+	// A player in offline mode can have such a name.
+	if _, err := iprange.Parse(subject.entry); err == nil && subject.kind == v1alpha1.JoinRuleBan {
+		notes = append(notes, "this bans a player of that name, and no address; to ban the address, run /cloud ban-ip "+subject.entry)
+	}
+	response.Rules, response.Detail = []*agentv1alpha1.JoinRule{rulelist.Convert(rule)}, strings.TrimPrefix(strings.Join(notes, "; "), "; ")
 	return response
 }
 
@@ -255,7 +269,7 @@ func (h *Handler) removeRules(ctx context.Context, sender staffRequest, change *
 	if err != nil {
 		return nil, err
 	}
-	response := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, ByHand: current.kept(subject)}
+	response := current.newResponse(subject)
 	for i := range current.own {
 		rule := &current.own[i]
 		if err := kube.DeleteChild(ctx, h.Client, rule); err != nil {

@@ -21,8 +21,9 @@ import (
 )
 
 const (
-	banType = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN
-	evesID  = "069a79f4-44e9-4726-a5be-fca90e38aaf5"
+	banType     = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN
+	addressType = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN_ADDRESS
+	evesID      = "069a79f4-44e9-4726-a5be-fca90e38aaf5"
 )
 
 func newRuleFixture(t *testing.T, userBans map[string][]string) *staffFixture {
@@ -145,6 +146,25 @@ func TestEveryNameCanBeBannedAndUnbanned(t *testing.T) {
 	}
 }
 
+func TestAddressBanIsNotShortenedAndStaysOutOfEvents(t *testing.T) {
+	f := newRuleFixture(t, nil)
+	f.handle(adding(&agentv1alpha1.RuleChange{Type: addressType, Address: "203.0.113.7"}))
+	response := f.handle(adding(&agentv1alpha1.RuleChange{Type: addressType, Address: "::ffff:203.0.113.7/128", Seconds: 3}))
+	if rules := f.rules(); len(rules) != 1 || rules[0].Spec.ExpiresAt != nil || !strings.Contains(response.GetDetail(), "run /cloud unban-ip 203.0.113.7 and") {
+		t.Errorf("response = %v and rules = %v, want a refusal and the permanent ban", response, rules)
+	}
+	if event := <-f.recorded.Events; !strings.Contains(event, "Ada added the ban of an address") || strings.Contains(event, "203") {
+		t.Errorf("event = %q, want one without the address", event)
+	}
+}
+
+func TestBanOfANameThatIsAnAddressSaysSo(t *testing.T) {
+	response := newRuleFixture(t, nil).handle(adding(&agentv1alpha1.RuleChange{Type: banType, Player: "203.0.113.7"}))
+	if !strings.HasSuffix(response.GetDetail(), "run /cloud ban-ip 203.0.113.7") {
+		t.Errorf("response = %v, want the command for an address", response)
+	}
+}
+
 func TestUnbanKeepsAndNamesTheRulesOfUsers(t *testing.T) {
 	for _, player := range []string{"EVE", evesID} {
 		f := newRuleFixture(t, map[string][]string{"griefers": {"Bob", evesID}, "others": {"Bob"}})
@@ -172,6 +192,7 @@ func TestRefusedRuleSaysWhy(t *testing.T) {
 		"between 1s and 36500d":  {Type: banType, Player: "Eve", Seconds: 1 << 62},
 		"reached the limit":      {Type: banType, Player: "Eve"},
 		`no group "hub"`:         {Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE, Group: "hub"},
+		"is wider than /8":       {Type: addressType, Address: "0.0.0.0/0"},
 		"needs a group":          {Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_QUEUE},
 		"does not support":       {Type: 99},
 	} {

@@ -13,13 +13,15 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
 	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
 )
 
 // ruleSubject is what a JoinRule is about. Commands keep one rule for each subject.
 type ruleSubject struct {
-	kind          v1alpha1.JoinRuleType
-	player, group string
+	kind v1alpha1.JoinRuleType
+	// entry is a name, a UUID, or an address or range in its standard form.
+	entry, group string
 }
 
 // parseSubject returns the subject of a request, or an error for the player who sent it.
@@ -27,9 +29,15 @@ func parseSubject(change *agentv1alpha1.RuleChange) (ruleSubject, error) {
 	subject := ruleSubject{kind: rulelist.APIType(change.GetType())}
 	switch subject.kind {
 	case v1alpha1.JoinRuleBan, v1alpha1.JoinRuleAllow:
-		if subject.player = change.GetPlayer(); !rulelist.IsPlayer(subject.player) {
+		if subject.entry = change.GetPlayer(); !rulelist.IsPlayer(subject.entry) {
 			return subject, errors.New("give a player's name of up to 16 letters, digits and other ASCII characters, or a UUID with hyphens")
 		}
+	case v1alpha1.JoinRuleBanAddress:
+		prefix, err := iprange.Parse(change.GetAddress())
+		if err != nil {
+			return subject, fmt.Errorf("%q %w", change.GetAddress(), err)
+		}
+		subject.entry = iprange.Format(prefix)
 	case v1alpha1.JoinRuleMaintenance:
 		subject.group = change.GetGroup()
 	case v1alpha1.JoinRuleQueue:
@@ -37,7 +45,7 @@ func parseSubject(change *agentv1alpha1.RuleChange) (ruleSubject, error) {
 			return subject, errors.New("a queue needs a group")
 		}
 	case v1alpha1.JoinRuleAllowlistOnly:
-	case "":
+	case "", v1alpha1.JoinRuleBanName, v1alpha1.JoinRuleAllowName:
 		return subject, errors.New(unsupportedRequest)
 	}
 	return subject, nil
@@ -45,7 +53,19 @@ func parseSubject(change *agentv1alpha1.RuleChange) (ruleSubject, error) {
 
 // matches reports whether a rule is about the subject.
 func (s ruleSubject) matches(rule *v1alpha1.JoinRule) bool {
-	return rulelist.Kind(&rule.Spec) == s.kind && rule.Spec.GroupRef.Name == s.group && (s.player == "" || lists(rulelist.Entries(&rule.Spec), s.player))
+	return rulelist.Kind(&rule.Spec) == s.kind && rule.Spec.GroupRef.Name == s.group && (s.entry == "" || lists(rulelist.Entries(&rule.Spec), s.entry))
+}
+
+// overlaps reports whether a rule bans some of the subject's addresses.
+func (s ruleSubject) overlaps(rule *v1alpha1.JoinRule) bool {
+	if s.kind != v1alpha1.JoinRuleBanAddress || rule.Spec.Type != s.kind {
+		return false
+	}
+	own, _ := iprange.Parse(s.entry)
+	return slices.ContainsFunc(rule.Spec.Addresses, func(text string) bool {
+		other, err := iprange.Parse(text)
+		return err == nil && other.Overlaps(own)
+	})
 }
 
 func lists(players []string, player string) bool {
@@ -54,7 +74,7 @@ func lists(players []string, player string) bool {
 
 // label returns the value of labelSubject.
 func (s ruleSubject) label() string {
-	return shortDigest(fmt.Sprintf("%s/%s/%s", s.kind, strings.ToLower(s.player), s.group))
+	return shortDigest(fmt.Sprintf("%s/%s/%s", s.kind, strings.ToLower(s.entry), s.group))
 }
 
 // ruleName returns a name that is unique to one request from one proxy, such as ban-w7xwkmhw3l. It
@@ -72,18 +92,20 @@ func shortDigest(text string) string {
 func (s ruleSubject) undoCommand() string {
 	command := map[v1alpha1.JoinRuleType]string{
 		v1alpha1.JoinRuleBan: "unban", v1alpha1.JoinRuleAllow: "allowlist remove", v1alpha1.JoinRuleAllowlistOnly: "allowlist off",
-		v1alpha1.JoinRuleMaintenance: "maintenance off", v1alpha1.JoinRuleQueue: "queue off",
+		v1alpha1.JoinRuleMaintenance: "maintenance off", v1alpha1.JoinRuleQueue: "queue off", v1alpha1.JoinRuleBanAddress: "unban-ip",
 	}[s.kind]
-	return strings.TrimSpace("/cloud " + command + " " + s.player + s.group)
+	return strings.TrimSpace("/cloud " + command + " " + s.entry + s.group)
 }
 
-// String describes the subject in an event.
+// String describes the subject in events and logs. It leaves out an address, which is personal data.
 func (s ruleSubject) String() string {
 	switch s.kind {
-	case v1alpha1.JoinRuleBan:
-		return "the ban of " + s.player
-	case v1alpha1.JoinRuleAllow:
-		return "the allowlist entry of " + s.player
+	case v1alpha1.JoinRuleBan, v1alpha1.JoinRuleBanName:
+		return "the ban of " + s.entry
+	case v1alpha1.JoinRuleBanAddress:
+		return "the ban of an address"
+	case v1alpha1.JoinRuleAllow, v1alpha1.JoinRuleAllowName:
+		return "the allowlist entry of " + s.entry
 	case v1alpha1.JoinRuleMaintenance:
 		return "the maintenance of " + cmp.Or(s.group, "the network")
 	case v1alpha1.JoinRuleQueue:

@@ -6,12 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"time"
 
 	"github.com/google/uuid"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
 	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
 )
@@ -45,6 +47,27 @@ func (p *Proxy) Names() []string {
 		names = append(names, player.Profile().Name)
 	}
 	return names
+}
+
+// AddressOf implements commands.Manager.
+func (p *Proxy) AddressOf(ctx context.Context, player string) (netip.Addr, error) {
+	wanted := byName(player)
+	if id, err := uuid.Parse(player); err == nil {
+		wanted = &agentv1alpha1.Player{Uuid: id[:]}
+	} else if !protocol.ValidName(player) {
+		return netip.Addr{}, commands.ErrNotOnline
+	}
+	if local, err := p.localPlayer(wanted); err == nil {
+		return local.Address(), nil
+	}
+	result := p.relay.do(ctx, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_FindPlayer{FindPlayer: &agentv1alpha1.FindPlayer{Player: wanted}}})
+	if address, found := remoteAddress(result); found {
+		return address.Addr(), nil
+	}
+	if result.GetVerdict() == agentv1alpha1.Verdict_VERDICT_NOT_FOUND {
+		return netip.Addr{}, commands.ErrNotOnline
+	}
+	return netip.Addr{}, errors.New(result.GetDetail())
 }
 
 // eventInterval is the minimum time between two announcements of network events.

@@ -25,7 +25,7 @@ const connectTimeout = 5 * time.Second
 var capabilities = []string{
 	agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
 	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityJoinRules,
-	agentv1alpha1.CapabilityQueues,
+	agentv1alpha1.CapabilityAddressBans, agentv1alpha1.CapabilityQueues,
 }
 
 // connectOrders remembers the manager's recent orders to move a player to another server.

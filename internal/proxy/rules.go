@@ -27,7 +27,7 @@ var (
 
 // ruleRefusal returns the reason why a JoinRule keeps a player off the network, or nil.
 func (p *Proxy) ruleRefusal(player *session.Player) *protocol.Text {
-	if reason := p.banRefusal(player.Identity()); reason != nil {
+	if reason := p.banRefusal(player); reason != nil {
 		return reason
 	}
 	if reason := p.allowlistRefusal(player.Identity()); reason != nil {
@@ -36,8 +36,8 @@ func (p *Proxy) ruleRefusal(player *session.Player) *protocol.Text {
 	return p.maintenanceRefusal(player)
 }
 
-func (p *Proxy) banRefusal(player permissions.Player) *protocol.Text {
-	if rule := p.store.View().Rules.Ban(player, p.config.Clock.Now()); rule != nil {
+func (p *Proxy) banRefusal(player *session.Player) *protocol.Text {
+	if rule := p.store.View().Rules.Ban(player.Identity(), player.Address(), p.config.Clock.Now()); rule != nil {
 		return new(joinrules.Explain(messages.Text(messages.LoginBanned), rule, joinrules.Screen))
 	}
 	return nil
@@ -68,7 +68,7 @@ func (p *Proxy) runBans(ctx context.Context) {
 	for {
 		rules := p.store.View().Rules
 		for _, player := range p.roster.all() {
-			if reason := p.banRefusal(player.Identity()); reason != nil {
+			if reason := p.banRefusal(player); reason != nil {
 				// Disconnect can block on a write to a dead client.
 				go player.Disconnect(*reason)
 			}

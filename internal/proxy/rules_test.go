@@ -71,21 +71,25 @@ func TestBanRemovesPlayingAndHeldPlayers(t *testing.T) {
 }
 
 func TestBanRefusesTransferredPlayer(t *testing.T) {
-	n := newNetwork(t)
-	n.addServer("lobby-a", serverOptions{})
-	a, b := n.startProxy(), n.startProxy()
-	lb := n.newLoadBalancer(a)
-	before := n.connect(a, "Eve", lb.through)
-	n.waitForServer(before)
-	b.store.SetRules(&agentv1alpha1.JoinRules{Rules: []*agentv1alpha1.JoinRule{{Type: joinrules.Ban, Players: []string{"Eve"}}}})
-	lb.to.Store(b)
-	n.cordon(a, 1)
-	after, err := before.Follow(n.ctx)
-	if err != nil {
-		t.Fatal(err)
+	for name, ban := range map[string]*agentv1alpha1.JoinRule{"name": {Type: joinrules.Ban, Players: []string{"Eve"}}, "address": banOfAddresses("127.0.0.1")} {
+		t.Run(name, func(t *testing.T) {
+			n := newNetwork(t)
+			n.addServer("lobby-a", serverOptions{})
+			a, b := n.startProxy(), n.startProxy()
+			lb := n.newLoadBalancer(a)
+			before := n.connect(a, "Eve", lb.through)
+			n.waitForServer(before)
+			b.store.SetRules(&agentv1alpha1.JoinRules{Rules: []*agentv1alpha1.JoinRule{ban}})
+			lb.to.Store(b)
+			n.cordon(a, 1)
+			after, err := before.Follow(n.ctx)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer after.Leave()
+			n.expectDisconnect(after, messageBanned)
+		})
 	}
-	defer after.Leave()
-	n.expectDisconnect(after, messageBanned)
 }
 
 func TestBanAppliesBehindVelocity(t *testing.T) {

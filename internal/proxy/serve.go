@@ -383,7 +383,7 @@ func (p *Proxy) admit(ctx context.Context, player *session.Player, rule agentv1a
 	}
 	if reason == nil {
 		// runBans skips a player whose login claim is pending, so a ban may have been missed.
-		reason = p.banRefusal(player.Identity())
+		reason = p.banRefusal(player)
 	}
 	if reason != nil {
 		p.roster.remove(player)

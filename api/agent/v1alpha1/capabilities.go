@@ -31,6 +31,8 @@ const (
 	CapabilityCloud = "cloud"
 	// CapabilityJoinRules means that a proxy enforces JoinRules.
 	CapabilityJoinRules = "join-rules"
+	// CapabilityAddressBans means that a proxy enforces JoinRules of the type BAN_ADDRESS.
+	CapabilityAddressBans = "address-bans"
 	// CapabilityTickets means that a manager accepts TicketUse.
 	CapabilityTickets = "tickets"
 	// CapabilityQueues means that a proxy accepts Queues.

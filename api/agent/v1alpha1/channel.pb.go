@@ -402,6 +402,8 @@ const (
 	JoinRuleType_JOIN_RULE_TYPE_ALLOWLIST_ONLY JoinRuleType = 3
 	JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE    JoinRuleType = 4
 	JoinRuleType_JOIN_RULE_TYPE_QUEUE          JoinRuleType = 5
+	// Enforced only by proxies that announced the capability "address-bans".
+	JoinRuleType_JOIN_RULE_TYPE_BAN_ADDRESS JoinRuleType = 6
 )
 
 // Enum value maps for JoinRuleType.
@@ -413,6 +415,7 @@ var (
 		3: "JOIN_RULE_TYPE_ALLOWLIST_ONLY",
 		4: "JOIN_RULE_TYPE_MAINTENANCE",
 		5: "JOIN_RULE_TYPE_QUEUE",
+		6: "JOIN_RULE_TYPE_BAN_ADDRESS",
 	}
 	JoinRuleType_value = map[string]int32{
 		"JOIN_RULE_TYPE_UNSPECIFIED":    0,
@@ -421,6 +424,7 @@ var (
 		"JOIN_RULE_TYPE_ALLOWLIST_ONLY": 3,
 		"JOIN_RULE_TYPE_MAINTENANCE":    4,
 		"JOIN_RULE_TYPE_QUEUE":          5,
+		"JOIN_RULE_TYPE_BAN_ADDRESS":    6,
 	}
 )
 
@@ -3760,7 +3764,8 @@ func (*CloudAsk_AddRule) isCloudAsk_Ask() {}
 
 func (*CloudAsk_RemoveRule) isCloudAsk_Ask() {}
 
-// RuleChange describes a JoinRule to create or delete. Its type, player and group are its subject.
+// RuleChange describes a JoinRule to create or delete. Its type, player, address and group are its
+// subject.
 type RuleChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Type  JoinRuleType           `protobuf:"varint,1,opt,name=type,proto3,enum=spawnery.agent.v1alpha1.JoinRuleType" json:"type,omitempty"`
@@ -3771,7 +3776,9 @@ type RuleChange struct {
 	// The duration of a new rule. With 0 it never expires.
 	Seconds int64 `protobuf:"varint,4,opt,name=seconds,proto3" json:"seconds,omitempty"`
 	// The reason of a new rule, at most 256 characters.
-	Reason        string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	// An IP address or a CIDR range, for the type BAN_ADDRESS.
+	Address       string `protobuf:"bytes,6,opt,name=address,proto3" json:"address,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3841,6 +3848,13 @@ func (x *RuleChange) GetReason() string {
 	return ""
 }
 
+func (x *RuleChange) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
 // JoinRules is the complete list of a network's JoinRules, and replaces the previous list. Rules of
 // one type are sorted oldest first. The manager sends the list before the first Directory of a
 // session, and then after each change.
@@ -3901,7 +3915,9 @@ type JoinRule struct {
 	Reason string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
 	Motd   string `protobuf:"bytes,6,opt,name=motd,proto3" json:"motd,omitempty"`
 	// The time at which the rule ends, by the receiver's clock. If unset, it never expires.
-	ExpiresAt     *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	// IP addresses and CIDR ranges, for the type BAN_ADDRESS.
+	Addresses     []string `protobuf:"bytes,8,rep,name=addresses,proto3" json:"addresses,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3981,6 +3997,13 @@ func (x *JoinRule) GetMotd() string {
 func (x *JoinRule) GetExpiresAt() *timestamppb.Timestamp {
 	if x != nil {
 		return x.ExpiresAt
+	}
+	return nil
+}
+
+func (x *JoinRule) GetAddresses() []string {
+	if x != nil {
+		return x.Addresses
 	}
 	return nil
 }
@@ -7327,16 +7350,17 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\badd_rule\x18F \x01(\v2#.spawnery.agent.v1alpha1.RuleChangeH\x00R\aaddRule\x12F\n" +
 	"\vremove_rule\x18G \x01(\v2#.spawnery.agent.v1alpha1.RuleChangeH\x00R\n" +
 	"removeRuleB\x05\n" +
-	"\x03ask\"\xa7\x01\n" +
+	"\x03ask\"\xc1\x01\n" +
 	"\n" +
 	"RuleChange\x129\n" +
 	"\x04type\x18\x01 \x01(\x0e2%.spawnery.agent.v1alpha1.JoinRuleTypeR\x04type\x12\x16\n" +
 	"\x06player\x18\x02 \x01(\tR\x06player\x12\x14\n" +
 	"\x05group\x18\x03 \x01(\tR\x05group\x12\x18\n" +
 	"\aseconds\x18\x04 \x01(\x03R\aseconds\x12\x16\n" +
-	"\x06reason\x18\x05 \x01(\tR\x06reason\"D\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x18\n" +
+	"\aaddress\x18\x06 \x01(\tR\aaddress\"D\n" +
 	"\tJoinRules\x127\n" +
-	"\x05rules\x18\x01 \x03(\v2!.spawnery.agent.v1alpha1.JoinRuleR\x05rules\"\xf0\x01\n" +
+	"\x05rules\x18\x01 \x03(\v2!.spawnery.agent.v1alpha1.JoinRuleR\x05rules\"\x8e\x02\n" +
 	"\bJoinRule\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x129\n" +
 	"\x04type\x18\x02 \x01(\x0e2%.spawnery.agent.v1alpha1.JoinRuleTypeR\x04type\x12\x18\n" +
@@ -7345,7 +7369,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x12\n" +
 	"\x04motd\x18\x06 \x01(\tR\x04motd\x129\n" +
 	"\n" +
-	"expires_at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"X\n" +
+	"expires_at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12\x1c\n" +
+	"\taddresses\x18\b \x03(\tR\taddresses\"X\n" +
 	"\n" +
 	"ScaleGroup\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x1a\n" +
@@ -7622,14 +7647,15 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\vTicketState\x12\x1c\n" +
 	"\x18TICKET_STATE_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12TICKET_STATE_FIRST\x10\x01\x12\x15\n" +
-	"\x11TICKET_STATE_USED\x10\x02*\xbd\x01\n" +
+	"\x11TICKET_STATE_USED\x10\x02*\xdd\x01\n" +
 	"\fJoinRuleType\x12\x1e\n" +
 	"\x1aJOIN_RULE_TYPE_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12JOIN_RULE_TYPE_BAN\x10\x01\x12\x18\n" +
 	"\x14JOIN_RULE_TYPE_ALLOW\x10\x02\x12!\n" +
 	"\x1dJOIN_RULE_TYPE_ALLOWLIST_ONLY\x10\x03\x12\x1e\n" +
 	"\x1aJOIN_RULE_TYPE_MAINTENANCE\x10\x04\x12\x18\n" +
-	"\x14JOIN_RULE_TYPE_QUEUE\x10\x05*w\n" +
+	"\x14JOIN_RULE_TYPE_QUEUE\x10\x05\x12\x1e\n" +
+	"\x1aJOIN_RULE_TYPE_BAN_ADDRESS\x10\x06*w\n" +
 	"\n" +
 	"ConfigPart\x12\x1b\n" +
 	"\x17CONFIG_PART_UNSPECIFIED\x10\x00\x12\x17\n" +

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -95,6 +96,11 @@ func mapTexts(value any, parent, key string, replace func(parent, key, text stri
 
 // learnObject notes the secret values and the players in an object.
 func (s *scrubber) learnObject(object map[string]any) {
+	// The name that a user gives the ban of an address can spell that address in any way.
+	if _, found, _ := unstructured.NestedFieldNoCopy(object, "spec", "addresses"); found && object["kind"] == "JoinRule" {
+		name, _, _ := unstructured.NestedString(object, "metadata", "name")
+		s.privateNames.Insert(name)
+	}
 	mapTexts(object, "", "", func(parent, key, text string) string {
 		switch {
 		case isKept(parent, key, text), scrubbedTexts.Has(parent + "." + key):
@@ -118,6 +124,8 @@ func (s *scrubber) redactObject(object map[string]any) {
 	}
 	mapTexts(object, "", "", func(parent, key, text string) string {
 		switch {
+		case key == "name" && isKept(parent, key, text):
+			return s.hideRuleNames(text)
 		case isKept(parent, key, text):
 			return text
 		case scrubbedTexts.Has(parent + "." + key):

@@ -31,18 +31,24 @@ var (
 	// addressLike also matches times and versions, which the parser then refuses.
 	addressLike = regexp.MustCompile(`(?i)\b\d{1,3}(\.\d{1,3}){3}\b|(\b[0-9a-f]{1,4}|:)(:[0-9a-f]{0,4}){1,7}\b`)
 	word        = regexp.MustCompile(`\w+`)
+	objectName  = regexp.MustCompile(`[a-z0-9]([a-z0-9.-]*[a-z0-9])?`)
 )
 
 // scrubber cleans free text. It first learns the secrets and the players of all objects and logs.
 // Players and addresses get numbers, so that a reader can still follow one through the archive.
 type scrubber struct {
 	secrets, harmless, players sets.Set[string]
-	replacer                   *strings.Replacer
-	aliases                    map[string]string
+	// privateNames are the names of the JoinRules that have addresses.
+	privateNames sets.Set[string]
+	replacer     *strings.Replacer
+	aliases      map[string]string
 }
 
 func newScrubber() *scrubber {
-	return &scrubber{secrets: sets.New[string](), harmless: sets.New[string](), players: sets.New[string](), aliases: map[string]string{}}
+	return &scrubber{
+		secrets: sets.New[string](), harmless: sets.New[string](), players: sets.New[string](), privateNames: sets.New[string](),
+		aliases: map[string]string{},
+	}
 }
 
 // learnPlayer learns each word of a name such as ".Steve" or "max-m", because scrub replaces words.
@@ -80,9 +86,19 @@ func (s *scrubber) removeSecrets(text string) string {
 	return s.replacer.Replace(text)
 }
 
+// hideRuleNames replaces the names of JoinRules that could reveal an address.
+func (s *scrubber) hideRuleNames(text string) string {
+	return objectName.ReplaceAllStringFunc(text, func(name string) string {
+		if !s.privateNames.Has(name) {
+			return name
+		}
+		return s.alias("rule", name)
+	})
+}
+
 // scrub must not be called before everything is learned.
 func (s *scrubber) scrub(text string) string {
-	text = s.removeSecrets(text)
+	text = s.hideRuleNames(s.removeSecrets(text))
 	for _, pattern := range removals {
 		text = pattern.ReplaceAllString(text, "${1}"+redacted+"${2}")
 	}

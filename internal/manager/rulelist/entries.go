@@ -3,10 +3,12 @@
 package rulelist
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
@@ -35,8 +37,18 @@ func Kind(spec *v1alpha1.JoinRuleSpec) v1alpha1.JoinRuleType {
 
 func listsPlayers(spec *v1alpha1.JoinRuleSpec) bool { return nameTypes[Kind(spec)] != "" }
 
-// Entries returns the names and UUIDs that a rule applies to. The caller must not modify them.
+// Entries returns the names and UUIDs that a rule applies to, or its valid addresses in their
+// standard form. The caller must not modify them.
 func Entries(spec *v1alpha1.JoinRuleSpec) []string {
+	if spec.Type == v1alpha1.JoinRuleBanAddress {
+		var valid []string
+		for _, text := range spec.Addresses {
+			if prefix, err := iprange.Parse(text); err == nil {
+				valid = append(valid, iprange.Format(prefix))
+			}
+		}
+		return valid
+	}
 	if len(spec.Names) == 0 || !listsPlayers(spec) {
 		return spec.Players
 	}
@@ -48,9 +60,12 @@ func Entries(spec *v1alpha1.JoinRuleSpec) []string {
 func NewSpec(network string, kind v1alpha1.JoinRuleType, entries []string) v1alpha1.JoinRuleSpec {
 	spec := v1alpha1.JoinRuleSpec{NetworkRef: v1alpha1.NetworkReference{Name: network}, Type: kind}
 	for _, entry := range entries {
-		if playerPattern.MatchString(entry) {
+		switch {
+		case kind == v1alpha1.JoinRuleBanAddress:
+			spec.Addresses = append(spec.Addresses, entry)
+		case playerPattern.MatchString(entry):
 			spec.Players = append(spec.Players, entry)
-		} else {
+		default:
 			spec.Names = append(spec.Names, entry)
 		}
 	}
@@ -68,6 +83,15 @@ func Problem(spec *v1alpha1.JoinRuleSpec) string {
 		return "spec.names has no effect with the type " + string(spec.Type)
 	case len(spec.Names) == 0 && Kind(spec) != spec.Type:
 		return "spec.names is required for the type " + string(spec.Type)
+	case len(spec.Addresses) > 0 && spec.Type != v1alpha1.JoinRuleBanAddress:
+		return "spec.addresses has no effect with the type " + string(spec.Type) + " and needs a rule of the type BanAddress"
+	case len(spec.Addresses) == 0 && spec.Type == v1alpha1.JoinRuleBanAddress:
+		return "spec.addresses is required for the type BanAddress"
+	}
+	for i, text := range spec.Addresses {
+		if _, err := iprange.Parse(text); err != nil {
+			return fmt.Sprintf("spec.addresses[%d] %v", i, err)
+		}
 	}
 	return ""
 }

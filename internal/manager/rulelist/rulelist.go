@@ -13,16 +13,18 @@ import (
 )
 
 const (
-	// MaxEntries limits the names and UUIDs in all rules of a network. A ban from the game can have two.
+	// MaxEntries limits the names, UUIDs and addresses in all rules of a network. A ban from the game
+	// can have two.
 	MaxEntries = 20_000
 	// MaxBytes keeps the list below the 4 MiB that a gRPC client accepts in one message.
 	MaxBytes = 3 << 20
 	// Limit describes both limits to users.
-	Limit = "20,000 names and UUIDs or 3 MiB"
+	Limit = "20,000 names, UUIDs and addresses, or 3 MiB"
 )
 
 var types = map[v1alpha1.JoinRuleType]agentv1alpha1.JoinRuleType{
 	v1alpha1.JoinRuleBan:           agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN,
+	v1alpha1.JoinRuleBanAddress:    agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN_ADDRESS,
 	v1alpha1.JoinRuleAllow:         agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOW,
 	v1alpha1.JoinRuleAllowlistOnly: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOWLIST_ONLY,
 	v1alpha1.JoinRuleMaintenance:   agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE,
@@ -46,6 +48,9 @@ func Convert(rule *v1alpha1.JoinRule) *agentv1alpha1.JoinRule {
 		Name: rule.Name, Type: types[Kind(&rule.Spec)], Players: Entries(&rule.Spec),
 		Group: rule.Spec.GroupRef.Name, Reason: rule.Spec.Reason, Motd: rule.Spec.MOTD,
 	}
+	if rule.Spec.Type == v1alpha1.JoinRuleBanAddress {
+		converted.Players, converted.Addresses = nil, converted.GetPlayers()
+	}
 	if expiry := rule.Spec.ExpiresAt; expiry != nil {
 		converted.ExpiresAt = timestamppb.New(expiry.Time)
 	}
@@ -53,25 +58,25 @@ func Convert(rule *v1alpha1.JoinRule) *agentv1alpha1.JoinRule {
 }
 
 // Build converts rules that are sorted oldest first. It also returns the names of those that
-// exceed the limits and are left out. Rules without players come first, so that long lists
+// exceed the limits and are left out. Rules without a list come first, so that long lists
 // cannot switch off the allowlist or a maintenance.
 func Build(rules []v1alpha1.JoinRule) (*agentv1alpha1.JoinRules, []string) {
 	list := &agentv1alpha1.JoinRules{}
 	var omitted []string
 	entries, bytes := 0, 0
-	for _, withPlayers := range []bool{false, true} {
+	for _, withList := range []bool{false, true} {
 		for i := range rules {
-			players := len(rules[i].Spec.Players) + len(rules[i].Spec.Names)
-			if (players > 0) != withPlayers {
+			listed := len(rules[i].Spec.Players) + len(rules[i].Spec.Names) + len(rules[i].Spec.Addresses)
+			if (listed > 0) != withList {
 				continue
 			}
 			rule := Convert(&rules[i])
 			size := protowire.SizeTag(1) + protowire.SizeBytes(proto.Size(rule))
-			if entries+players > MaxEntries || bytes+size > MaxBytes {
+			if entries+listed > MaxEntries || bytes+size > MaxBytes {
 				omitted = append(omitted, rule.GetName())
 				continue
 			}
-			list.Rules, entries, bytes = append(list.Rules, rule), entries+players, bytes+size
+			list.Rules, entries, bytes = append(list.Rules, rule), entries+listed, bytes+size
 		}
 	}
 	return list, omitted

@@ -34,26 +34,26 @@ func reviseRules(previous, wanted *agentv1alpha1.JoinRules) *agentv1alpha1.JoinR
 // before pickDirectory, because a new proxy admits players as soon as it has a directory.
 func (s *ProxySession) pickRules() *agentv1alpha1.ProxyOrder {
 	wanted := s.store.rules[s.proxy.network()]
-	if wanted == nil || wanted == s.rules || !s.proxy.enforcesRules() {
+	if wanted == nil || wanted == s.rules || !slices.Contains(s.proxy.capabilities, agentv1alpha1.CapabilityJoinRules) {
 		return nil
 	}
 	s.rules = wanted
 	return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_JoinRules{JoinRules: wanted}}
 }
 
-func (p *proxy) enforcesRules() bool {
-	return slices.Contains(p.capabilities, agentv1alpha1.CapabilityJoinRules)
-}
-
 // ProxiesWithoutRules returns the sorted names of a network's connected proxies that are too old to
-// enforce JoinRules.
-func (s *Store) ProxiesWithoutRules(network types.NamespacedName) []string {
+// enforce JoinRules. With addresses, that includes those that cannot ban an address.
+func (s *Store) ProxiesWithoutRules(network types.NamespacedName, addresses bool) []string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.proxiesWithoutRules(network)
+	return s.proxiesWithoutRules(network, addresses)
 }
 
-func (s *Store) proxiesWithoutRules(network types.NamespacedName) []string {
+func (s *Store) proxiesWithoutRules(network types.NamespacedName, addresses bool) []string {
+	needed := agentv1alpha1.CapabilityJoinRules
+	if addresses {
+		needed = agentv1alpha1.CapabilityAddressBans
+	}
 	ns, ok := s.namespaces[network.Namespace]
 	if !ok {
 		return nil
@@ -61,7 +61,7 @@ func (s *Store) proxiesWithoutRules(network types.NamespacedName) []string {
 	// A proxy counts before its first report, because its Hello already triggers the Network.
 	var names []string
 	for _, p := range ns.proxies {
-		if p.connected() && p.pod.Network == network.Name && !p.enforcesRules() {
+		if p.connected() && p.pod.Network == network.Name && !slices.Contains(p.capabilities, needed) {
 			names = append(names, p.pod.Pod.Name)
 		}
 	}
@@ -74,7 +74,8 @@ func (s *Store) ruleContext(from *proxy, change *agentv1alpha1.RuleChange) RuleC
 	if change == nil {
 		return RuleContext{}
 	}
-	found := RuleContext{OutdatedProxies: s.proxiesWithoutRules(from.network())}
+	addresses := change.GetType() == agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN_ADDRESS
+	found := RuleContext{OutdatedProxies: s.proxiesWithoutRules(from.network(), addresses)}
 	for p := range s.connectedProxies(from.pod) {
 		if entry := p.roster.findByName(change.GetPlayer()); entry != nil {
 			found.Online = entry.identity()

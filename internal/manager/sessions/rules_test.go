@@ -53,3 +53,13 @@ func TestOldProxyGetsNoRulesAndIsNamed(t *testing.T) {
 		t.Errorf("context = %v, want Eve's UUID and the old proxy", got)
 	}
 }
+
+func TestProxyWithoutAddressBansIsNamedToStaff(t *testing.T) {
+	f := newFixture(t)
+	old := f.OpenProxy(proxyPod("old"), rulesHello())
+	change := &agentv1alpha1.RuleChange{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN_ADDRESS, Address: "203.0.113.7"}
+	f.sendCloudRequest(old, &agentv1alpha1.CloudAsk{Id: "a", Ask: &agentv1alpha1.CloudAsk_AddRule{AddRule: change}})
+	if got := f.nextRequest().Rule.OutdatedProxies; !slices.Equal(got, []string{old.proxy.pod.Pod.Name}) {
+		t.Errorf("outdated proxies = %q, want the old one", got)
+	}
+}

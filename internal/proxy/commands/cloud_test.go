@@ -5,6 +5,7 @@ package commands
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"slices"
 	"strings"
 	"testing"
@@ -32,6 +33,14 @@ func (o *fakeManager) Ask(_ context.Context, _ permissions.Player, request *agen
 }
 
 func (o *fakeManager) Names() []string { return []string{"Ada", "Ben"} }
+
+func (o *fakeManager) AddressOf(_ context.Context, player string) (netip.Addr, error) {
+	address, online := map[string]string{"Ada": "198.51.100.1", "Ben": "203.0.113.7", "Six": "2001:db8:1:2::9", "Hidden": "10.0.0.5"}[player]
+	if !online {
+		return netip.Addr{}, ErrNotOnline
+	}
+	return netip.MustParseAddr(address), nil
+}
 
 const done = agentv1alpha1.Verdict_VERDICT_DONE
 

@@ -7,6 +7,7 @@ package commands
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -29,6 +30,8 @@ type Grants interface {
 // Caller is the player who runs a command.
 type Caller interface {
 	Identity() permissions.Player
+	// Address returns the player's IP address.
+	Address() netip.Addr
 	// Server returns the player's current server, or "" if there is none.
 	Server() string
 	// Send moves the player to the target. It returns the reason for a failure, or nil if the
@@ -44,11 +47,16 @@ type Manager interface {
 	Ask(ctx context.Context, player permissions.Player, request *agentv1alpha1.CloudAsk) (*agentv1alpha1.CloudAnswer, error)
 	// Names returns player names for tab completion.
 	Names() []string
+	// AddressOf returns the address of a player on any proxy, by name or UUID. ErrNotOnline means that
+	// no proxy has the player.
+	AddressOf(ctx context.Context, player string) (netip.Addr, error)
 }
 
 var (
 	// ErrNoManager means that the proxy has no connection to the manager.
 	ErrNoManager = errors.New("no manager is connected")
+	// ErrNotOnline means that no proxy has a player.
+	ErrNotOnline = errors.New("the player is not online")
 	// ErrOldManager means that the manager's version does not support these requests.
 	ErrOldManager = errors.New("the manager does not support this request")
 )

@@ -4,6 +4,7 @@ package commands
 
 import (
 	"context"
+	"net/netip"
 	"slices"
 	"testing"
 
@@ -44,6 +45,8 @@ type fakeCaller struct {
 func (a *fakeCaller) Identity() permissions.Player { return permissions.Player{Name: "Ada"} }
 
 func (a *fakeCaller) Server() string { return a.server }
+
+func (a *fakeCaller) Address() netip.Addr { return netip.MustParseAddr("198.51.100.1") }
 
 func (a *fakeCaller) Send(_ context.Context, to Target) *protocol.Text {
 	a.sent = append(a.sent, to)

@@ -45,7 +45,7 @@ func (c *Console) bans(_ Caller, arguments []string) Reply {
 	return listEntries(messages.Text(messages.CommandBans, number(len(entries))), entries, "/cloud bans", arguments)
 }
 
-func (c *Console) bannedPlayers() []string { return c.listedPlayers(joinrules.Ban) }
+func (c *Console) bannedPlayers() []string { return c.listedTexts(joinrules.Ban) }
 
 func (c *Console) suggestBan(before []string) []string {
 	switch len(before) {
@@ -111,7 +111,7 @@ func (c *Console) suggestAllowlist(before []string) []string {
 	case len(before) == 1 && before[0] == addWord:
 		return c.manager.Names()
 	case len(before) == 1 && before[0] == removeWord:
-		return c.listedPlayers(joinrules.Allow)
+		return c.listedTexts(joinrules.Allow)
 	}
 	return nil
 }

@@ -46,7 +46,7 @@ func (c *Console) removeRule(caller Caller, change *agentv1alpha1.RuleChange, do
 			lines = append(lines, messages.Text(messages.CommandRuleDeleted, protocol.Plain(rule.GetName())))
 		}
 		switch {
-		case len(response.GetByHand()) > 0:
+		case len(response.GetByHand()) > 0 || response.GetDetail() != "":
 			return append(lines, formatRuleNotes(response)...)
 		case len(lines) == 0:
 			return formatNoRule(change.GetType())
@@ -56,7 +56,9 @@ func (c *Console) removeRule(caller Caller, change *agentv1alpha1.RuleChange, do
 }
 
 // listCommands holds the command that lists the rules of a type.
-var listCommands = map[agentv1alpha1.JoinRuleType]string{joinrules.Ban: "/cloud bans", joinrules.Allow: "/cloud allowlist list"}
+var listCommands = map[agentv1alpha1.JoinRuleType]string{
+	joinrules.Ban: "/cloud bans", joinrules.BanAddress: "/cloud ip-bans", joinrules.Allow: "/cloud allowlist list",
+}
 
 func formatNoRule(kind agentv1alpha1.JoinRuleType) []protocol.Text {
 	lines := []protocol.Text{messages.Text(messages.CommandRuleNone)}
@@ -71,7 +73,7 @@ func joinPairs(entries []joinrules.Entry) []joinrules.Entry {
 	joined, lineOf := make([]joinrules.Entry, 0, len(entries)), map[string]int{}
 	for _, entry := range entries {
 		if line, seen := lineOf[entry.Rule.GetName()]; seen && len(entry.Rule.GetPlayers()) == 2 {
-			joined[line].Player += ", " + entry.Player
+			joined[line].Text += ", " + entry.Text
 			continue
 		}
 		lineOf[entry.Rule.GetName()] = len(joined)
@@ -106,7 +108,7 @@ func listEntries(heading protocol.Text, entries []joinrules.Entry, command strin
 	}
 	lines := []protocol.Text{heading}
 	for _, entry := range entries[(page-1)*entriesPerPage : min(page*entriesPerPage, len(entries))] {
-		lines = append(lines, joinrules.Explain(protocol.Plain("  "+entry.Player+" ("+entry.Rule.GetName()+")"), entry.Rule, joinrules.Chat))
+		lines = append(lines, joinrules.Explain(protocol.Plain("  "+entry.Text+" ("+entry.Rule.GetName()+")"), entry.Rule, joinrules.Chat))
 	}
 	if page < pages {
 		lines = append(lines, messages.Text(messages.CommandRulePage, number(page), number(pages), clickable(command+" "+strconv.Itoa(page+1))))
@@ -118,12 +120,12 @@ func (c *Console) entries(kind agentv1alpha1.JoinRuleType) []joinrules.Entry {
 	return c.store.View().Rules.Entries(kind, c.clock.Now())
 }
 
-func (c *Console) listedPlayers(kind agentv1alpha1.JoinRuleType) []string {
-	var players []string
+func (c *Console) listedTexts(kind agentv1alpha1.JoinRuleType) []string {
+	var texts []string
 	for _, entry := range c.entries(kind) {
-		players = append(players, entry.Player)
+		texts = append(texts, entry.Text)
 	}
-	return players
+	return texts
 }
 
 // isCaller reports whether player is the caller's name or UUID.

@@ -100,7 +100,7 @@ func queryOf(player permissions.Player, node string) Query {
 // commandNodes are the permissions that decide which commands a player has.
 var commandNodes = []string{
 	CloudRead, CloudScale, CloudRetire, CloudSend, CloudEvents,
-	CloudBan, CloudAllowlist, CloudMaintenance, CloudQueue,
+	CloudBan, CloudBanIP, CloudAllowlist, CloudMaintenance, CloudQueue,
 	Command + "server", Command + "send", Command + "glist",
 	VelocityCommand + "server", VelocityCommand + "send", VelocityCommand + "glist",
 }

@@ -5,9 +5,10 @@ package grants
 import "github.com/spawnery/spawnery-operator/internal/proxy/permissions"
 
 const (
-	// CloudBan, CloudAllowlist, CloudMaintenance and CloudQueue allow a player to change the
-	// JoinRules of that kind.
+	// CloudBan, CloudBanIP, CloudAllowlist, CloudMaintenance and CloudQueue allow a player to change
+	// the JoinRules of that kind. CloudBanIP also shows the addresses of players.
 	CloudBan         = "spawnery.cloud.ban"
+	CloudBanIP       = "spawnery.cloud.ban-ip"
 	CloudAllowlist   = "spawnery.cloud.allowlist"
 	CloudMaintenance = "spawnery.cloud.maintenance"
 	CloudQueue       = "spawnery.cloud.queue"

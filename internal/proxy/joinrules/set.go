@@ -4,17 +4,20 @@
 package joinrules
 
 import (
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
 	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
 )
 
 // The types of rules.
 const (
 	Ban           = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN
+	BanAddress    = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN_ADDRESS
 	Allow         = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOW
 	AllowlistOnly = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOWLIST_ONLY
 	Maintenance   = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE
@@ -26,6 +29,9 @@ type Set struct {
 	source *agentv1alpha1.JoinRules
 	// longest holds the rule about each subject that ends last.
 	longest map[subject]*agentv1alpha1.JoinRule
+	// ranges holds the ban of each range that ends last, and lengths the prefix lengths among them.
+	ranges  map[netip.Prefix]*agentv1alpha1.JoinRule
+	lengths []int
 	// closure is the rule of type AllowlistOnly or Maintenance that ends last.
 	closure *agentv1alpha1.JoinRule
 }
@@ -38,8 +44,12 @@ type subject struct {
 
 // New indexes a list of rules. The caller must not modify the list afterwards.
 func New(list *agentv1alpha1.JoinRules) *Set {
-	s := &Set{source: list, longest: map[subject]*agentv1alpha1.JoinRule{}}
+	s := &Set{source: list, longest: map[subject]*agentv1alpha1.JoinRule{}, ranges: map[netip.Prefix]*agentv1alpha1.JoinRule{}}
 	for _, rule := range list.GetRules() {
+		if rule.GetType() == BanAddress {
+			s.addRanges(rule)
+			continue
+		}
 		names := []string{rule.GetGroup()}
 		if rule.GetType() == Ban || rule.GetType() == Allow {
 			names = rule.GetPlayers()
@@ -53,6 +63,20 @@ func New(list *agentv1alpha1.JoinRules) *Set {
 		}
 	}
 	return s
+}
+
+// addRanges skips a malformed address. The manager reports it.
+func (s *Set) addRanges(rule *agentv1alpha1.JoinRule) {
+	for _, text := range rule.GetAddresses() {
+		prefix, err := iprange.Parse(text)
+		if err != nil {
+			continue
+		}
+		s.ranges[prefix] = longer(s.ranges[prefix], rule)
+		if !slices.Contains(s.lengths, prefix.Bits()) {
+			s.lengths = append(s.lengths, prefix.Bits())
+		}
+	}
 }
 
 // longer returns the rule that ends last, or b if they end together. Either may be nil.
@@ -85,9 +109,18 @@ func (s *Set) find(kind agentv1alpha1.JoinRuleType, name string, now time.Time) 
 	return nil
 }
 
-// Ban returns the player's longest ban, or nil.
-func (s *Set) Ban(player permissions.Player, now time.Time) *agentv1alpha1.JoinRule {
-	return longer(s.find(Ban, player.Name, now), s.find(Ban, player.UUID, now))
+// Ban returns the longest ban of a player or of their address, or nil.
+func (s *Set) Ban(player permissions.Player, address netip.Addr, now time.Time) *agentv1alpha1.JoinRule {
+	if s == nil {
+		return nil
+	}
+	ban := longer(s.find(Ban, player.Name, now), s.find(Ban, player.UUID, now))
+	for _, bits := range s.lengths {
+		if prefix, err := address.Unmap().Prefix(bits); err == nil && inEffect(s.ranges[prefix], now) {
+			ban = longer(ban, s.ranges[prefix])
+		}
+	}
+	return ban
 }
 
 // Allowlist returns the rule that switches the allowlist on, or nil.
@@ -114,18 +147,18 @@ func (s *Set) GroupMaintenance(group string, now time.Time) *agentv1alpha1.JoinR
 	return s.find(Maintenance, group, now)
 }
 
-// Entry is a name or a UUID in a rule.
+// Entry is a name, a UUID or an address in a rule.
 type Entry struct {
-	Player string
-	Rule   *agentv1alpha1.JoinRule
+	Text string
+	Rule *agentv1alpha1.JoinRule
 }
 
-// Entries returns the players in the unexpired rules of a type, newest rule first.
+// Entries returns the entries of the unexpired rules of a type, newest rule first.
 func (s *Set) Entries(kind agentv1alpha1.JoinRuleType, now time.Time) []Entry {
 	var entries []Entry
 	for _, rule := range slices.Backward(s.Source().GetRules()) {
 		if rule.GetType() == kind && inEffect(rule, now) {
-			for _, player := range rule.GetPlayers() {
+			for _, player := range slices.Concat(rule.GetPlayers(), rule.GetAddresses()) {
 				entries = append(entries, Entry{player, rule})
 			}
 		}

@@ -3,6 +3,7 @@
 package joinrules
 
 import (
+	"net/netip"
 	"testing"
 	"time"
 
@@ -41,7 +42,7 @@ func TestBanFindsTheLongestRule(t *testing.T) {
 		"another type":               {setOf(&agentv1alpha1.JoinRule{Name: "a", Type: Allow, Players: []string{"Ada"}}), ""},
 		"an unknown type":            {setOf(&agentv1alpha1.JoinRule{Name: "a", Type: 99, Players: []string{"Ada"}}), ""},
 	} {
-		if got := tt.rules.Ban(ada, noon).GetName(); got != tt.want {
+		if got := tt.rules.Ban(ada, netip.Addr{}, noon).GetName(); got != tt.want {
 			t.Errorf("%s: Ban() = %q, want %q", name, got, tt.want)
 		}
 	}

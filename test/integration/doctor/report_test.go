@@ -44,6 +44,9 @@ func plantCanaries(ctx context.Context) {
 "configOverlay":[{"configMap":{"name":"overlay"},"items":[{"key":"bukkit.yml","path":"bukkit.yml"}]}]}}`)
 	add(ctx, `{apiVersion: v1, kind: ConfigMap, metadata: {name: overlay, namespace: minecraft}, data: {bukkit.yml: canary-overlay}}`)
 	patch(ctx, ours("Network", "production"), `{"spec":{"permissions":[{"name":"staff","trustOfflineNames":true,"players":["CanaryStaff"],"permissions":["spawnery.*"]}]}}`)
+	add(ctx, `{apiVersion: spawnery.cloud/v1alpha1, kind: JoinRule, metadata: {name: canary-203-0-113-77, namespace: minecraft},
+  spec: {networkRef: {name: production}, type: BanAddress, addresses: [`+playerAddress+`, "2001:db8:1::/48"], names: ["*CanaryName"]}}`)
+	setStatus(ctx, ours("Network", "production"), condition("JoinRulesEnforced", "False", "InvalidRule", "not enforced (canary-203-0-113-77: spec.names has no effect)"))
 	setStatus(ctx, group, condition("StartBlocked", "True", "PrepareFailed", "container prepare of pod world-0 exited with code 1: canary-termination. Correct it"))
 
 	remove(ctx, core("Pod", "world-0"))
@@ -131,6 +134,7 @@ var _ = Describe("report", func() {
 			"doctor.txt":                                 "failed +images",
 			"left-out.txt":                               "--game-logs",
 			"minecraft/servergroups.yaml":                "(?s)name: DB_PASSWORD.*image: example.test/game:1.*maxPlayers: 4.*reason: PrepareFailed",
+			"minecraft/joinrules.yaml":                   `(?s)name: rule-\d+.*type: BanAddress`,
 			"minecraft/pods.yaml":                        "(?s)name: agent.*exitCode: 1.*reason: ErrImagePull",
 			"minecraft/persistentvolumeclaims.yaml":      "storage: 1Gi",
 			"minecraft/services.yaml":                    "type: LoadBalancer",

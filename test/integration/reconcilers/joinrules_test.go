@@ -67,6 +67,19 @@ var _ = Describe("JoinRules", Label("network"), func() {
 		Expect(condition()).To(MatchRegexp(`^False ProxiesOutdated: .*\(front-old\).*\(typo\)`))
 	}, SpecTimeout(2*time.Minute))
 
+	It("with addresses are sent without the malformed ones, and need proxies that know them", func(ctx SpecContext) {
+		f.createNetwork()
+		createRule("bots", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleBanAddress, Addresses: []string{"::ffff:203.0.113.7", "203.0.113.999", "2001:db8::/3"}})
+		createRule("eve", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleBan, Players: []string{"Eve"}})
+		proxy := openProxy("front-new", agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityAddressBans)
+		Expect(condition()).To(And(MatchRegexp(`^False InvalidRule: .*\(bots: spec.addresses\[1\] is not an address`), Not(ContainSubstring("999"))))
+		rules := next(ctx, proxy, func(order *agentv1alpha1.ProxyOrder) bool { return order.GetJoinRules() != nil }).GetJoinRules().GetRules()
+		Expect(rules).To(ConsistOf(
+			And(HaveField("Addresses", ConsistOf("203.0.113.7")), HaveField("Players", BeEmpty())), HaveField("Players", ConsistOf("Eve"))))
+		openProxy("front-old", agentv1alpha1.CapabilityJoinRules)
+		Expect(condition()).To(MatchRegexp(`^False ProxiesOutdated: .*\(front-old\)`))
+	}, SpecTimeout(2*time.Minute))
+
 	It("beyond the limit are named", func() {
 		f.createNetwork()
 		players := make([]string, 1000)
@@ -90,6 +103,7 @@ var _ = Describe("JoinRules", Label("network"), func() {
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOW, Player: "___"},
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN, Player: "*Bedrock"},
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOW, Player: `!"max-m\~`},
+			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN_ADDRESS, Address: "2001:db8::/64"},
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOWLIST_ONLY},
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE},
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE, Group: "survival"},

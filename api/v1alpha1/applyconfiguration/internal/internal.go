@@ -523,6 +523,12 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.JoinRuleSpec
   map:
     fields:
+    - name: addresses
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
     - name: expiresAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -535,6 +541,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: motd
       type:
         scalar: string
+    - name: names
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
     - name: networkRef
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.NetworkReference

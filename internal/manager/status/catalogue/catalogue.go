@@ -82,9 +82,9 @@ func networkConditions() []Entry {
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionJoinRulesEnforced,
 		isTrue(v1alpha1.ReasonRulesSent, "All JoinRules are sent to the connected proxies. The condition is absent while the Network has no rules."),
-		isFalse(v1alpha1.ReasonProxiesOutdated, "Some proxies are too old to enforce JoinRules. The message names them. Restart their ProxyGroup."),
+		isFalse(v1alpha1.ReasonProxiesOutdated, "Some proxies are too old to enforce JoinRules, or those of the type BanAddress. The message names them. Restart their ProxyGroup."),
 		isFalse(v1alpha1.ReasonTooManyRules, "The JoinRules exceed the limit of a network. The message names the rules that are not enforced."),
-		isFalse(v1alpha1.ReasonInvalidRule, "Some JoinRules have a field that is missing or has no effect. The message names the rule and the field. All else is enforced."),
+		isFalse(v1alpha1.ReasonInvalidRule, "Some JoinRules have a field that is missing, is malformed or has no effect. The message names the rule and the field. All else is enforced."),
 		isFalse(v1alpha1.ReasonGroupNotFound, "Some JoinRules name a ServerGroup that is not in this Network. All other rules are enforced."),
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionChannelDegraded,

@@ -16,10 +16,16 @@ import (
 type JoinRuleSpecApplyConfiguration struct {
 	// networkRef names the Network whose proxies enforce the rule.
 	NetworkRef *NetworkReferenceApplyConfiguration `json:"networkRef,omitempty"`
-	// type is Ban, Allow, AllowlistOnly, Maintenance or Queue.
+	// type is Ban, Allow, AllowlistOnly, Maintenance, Queue, BanName, AllowName or BanAddress.
 	Type *apiv1alpha1.JoinRuleType `json:"type,omitempty"`
 	// players lists players by name or UUID. It is required for the types Ban and Allow.
 	Players []string `json:"players,omitempty"`
+	// names lists players by any name that can log in, such as *Bedrock or max-m. It is required for
+	// the types BanName and AllowName, and optional for Ban and Allow.
+	Names []string `json:"names,omitempty"`
+	// addresses lists IP addresses and ranges, such as 203.0.113.7 or 2001:db8:1::/48. It is required
+	// for the type BanAddress. A range that is wider than /8, or /16 for IPv6, is not enforced.
+	Addresses []string `json:"addresses,omitempty"`
 	// groupRef names a ServerGroup. It is required for the type Queue, and limits the type Maintenance
 	// to one group.
 	GroupRef *GroupReferenceApplyConfiguration `json:"groupRef,omitempty"`
@@ -64,6 +70,26 @@ func (b *JoinRuleSpecApplyConfiguration) WithType(value apiv1alpha1.JoinRuleType
 func (b *JoinRuleSpecApplyConfiguration) WithPlayers(values ...string) *JoinRuleSpecApplyConfiguration {
 	for i := range values {
 		b.Players = append(b.Players, values[i])
+	}
+	return b
+}
+
+// WithNames adds the given value to the Names field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Names field.
+func (b *JoinRuleSpecApplyConfiguration) WithNames(values ...string) *JoinRuleSpecApplyConfiguration {
+	for i := range values {
+		b.Names = append(b.Names, values[i])
+	}
+	return b
+}
+
+// WithAddresses adds the given value to the Addresses field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Addresses field.
+func (b *JoinRuleSpecApplyConfiguration) WithAddresses(values ...string) *JoinRuleSpecApplyConfiguration {
+	for i := range values {
+		b.Addresses = append(b.Addresses, values[i])
 	}
 	return b
 }

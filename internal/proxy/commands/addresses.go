@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package commands
+
+import (
+	"context"
+	"errors"
+	"net/netip"
+	"slices"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+)
+
+const (
+	usageBanIP   = "/cloud ban-ip <address, range or online player> [duration, such as 90m, 7d or forever] [reason]"
+	usageUnbanIP = "/cloud unban-ip <address or range>"
+
+	// A range from the game has at least these prefix lengths. A manifest can ban a wider one.
+	minBits4, minBits6 = 16, 32
+	// householdBits is the range that is banned for a player with IPv6, whose address changes within it.
+	householdBits = 64
+)
+
+func (c *Console) banAddress(caller Caller, arguments []string) Reply {
+	if len(arguments) == 0 {
+		return usage(usageBanIP)
+	}
+	change := &agentv1alpha1.RuleChange{Type: joinrules.BanAddress}
+	if refusal := parseBanTerms(change, arguments, usageBanIP); refusal != nil {
+		return *refusal
+	}
+	prefix, err := iprange.Parse(arguments[0])
+	switch {
+	case err == nil:
+		return c.banRange(caller, change, prefix)
+	case errors.Is(err, iprange.ErrTooWide):
+		return refuse(messages.CommandBanIPWide, protocol.Plain(arguments[0]))
+	}
+	return Reply{Deferred: func(ctx context.Context) []protocol.Text {
+		reply := c.banAddressOf(ctx, caller, change, arguments[0])
+		if reply.Deferred != nil {
+			return reply.Deferred(ctx)
+		}
+		return reply.Lines
+	}}
+}
+
+func (c *Console) banAddressOf(ctx context.Context, caller Caller, change *agentv1alpha1.RuleChange, player string) Reply {
+	address, err := c.manager.AddressOf(ctx, player)
+	switch {
+	case errors.Is(err, ErrNotOnline):
+		return refuse(messages.CommandBanIPUnknown, protocol.Plain(player))
+	case err != nil:
+		return replyWith(protocol.Text{Text: sentence(err.Error()), Color: errorColor})
+	}
+	return c.banRange(caller, change, netip.PrefixFrom(address, min(address.BitLen(), householdBits)).Masked())
+}
+
+// banRange refuses a ban that could lock out the caller or all players.
+func (c *Console) banRange(caller Caller, change *agentv1alpha1.RuleChange, prefix netip.Prefix) Reply {
+	change.Address = iprange.Format(prefix)
+	shown := protocol.Plain(change.GetAddress())
+	switch {
+	case iprange.WiderThan(prefix, minBits4, minBits6):
+		return refuse(messages.CommandBanIPWide, shown)
+	case iprange.IsInternal(prefix) || forwardsPlayers(c.store.View().Settings, prefix):
+		return refuse(messages.CommandBanIPShared, shown)
+	case prefix.Contains(caller.Address().WithZone("")):
+		return refuse(messages.CommandBanIPSelf, shown)
+	}
+	return c.addRule(caller, change, messages.Text(messages.CommandBanned, shown), "/cloud unban-ip "+change.GetAddress())
+}
+
+// forwardsPlayers reports whether a range includes a node, a pod, a load balancer or the upstream proxy.
+// A trusted range such as 0.0.0.0/0 identifies none of them, and does not parse.
+func forwardsPlayers(settings *agentv1alpha1.ProxySettings, prefix netip.Prefix) bool {
+	known := slices.Concat(settings.GetClusterCidrs(), settings.GetProxyProtocol().GetTrustedCidrs(), settings.GetUpstream().GetTrustedCidrs())
+	return slices.ContainsFunc(known, func(text string) bool {
+		other, err := iprange.Parse(text)
+		return err == nil && other.Overlaps(prefix)
+	})
+}
+
+func (c *Console) unbanAddress(caller Caller, arguments []string) Reply {
+	if len(arguments) != 1 {
+		return usage(usageUnbanIP)
+	}
+	change := &agentv1alpha1.RuleChange{Type: joinrules.BanAddress, Address: arguments[0]}
+	return c.removeRule(caller, change, messages.Text(messages.CommandUnbanned, protocol.Plain(arguments[0])))
+}
+
+func (c *Console) addressBans(_ Caller, arguments []string) Reply {
+	entries := c.entries(joinrules.BanAddress)
+	return listEntries(messages.Text(messages.CommandBans, number(len(entries))), entries, "/cloud ip-bans", arguments)
+}
+
+func (c *Console) bannedAddresses() []string { return c.listedTexts(joinrules.BanAddress) }
