@@ -116,7 +116,7 @@ func (h *Handler) addBoost(ctx context.Context, sender serverInfo, body *agentv1
 
 // boostName returns a name that is unique to one request from one pod.
 func boostName(group *v1alpha1.ServerGroup, podUID, requestID string) string {
-	return group.Name + "-" + shortDigest(podUID+"/"+requestID)
+	return group.Name + "-" + podspec.ShortDigest(podUID+"/"+requestID)
 }
 
 func buildBoost(group *v1alpha1.ServerGroup, name string, replicas int32, mode v1alpha1.BoostMode, until time.Time) *v1alpha1.ScaleBoost {

@@ -27,12 +27,8 @@ import (
 )
 
 const (
-	// labelSubject marks the JoinRules that commands created. Its value is a digest of the subject.
-	labelSubject = v1alpha1.GroupName + "/subject"
-	// maxReasonLength is the API's limit for a rule's reason, in characters.
-	maxReasonLength = 256
-	maxRuleDays     = 36500
-	secondsPerDay   = 24 * 60 * 60
+	maxRuleDays   = 36500
+	secondsPerDay = 24 * 60 * 60
 )
 
 // These events are recorded on the Network.
@@ -60,10 +56,10 @@ func (h *Handler) readRules(ctx context.Context, sender staffRequest, subject ru
 	if err := h.Client.List(ctx, &cached, client.InNamespace(namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list the join rules: %w", err)
 	}
-	if err := h.Live.List(ctx, &live, client.InNamespace(namespace), client.MatchingLabels{labelSubject: label}); err != nil {
+	if err := h.Live.List(ctx, &live, client.InNamespace(namespace), client.MatchingLabels{rulelist.LabelSubject: label}); err != nil {
 		return nil, fmt.Errorf("list the join rules for %s: %w", subject, err)
 	}
-	rest := slices.DeleteFunc(cached.Items, func(rule v1alpha1.JoinRule) bool { return rule.Labels[labelSubject] == label })
+	rest := slices.DeleteFunc(cached.Items, func(rule v1alpha1.JoinRule) bool { return rule.Labels[rulelist.LabelSubject] == label })
 	for _, rule := range append(rest, live.Items...) {
 		switch {
 		case rule.Spec.NetworkRef.Name != found.network.Name || !rule.InEffect(h.Clock.Now()):
@@ -76,9 +72,9 @@ func (h *Handler) readRules(ctx context.Context, sender staffRequest, subject ru
 	return found, nil
 }
 
-// fromCommand reports whether a command created the rule, and no GitOps tool has taken it over.
+// fromCommand reports whether a command or an import created the rule, and no GitOps tool has taken it over.
 func fromCommand(rule *v1alpha1.JoinRule) bool {
-	return rule.Labels[podspec.LabelManagedBy] == podspec.ManagedBy && rule.Labels[labelSubject] != "" && !gitops.Tracks(rule)
+	return rule.Labels[podspec.LabelManagedBy] == podspec.ManagedBy && rule.Labels[rulelist.LabelSubject] != "" && !gitops.Tracks(rule)
 }
 
 // entries returns the subject's entry, and the other names and UUIDs that its own rules record.
@@ -166,8 +162,8 @@ func (h *Handler) checkNewRule(ctx context.Context, sender staffRequest, change 
 	switch {
 	case err != nil:
 		problem = err.Error()
-	case utf8.RuneCountInString(change.GetReason()) > maxReasonLength:
-		problem = fmt.Sprintf("the reason may have at most %d characters", maxReasonLength)
+	case utf8.RuneCountInString(change.GetReason()) > rulelist.MaxReasonLength:
+		problem = fmt.Sprintf("the reason may have at most %d characters", rulelist.MaxReasonLength)
 	case change.GetSeconds() < 0 || change.GetSeconds() > maxRuleDays*secondsPerDay:
 		problem = fmt.Sprintf("the duration must be between 1s and %dd; leave it out for a rule that never expires", maxRuleDays)
 	case subject.group != "":
@@ -185,11 +181,9 @@ func (h *Handler) buildRule(sender staffRequest, subject ruleSubject, current *n
 	if id, err := uuid.FromBytes(sender.Rule.Online.GetUuid()); err == nil && subject.kind == v1alpha1.JoinRuleBan {
 		players = appendNew(players, id.String())
 	}
-	labels := podspec.ManagedLabels()
-	labels[podspec.LabelNetwork], labels[labelSubject] = current.network.Name, subject.label()
 	rule := &v1alpha1.JoinRule{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: current.network.Namespace, Name: subject.ruleName(sender), Labels: labels,
+			Namespace: current.network.Namespace, Name: subject.ruleName(sender), Labels: rulelist.Labels(current.network.Name, subject.label()),
 			Annotations: map[string]string{v1alpha1.AnnotationRequestedBy: sender.displayName()},
 		},
 		Spec: rulelist.NewSpec(current.network.Name, subject.kind, players),

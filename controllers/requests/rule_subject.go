@@ -4,8 +4,6 @@ package requests
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/base32"
 	"errors"
 	"fmt"
 	"slices"
@@ -14,6 +12,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
 )
 
@@ -72,20 +71,15 @@ func lists(players []string, player string) bool {
 	return slices.ContainsFunc(players, func(listed string) bool { return strings.EqualFold(listed, player) })
 }
 
-// label returns the value of labelSubject.
+// label returns the value of rulelist.LabelSubject.
 func (s ruleSubject) label() string {
-	return shortDigest(fmt.Sprintf("%s/%s/%s", s.kind, strings.ToLower(s.entry), s.group))
+	return rulelist.SubjectDigest(s.kind, s.entry, s.group)
 }
 
 // ruleName returns a name that is unique to one request from one proxy, such as ban-w7xwkmhw3l. It
 // leaves out the player, because logs and bug reports contain the names of objects.
 func (s ruleSubject) ruleName(sender staffRequest) string {
-	return strings.ToLower(strings.TrimSuffix(string(s.kind)+"-"+s.group, "-")) + "-" + shortDigest(string(sender.Proxy.UID)+"/"+sender.Cloud.GetId())
-}
-
-func shortDigest(text string) string {
-	digest := sha256.Sum256([]byte(text))
-	return strings.ToLower(base32.StdEncoding.EncodeToString(digest[:])[:10])
+	return strings.ToLower(strings.TrimSuffix(string(s.kind)+"-"+s.group, "-")) + "-" + podspec.ShortDigest(string(sender.Proxy.UID)+"/"+sender.Cloud.GetId())
 }
 
 // undoCommand returns the command that deletes the subject's rules.

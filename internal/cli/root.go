@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/lifecycle"
 	"github.com/spawnery/spawnery-operator/internal/cli/logs"
 	"github.com/spawnery/spawnery-operator/internal/cli/orphans"
+	"github.com/spawnery/spawnery-operator/internal/cli/playerlists"
 	"github.com/spawnery/spawnery-operator/internal/cli/players"
 	"github.com/spawnery/spawnery-operator/internal/cli/report"
 	"github.com/spawnery/spawnery-operator/internal/cli/scaffold"
@@ -57,6 +58,7 @@ func NewCommand() *cobra.Command {
 
 	addGroup(root, "Set up:",
 		scaffold.NewCommand(),
+		playerlists.NewCommand(connection),
 		simulate.NewCommand(),
 		uninstall.NewCommand(connection),
 	)

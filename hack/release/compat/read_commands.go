@@ -15,7 +15,7 @@ import (
 var subcommands = map[string][]string{
 	"agent": {"install", "template", "prepare", "run", "serve", "rcon"},
 	"kubectl-spawnery": {
-		"init", "simulate", "status", "why", "orphans", "boost", "pin", "unboost", "retire", "drain", "restart",
+		"init", "import", "simulate", "status", "why", "orphans", "boost", "pin", "unboost", "retire", "drain", "restart",
 		"players", "send", "exec", "console", "logs", "doctor", "report", "uninstall", "version",
 	},
 }

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
 )
 
 // minSecretLength keeps values such as "true" and "20" from being removed from every message.
@@ -86,10 +88,10 @@ func (s *scrubber) removeSecrets(text string) string {
 	return s.replacer.Replace(text)
 }
 
-// hideRuleNames replaces the names of JoinRules that could reveal an address.
+// hideRuleNames replaces the names of JoinRules that could reveal an address or a player.
 func (s *scrubber) hideRuleNames(text string) string {
 	return objectName.ReplaceAllStringFunc(text, func(name string) string {
-		if !s.privateNames.Has(name) {
+		if !s.privateNames.Has(name) && !rulelist.IsImportedName(name) {
 			return name
 		}
 		return s.alias("rule", name)

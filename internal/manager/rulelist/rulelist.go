@@ -18,7 +18,9 @@ const (
 	MaxEntries = 20_000
 	// MaxBytes keeps the list below the 4 MiB that a gRPC client accepts in one message.
 	MaxBytes = 3 << 20
-	// Limit describes both limits to users.
+	// MaxReasonLength is the API's limit for a rule's reason, in characters.
+	MaxReasonLength = 256
+	// Limit describes MaxEntries and MaxBytes to users.
 	Limit = "20,000 names, UUIDs and addresses, or 3 MiB"
 )
 

@@ -70,7 +70,7 @@ func (c *Console) allowlist(caller Caller, arguments []string) Reply {
 }
 
 func (c *Console) showAllowlist(arguments []string) Reply {
-	heading, entries := messages.Text(messages.CommandAllowlistOff), c.entries(joinrules.Allow)
+	heading, entries := messages.Text(messages.CommandAllowlistOff), joinPairs(c.entries(joinrules.Allow))
 	if c.store.View().Rules.Allowlist(c.clock.Now()) != nil {
 		heading = messages.Text(messages.CommandAllowlistOn)
 	}

@@ -68,7 +68,8 @@ func formatNoRule(kind agentv1alpha1.JoinRuleType) []protocol.Text {
 	return lines
 }
 
-// joinPairs gives a rule with two entries one line. A ban from the game has a name and a UUID.
+// joinPairs gives a rule with two entries one line. A ban from the game and an imported entry have
+// a name and a UUID.
 func joinPairs(entries []joinrules.Entry) []joinrules.Entry {
 	joined, lineOf := make([]joinrules.Entry, 0, len(entries)), map[string]int{}
 	for _, entry := range entries {

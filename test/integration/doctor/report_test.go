@@ -78,6 +78,7 @@ func writeLog(out io.Writer, container string) {
 		log := textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(out)))
 		log.Info("BoostAdded", "member", "world-boost", "why", "CanaryBooster requested 2 servers in the game")
 		log.Info("JoinRuleRemoved", "member", "ban-w7xwkmhw3l", "why", "CanaryModerator removed the ban of CanaryGriefer")
+		log.Info("Deleted an expired join rule", "name", "banaddress-import-canaryw7xw")
 		log.Info("ServerRetired", "member", "world-0", "part", "staff{CanaryRetirer}", "why", "CanaryRetirer requested this")
 		log.Info("ServerCreated", "member", "world-0", "why", "the group is short of seats")
 		log.Error(fmt.Errorf("line one\nAuthorization: Bearer canary-bearer\n%s", stopToken), "Could not call")

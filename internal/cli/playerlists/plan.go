@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package playerlists
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
+)
+
+// coverage holds the rule that ends last for each type and entry.
+type coverage map[string]*v1alpha1.JoinRule
+
+func keysOf(rule *v1alpha1.JoinRule) []string {
+	var keys []string
+	for _, entry := range rulelist.Entries(&rule.Spec) {
+		keys = append(keys, string(rulelist.Kind(&rule.Spec))+" "+strings.ToLower(entry))
+	}
+	return keys
+}
+
+func (c coverage) lacks(key string, rule *v1alpha1.JoinRule) bool {
+	return c[key] == nil || rule.Outlasts(c[key])
+}
+
+// add reports whether the rule adds an entry, or makes one last longer.
+func (c coverage) add(rule *v1alpha1.JoinRule) bool {
+	added := false
+	for _, key := range keysOf(rule) {
+		if c.lacks(key, rule) {
+			c[key], added = rule, true
+		}
+	}
+	return added
+}
+
+// missingRules completes and returns the wanted rules that add something to the existing ones. An
+// import only creates rules, so it cannot shorten a ban.
+func missingRules(network string, wanted, existing []v1alpha1.JoinRule) ([]v1alpha1.JoinRule, error) {
+	covered := coverage{}
+	for i := range existing {
+		covered.add(&existing[i])
+	}
+	// The longest come first, so that a player in two files gets one rule.
+	slices.SortStableFunc(wanted, func(a, b v1alpha1.JoinRule) int {
+		switch {
+		case a.Outlasts(&b):
+			return -1
+		case b.Outlasts(&a):
+			return 1
+		}
+		return 0
+	})
+	var missing []v1alpha1.JoinRule
+	for i := range wanted {
+		if rule := &wanted[i]; covered.add(rule) {
+			rule.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("JoinRule"))
+			rule.Spec.NetworkRef.Name = network
+			rule.Name = rulelist.ImportedName(&rule.Spec)
+			rule.Labels = rulelist.Labels(network, rulelist.SubjectDigest(rulelist.Kind(&rule.Spec), rulelist.Entries(&rule.Spec)[0], ""))
+			missing = append(missing, *rule)
+		}
+	}
+	if _, omitted := rulelist.Build(slices.Concat(existing, missing)); len(omitted) > 0 && len(missing) > 0 {
+		return nil, fmt.Errorf("nothing was imported, because %d of the %d rules would exceed the limit of a network (%s); "+
+			"remove entries or JoinRules, or use --uuid-only to count one entry for each player", len(omitted), len(existing)+len(missing), rulelist.Limit)
+	}
+	return missing, nil
+}
