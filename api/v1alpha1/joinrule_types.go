@@ -6,7 +6,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // JoinRuleType selects what a JoinRule does.
 //
-// +kubebuilder:validation:Enum=Ban;Allow;AllowlistOnly;Maintenance;Queue
+// +kubebuilder:validation:Enum=Ban;Allow;AllowlistOnly;Maintenance;Queue;BanName;AllowName;BanAddress
 type JoinRuleType string
 
 const (
@@ -20,6 +20,12 @@ const (
 	JoinRuleMaintenance JoinRuleType = "Maintenance"
 	// JoinRuleQueue lets players wait in order for a seat in a full group.
 	JoinRuleQueue JoinRuleType = "Queue"
+	// JoinRuleBanName is a Ban that has names and no players.
+	JoinRuleBanName JoinRuleType = "BanName"
+	// JoinRuleAllowName is an Allow that has names and no players.
+	JoinRuleAllowName JoinRuleType = "AllowName"
+	// JoinRuleBanAddress disconnects the players who connect from the listed addresses, and refuses their logins.
+	JoinRuleBanAddress JoinRuleType = "BanAddress"
 )
 
 // JoinRuleSpec defines who may join a network or a group, and until when the rule applies.
@@ -35,7 +41,7 @@ type JoinRuleSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Network"
 	NetworkRef NetworkReference `json:"networkRef,omitzero"`
 
-	// type is Ban, Allow, AllowlistOnly, Maintenance or Queue.
+	// type is Ban, Allow, AllowlistOnly, Maintenance, Queue, BanName, AllowName or BanAddress.
 	//
 	// +required
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Type"
@@ -52,6 +58,32 @@ type JoinRuleSpec struct {
 	// +kubebuilder:validation:items:Pattern=`^([A-Za-z0-9_]{1,16}|[.][A-Za-z0-9_]{1,15}|[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12})$`
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Players"
 	Players []string `json:"players,omitempty"`
+
+	// names lists players by any name that can log in, such as *Bedrock or max-m. It is required for
+	// the types BanName and AllowName, and optional for Ban and Allow.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=1000
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=16
+	// +kubebuilder:validation:items:Pattern=`^[!-~]+$`
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Names"
+	Names []string `json:"names,omitempty"`
+
+	// addresses lists IP addresses and ranges, such as 203.0.113.7 or 2001:db8:1::/48. It is required
+	// for the type BanAddress. A range that is wider than /8, or /16 for IPv6, is not enforced.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=1000
+	// +kubebuilder:validation:items:MinLength=2
+	// +kubebuilder:validation:items:MaxLength=49
+	// +kubebuilder:validation:items:Pattern=`^[0-9a-fA-F:.]+(/[1-9][0-9]{0,2})?$`
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Addresses"
+	Addresses []string `json:"addresses,omitempty"`
 
 	// groupRef names a ServerGroup. It is required for the type Queue, and limits the type Maintenance
 	// to one group.
@@ -101,6 +133,8 @@ type JoinRuleSpec struct {
 // +kubebuilder:resource:categories=minecraft
 // +kubebuilder:printcolumn:name="Type",type=string,JSONPath=`.spec.type`
 // +kubebuilder:printcolumn:name="Players",type=string,JSONPath=`.spec.players`
+// +kubebuilder:printcolumn:name="Names",type=string,JSONPath=`.spec.names`,priority=1
+// +kubebuilder:printcolumn:name="Addresses",type=string,JSONPath=`.spec.addresses`,priority=1
 // +kubebuilder:printcolumn:name="Group",type=string,JSONPath=`.spec.groupRef.name`
 // +kubebuilder:printcolumn:name="Expires",type=string,JSONPath=`.spec.expiresAt`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`

@@ -18,6 +18,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
 	"github.com/spawnery/spawnery-operator/internal/manager/gitops"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -26,12 +27,8 @@ import (
 )
 
 const (
-	// labelSubject marks the JoinRules that commands created. Its value is a digest of the subject.
-	labelSubject = v1alpha1.GroupName + "/subject"
-	// maxReasonLength is the API's limit for a rule's reason, in characters.
-	maxReasonLength = 256
-	maxRuleDays     = 36500
-	secondsPerDay   = 24 * 60 * 60
+	maxRuleDays   = 36500
+	secondsPerDay = 24 * 60 * 60
 )
 
 // These events are recorded on the Network.
@@ -59,10 +56,10 @@ func (h *Handler) readRules(ctx context.Context, sender staffRequest, subject ru
 	if err := h.Client.List(ctx, &cached, client.InNamespace(namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list the join rules: %w", err)
 	}
-	if err := h.Live.List(ctx, &live, client.InNamespace(namespace), client.MatchingLabels{labelSubject: label}); err != nil {
+	if err := h.Live.List(ctx, &live, client.InNamespace(namespace), client.MatchingLabels{rulelist.LabelSubject: label}); err != nil {
 		return nil, fmt.Errorf("list the join rules for %s: %w", subject, err)
 	}
-	rest := slices.DeleteFunc(cached.Items, func(rule v1alpha1.JoinRule) bool { return rule.Labels[labelSubject] == label })
+	rest := slices.DeleteFunc(cached.Items, func(rule v1alpha1.JoinRule) bool { return rule.Labels[rulelist.LabelSubject] == label })
 	for _, rule := range append(rest, live.Items...) {
 		switch {
 		case rule.Spec.NetworkRef.Name != found.network.Name || !rule.InEffect(h.Clock.Now()):
@@ -75,19 +72,19 @@ func (h *Handler) readRules(ctx context.Context, sender staffRequest, subject ru
 	return found, nil
 }
 
-// fromCommand reports whether a command created the rule, and no GitOps tool has taken it over.
+// fromCommand reports whether a command or an import created the rule, and no GitOps tool has taken it over.
 func fromCommand(rule *v1alpha1.JoinRule) bool {
-	return rule.Labels[podspec.LabelManagedBy] == podspec.ManagedBy && rule.Labels[labelSubject] != "" && !gitops.Tracks(rule)
+	return rule.Labels[podspec.LabelManagedBy] == podspec.ManagedBy && rule.Labels[rulelist.LabelSubject] != "" && !gitops.Tracks(rule)
 }
 
-// players returns the subject's player, and the other names and UUIDs that its own rules record.
-func (n *networkRules) players(subject ruleSubject) []string {
-	if subject.player == "" {
+// entries returns the subject's entry, and the other names and UUIDs that its own rules record.
+func (n *networkRules) entries(subject ruleSubject) []string {
+	if subject.entry == "" {
 		return nil
 	}
-	players := []string{subject.player}
+	players := []string{subject.entry}
 	for i := range n.own {
-		players = appendNew(players, n.own[i].Spec.Players...)
+		players = appendNew(players, rulelist.Entries(&n.own[i].Spec)...)
 	}
 	return players
 }
@@ -101,20 +98,27 @@ func appendNew(players []string, more ...string) []string {
 	return players
 }
 
-// kept returns the names of the other rules about the subject, which a command does not delete.
-func (n *networkRules) kept(subject ruleSubject) []string {
+// newResponse returns a response that names the other rules about the subject, which the command
+// does not change. For a rule from the game, such as a wider range, it gives the command.
+func (n *networkRules) newResponse(subject ruleSubject) *agentv1alpha1.CloudAnswer {
 	subjects := []ruleSubject{subject}
-	for _, player := range n.players(subject) {
-		subjects = append(subjects, ruleSubject{kind: subject.kind, player: player})
+	for _, entry := range n.entries(subject) {
+		subjects = append(subjects, ruleSubject{kind: subject.kind, entry: entry})
 	}
-	var names []string
+	response := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
 	for i := range n.others {
-		if slices.ContainsFunc(subjects, func(s ruleSubject) bool { return s.matches(&n.others[i]) }) {
-			names = append(names, n.others[i].Name)
+		rule := &n.others[i]
+		if !subject.overlaps(rule) && !slices.ContainsFunc(subjects, func(s ruleSubject) bool { return s.matches(rule) }) {
+			continue
+		}
+		if entries := rulelist.Entries(&rule.Spec); fromCommand(rule) && len(entries) > 0 {
+			response.Detail = fmt.Sprintf("JoinRule %s also applies; to delete it, run %s", rule.Name, ruleSubject{kind: subject.kind, entry: entries[0]}.undoCommand())
+		} else {
+			response.ByHand = append(response.ByHand, rule.Name)
 		}
 	}
-	slices.Sort(names)
-	return names
+	slices.Sort(response.GetByHand())
+	return response
 }
 
 // addRule creates a JoinRule for a /cloud request, and then deletes the rules that it replaces. In
@@ -135,20 +139,20 @@ func (h *Handler) addRule(ctx context.Context, sender staffRequest, change *agen
 	if same >= 0 {
 		rule = &current.own[same]
 	} else {
-		if refusal, err := h.createRule(ctx, sender, current, rule); err != nil || refusal != nil {
+		if refusal, err := h.createRule(ctx, subject, current, rule); err != nil || refusal != nil {
 			return refusal, err
 		}
 		ruleAddedEvent.Record(ctx, h.Events, &current.network, rule, describeNewRule(sender, subject, rule))
 	}
 	for i := range current.own {
-		if i == same {
+		if i == same || current.own[i].Outlasts(rule) {
 			continue
 		}
 		if err := kube.DeleteChild(ctx, h.Client, &current.own[i]); err != nil {
 			return nil, err
 		}
 	}
-	return addedResponse(sender, rule, current.kept(subject)), nil
+	return addedResponse(sender, subject, current, rule), nil
 }
 
 // checkNewRule returns the subject of a valid request, and otherwise a response that says what is wrong.
@@ -158,8 +162,8 @@ func (h *Handler) checkNewRule(ctx context.Context, sender staffRequest, change 
 	switch {
 	case err != nil:
 		problem = err.Error()
-	case utf8.RuneCountInString(change.GetReason()) > maxReasonLength:
-		problem = fmt.Sprintf("the reason may have at most %d characters", maxReasonLength)
+	case utf8.RuneCountInString(change.GetReason()) > rulelist.MaxReasonLength:
+		problem = fmt.Sprintf("the reason may have at most %d characters", rulelist.MaxReasonLength)
 	case change.GetSeconds() < 0 || change.GetSeconds() > maxRuleDays*secondsPerDay:
 		problem = fmt.Sprintf("the duration must be between 1s and %dd; leave it out for a rule that never expires", maxRuleDays)
 	case subject.group != "":
@@ -173,39 +177,54 @@ func (h *Handler) checkNewRule(ctx context.Context, sender staffRequest, change 
 
 // buildRule builds the rule for a request. It has no owner, so it outlives its Network.
 func (h *Handler) buildRule(sender staffRequest, subject ruleSubject, current *networkRules) *v1alpha1.JoinRule {
-	change := sender.Cloud.GetAddRule()
-	labels := podspec.ManagedLabels()
-	labels[podspec.LabelNetwork], labels[labelSubject] = current.network.Name, subject.label()
+	change, players := sender.Cloud.GetAddRule(), current.entries(subject)
+	if id, err := uuid.FromBytes(sender.Rule.Online.GetUuid()); err == nil && subject.kind == v1alpha1.JoinRuleBan {
+		players = appendNew(players, id.String())
+	}
 	rule := &v1alpha1.JoinRule{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: current.network.Namespace, Name: subject.ruleName(sender), Labels: labels,
+			Namespace: current.network.Namespace, Name: subject.ruleName(sender), Labels: rulelist.Labels(current.network.Name, subject.label()),
 			Annotations: map[string]string{v1alpha1.AnnotationRequestedBy: sender.displayName()},
 		},
-		Spec: v1alpha1.JoinRuleSpec{
-			NetworkRef: v1alpha1.NetworkReference{Name: current.network.Name}, Type: subject.kind, Players: current.players(subject),
-			GroupRef: v1alpha1.GroupReference{Name: subject.group}, Reason: change.GetReason(),
-		},
+		Spec: rulelist.NewSpec(current.network.Name, subject.kind, players),
 	}
-	if id, err := uuid.FromBytes(sender.Rule.Online.GetUuid()); err == nil && subject.kind == v1alpha1.JoinRuleBan {
-		rule.Spec.Players = appendNew(rule.Spec.Players, id.String())
-	}
+	rule.Spec.GroupRef.Name, rule.Spec.Reason = subject.group, change.GetReason()
 	if seconds := change.GetSeconds(); seconds > 0 {
 		rule.Spec.ExpiresAt = &metav1.Time{Time: h.Clock.Now().Add(time.Duration(seconds) * time.Second)}
 	}
 	return rule
 }
 
-// createRule creates a rule. It returns a refusal if the proxies would not receive it.
-func (h *Handler) createRule(ctx context.Context, sender staffRequest, current *networkRules, rule *v1alpha1.JoinRule) (*agentv1alpha1.CloudAnswer, error) {
+// createRule creates a rule. It returns a refusal if the rule would replace a longer one, or if the
+// proxies would not receive it.
+func (h *Handler) createRule(ctx context.Context, subject ruleSubject, current *networkRules, rule *v1alpha1.JoinRule) (*agentv1alpha1.CloudAnswer, error) {
+	longest := rule
+	for i := range current.own {
+		if current.own[i].Outlasts(longest) {
+			longest = &current.own[i]
+		}
+	}
+	if longest != rule {
+		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, describeLongerRule(subject, longest)), nil
+	}
 	if _, omitted := rulelist.Build(slices.Concat(current.others, []v1alpha1.JoinRule{*rule})); slices.Contains(omitted, rule.Name) {
 		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, fmt.Sprintf(
-			"the rules of network %s have reached the limit of %s; remove some bans or allowlist entries first", sender.Proxy.Network, rulelist.Limit)), nil
+			"the rules of network %s have reached the limit of %s; remove some bans or allowlist entries first", current.network.Name, rulelist.Limit)), nil
 	}
 	// The name is derived from the request, so an existing rule is from an earlier attempt.
 	if err := h.Client.Create(ctx, rule, fieldOwner); err != nil && !apierrors.IsAlreadyExists(err) {
 		return nil, fmt.Errorf("create join rule %s: %w", rule.Name, err)
 	}
 	return nil, nil
+}
+
+func describeLongerRule(subject ruleSubject, rule *v1alpha1.JoinRule) string {
+	end := "is permanent"
+	if expiry := rule.Spec.ExpiresAt; expiry != nil {
+		end = "lasts until " + expiry.UTC().Format("2006-01-02 15:04 UTC")
+	}
+	return fmt.Sprintf("%s %s (JoinRule %s), so nothing was changed; to shorten it, run %s and then repeat this command",
+		subject, end, rule.Name, subject.undoCommand())
 }
 
 func describeNewRule(sender staffRequest, subject ruleSubject, rule *v1alpha1.JoinRule) string {
@@ -219,11 +238,17 @@ func describeNewRule(sender staffRequest, subject ruleSubject, rule *v1alpha1.Jo
 	return note
 }
 
-func addedResponse(sender staffRequest, rule *v1alpha1.JoinRule, kept []string) *agentv1alpha1.CloudAnswer {
-	response := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Rules: []*agentv1alpha1.JoinRule{rulelist.Convert(rule)}, ByHand: kept}
+func addedResponse(sender staffRequest, subject ruleSubject, current *networkRules, rule *v1alpha1.JoinRule) *agentv1alpha1.CloudAnswer {
+	response := current.newResponse(subject)
+	notes := []string{response.GetDetail()}
 	if outdated := sender.Rule.OutdatedProxies; len(outdated) > 0 {
-		response.Detail = "these proxies are too old to enforce the rule and must be restarted: " + strings.Join(outdated, ", ")
+		notes = append(notes, "these proxies are too old to enforce the rule and must be restarted: "+strings.Join(outdated, ", "))
 	}
+	// A player in offline mode can have such a name.
+	if _, err := iprange.Parse(subject.entry); err == nil && subject.kind == v1alpha1.JoinRuleBan {
+		notes = append(notes, "this bans a player of that name, and no address; to ban the address, run /cloud ban-ip "+subject.entry)
+	}
+	response.Rules, response.Detail = []*agentv1alpha1.JoinRule{rulelist.Convert(rule)}, strings.TrimPrefix(strings.Join(notes, "; "), "; ")
 	return response
 }
 
@@ -238,7 +263,7 @@ func (h *Handler) removeRules(ctx context.Context, sender staffRequest, change *
 	if err != nil {
 		return nil, err
 	}
-	response := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, ByHand: current.kept(subject)}
+	response := current.newResponse(subject)
 	for i := range current.own {
 		rule := &current.own[i]
 		if err := kube.DeleteChild(ctx, h.Client, rule); err != nil {

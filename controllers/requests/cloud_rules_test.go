@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/google/uuid"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -20,8 +21,9 @@ import (
 )
 
 const (
-	banType = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN
-	evesID  = "069a79f4-44e9-4726-a5be-fca90e38aaf5"
+	banType     = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN
+	addressType = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN_ADDRESS
+	evesID      = "069a79f4-44e9-4726-a5be-fca90e38aaf5"
 )
 
 func newRuleFixture(t *testing.T, userBans map[string][]string) *staffFixture {
@@ -106,6 +108,63 @@ func TestNewBanReplacesTheOldOneAndKeepsTheUUID(t *testing.T) {
 	}
 }
 
+func TestShorterRuleDoesNotReplaceALongerOne(t *testing.T) {
+	const allowType = agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOW
+	for want, change := range map[string]*agentv1alpha1.RuleChange{
+		"the ban of eve lasts until ":                 {Type: banType, Player: "eve", Seconds: 3},
+		"run /cloud unban " + evesID + " and then":    {Type: banType, Player: evesID, Seconds: 3599},
+		"the allowlist entry of Bob is permanent":     {Type: allowType, Player: "Bob", Seconds: 3},
+		"run /cloud allowlist remove BOB and then re": {Type: allowType, Player: "BOB", Seconds: 3},
+	} {
+		f := newRuleFixture(t, nil)
+		f.banEveOnline()
+		f.handle(adding(&agentv1alpha1.RuleChange{Type: allowType, Player: "Bob"}))
+		before := f.rules()
+		if response := f.handle(adding(change)); response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || !strings.Contains(response.GetDetail(), want) {
+			t.Errorf("response = %v, want a refusal that contains %q", response, want)
+		}
+		if after := f.rules(); !equality.Semantic.DeepEqual(before, after) {
+			t.Errorf("%v: rules = %v, want them unchanged", change, after)
+		}
+		f.handle(&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RemoveRule{RemoveRule: change}})
+		if response := f.handle(adding(change)); len(response.GetRules()) != 1 {
+			t.Errorf("%v: response after the remedy = %v, want the shorter rule", change, response)
+		}
+	}
+}
+
+func TestEveryNameCanBeBannedAndUnbanned(t *testing.T) {
+	for _, name := range []string{"*Bedrock", "max-m", "Eve/../x"} {
+		f := newRuleFixture(t, nil)
+		response := f.handle(adding(&agentv1alpha1.RuleChange{Type: banType, Player: name}))
+		if rules := f.rules(); len(rules) != 1 || rules[0].Spec.Type != v1alpha1.JoinRuleBanName || !slices.Equal(rules[0].Spec.Names, []string{name}) {
+			t.Errorf("ban %s: response = %v and rules = %v, want one of the type BanName", name, response, rules)
+		}
+		if response := f.handle(unbanning(strings.ToUpper(name))); len(f.rules()) > 0 {
+			t.Errorf("unban %s: response = %v, want no rule left", name, response)
+		}
+	}
+}
+
+func TestAddressBanIsNotShortenedAndStaysOutOfEvents(t *testing.T) {
+	f := newRuleFixture(t, nil)
+	f.handle(adding(&agentv1alpha1.RuleChange{Type: addressType, Address: "203.0.113.7"}))
+	response := f.handle(adding(&agentv1alpha1.RuleChange{Type: addressType, Address: "::ffff:203.0.113.7/128", Seconds: 3}))
+	if rules := f.rules(); len(rules) != 1 || rules[0].Spec.ExpiresAt != nil || !strings.Contains(response.GetDetail(), "run /cloud unban-ip 203.0.113.7 and") {
+		t.Errorf("response = %v and rules = %v, want a refusal and the permanent ban", response, rules)
+	}
+	if event := <-f.recorded.Events; !strings.Contains(event, "Ada added the ban of an address") || strings.Contains(event, "203") {
+		t.Errorf("event = %q, want one without the address", event)
+	}
+}
+
+func TestBanOfANameThatIsAnAddressSaysSo(t *testing.T) {
+	response := newRuleFixture(t, nil).handle(adding(&agentv1alpha1.RuleChange{Type: banType, Player: "203.0.113.7"}))
+	if !strings.HasSuffix(response.GetDetail(), "run /cloud ban-ip 203.0.113.7") {
+		t.Errorf("response = %v, want the command for an address", response)
+	}
+}
+
 func TestUnbanKeepsAndNamesTheRulesOfUsers(t *testing.T) {
 	for _, player := range []string{"EVE", evesID} {
 		f := newRuleFixture(t, map[string][]string{"griefers": {"Bob", evesID}, "others": {"Bob"}})
@@ -128,11 +187,12 @@ func TestRefusedRuleSaysWhy(t *testing.T) {
 	}
 	f := newRuleFixture(t, map[string][]string{"full": full})
 	for want, change := range map[string]*agentv1alpha1.RuleChange{
-		"up to 16 letters":       {Type: banType, Player: "Eve/../x"},
+		"up to 16 letters":       {Type: banType, Player: "Évé"},
 		"at most 256 characters": {Type: banType, Player: "Eve", Reason: strings.Repeat("x", 257)},
 		"between 1s and 36500d":  {Type: banType, Player: "Eve", Seconds: 1 << 62},
 		"reached the limit":      {Type: banType, Player: "Eve"},
 		`no group "hub"`:         {Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE, Group: "hub"},
+		"is wider than /8":       {Type: addressType, Address: "0.0.0.0/0"},
 		"needs a group":          {Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_QUEUE},
 		"does not support":       {Type: 99},
 	} {

@@ -31,6 +31,8 @@ const (
 	CapabilityCloud = "cloud"
 	// CapabilityJoinRules means that a proxy enforces JoinRules.
 	CapabilityJoinRules = "join-rules"
+	// CapabilityAddressBans means that a proxy enforces JoinRules of the type BAN_ADDRESS.
+	CapabilityAddressBans = "address-bans"
 	// CapabilityTickets means that a manager accepts TicketUse.
 	CapabilityTickets = "tickets"
 	// CapabilityTicketKey means that a proxy signs its tickets with the Network's ticket key.

@@ -3,18 +3,14 @@
 package commands
 
 import (
-	"strings"
-	"time"
-
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/limits"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
 const (
-	usageBan       = "/cloud ban <player> [duration, such as 90m or 7d] [reason]"
+	usageBan       = "/cloud ban <player> [duration, such as 90m, 7d or forever] [reason]"
 	usageUnban     = "/cloud unban <player>"
 	usageAllowlist = "/cloud allowlist on|off, /cloud allowlist add|remove <player>, /cloud allowlist list [page]"
 
@@ -25,20 +21,14 @@ func (c *Console) ban(caller Caller, arguments []string) Reply {
 	if len(arguments) == 0 {
 		return usage(usageBan)
 	}
-	player, rest := arguments[0], arguments[1:]
+	player := arguments[0]
 	if isCaller(caller, player) {
 		return refuse(messages.CommandBanSelf)
 	}
 	change := &agentv1alpha1.RuleChange{Type: joinrules.Ban, Player: player}
-	// A word that starts with a digit must be a duration, or a typing error would ban forever.
-	if len(rest) > 0 && '0' <= rest[0][0] && rest[0][0] <= '9' {
-		length, ok := limits.ParseDuration(rest[0])
-		if !ok {
-			return usage(usageBan)
-		}
-		change.Seconds, rest = int64(length/time.Second), rest[1:]
+	if refusal := parseBanTerms(change, arguments, usageBan); refusal != nil {
+		return *refusal
 	}
-	change.Reason = strings.Join(rest, " ")
 	return c.addRule(caller, change, messages.Text(messages.CommandBanned, protocol.Plain(player)), "/cloud unban "+player)
 }
 
@@ -55,14 +45,14 @@ func (c *Console) bans(_ Caller, arguments []string) Reply {
 	return listEntries(messages.Text(messages.CommandBans, number(len(entries))), entries, "/cloud bans", arguments)
 }
 
-func (c *Console) bannedPlayers() []string { return c.listedPlayers(joinrules.Ban) }
+func (c *Console) bannedPlayers() []string { return c.listedTexts(joinrules.Ban) }
 
 func (c *Console) suggestBan(before []string) []string {
 	switch len(before) {
 	case 0:
 		return c.manager.Names()
 	case 1:
-		return []string{"1h", "1d", "7d", "30d"}
+		return []string{"1h", "1d", "7d", "30d", foreverWord}
 	}
 	return nil
 }
@@ -80,7 +70,7 @@ func (c *Console) allowlist(caller Caller, arguments []string) Reply {
 }
 
 func (c *Console) showAllowlist(arguments []string) Reply {
-	heading, entries := messages.Text(messages.CommandAllowlistOff), c.entries(joinrules.Allow)
+	heading, entries := messages.Text(messages.CommandAllowlistOff), joinPairs(c.entries(joinrules.Allow))
 	if c.store.View().Rules.Allowlist(c.clock.Now()) != nil {
 		heading = messages.Text(messages.CommandAllowlistOn)
 	}
@@ -121,7 +111,7 @@ func (c *Console) suggestAllowlist(before []string) []string {
 	case len(before) == 1 && before[0] == addWord:
 		return c.manager.Names()
 	case len(before) == 1 && before[0] == removeWord:
-		return c.listedPlayers(joinrules.Allow)
+		return c.listedTexts(joinrules.Allow)
 	}
 	return nil
 }

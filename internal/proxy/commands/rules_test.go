@@ -18,7 +18,7 @@ import (
 // maintenance of the lobby.
 func newRuleConsole(t *testing.T, rules ...*agentv1alpha1.JoinRule) (*Console, *fakeManager) {
 	t.Helper()
-	c := newTestConsole(t, "spawnery.cloud.ban", "spawnery.cloud.allowlist", "spawnery.cloud.maintenance", "spawnery.cloud.queue", "spawnery.maintenance.bypass.lobby")
+	c := newTestConsole(t, "spawnery.cloud.ban", "spawnery.cloud.ban-ip", "spawnery.cloud.allowlist", "spawnery.cloud.maintenance", "spawnery.cloud.queue", "spawnery.maintenance.bypass.lobby")
 	c.store.SetRules(&agentv1alpha1.JoinRules{Rules: rules})
 	manager := &fakeManager{response: &agentv1alpha1.CloudAnswer{Verdict: done, Rules: []*agentv1alpha1.JoinRule{{Name: "rule-x"}}}}
 	c.manager = manager
@@ -34,6 +34,10 @@ func TestRuleCommandsSendTheirChange(t *testing.T) {
 		"ban Eve":                       {add: &change{Type: joinrules.Ban, Player: "Eve"}, want: "To undo: /cloud unban Eve"},
 		"ban Eve 2d too loud":           {add: &change{Type: joinrules.Ban, Player: "Eve", Seconds: 172800, Reason: "too loud"}, want: "Eve is banned."},
 		"ban .Eve too loud":             {add: &change{Type: joinrules.Ban, Player: ".Eve", Reason: "too loud"}, want: ".Eve is banned."},
+		"ban Eve forever flew 100m":     {add: &change{Type: joinrules.Ban, Player: "Eve", Reason: "flew 100m"}, want: "Eve is banned."},
+		"ban Eve 1h flew 100m":          {add: &change{Type: joinrules.Ban, Player: "Eve", Seconds: 3600, Reason: "flew 100m"}, want: "Eve is banned."},
+		"ban Eve rule 7 dupes":          {add: &change{Type: joinrules.Ban, Player: "Eve", Reason: "rule 7 dupes"}, want: "Eve is banned."},
+		"ban 7d":                        {add: &change{Type: joinrules.Ban, Player: "7d"}, want: "7d is banned."},
 		"unban Eve":                     {remove: &change{Type: joinrules.Ban, Player: "Eve"}, want: "Eve is no longer banned."},
 		"allowlist on":                  {add: &change{Type: joinrules.AllowlistOnly}, want: "The allowlist is on."},
 		"allowlist off":                 {remove: &change{Type: joinrules.AllowlistOnly}, want: "The allowlist is off."},
@@ -45,16 +49,20 @@ func TestRuleCommandsSendTheirChange(t *testing.T) {
 		"queue on lobby":                {add: &change{Type: joinrules.Queue, Group: "lobby"}, want: "lobby has a queue."},
 		"queue off lobby":               {remove: &change{Type: joinrules.Queue, Group: "lobby"}, want: "lobby no longer has a queue."},
 
-		"ban":                     {want: usageBan},
-		"ban Eve 1week":           {want: usageBan},
-		"ban aDa":                 {want: "You cannot ban yourself."},
-		"bans 0":                  {want: "/cloud bans [page]"},
-		"allowlist add":           {want: usageAllowlist},
-		"maintenance":             {want: usageMaintenance},
-		"maintenance on loby":     {want: "There is no group loby."},
-		"maintenance on * reason": {want: "You need the permission spawnery.maintenance.bypass."},
-		"maintenance on survival": {want: "You need the permission spawnery.maintenance.bypass.survival."},
-		"queue on":                {want: usageQueue},
+		"ban":                       {want: usageBan},
+		"ban Eve 1week":             {want: usageBan},
+		"ban Eve spam 7d":           {want: "Nobody was banned, because 7d looks like a duration."},
+		"ban Eve for 2 Weeks, spam": {want: "2 Weeks looks like a duration."},
+		"ban Eve spam (1h30m)":      {want: "1h30m looks like a duration."},
+		"ban 7d Eve":                {want: "7d looks like a duration."},
+		"ban aDa":                   {want: "You cannot ban yourself."},
+		"bans 0":                    {want: "/cloud bans [page]"},
+		"allowlist add":             {want: usageAllowlist},
+		"maintenance":               {want: usageMaintenance},
+		"maintenance on loby":       {want: "There is no group loby."},
+		"maintenance on * reason":   {want: "You need the permission spawnery.maintenance.bypass."},
+		"maintenance on survival":   {want: "You need the permission spawnery.maintenance.bypass.survival."},
+		"queue on":                  {want: usageQueue},
 	} {
 		c, manager := newRuleConsole(t, &agentv1alpha1.JoinRule{Type: joinrules.Allow, Players: []string{"Ada"}})
 		if got := strings.Join(run(t, c, &fakeCaller{}, "cloud "+line), "\n"); !strings.Contains(got, tt.want) {
