@@ -15,8 +15,8 @@ import (
 var subcommands = map[string][]string{
 	"agent": {"install", "template", "prepare", "run", "serve", "rcon"},
 	"kubectl-spawnery": {
-		"init", "import", "simulate", "status", "why", "orphans", "boost", "pin", "unboost", "retire", "drain", "restart",
-		"players", "send", "exec", "console", "logs", "doctor", "report", "uninstall", "version",
+		"init", "import", "simulate", "status", "why", "orphans", "boost", "pin", "unboost", "retire", "unretire", "drain", "restart",
+		"players", "send", "exec", "console", "logs", "backup", "backups", "drill", "restore", "doctor", "report", "uninstall", "version",
 	},
 }
 
