@@ -35,6 +35,8 @@ const (
 	ConditionStorageResize = "StorageResize"
 	// ConditionBackedUp indicates whether the last backup of each world of a group has succeeded.
 	ConditionBackedUp = "BackedUp"
+	// ConditionRestorable indicates whether the last drill of each world of a group has passed.
+	ConditionRestorable = "Restorable"
 	// ConditionRestartScheduled indicates whether the scheduled restarts of a group take place.
 	ConditionRestartScheduled = "RestartScheduled"
 	// ConditionNamespacePrepared indicates whether the namespace has the ServiceAccounts and the
@@ -207,6 +209,14 @@ const (
 	ReasonScheduled         = "Scheduled"
 	ReasonRestarting        = "Restarting"
 	ReasonRestartMissed     = "RestartMissed"
+)
+
+// Reasons of the Restorable condition. A drill that has passed has the first one too.
+const (
+	ReasonDrillPassed  = "DrillPassed"
+	ReasonNoDrillYet   = "NoDrillYet"
+	ReasonDrillFailed  = "DrillFailed"
+	ReasonDrillOverdue = "DrillOverdue"
 )
 
 // Reasons of the other conditions of Networks.

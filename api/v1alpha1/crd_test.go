@@ -52,7 +52,7 @@ func TestKindsAreNamedAndListedAsDocumented(t *testing.T) {
 		"ScaleBoost":  {[]string{"boost", "boosts"}, []string{"Group", "Mode", "Replicas", "Expires", "Age"}},
 		"JoinRule":    {nil, []string{"Type", "Players", "Group", "Expires", "Age"}},
 		"Backup":      {[]string{"mcbackup"}, []string{"Group", "Claim", "Phase", "Reason", "Bytes", "Age"}},
-		"Restore":     {[]string{"mcrestore"}, []string{"Group", "Claim", "Phase", "Reason", "Age"}},
+		"Restore":     {[]string{"mcrestore"}, []string{"Group", "Drill", "Claim", "Phase", "Reason", "Age"}},
 	}
 	got := map[string]listing{}
 	for _, crd := range crds(t) {

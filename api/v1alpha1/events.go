@@ -15,6 +15,8 @@ const (
 	EventServerDeleted = "ServerDeleted"
 	// EventBackupCreated records that a Backup was created for spec.backup.
 	EventBackupCreated = "BackupCreated"
+	// EventDrillCreated records that a drill was created for spec.backup.drillSchedule.
+	EventDrillCreated = "DrillCreated"
 	// EventBoostAdded records that a boost was created on request.
 	EventBoostAdded = "BoostAdded"
 	// EventBoostEnded records that a boost was ended on request.

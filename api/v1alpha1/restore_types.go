@@ -102,6 +102,14 @@ type RestoreSpec struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Storage class"
 	StorageClassName *string `json:"storageClassName,omitempty"`
+
+	// drill makes this Restore a test that restores nothing. It reads the whole snapshot, compares it
+	// with what its backup recorded, and checks that it fits into size. It creates no claim, so
+	// claimName and storageClassName have no effect. Defaults to false.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Drill"
+	Drill *bool `json:"drill,omitempty"`
 }
 
 // RestoreStatus is the observed state of a Restore.
@@ -193,16 +201,26 @@ type RestoreStatus struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Created claim"
 	ClaimName string `json:"claimName,omitempty"`
+
+	// repository names the Secret of the repository that is used, and after a slash its claim, if it has one.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=507
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Used repository"
+	Repository string `json:"repository,omitempty"`
 }
 
 // Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never writes
 // to an existing claim. To use the restored world, name the claim in the group's
-// storage.existingClaims. Deleting a Restore does not delete the claim.
+// storage.existingClaims. Deleting a Restore does not delete the claim. With spec.drill, it only
+// tests the snapshot, and creates no claim.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:shortName=mcrestore,categories=minecraft
 // +kubebuilder:printcolumn:name="Group",type=string,JSONPath=`.spec.groupRef.name`
+// +kubebuilder:printcolumn:name="Drill",type=boolean,JSONPath=`.spec.drill`
 // +kubebuilder:printcolumn:name="Claim",type=string,JSONPath=`.status.claimName`
 // +kubebuilder:printcolumn:name="Phase",type=string,JSONPath=`.status.phase`
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Succeeded")].reason`
@@ -228,6 +246,9 @@ type Restore struct {
 	// +optional
 	Status RestoreStatus `json:"status,omitzero"`
 }
+
+// IsDrill reports whether the Restore only tests its snapshot.
+func (r *Restore) IsDrill() bool { return r.Spec.Drill != nil && *r.Spec.Drill }
 
 // RestoreList is a list of Restores.
 //

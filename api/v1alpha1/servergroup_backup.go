@@ -80,7 +80,16 @@ type BackupPolicy struct {
 	// +kubebuilder:validation:MaxLength=128
 	Schedule string `json:"schedule,omitempty"`
 
-	// timeZone is the IANA name of the time zone of the schedule, such as Europe/Berlin. Defaults to
+	// drillSchedule is a cron expression with five fields, such as "0 6 * * 0". At that time, each world
+	// gets a drill, which reads its newest snapshot back and does not touch the world. If unset, drills
+	// are made only on request.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=128
+	DrillSchedule string `json:"drillSchedule,omitempty"`
+
+	// timeZone is the IANA name of the time zone of both schedules, such as Europe/Berlin. Defaults to
 	// UTC.
 	//
 	// +optional
@@ -138,6 +147,16 @@ type BackupPolicyStatus struct {
 	//
 	// +optional
 	NextScheduleTime *metav1.Time `json:"nextScheduleTime,omitempty"`
+
+	// lastDrillScheduleTime is the last time at which scheduled drills were due.
+	//
+	// +optional
+	LastDrillScheduleTime *metav1.Time `json:"lastDrillScheduleTime,omitempty"`
+
+	// nextDrillScheduleTime is the next time at which scheduled drills are due.
+	//
+	// +optional
+	NextDrillScheduleTime *metav1.Time `json:"nextDrillScheduleTime,omitempty"`
 
 	// worlds has one entry for each ordinal that has a claim.
 	//
@@ -221,4 +240,61 @@ type WorldBackupStatus struct {
 	//
 	// +optional
 	StoppedAt *metav1.Time `json:"stoppedAt,omitempty"`
+
+	// drill summarizes the drills of the ordinal. It starts anew only with another repository.
+	//
+	// +optional
+	Drill WorldDrillStatus `json:"drill,omitzero"`
+}
+
+// DrillResult is the outcome of a drill.
+//
+// +kubebuilder:validation:Enum=Passed;Failed;NoSnapshot
+type DrillResult string
+
+const (
+	// DrillPassed means that the newest snapshot could be restored.
+	DrillPassed DrillResult = "Passed"
+	// DrillFailed means that the snapshot is damaged or lost, or that the drill could not read it.
+	DrillFailed DrillResult = "Failed"
+	// DrillNoSnapshot means that the world had not been backed up yet.
+	DrillNoSnapshot DrillResult = "NoSnapshot"
+)
+
+// WorldDrillStatus summarizes the drills of one world. A drill that was interrupted does not count.
+//
+// +kubebuilder:validation:MinProperties=1
+type WorldDrillStatus struct {
+	// result is the outcome of the last drill: Passed, Failed or NoSnapshot.
+	//
+	// +optional
+	Result DrillResult `json:"result,omitempty"`
+
+	// reason is the reason of the last drill's condition Succeeded, such as RepositoryDamaged.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=1024
+	Reason string `json:"reason,omitempty"`
+
+	// completedAt is the time at which the last drill ended.
+	//
+	// +optional
+	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
+
+	// lastSuccessfulTime is the time at which a drill last passed.
+	//
+	// +optional
+	LastSuccessfulTime *metav1.Time `json:"lastSuccessfulTime,omitempty"`
+
+	// lastScheduleTime is the last scheduled time for which the world needs no further drill.
+	//
+	// +optional
+	LastScheduleTime *metav1.Time `json:"lastScheduleTime,omitempty"`
+
+	// dueSince is the first scheduled time after which no drill has had a result. It is unset while no
+	// drill is due.
+	//
+	// +optional
+	DueSince *metav1.Time `json:"dueSince,omitempty"`
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
-// runJob runs a backup or a restore, and writes its job.Result. It returns the exit code.
+// runJob runs a backup, a restore or a drill, and writes its job.Result. It returns the exit code.
 func runJob(command string, args []string) int {
 	cfg := runner.Config{Environment: os.Environ(), Output: os.Stdout, Clock: clock.RealClock{}, Limits: runner.DefaultLimits()}
 	flags := flag.NewFlagSet("agent "+command, flag.ContinueOnError)
@@ -42,8 +42,11 @@ func runJob(command string, args []string) int {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	run := runner.Backup
-	if command == job.CommandRestore {
+	switch command {
+	case job.CommandRestore:
 		run = runner.Restore
+	case job.CommandDrill:
+		run = runner.Drill
 	}
 	result := run(ctx, cfg)
 	document, err := json.Marshal(result)

@@ -43,6 +43,7 @@ run       count players, grant seats and stop the game cleanly
 rcon      run one command in the game, and print its answer as JSON
 backup    copy a world to a restic repository, in the pod of a Backup
 restore   fill an empty claim from a restic repository, in the pod of a Restore
+drill     read a snapshot back without writing its files, in the pod of a drill
 serve     with --local, serve the plugin API for a fake server
 `
 
@@ -63,7 +64,7 @@ func main() {
 		os.Exit(serve(os.Args[2:]))
 	case admin.AgentCommand:
 		os.Exit(runGameCommand(os.Args[2:]))
-	case job.CommandBackup, job.CommandRestore:
+	case job.CommandBackup, job.CommandRestore, job.CommandDrill:
 		os.Exit(runJob(os.Args[1], os.Args[2:]))
 	}
 	command := os.Args[1]

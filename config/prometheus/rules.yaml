@@ -165,6 +165,28 @@ spec:
           A scheduled backup of ordinal {{ $labels.ordinal }} of {{ $labels.group }} in namespace {{ $labels.namespace }} was due
           more than two hours ago, and no backup has succeeded since.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerybackupoverdue
+    - alert: SpawneryDrillFailed
+      expr: max by (namespace, group, ordinal) (spawnery_world_drill_failed) == 1
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: The last drill of {{ $labels.group }}-{{ $labels.ordinal }} in {{ $labels.namespace }} failed
+        description: >-
+          The newest snapshot of ordinal {{ $labels.ordinal }} of {{ $labels.group }} in namespace {{ $labels.namespace }} may not be
+          restorable. The group's condition Restorable gives the cause.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerydrillfailed
+    - alert: SpawneryDrillOverdue
+      expr: time() - min by (namespace, group, ordinal) (spawnery_world_drill_due_timestamp_seconds > 0) > 12 * 3600
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: The drill of {{ $labels.group }}-{{ $labels.ordinal }} in {{ $labels.namespace }} is overdue
+        description: >-
+          A scheduled drill of ordinal {{ $labels.ordinal }} of {{ $labels.group }} in namespace {{ $labels.namespace }} was due
+          more than 12 hours ago, and no drill has had a result since.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerydrilloverdue
     - alert: SpawneryScheduleInvalid
       expr: max by (namespace, group, field) (spawnery_servergroup_invalid_schedule) == 1
       for: 15m

@@ -136,6 +136,7 @@ rules:
   - spawnery.cloud
   resources:
   - joinrules
+  - restores
   - scaleboosts
   verbs:
   - create
@@ -148,7 +149,6 @@ rules:
   resources:
   - networks
   - proxygroups
-  - restores
   - servergroups
   verbs:
   - get

@@ -66,9 +66,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, restore *v1alpha1.Restore) (
 		decision = decide(observed)
 	}
 	switch {
+	case decision.Start && restore.IsDrill():
+		decision, err = r.Launch(ctx, lock, observed.Observation, runs.Objects{Pod: drillInputs(observed)})
 	case decision.Start:
 		decision, err = r.start(ctx, lock, observed)
-	case decision.Phase == v1alpha1.RunSucceeded:
+	case decision.Phase == v1alpha1.RunSucceeded && !restore.IsDrill():
 		decision, err = r.releaseClaim(ctx, observed, decision)
 	}
 	created := restore.Status.ClaimName
@@ -82,6 +84,9 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, restore 
 	shared, err := r.Observe(ctx, reader, runs.OfRestore(restore), restore.Spec.Repository)
 	if err != nil {
 		return nil, err
+	}
+	if restore.IsDrill() {
+		return &observation{Observation: shared, restore: restore}, nil
 	}
 	shared.Claim = podspec.RestoredClaimName(restore)
 	claim, err := live.Claim(ctx, reader, restore.Namespace, shared.Claim)

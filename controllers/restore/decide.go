@@ -38,6 +38,9 @@ func (o *observation) ownsClaim() bool {
 
 // decide returns the next state of a Restore that has not ended.
 func decide(o *observation) runs.Decision {
+	if o.restore.IsDrill() {
+		return decideDrill(o)
+	}
 	if o.Started() {
 		return decideStarted(o)
 	}

@@ -85,10 +85,14 @@ func reportBackups(conditions *status.Conditions, group *v1alpha1.ServerGroup, o
 	default:
 		conditions.False(v1alpha1.ConditionBackedUp, summary.Reason, summary.Message)
 	}
+	reportDrills(conditions, group, observed, &decided.Backups)
 	built := v1alpha1.BackupPolicyStatus{
 		LastSuccessfulTime: observe.ToAPITime(decided.Backups.Summary.Oldest),
 		LastScheduleTime:   observe.ToAPITime(decided.BackupTimes.Last),
 		NextScheduleTime:   observe.ToAPITime(decided.BackupTimes.Next),
+
+		LastDrillScheduleTime: observe.ToAPITime(decided.DrillTimes.Last),
+		NextDrillScheduleTime: observe.ToAPITime(decided.DrillTimes.Next),
 	}
 	for i := range decided.Backups.Records {
 		built.Worlds = append(built.Worlds, worldStatus(&decided.Backups.Records[i]))

@@ -14,4 +14,5 @@ var (
 	unretiredEvent = status.Event{Reason: v1alpha1.EventServerTakenBack, Action: v1alpha1.EventActionTakeBack}
 	deletedEvent   = status.Event{Reason: v1alpha1.EventServerDeleted, Action: v1alpha1.EventActionDelete}
 	backupEvent    = status.Event{Reason: v1alpha1.EventBackupCreated, Action: v1alpha1.EventActionCreate}
+	drillEvent     = status.Event{Reason: v1alpha1.EventDrillCreated, Action: v1alpha1.EventActionCreate}
 )

@@ -62,6 +62,10 @@ type observation struct {
 	invalidBackupSchedule, invalidRestartSchedule error
 	// backupRefusal is set after the API server has refused a Backup in this reconcile.
 	backupRefusal string
+	// drills are the group's Restores with spec.drill. drillRefusal is like backupRefusal.
+	drills               []*v1alpha1.Restore
+	invalidDrillSchedule error
+	drillRefusal         string
 	// outdated is a message that names the agents that are too old for the manager, or is empty.
 	outdated string
 	pending  expectations.Pending

@@ -28,6 +28,9 @@ func (r *Reconciler) observeSchedules(ctx context.Context, group *v1alpha1.Serve
 	if backup.Schedule != "" {
 		observed.schedules.Backup, observed.invalidBackupSchedule = cron.Parse(backup.Schedule, backup.TimeZone)
 	}
+	if backup.DrillSchedule != "" {
+		observed.schedules.Drill, observed.invalidDrillSchedule = cron.Parse(backup.DrillSchedule, backup.TimeZone)
+	}
 	if restart.Schedule != "" {
 		observed.schedules.Restart, observed.invalidRestartSchedule = cron.Parse(restart.Schedule, restart.TimeZone)
 	}

@@ -55,6 +55,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(groupForWaitingPod)).
 		Watches(&v1alpha1.ScaleBoost{}, handler.EnqueueRequestsFromMapFunc(groupForBoost)).
 		Watches(&v1alpha1.Backup{}, handler.EnqueueRequestsFromMapFunc(groupForBackup)).
+		Watches(&v1alpha1.Restore{}, handler.EnqueueRequestsFromMapFunc(groupForDrill)).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.groupsForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.allGroups), builder.WithPredicates(kube.NodeChanged())).
 		WatchesRawSource(kube.MergeWakes(wakes, r.Clock, func(reconcile.Request) bool { return true })).

@@ -43,6 +43,9 @@ func (r *Reconciler) observeBackups(ctx context.Context, group *v1alpha1.ServerG
 	if !hasBackupPolicy(group) {
 		return nil
 	}
+	if observed.drills, err = kube.ListGroupDrills(ctx, r.Client, group.Namespace, group.Name); err != nil {
+		return err
+	}
 	var list corev1.PersistentVolumeClaimList
 	if err := r.Client.List(ctx, &list, client.InNamespace(group.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("list the claims of namespace %s: %w", group.Namespace, err)
@@ -126,6 +129,7 @@ func (o observation) worldOf(group *v1alpha1.ServerGroup, ordinal int32, owned m
 			world.Backups = append(world.Backups, backupOf(backup, &world, claim))
 		}
 	}
+	world.Drills = o.drillsOf(group, ordinal)
 	return world, true
 }
 
@@ -202,6 +206,7 @@ func recordOf(group *v1alpha1.ServerGroup, ordinal int32) backups.Record {
 				LastSuccess: observe.FromAPITime(world.LastSuccessfulTime), LastFailure: observe.FromAPITime(world.LastFailureTime),
 				LastSchedule: observe.FromAPITime(world.LastScheduleTime),
 				DueSince:     observe.FromAPITime(world.DueSince), StoppedAt: observe.FromAPITime(world.StoppedAt),
+				Drill: drillRecordOf(&world.Drill),
 			}
 		}
 	}
@@ -215,5 +220,6 @@ func worldStatus(record *backups.Record) v1alpha1.WorldBackupStatus {
 		LastSuccessfulTime: observe.ToAPITime(record.LastSuccess), LastFailureTime: observe.ToAPITime(record.LastFailure),
 		LastScheduleTime: observe.ToAPITime(record.LastSchedule),
 		DueSince:         observe.ToAPITime(record.DueSince), StoppedAt: observe.ToAPITime(record.StoppedAt),
+		Drill: drillStatus(&record.Drill),
 	}
 }

@@ -38,7 +38,7 @@ const proxyMetricsHead = `
 No label identifies a server, a pod, a claim or a player, so the number of series does not grow with them.
 There are 53 series for each Ephemeral group, 56 for each Persistent group, nine for each ProxyGroup, two for
 each Network, and two for each deleted group that left claims behind. Backups are the exception: they add
-three series for each world and one for the group. Scheduled restarts add one.
+six series for each world and one for the group. Drills and scheduled restarts add one each.
 
 ## Proxy metrics
 

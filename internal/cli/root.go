@@ -78,6 +78,7 @@ func NewCommand() *cobra.Command {
 		backup.NewCommand(connection),
 		backup.NewListCommand(connection),
 		backup.NewRestoreCommand(connection),
+		backup.NewDrillCommand(connection),
 	)
 	addGroup(root, "Work with players and servers:",
 		players.NewCommand(connection),

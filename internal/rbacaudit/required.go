@@ -50,8 +50,9 @@ func apiPermissions() []Permission {
 				"old ones. Deleting a Backup does not delete its snapshot. It patches one annotation, by which it recognizes a copy of the object.",
 		},
 		{
-			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "restores", Verbs: []string{"get", "list", "watch"},
-			Reason: "Users own Restores. The manager only reads and runs them.",
+			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "restores", Verbs: []string{"get", "list", "watch", "create", "delete"},
+			Reason: "The manager runs each Restore. It creates the drills that a group's spec.backup.drillSchedule asks for, and deletes " +
+				"old drills that the group owns. It creates and deletes no other Restore.",
 		},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "backups/status", Verbs: []string{"get", "patch"}, Reason: status},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "restores/status", Verbs: []string{"get", "patch"}, Reason: status},

@@ -25,10 +25,41 @@ var _ = Describe(backupSpecs+" on a claim", Label("backup"), orderBackups, func(
 	JustAfterEach(printRunsOnFailure)
 
 	It("bring back a world that was backed up under players and then damaged", func(ctx SpecContext) {
-		createBackedUpGroup(ctx, "on-claim", 1, createRepositoryClaim(ctx, "repository"))
+		createBackedUpGroup(ctx, persistentGroup{name: "on-claim", replicas: 1}, createRepositoryClaim(ctx, "repository"))
 		restoreDamagedWorld(ctx, "on-claim")
 	})
+
+	It("name a world on a second claim, and have a drill that finds a damaged repository", func(ctx SpecContext) {
+		const group, server, second = "drilled", "drilled-0", "second-world"
+		createSharedClaim(ctx, second)
+		repository := createRepositoryClaim(ctx, "drilled-repository")
+		createBackedUpGroup(ctx, persistentGroup{name: group, replicas: 1, secondClaim: second}, repository)
+
+		By("backing up a server that has another world on a second claim")
+		inWorld(ctx, framework.Namespace, server, "echo level >"+second+"/level.dat")
+		runToEnd(ctx, "backup", server)
+		Expect(spawnery(ctx, "backups", group)).To(MatchRegexp(`Succeeded .* Warning: The snapshot lacks the files of other volumes.*: ` + second))
+
+		By("making that world the main one")
+		inWorld(ctx, framework.Namespace, server, "echo level-name="+second+" >>server.properties")
+		_, err := spawnery(ctx, "backup", server, timeoutArg)
+		Expect(err).To(MatchError(ContainSubstring("failed: WorldUnreadable: The world would not be in the snapshot, because %q is another volume", second)))
+
+		By("drilling the intact repository")
+		Expect(runToEnd(ctx, "drill", group)).To(ContainSubstring("The drill of " + server + " passed"))
+		eventuallyGroup(ctx, group).Should(haveCondition(v1alpha1.ConditionRestorable, v1alpha1.ReasonDrillPassed))
+
+		By("changing a byte in the repository")
+		Expect(onClaim(ctx, framework.Namespace, repository.ClaimName, changeByte, false)).To(ContainSubstring("changed"))
+		_, err = spawnery(ctx, "drill", group, timeoutArg)
+		Expect(err).To(MatchError(MatchRegexp(`failed: RepositoryDamaged: .*world/region/r\.1\.0\.mca`)))
+		Eventually(ctx, spawnery).WithArguments("status", group).Should(MatchRegexp(server + `: failed \w+ ago with RepositoryDamaged`))
+	})
 })
+
+// changeByte replaces one byte in the largest pack of a repository. The region file of buildWorld fills most of that pack.
+const changeByte = `pack=$(ls -S data/*/* | head -n 1) && chmod u+w $pack && old=$(sha256sum $pack) && for byte in a b; do
+printf $byte | dd of=$pack bs=1 seek=500000 conv=notrunc && [ "$(sha256sum $pack)" != "$old" ] && echo changed && break; done`
 
 // restoreDamagedWorld backs up the only world of a group under two players, damages it, restores it,
 // and switches the ordinal with the patch that the plugin prints.
@@ -76,7 +107,7 @@ var _ = Describe(backupSpecs+" in S3", Label("backup", slowLabel), orderBackups,
 	BeforeAll(func(ctx SpecContext) {
 		s3 = startS3(ctx)
 		variables = s3.variables("worlds")
-		createBackedUpGroup(ctx, group, 1, createRepositorySecret(ctx, framework.Namespace, "s3", variables))
+		createBackedUpGroup(ctx, persistentGroup{name: group, replicas: 1}, createRepositorySecret(ctx, framework.Namespace, "s3", variables))
 	})
 	JustAfterEach(printRunsOnFailure)
 

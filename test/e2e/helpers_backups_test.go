@@ -36,7 +36,7 @@ func inWorld(ctx context.Context, namespace, server, script string) string {
 	return kubectl(ctx, "exec", server, "-n", namespace, "-c", podspec.ContainerServer, "--", "/bin/sh", "-c", script)
 }
 
-// readerPod prints the files of a claim, as the user of the servers.
+// readerPod runs a script on a claim, as the user of the servers.
 const readerPod = `
 apiVersion: v1
 kind: Pod
@@ -50,14 +50,20 @@ spec:
     command: [/bin/sh, -c, %q]
     workingDir: /claim
     securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
-    volumeMounts: [{name: claim, mountPath: /claim, readOnly: true}]
-  volumes: [{name: claim, persistentVolumeClaim: {claimName: %s, readOnly: true}}]
+    volumeMounts: [{name: claim, mountPath: /claim}]
+  volumes: [{name: claim, persistentVolumeClaim: {claimName: %s, readOnly: %t}}]
 `
 
 // filesOnClaim returns the output of listFiles for a claim.
 func filesOnClaim(ctx context.Context, namespace, claim string) string {
 	GinkgoHelper()
-	apply(ctx, fmt.Sprintf(readerPod, namespace, listFiles, claim))
+	return onClaim(ctx, namespace, claim, listFiles, true)
+}
+
+// onClaim runs a script on a claim, and returns its output.
+func onClaim(ctx context.Context, namespace, claim, script string, readOnly bool) string {
+	GinkgoHelper()
+	apply(ctx, fmt.Sprintf(readerPod, namespace, script, claim, readOnly))
 	defer kubectl(ctx, "delete", "pod", "reader", "-n", namespace, "--now")
 	Eventually(ctx, cluster.Kubectl).WithArguments("", "get", "pod", "reader", "-n", namespace, "-o", "jsonpath={.status.phase}").
 		WithPolling(resyncPeriod / 10).Should(BeElementOf("Succeeded", "Failed"))
@@ -88,12 +94,18 @@ func createRepositorySecret(ctx context.Context, namespace, name string, variabl
 	return v1alpha1.BackupRepository{SecretRef: v1alpha1.LocalReference{Name: name}, Image: resticImage}
 }
 
-// createRepositoryClaim creates a claim for a repository, and its Secret.
-func createRepositoryClaim(ctx context.Context, name string) v1alpha1.BackupRepository {
+// createSharedClaim creates a claim that every node can mount, until the spec ends.
+func createSharedClaim(ctx context.Context, name string) {
 	GinkgoHelper()
 	DeferCleanup(kubectl, "delete", "pvc", name, inNetwork, timeoutArg)
 	apply(ctx, fmt.Sprintf(`{"apiVersion":"v1","kind":"PersistentVolumeClaim","metadata":{"name":%q,"namespace":%q},`+
 		`"spec":{"storageClassName":%q,"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"64Mi"}}}}`, name, framework.Namespace, sharedClass))
+}
+
+// createRepositoryClaim creates a claim for a repository, and its Secret.
+func createRepositoryClaim(ctx context.Context, name string) v1alpha1.BackupRepository {
+	GinkgoHelper()
+	createSharedClaim(ctx, name)
 	repository := createRepositorySecret(ctx, framework.Namespace, name, map[string]string{"RESTIC_PASSWORD": rand.Text()})
 	repository.ClaimName = name
 	return repository
@@ -101,14 +113,16 @@ func createRepositoryClaim(ctx context.Context, name string) v1alpha1.BackupRepo
 
 // createBackedUpGroup creates a group with a repository, and fills its worlds. The cleanup also
 // deletes all Backups and Restores, and the group's restored claims.
-func createBackedUpGroup(ctx context.Context, name string, replicas int, repository v1alpha1.BackupRepository) {
+func createBackedUpGroup(ctx context.Context, group persistentGroup, repository v1alpha1.BackupRepository) {
 	GinkgoHelper()
+	name := group.name
+	group.imageTag, group.backup = "shell", &v1alpha1.BackupPolicy{Repository: repository}
 	DeferCleanup(func(ctx context.Context) {
 		kubectl(ctx, "delete", "mcbackup,mcrestore", "--all", inNetwork)
 		kubectl(ctx, "delete", "pvc", "-l", v1alpha1.LabelWorldOf+"="+name, inNetwork, timeoutArg)
 	})
-	createPersistentGroups(ctx, persistentGroup{name: name, replicas: replicas, imageTag: "shell", backup: &v1alpha1.BackupPolicy{Repository: repository}})
-	for ordinal := range int32(replicas) {
+	createPersistentGroups(ctx, group)
+	for ordinal := range int32(group.replicas) {
 		inWorld(ctx, framework.Namespace, podspec.PersistentServerName(name, ordinal), buildWorld)
 	}
 }
@@ -126,7 +140,7 @@ func findIn(output string, pattern *regexp.Regexp) string {
 	return pattern.FindStringSubmatch(output)[1]
 }
 
-// runToEnd runs backup or restore, expects it to succeed, and returns its output.
+// runToEnd runs backup, drill or restore, expects it to succeed, and returns its output.
 func runToEnd(ctx context.Context, args ...string) string {
 	GinkgoHelper()
 	out, err := spawnery(ctx, append(args, timeoutArg)...)

@@ -55,6 +55,8 @@ type persistentGroup struct {
 
 	existingClaims []v1alpha1.ExistingClaim
 	backup         *v1alpha1.BackupPolicy
+	// secondClaim is mounted at the directory with its name in the data directory.
+	secondClaim string
 }
 
 // manifest returns the ServerGroup without empty fields, like a manifest that a user writes.
@@ -94,6 +96,10 @@ func (p persistentGroup) manifest() map[string]any {
 	}
 	if p.backup != nil {
 		spec["backup"] = p.backup
+	}
+	if p.secondClaim != "" {
+		spec["volumes"] = []v1alpha1.Volume{{Name: "second", PersistentVolumeClaim: v1alpha1.ClaimVolume{ClaimName: p.secondClaim}}}
+		spec["volumeMounts"] = []v1alpha1.VolumeMount{{Name: "second", MountPath: "/data/" + p.secondClaim}}
 	}
 	if p.env != nil {
 		spec["env"] = p.env

@@ -357,6 +357,48 @@ tests:
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerybackupoverdue
   - {eval_time: 155m, alertname: SpawneryBackupOverdue}
 
+- name: a failed drill alerts until the next one passes
+  interval: 1m
+  input_series:
+  - series: spawnery_world_drill_failed{namespace="minecraft",group="survival",ordinal="0"}
+    values: 0x4 1x14 0x10
+  - series: spawnery_world_drill_failed{namespace="minecraft",group="survival",ordinal="1"}
+    values: 0x30
+  alert_rule_test:
+  - {eval_time: 8m, alertname: SpawneryDrillFailed}
+  - eval_time: 12m
+    alertname: SpawneryDrillFailed
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: minecraft, group: survival, ordinal: "0"}
+      exp_annotations:
+        summary: The last drill of survival-0 in minecraft failed
+        description: >-
+          The newest snapshot of ordinal 0 of survival in namespace minecraft may not be restorable.
+          The group's condition Restorable gives the cause.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerydrillfailed
+  - {eval_time: 21m, alertname: SpawneryDrillFailed}
+
+- name: a drill is overdue 12 hours after its time, and one that is not due is not
+  interval: 1m
+  input_series:
+  - series: spawnery_world_drill_due_timestamp_seconds{namespace="minecraft",group="survival",ordinal="0"}
+    values: 0x9 600x740 0x20
+  - series: spawnery_world_drill_due_timestamp_seconds{namespace="minecraft",group="survival",ordinal="1"}
+    values: 0x9 600x20 0x740
+  alert_rule_test:
+  - {eval_time: 730m, alertname: SpawneryDrillOverdue}
+  - eval_time: 740m
+    alertname: SpawneryDrillOverdue
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: minecraft, group: survival, ordinal: "0"}
+      exp_annotations:
+        summary: The drill of survival-0 in minecraft is overdue
+        description: >-
+          A scheduled drill of ordinal 0 of survival in namespace minecraft was due more than 12 hours ago,
+          and no drill has had a result since.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerydrilloverdue
+  - {eval_time: 755m, alertname: SpawneryDrillOverdue}
+
 - name: an invalid schedule alerts with its field
   interval: 1m
   input_series:

@@ -182,6 +182,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.VolumeMountApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("WorldBackupStatus"):
 		return &apiv1alpha1.WorldBackupStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("WorldDrillStatus"):
+		return &apiv1alpha1.WorldDrillStatusApplyConfiguration{}
 
 	}
 	return nil

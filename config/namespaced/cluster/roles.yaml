@@ -218,6 +218,16 @@ rules:
 - apiGroups:
   - spawnery.cloud
   resources:
+  - restores
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - watch
+- apiGroups:
+  - spawnery.cloud
+  resources:
   - scaleboosts
   verbs:
   - create
@@ -237,14 +247,6 @@ rules:
   - spawnery.cloud
   resources:
   - proxygroups
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - spawnery.cloud
-  resources:
-  - restores
   verbs:
   - get
   - list

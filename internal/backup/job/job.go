@@ -11,6 +11,7 @@ import "time"
 const (
 	CommandBackup  = "backup"
 	CommandRestore = "restore"
+	CommandDrill   = "drill"
 )
 
 // Variable is the environment variable that holds the Spec as JSON.
@@ -36,7 +37,7 @@ type World struct {
 	Claim   string `json:"claim,omitempty"`
 }
 
-// Spec describes one backup or one restore.
+// Spec describes one backup, restore or drill.
 type Spec struct {
 	// Name is the name of the Backup or the Restore.
 	Name  string `json:"name"`
@@ -65,6 +66,9 @@ type Spec struct {
 	Before     time.Time `json:"before,omitzero"`
 	// CapacityBytes is the size of the new claim. Some volumes do not enforce their size.
 	CapacityBytes int64 `json:"capacityBytes,omitempty"`
+	// LastBackup is the time of the newest snapshot that a Backup of World has reported. A drill fails
+	// if the repository has only older ones.
+	LastBackup time.Time `json:"lastBackup,omitzero"`
 }
 
 // Agent is the agent that turns the game's autosave off for a backup.

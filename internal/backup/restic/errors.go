@@ -30,6 +30,8 @@ type Error struct {
 	FromStorage bool
 	// Untrusted means that restic does not accept the certificate of the storage.
 	Untrusted bool
+	// Corrupt means that the storage has returned other data than restic had written.
+	Corrupt bool
 }
 
 func (e *Error) Error() string { return e.Detail }
@@ -62,6 +64,9 @@ var (
 	noLock     = regexp.MustCompile(`unable to create lock|repository is already locked|^Save\(<lock/`)
 	retryNote  = regexp.MustCompile(` returned error, retrying after \S+:`)
 	untrusted  = regexp.MustCompile(`x509: `)
+	// corrupt matches the texts in internal/repository/repository.go and raw.go.
+	corrupt = regexp.MustCompile(`ciphertext verification failed|(invalid|wrong) data returned|returned invalid hash|` +
+		`decompressing blob|wrong length returned|file is too short|ReadFull\(.*EOF`)
 	// storageError matches the lines that quote the storage.
 	storageError = regexp.MustCompile(retryNote.String() + `|unable to open config file`)
 	// checkFailed matches the last line of a failed check (cmd/restic/cmd_check.go). The storage may
@@ -111,6 +116,7 @@ func explain(lines []string, exit string, redact func(string) string) *Error {
 		err.ForeignKey = match[1]
 	}
 	err.FromStorage = slices.ContainsFunc(lines, storageError.MatchString)
+	err.Corrupt = slices.ContainsFunc(lines, corrupt.MatchString)
 	for i, line := range lines {
 		lines[i] = retryNote.ReplaceAllString(strings.TrimPrefix(line, "Fatal: "), ":")
 	}

@@ -6,8 +6,10 @@ package restic
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
+	"io"
 	"os"
 	"os/exec"
 	"slices"
@@ -42,8 +44,9 @@ type Command struct {
 	Args []string
 	// Dir is the working directory, and Input the standard input. Both are optional.
 	Dir, Input string
-	// OnLine receives each line of the output. If it is nil, Run returns the output.
+	// OnLine receives each line of the output, and Output all of it. If both are nil, Run returns the output.
 	OnLine func(line []byte)
+	Output io.Writer
 }
 
 // With returns a client with an additional environment variable.
@@ -62,7 +65,7 @@ func (c Client) Run(ctx context.Context, command Command) ([]byte, error) {
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = exitTimeout
 	var output bytes.Buffer
-	cmd.Stdout = &output
+	cmd.Stdout = cmp.Or[io.Writer](command.Output, &output)
 	if command.OnLine != nil {
 		cmd.Stdout = &lineWriter{handle: command.OnLine}
 	}

@@ -62,10 +62,15 @@ func (p *progress) observe(line []byte) {
 	if json.Unmarshal(line, &status) != nil || status.Type != "status" || status.Total <= 0 {
 		return
 	}
-	done := min(status.Read+status.Restored, status.Total)
+	p.advance(status.Read+status.Restored, status.Total)
+}
+
+// advance sets how many bytes of the current step are done.
+func (p *progress) advance(done, total int64) {
+	done = min(done, total)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.amount = fmt.Sprintf(": %d%% (%s of %s)", 100*done/status.Total, formatBytes(done), formatBytes(status.Total))
+	p.amount = fmt.Sprintf(": %d%% (%s of %s)", 100*done/max(1, total), formatBytes(done), formatBytes(total))
 }
 
 func (p *progress) print() {

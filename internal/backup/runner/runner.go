@@ -66,7 +66,7 @@ func DefaultLimits() Limits {
 // unlockTimeout limits the removal of the run's own lock after an interruption.
 const unlockTimeout = 10 * time.Second
 
-// run is the state of one backup or restore.
+// run is the state of one backup, restore or drill.
 type run struct {
 	Config
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package backup has the commands that create and list Backups and Restores: backup, backups and
-// restore. The manager does the work. No command changes a group.
+// Package backup has the commands that create and list Backups and Restores: backup, backups,
+// restore and drill. The manager does the work. No command changes a group.
 package backup
 
 import (
@@ -101,11 +101,16 @@ func (o *backupOptions) plan(ctx context.Context, args []string) ([]v1alpha1.Bac
 	if spec.Repository, err = o.repository.resolve(name, group); err != nil {
 		return nil, err
 	}
+	return eachWorld(spec, group)
+}
+
+// eachWorld returns a spec that selects a world, or else a copy of it for each ordinal below replicas.
+func eachWorld(spec v1alpha1.BackupSpec, group *v1alpha1.ServerGroup) ([]v1alpha1.BackupSpec, error) {
 	if spec.Ordinal != nil || spec.ClaimName != "" {
 		return []v1alpha1.BackupSpec{spec}, nil
 	}
 	if group == nil || ptr.Deref(group.Spec.Replicas, 0) == 0 {
-		return nil, fmt.Errorf("%s has no replicas; select a stopped world with --ordinal", name)
+		return nil, fmt.Errorf("%s has no replicas; select a stopped world with --ordinal", spec.GroupRef.Name)
 	}
 	specs := make([]v1alpha1.BackupSpec, *group.Spec.Replicas)
 	for ordinal := range *group.Spec.Replicas {

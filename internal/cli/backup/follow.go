@@ -54,7 +54,18 @@ func restoreRun(r *v1alpha1.Restore) *run {
 	return &run{kind: "Restore", object: r, phase: &r.Status.Phase, conditions: &r.Status.Conditions, podLabel: podspec.LabelRestore}
 }
 
-func (r *run) String() string { return r.kind + " " + r.object.GetName() }
+func drillRun(d *v1alpha1.Restore) *run {
+	r := restoreRun(d)
+	r.podLabel = podspec.LabelDrill
+	return r
+}
+
+func (r *run) String() string {
+	if r.podLabel == podspec.LabelDrill {
+		return "drill " + r.object.GetName()
+	}
+	return r.kind + " " + r.object.GetName()
+}
 
 // failure returns the cause of a failed run, or nil.
 func (r *run) failure() error {

@@ -195,6 +195,9 @@ func (o *restoreOptions) readBackup(ctx context.Context, name string) (*v1alpha1
 	case backup.Status.Phase != v1alpha1.RunSucceeded:
 		return nil, fmt.Errorf("the phase of Backup %s is %s, so it has no snapshot; choose one that has succeeded: %s",
 			name, cmp.Or(backup.Status.Phase, v1alpha1.RunPending), cluster.Hint(o.cmd, "backups"))
+	case isRemoved(backup):
+		return nil, fmt.Errorf("a later backup has removed the snapshot of Backup %s because of backup.keep, so it cannot be restored; "+
+			"choose a Backup that is listed as Succeeded: %s", name, cluster.Hint(o.cmd, "backups", backup.Spec.GroupRef.Name))
 	}
 	return backup, nil
 }
@@ -203,11 +206,7 @@ func (o *restoreOptions) readBackup(ctx context.Context, name string) (*v1alpha1
 // entries may have changed during the restore.
 func (o *restoreOptions) report(ctx context.Context, restore *v1alpha1.Restore) error {
 	status := &restore.Status
-	var made string
-	if status.SnapshotTime != nil {
-		made = " of " + status.SnapshotTime.Local().Format("2006-01-02 15:04:05 MST")
-	}
-	o.say("Restored snapshot %s%s to claim %s: %s.", shortID(status.SnapshotID), made, status.ClaimName, describeFiles(status.Files, status.SizeBytes))
+	o.say("Restored snapshot %s%s to claim %s: %s.", shortID(status.SnapshotID), madeAt(status.SnapshotTime), status.ClaimName, describeFiles(status.Files, status.SizeBytes))
 	group, err := readGroup(ctx, o.client, restore.Spec.GroupRef.Name)
 	if err != nil {
 		return fmt.Errorf("the restore is complete; to use it, name the claim in storage.existingClaims. The entry cannot be shown: %w", err)
@@ -215,4 +214,12 @@ func (o *restoreOptions) report(ctx context.Context, restore *v1alpha1.Restore) 
 	next := nextStep{name: restore.Spec.GroupRef.Name, group: group, ordinal: o.ordinal.value, claim: status.ClaimName, target: o.target()}
 	_, err = fmt.Fprint(o.cmd.OutOrStdout(), "\n", terminal.CleanLines(next.text()))
 	return err
+}
+
+// madeAt returns the words that add a snapshot's local time to its ID, or "".
+func madeAt(snapshotTime *metav1.Time) string {
+	if snapshotTime == nil {
+		return ""
+	}
+	return " of " + snapshotTime.Local().Format("2006-01-02 15:04:05 MST")
 }

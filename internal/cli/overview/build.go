@@ -122,6 +122,7 @@ func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
 	group.Players, group.FreeSeats = status.OnlinePlayers, status.FreeSlots
 	if object.Spec.Backup.Repository.SecretRef.Name != "" && group.State != NoStatus {
 		group.Backups = &Backups{LastSuccessfulTime: status.Backup.LastSuccessfulTime, NextScheduleTime: status.Backup.NextScheduleTime}
+		group.Drills = drillsOf(object)
 	}
 	b.report(KindServerGroup, object, object.Name, append(ofState(group.State), ofGroup(status.Conditions)...))
 }

@@ -84,6 +84,8 @@ type ServerGroup struct {
 	Servers   []Server `json:"servers"`
 	// Backups is nil unless the group has a repository.
 	Backups *Backups `json:"backups,omitempty"`
+	// Drills is nil unless the group has a schedule of drills, or the result of one.
+	Drills *Drills `json:"drills,omitempty"`
 	// Maintenance is true while a JoinRule closes this group.
 	Maintenance bool `json:"maintenance,omitempty"`
 }

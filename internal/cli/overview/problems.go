@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
@@ -59,7 +60,7 @@ var warnings = []string{
 	v1alpha1.ConditionNodeDraining, v1alpha1.ConditionClientAddressHidden, v1alpha1.ConditionConfigApplied, v1alpha1.ConditionStorageResize,
 	v1alpha1.ConditionCountsAgree, v1alpha1.ConditionDrainProgressing, v1alpha1.ConditionForwardingSecretCurrent,
 	v1alpha1.ConditionLuckPermsConnected,
-	v1alpha1.ConditionBackedUp, v1alpha1.ConditionRestartScheduled,
+	v1alpha1.ConditionBackedUp, v1alpha1.ConditionRestorable, v1alpha1.ConditionRestartScheduled,
 }
 
 // kindOrder puts causes before their effects.
@@ -88,6 +89,8 @@ func commandFor(problem *Problem) string {
 		return "kubectl spawnery doctor"
 	case problem.Kind == KindServerGroup && (problem.Reason == v1alpha1.ReasonBackupFailed || problem.Reason == v1alpha1.ReasonBackupOverdue):
 		return "kubectl spawnery backups " + problem.Name
+	case problem.Kind == KindServerGroup && (problem.Reason == v1alpha1.ReasonDrillFailed || problem.Reason == v1alpha1.ReasonDrillOverdue):
+		return "kubectl get mcrestore -l " + podspec.LabelGroup + "=" + problem.Name
 	case problem.Kind == KindNetwork || problem.Kind == KindScaleBoost || problem.Kind == KindJoinRule:
 		return "kubectl describe " + resource + "." + v1alpha1.GroupName + "/" + problem.Name
 	}

@@ -89,6 +89,9 @@ func (p printer) network(network *overview.Network) string {
 		if group.Backups != nil {
 			branch.AddNode("backups: " + group.Backups.Describe(p.now))
 		}
+		if group.Drills != nil {
+			p.addDrills(branch.AddBranch("drills: "+group.Drills.Describe()), group.Drills.Worlds)
+		}
 		shown, folded := p.fold(group.Servers)
 		for i := range shown {
 			branch.AddNode(p.server(&shown[i]))
@@ -98,6 +101,21 @@ func (p printer) network(network *overview.Network) string {
 		}
 	}
 	return tree.String()
+}
+
+// addDrills lists the worlds. A large group lists only the first ones whose drill has not passed.
+func (p printer) addDrills(branch treeprint.Tree, worlds []overview.Drill) {
+	shown := worlds
+	if !p.allServers && len(worlds) > maxServers {
+		shown = slices.DeleteFunc(slices.Clone(worlds), func(d overview.Drill) bool { return d.Result == v1alpha1.DrillPassed })
+		shown = shown[:min(len(shown), maxServers)]
+	}
+	for i := range shown {
+		branch.AddNode(terminal.Clean(shown[i].World + ": " + shown[i].Describe(p.now)))
+	}
+	if more := len(worlds) - len(shown); more > 0 {
+		branch.AddNode(fmt.Sprintf("%d of %d worlds are not listed", more, len(worlds)))
+	}
 }
 
 func (p printer) line(name, description string) string {

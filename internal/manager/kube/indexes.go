@@ -37,6 +37,7 @@ func RegisterIndexes(ctx context.Context, indexer client.FieldIndexer) error {
 		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.Server) string { return o.Spec.GroupRef.Name }),
 		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.ScaleBoost) string { return o.Spec.GroupRef.Name }),
 		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.Backup) string { return o.Spec.GroupRef.Name }),
+		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.Restore) string { return o.Spec.GroupRef.Name }),
 		addIndex(ctx, indexer, byPodUID, func(o *v1alpha1.Server) string { return o.Status.PodUID }),
 		addIndex(ctx, indexer, byStartingWorld, func(o *v1alpha1.Server) string { return strconv.FormatBool(isStartingWorld(o)) }),
 		addIndex(ctx, indexer, byRoleAndGroup, func(o *corev1.Pod) string {
@@ -125,6 +126,22 @@ func ListGroupBackups(ctx context.Context, reader client.Reader, namespace, grou
 		return nil, fmt.Errorf("list backups of group %s: %w", group, err)
 	}
 	return list.Items, nil
+}
+
+// ListGroupDrills returns the Restores of one group that are drills. They share memory with the cache
+// and must not be modified.
+func ListGroupDrills(ctx context.Context, reader client.Reader, namespace, group string) ([]*v1alpha1.Restore, error) {
+	var list v1alpha1.RestoreList
+	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list drills of group %s: %w", group, err)
+	}
+	var drills []*v1alpha1.Restore
+	for i := range list.Items {
+		if list.Items[i].IsDrill() {
+			drills = append(drills, &list.Items[i])
+		}
+	}
+	return drills, nil
 }
 
 // ListNetworkServers returns the Servers of one Network. They share memory with the cache and must

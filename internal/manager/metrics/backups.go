@@ -14,6 +14,7 @@ import (
 // These are the values of the field label.
 const (
 	fieldBackup  = "backup"
+	fieldDrill   = "backup.drillSchedule"
 	fieldRestart = "scheduledRestart"
 )
 
@@ -26,12 +27,18 @@ var (
 		"Unix time at which a backup of a world last failed, or 0.", ordinalLabel)
 	backupDueMetric = perGroup(Gauge, "spawnery_world_backup_due_timestamp_seconds",
 		"Unix time since which a scheduled backup of a world is due and has not succeeded, or 0.", ordinalLabel)
+	drillSuccessMetric = perGroup(Gauge, "spawnery_world_drill_last_success_timestamp_seconds",
+		"Unix time at which a drill of a world last passed, or 0. Only groups with spec.backup have it.", ordinalLabel)
+	drillFailedMetric = perGroup(Gauge, "spawnery_world_drill_failed",
+		"1 if the last drill of a world failed, otherwise 0. A drill before the world's first backup does not fail.", ordinalLabel)
+	drillDueMetric = perGroup(Gauge, "spawnery_world_drill_due_timestamp_seconds",
+		"Unix time since which a scheduled drill of a world is due and has no result, or 0.", ordinalLabel)
 	invalidScheduleMetric = perGroup(Gauge, "spawnery_servergroup_invalid_schedule",
 		"1 if the schedule or the time zone in a field of the group's spec is invalid, otherwise 0. Only groups that set the field have it.",
-		enum("field", fieldBackup, fieldRestart))
+		enum("field", fieldBackup, fieldDrill, fieldRestart))
 )
 
-// collectSchedules sends the series about a group's backups and scheduled restarts.
+// collectSchedules sends the series about a group's backups, drills and scheduled restarts.
 func collectSchedules(out output, status *v1alpha1.ServerGroupStatus) {
 	for i := range status.Backup.Worlds {
 		world := &status.Backup.Worlds[i]
@@ -39,8 +46,13 @@ func collectSchedules(out output, status *v1alpha1.ServerGroupStatus) {
 		out.set(backupSuccessMetric, unixOrZero(world.LastSuccessfulTime), ordinal)
 		out.set(backupFailureMetric, unixOrZero(world.LastFailureTime), ordinal)
 		out.set(backupDueMetric, unixOrZero(world.DueSince), ordinal)
+		out.set(drillSuccessMetric, unixOrZero(world.Drill.LastSuccessfulTime), ordinal)
+		out.set(drillFailedMetric, oneIf(world.Drill.Result == v1alpha1.DrillFailed), ordinal)
+		out.set(drillDueMetric, unixOrZero(world.Drill.DueSince), ordinal)
 	}
-	for field, conditionType := range map[string]string{fieldBackup: v1alpha1.ConditionBackedUp, fieldRestart: v1alpha1.ConditionRestartScheduled} {
+	for field, conditionType := range map[string]string{
+		fieldBackup: v1alpha1.ConditionBackedUp, fieldDrill: v1alpha1.ConditionRestorable, fieldRestart: v1alpha1.ConditionRestartScheduled,
+	} {
 		if condition := apimeta.FindStatusCondition(status.Conditions, conditionType); condition != nil {
 			out.set(invalidScheduleMetric, oneIf(condition.Reason == v1alpha1.ReasonInvalidSchedule), field)
 		}

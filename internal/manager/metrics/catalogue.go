@@ -146,7 +146,7 @@ func All() []*Metric {
 		serversMetric, floorMetric, ceilingMetric, withheldMetric, boostedMetric, pinnedMetric,
 		overdueMetric, readyMetric, failedServersMetric, failuresMetric, degradedMetric,
 		waitingOrdinalsMetric, orphansMetric, orphanBytesMetric,
-		backupSuccessMetric, backupFailureMetric, backupDueMetric, invalidScheduleMetric,
+		backupSuccessMetric, backupFailureMetric, backupDueMetric, drillSuccessMetric, drillFailedMetric, drillDueMetric, invalidScheduleMetric,
 	}
 }
 

@@ -237,7 +237,7 @@ func TestWithheldServersHaveOneCause(t *testing.T) {
 
 // docs/reference/metrics.md gives these numbers.
 func TestNumberOfSeriesDependsOnlyOnGroups(t *testing.T) {
-	const want = 3 + 2 + 9 + 53 + 56 + 2 + 3 // the manager, the Network, edge, hub, survival, its schedules and its world
+	const want = 3 + 2 + 9 + 53 + 56 + 3 + 6 // the manager, the Network, edge, hub, survival, its schedules and its world
 	for _, servers := range []int{0, 1, 100} {
 		cluster := builder(t).WithObjects(hub(), withSchedules(),
 			&v1alpha1.Network{ObjectMeta: named("production")}, &v1alpha1.ProxyGroup{ObjectMeta: named("edge")})

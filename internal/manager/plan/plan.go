@@ -87,6 +87,8 @@ type Plan struct {
 	Backups                   backups.Plan
 	Restarts                  ordinals.Restarts
 	BackupTimes, RestartTimes cron.Position
+	// DrillTimes is the position of spec.backup.drillSchedule.
+	DrillTimes cron.Position
 	// Floor is the number of Ready servers that the group needs to be Available.
 	Floor int
 	// Note summarizes the decision in one line.
@@ -187,7 +189,7 @@ func (p *Plan) planPersistent(in Input) {
 	}
 	p.Backups.Request(sizePlan.AwaitsBackup)
 	p.Note, p.NodeWait, p.Restarts = sizePlan.Note, sizePlan.NodeWait, sizePlan.Restarts
-	p.Recheck = model.Earliest(sizePlan.Recheck, p.Backups.Recheck, p.BackupTimes.Next)
+	p.Recheck = model.Earliest(sizePlan.Recheck, p.Backups.Recheck, p.BackupTimes.Next, p.DrillTimes.Next)
 	p.Floor, p.Unready = replicas, sizePlan.Unready
 	p.Rollout.Note = sizePlan.Update.Note
 	p.Rollout.Progress = rollout.Progress{

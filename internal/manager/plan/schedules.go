@@ -15,8 +15,8 @@ import (
 
 // Schedules is the input for the backups and the scheduled restarts of a persistent group.
 type Schedules struct {
-	// Backup and Restart are nil if the schedule is unset or invalid.
-	Backup, Restart *cron.Schedule
+	// Backup, Drill and Restart are nil if the schedule is unset or invalid.
+	Backup, Drill, Restart *cron.Schedule
 	// Worlds is empty unless the group has spec.backup. Revision is backups.Input.Revision.
 	Worlds   []backups.World
 	Revision string
@@ -33,10 +33,14 @@ func (p *Plan) planBackups(in Input) ordinals.Backups {
 	if in.Schedules.Backup != nil {
 		p.BackupTimes = in.Schedules.Backup.Advance(previous, in.Now)
 	}
+	previousDrills := cron.Position{Last: observe.FromAPITime(status.LastDrillScheduleTime), Next: observe.FromAPITime(status.NextDrillScheduleTime)}
+	if in.Schedules.Drill != nil {
+		p.DrillTimes = in.Schedules.Drill.Advance(previousDrills, in.Now)
+	}
 	backupInput := backups.Input{
 		Now: in.Now, Replicas: int(ptr.Deref(in.Group.Spec.Replicas, 0)), Keep: int(policy.Keep),
 		Due: p.BackupTimes.Last, PreviousDue: previous.Last, Revision: in.Schedules.Revision, Worlds: in.Schedules.Worlds,
-		Running: in.Schedules.Running,
+		Running: in.Schedules.Running, DrillDue: p.DrillTimes.Last, PreviousDrillDue: previousDrills.Last,
 	}
 	if ptr.Deref(policy.BeforeImageChange, false) {
 		backupInput.Software = backups.SoftwareOf(&in.Group.Spec)

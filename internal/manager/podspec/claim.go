@@ -55,8 +55,11 @@ func requestedStorage(storage v1alpha1.Storage) corev1.VolumeResourceRequirement
 	}
 }
 
-// RestoredClaimName returns the name of the claim that a Restore creates.
+// RestoredClaimName returns the name of the claim that a Restore creates, or "" for a drill.
 func RestoredClaimName(restore *v1alpha1.Restore) string {
+	if restore.IsDrill() {
+		return ""
+	}
 	return cmp.Or(restore.Spec.ClaimName, restore.Name)
 }
 

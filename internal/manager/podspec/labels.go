@@ -24,7 +24,7 @@ const (
 	LabelGroup = prefix + "group"
 	// LabelServer names the Server an object belongs to.
 	LabelServer = prefix + "server"
-	// LabelRole distinguishes the pods of servers, proxies, backups and restores.
+	// LabelRole distinguishes the pods of servers, proxies, backups, restores and drills.
 	LabelRole = prefix + "role"
 	// LabelOccupied is set only on pods that have players.
 	LabelOccupied = prefix + "occupied"

@@ -12,8 +12,8 @@ import (
 type Kind string
 
 const (
-	// KindServerGroup owns its Servers, its budget, its policy and the boosts that the operator
-	// creates.
+	// KindServerGroup owns its Servers, its budget, its policy, its drills and the boosts that the
+	// operator creates.
 	KindServerGroup Kind = "ServerGroup"
 	// KindProxyGroup owns its pods, its Service and its budget.
 	KindProxyGroup Kind = "ProxyGroup"

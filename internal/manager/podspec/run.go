@@ -23,10 +23,11 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
-// Labels on the pod of a Backup or a Restore. Each holds the name of that object.
+// Labels on the pod of a Backup, a Restore or a drill. Each holds the name of that object.
 const (
 	LabelBackup  = prefix + "backup"
 	LabelRestore = prefix + "restore"
+	LabelDrill   = prefix + "drill"
 )
 
 // Values of LabelRole on these pods. They have no LabelGroup and no LabelNetwork, so no selector for
@@ -34,6 +35,7 @@ const (
 const (
 	RunRoleBackup  = "backup"
 	RunRoleRestore = "restore"
+	RunRoleDrill   = "drill"
 )
 
 const (
@@ -68,6 +70,8 @@ type Run struct {
 	// Kind is KindBackup or KindRestore, and Owner is that object.
 	Kind  Kind
 	Owner metav1.Object
+	// Drill is true for a Restore with spec.drill. Its pod has no Claim.
+	Drill bool
 	// Network and Group are nil if they do not exist.
 	Network *v1alpha1.Network
 	Group   *v1alpha1.ServerGroup
@@ -102,7 +106,12 @@ func RepositoryKey(repository v1alpha1.BackupRepository) string {
 // IsRunPod reports whether a pod was built for a Backup or a Restore.
 func IsRunPod(pod *corev1.Pod) bool {
 	role := pod.Labels[LabelRole]
-	return (role == RunRoleBackup && pod.Labels[LabelBackup] != "") || (role == RunRoleRestore && pod.Labels[LabelRestore] != "")
+	return (role == RunRoleBackup && pod.Labels[LabelBackup] != "") || (role == RunRoleRestore && pod.Labels[LabelRestore] != "") || IsDrillPod(pod)
+}
+
+// IsDrillPod reports whether a pod was built for a drill.
+func IsDrillPod(pod *corev1.Pod) bool {
+	return pod.Labels[LabelRole] == RunRoleDrill && pod.Labels[LabelDrill] != ""
 }
 
 // RunClaim returns the claim that a pod backs up or restores, or "".
@@ -165,14 +174,25 @@ func BuildRunPod(run Run, group string) (*corev1.Pod, error) {
 	return pod, nil
 }
 
-func (r Run) meta(group string) metav1.ObjectMeta {
-	role, label := RunRoleBackup, LabelBackup
-	if r.Kind == KindRestore {
-		role, label = RunRoleRestore, LabelRestore
+// task returns the pod's role, the label that names its run, and its command.
+func (r Run) task() (string, string, string) {
+	switch {
+	case r.Drill:
+		return RunRoleDrill, LabelDrill, job.CommandDrill
+	case r.Kind == KindRestore:
+		return RunRoleRestore, LabelRestore, job.CommandRestore
 	}
+	return RunRoleBackup, LabelBackup, job.CommandBackup
+}
+
+func (r Run) meta(group string) metav1.ObjectMeta {
+	role, label, _ := r.task()
 	meta := ownedMeta(r.Kind, r.Owner, RunPodName(r.Kind, r.Owner))
 	meta.Labels = runLabels(role, group)
-	maps.Copy(meta.Labels, map[string]string{label: r.Owner.GetName(), LabelClaim: ClaimLabelValue(r.Claim), labelNoVelero: "true"})
+	maps.Copy(meta.Labels, map[string]string{label: r.Owner.GetName(), labelNoVelero: "true"})
+	if !r.Drill {
+		meta.Labels[LabelClaim] = ClaimLabelValue(r.Claim)
+	}
 	// An eviction fails the run, so node autoscalers are asked to wait.
 	meta.Annotations = OccupancyAnnotations(Occupied)
 	meta.Annotations[AnnotationRepository] = RepositoryKey(r.Repository)
@@ -182,20 +202,17 @@ func (r Run) meta(group string) metav1.ObjectMeta {
 // container builds the main container. A key of the Secret cannot replace a variable that is set
 // here, because env takes precedence over envFrom.
 func (r Run) container(document string) corev1.Container {
-	command := job.CommandBackup
-	if r.Kind == KindRestore {
-		command = job.CommandRestore
-	}
+	_, _, command := r.task()
 	resources := cmp.Or(r.Repository.Resources, &corev1.ResourceRequirements{Requests: corev1.ResourceList{
 		corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("128Mi"),
 	}})
-	mounts := []corev1.VolumeMount{
-		{Name: volumeWorld, MountPath: job.WorldDir, SubPath: r.SubPath, ReadOnly: r.Kind == KindBackup},
-		readOnly(volumeProgram, serverspec.ProgramDir),
-		writable(volumeScratch, job.ScratchDir),
+	var mounts []corev1.VolumeMount
+	if !r.Drill {
+		mounts = append(mounts, corev1.VolumeMount{Name: volumeWorld, MountPath: job.WorldDir, SubPath: r.SubPath, ReadOnly: r.Kind == KindBackup})
 	}
+	mounts = append(mounts, readOnly(volumeProgram, serverspec.ProgramDir), writable(volumeScratch, job.ScratchDir))
 	if r.Repository.ClaimName != "" {
-		mounts = append(mounts, writable(volumeRepository, job.RepositoryDir))
+		mounts = append(mounts, corev1.VolumeMount{Name: volumeRepository, MountPath: job.RepositoryDir, ReadOnly: r.Drill})
 	}
 	return corev1.Container{
 		Name:       ContainerRestic,
@@ -223,10 +240,11 @@ func (r Run) volumes() []corev1.Volume {
 	ofClaim := func(name string, source corev1.PersistentVolumeClaimVolumeSource) corev1.Volume {
 		return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &source}}
 	}
-	volumes := []corev1.Volume{
-		ofClaim(volumeWorld, corev1.PersistentVolumeClaimVolumeSource{ClaimName: r.Claim, ReadOnly: r.Kind == KindBackup}),
-		emptyVolume(volumeProgram), emptyVolume(volumeScratch),
+	var volumes []corev1.Volume
+	if !r.Drill {
+		volumes = append(volumes, ofClaim(volumeWorld, corev1.PersistentVolumeClaimVolumeSource{ClaimName: r.Claim, ReadOnly: r.Kind == KindBackup}))
 	}
+	volumes = append(volumes, emptyVolume(volumeProgram), emptyVolume(volumeScratch))
 	if r.Repository.ClaimName != "" {
 		volumes = append(volumes, ofClaim(volumeRepository, corev1.PersistentVolumeClaimVolumeSource{ClaimName: r.Repository.ClaimName}))
 	}

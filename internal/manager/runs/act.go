@@ -63,8 +63,11 @@ func (d *Driver) Lock(observed *Observation, decision Decision) *Lock {
 }
 
 // lockedMounts returns the keys of a run's locks. That of a repository contains a space, so it is
-// not the name of a claim.
+// not the name of a claim. A drill takes no locks.
 func (o *Observation) lockedMounts() []claims.Mount {
+	if o.Run.Drill {
+		return nil
+	}
 	return []claims.Mount{
 		{Namespace: o.Run.GetNamespace(), Server: o.Run.PodName(), Claim: o.Claim},
 		{Namespace: o.Run.GetNamespace(), Server: o.Run.PodName(), Claim: podspec.RepositoryKey(o.Repository)},
@@ -98,6 +101,7 @@ func (d *Driver) Launch(ctx context.Context, lock *Lock, observed *Observation, 
 	}
 	intent := run.Status
 	intent.StartedAt = timeOf(observed.Now)
+	intent.Repository = observed.Repository.Key()
 	if run.Kind == podspec.KindBackup {
 		intent.ClaimName = observed.Claim
 	}

@@ -40,7 +40,7 @@ type Observation struct {
 	// Repository is the run's own or the group's. It is zero if neither has one.
 	Repository v1alpha1.BackupRepository
 
-	// The other fields are set only until the run has started.
+	// The other fields are set only until the run has started, and always for a drill.
 
 	// Network is the accepted Network of the namespace, or nil.
 	Network *v1alpha1.Network
@@ -68,7 +68,7 @@ func (d *Driver) Observe(ctx context.Context, reader client.Reader, run *Run, re
 	observed.Groups = groups.Items
 	observed.Group = observed.findGroup(run.Group)
 	observed.Repository = resolveRepository(repository, observed.Group)
-	if observed.Started() {
+	if observed.Started() && !run.Drill {
 		return observed, nil
 	}
 	if err := observeSettings(ctx, reader, observed); err != nil {
@@ -145,7 +145,7 @@ func observeSettings(ctx context.Context, reader client.Reader, observed *Observ
 // observeQueue always reads the other runs from the cache. They only decide the order, and the pods
 // decide what may run.
 func (d *Driver) observeQueue(ctx context.Context, reader client.Reader, observed *Observation) error {
-	roles, err := labels.NewRequirement(podspec.LabelRole, selection.In, []string{podspec.RunRoleBackup, podspec.RunRoleRestore})
+	roles, err := labels.NewRequirement(podspec.LabelRole, selection.In, []string{podspec.RunRoleBackup, podspec.RunRoleRestore, podspec.RunRoleDrill})
 	if err != nil {
 		return fmt.Errorf("build the selector for the pods of runs: %w", err)
 	}
@@ -220,5 +220,5 @@ func (o *Observation) isWorld(name string) bool {
 
 // PodInputs returns the inputs of the pod that both kinds have.
 func (o *Observation) PodInputs() podspec.Run {
-	return podspec.Run{Kind: o.Run.Kind, Owner: o.Run.Object, Network: o.Network, Group: o.Group, Repository: o.Repository, Claim: o.Claim}
+	return podspec.Run{Kind: o.Run.Kind, Owner: o.Run.Object, Drill: o.Run.Drill, Network: o.Network, Group: o.Group, Repository: o.Repository, Claim: o.Claim}
 }

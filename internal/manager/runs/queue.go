@@ -27,10 +27,21 @@ type Entry struct {
 	Claim, Repository string
 }
 
-// compareEntries orders restores before backups, and older runs first.
+// rank orders restores before backups, and drills last.
+func (e Entry) rank() int {
+	switch {
+	case e.Drill:
+		return 2
+	case e.Kind == podspec.KindBackup:
+		return 1
+	}
+	return 0
+}
+
+// compareEntries orders by rank, and older runs first.
 func compareEntries(a, b Entry) int {
 	return cmp.Or(
-		-cmp.Compare(a.Kind, b.Kind), a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time), strings.Compare(a.GetName(), b.GetName()))
+		cmp.Compare(a.rank(), b.rank()), a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time), strings.Compare(a.GetName(), b.GetName()))
 }
 
 // slots holds what the running pods and the earlier entries use. A repository serves one run at a
@@ -45,7 +56,7 @@ type slots struct {
 // that the end of one run does not change the status of all others.
 func (s *slots) obstacle(entry Entry) string {
 	switch {
-	case s.claims[entry.Claim] != "":
+	case s.isTaken(entry.Claim):
 		return s.claims[entry.Claim] + " comes first, because it also uses claim " + entry.Claim
 	case s.repositories[entry.Repository] != "":
 		return s.repositories[entry.Repository] + " comes first, because only one Backup or Restore at a time uses the repository in " + entry.Repository
@@ -54,6 +65,9 @@ func (s *slots) obstacle(entry Entry) string {
 	}
 	return ""
 }
+
+// isTaken reports whether a run is in the line for a claim. The claim of a drill is "".
+func (s *slots) isTaken(claim string) bool { return claim != "" && s.claims[claim] != "" }
 
 func (s *slots) take(kind podspec.Kind, repository, run string) {
 	s.repositories[repository] = run
@@ -66,7 +80,7 @@ func (s *slots) take(kind podspec.Kind, repository, run string) {
 func (s *slots) add(entry Entry) {
 	run := fmt.Sprintf("%s %s", entry.Kind, entry.GetName())
 	switch {
-	case entry.Status.BlockedSince != nil, s.claims[entry.Claim] != "":
+	case entry.Status.BlockedSince != nil, s.isTaken(entry.Claim):
 	case s.repositories[entry.Repository] != "":
 		s.repositories[entry.Repository] = run
 	case s.obstacle(entry) == "":
@@ -83,7 +97,7 @@ func (o *Observation) TakeTurn() Decision {
 	}
 	used := slots{claims: map[string]string{}, repositories: map[string]string{}}
 	for i := range o.Pods {
-		if pod := &o.Pods[i]; o.isWorking(pod) {
+		if pod := &o.Pods[i]; o.isWorking(pod) && (o.Run.Drill || !podspec.IsDrillPod(pod)) {
 			kind := podspec.KindRestore
 			if pod.Labels[podspec.LabelRole] == podspec.RunRoleBackup {
 				kind = podspec.KindBackup
@@ -107,6 +121,22 @@ func (o *Observation) TakeTurn() Decision {
 		return Queue(obstacle)
 	}
 	return Start()
+}
+
+// GiveWay ends a drill whose pod may keep the repository's claim from the pod of a Backup or a Restore.
+// A server may be waiting for that run. The cache usually lacks the claim, so the API server has the last word.
+func (o *Observation) GiveWay() Decision {
+	shared := o.RepositoryClaim != nil && slices.Contains(o.RepositoryClaim.Spec.AccessModes, corev1.ReadWriteMany)
+	if o.Repository.ClaimName == "" || shared {
+		return Decision{}
+	}
+	for i := range o.Pods {
+		if pod := &o.Pods[i]; o.isWorking(pod) && !podspec.IsDrillPod(pod) && pod.Annotations[podspec.AnnotationRepository] == podspec.RepositoryKey(o.Repository) {
+			return Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("the drill has no result, because it gave way to pod %s. That pod also needs "+
+				"claim %s, which is not ReadWriteMany. Drill again at a time without backups", pod.Name, o.Repository.ClaimName))
+		}
+	}
+	return Decision{}
 }
 
 // isWorking reports whether restic may run in a pod, now or later. A pod that outlasts its grace

@@ -45,7 +45,7 @@ func (d *Driver) Report(ctx context.Context, observed *Observation, claim string
 	if outcome.Made() {
 		next, conditions := observed.nextStatus(outcome.Decision)
 		next.ClaimName = claim
-		if run := observed.Run; run.Kind == podspec.KindBackup && run.Status.StartedAt == nil {
+		if observed.Run.Status.StartedAt == nil {
 			next.Repository = observed.Repository.Key()
 		}
 		// The pod's result is read again only until the run's own status is written.

@@ -16,13 +16,15 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// Status is the status of a run. A Restore has the same fields, except addedBytes and repository.
+// Status is the status of a run. A Restore has the same fields, except addedBytes.
 type Status = v1alpha1.BackupStatus
 
 // Run is a Backup or a Restore.
 type Run struct {
 	client.Object
 	Kind podspec.Kind
+	// Drill is true for a Restore with spec.drill. It has no claim, and no Backup or Restore waits for it.
+	Drill bool
 	// Group is the name in groupRef.
 	Group  string
 	Status Status
@@ -36,10 +38,10 @@ func OfBackup(backup *v1alpha1.Backup) *Run {
 // OfRestore returns the run of a Restore.
 func OfRestore(restore *v1alpha1.Restore) *Run {
 	s := restore.Status
-	return &Run{Object: restore, Kind: podspec.KindRestore, Group: restore.Spec.GroupRef.Name, Status: Status{
+	return &Run{Object: restore, Kind: podspec.KindRestore, Drill: restore.IsDrill(), Group: restore.Spec.GroupRef.Name, Status: Status{
 		Conditions: s.Conditions, ObservedGeneration: s.ObservedGeneration, Phase: s.Phase, BlockedSince: s.BlockedSince,
 		PodName: s.PodName, StartedAt: s.StartedAt, CompletedAt: s.CompletedAt, SnapshotID: s.SnapshotID,
-		SnapshotTime: s.SnapshotTime, SizeBytes: s.SizeBytes, Files: s.Files, ClaimName: s.ClaimName,
+		SnapshotTime: s.SnapshotTime, SizeBytes: s.SizeBytes, Files: s.Files, ClaimName: s.ClaimName, Repository: s.Repository,
 	}}
 }
 

@@ -33,8 +33,8 @@ func NewController(mgr ctrl.Manager, kind client.Object, list Lister) *builder.B
 		WithOptions(controller.Options{ReconciliationTimeout: time.Minute, EnableWarmup: new(true), RateLimiter: status.RetryLimiter()})
 }
 
-// runsForPod enqueues the runs on the claim of a server's pod, and the runs that wait for their turn
-// when the pod of another run changes.
+// runsForPod enqueues the runs on the claim of a server's pod. When the pod of another run changes, it
+// enqueues the runs that wait for their turn, and the drills, which may have to give way.
 func (list Lister) runsForPod(ctx context.Context, object client.Object) []reconcile.Request {
 	pod, ok := object.(*corev1.Pod)
 	if !ok || (podspec.WorldClaim(pod) == "" && !podspec.IsRunPod(pod)) {
@@ -46,7 +46,7 @@ func (list Lister) runsForPod(ctx context.Context, object client.Object) []recon
 	}
 	var requests []reconcile.Request
 	for _, run := range all {
-		if podspec.IsRunPod(pod) && run.Waiting() || !run.Over() && run.Status.ClaimName == podspec.WorldClaim(pod) {
+		if !run.Over() && (podspec.IsRunPod(pod) && (run.Waiting() || run.Drill) || run.Status.ClaimName == podspec.WorldClaim(pod)) {
 			requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(run)})
 		}
 	}

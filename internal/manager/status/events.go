@@ -68,6 +68,8 @@ func IsProblem(condition metav1.Condition) bool {
 		return condition.Reason == v1alpha1.ReasonSecretMismatch || condition.Reason == v1alpha1.ReasonSecretMissing
 	case v1alpha1.ConditionBackedUp:
 		return condition.Status == metav1.ConditionFalse && condition.Reason != v1alpha1.ReasonNoBackupYet
+	case v1alpha1.ConditionRestorable:
+		return condition.Status == metav1.ConditionFalse && condition.Reason != v1alpha1.ReasonNoDrillYet
 	case v1alpha1.ConditionReady:
 		return failureReasons[condition.Reason]
 	}

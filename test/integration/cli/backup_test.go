@@ -243,7 +243,9 @@ var _ = Describe("restore", func() {
 
 	It("refuses bad input and a viewer, and creates nothing", func(ctx SpecContext) {
 		n.addBackup(ctx, "broken", 0, runState(v1alpha1.RunFailed, "WrongPassword", "no"))
+		n.addBackup(ctx, "old", 0, runState(v1alpha1.RunSucceeded, v1alpha1.ReasonSnapshotRemoved, "by keep")+`,"snapshotID":"`+snapshotID+`"`)
 		for line, want := range map[string]string{
+			"old":                                "cannot be restored; choose a Backup that is listed as Succeeded: kubectl spawnery backups survival -n ",
 			"survival":                           "name a group with --ordinal or --snapshot",
 			"broken":                             "is Failed, so it has no snapshot",
 			"broken --before 1d":                 "use them with --ordinal",

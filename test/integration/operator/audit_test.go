@@ -84,7 +84,7 @@ func coveredByWatch(grant rbacaudit.Grant, used []rbacaudit.Grant) bool {
 // for leader election, certificate renewal, secure metrics and a changed endpoint. The list also has
 // the verb get on each status subresource, which is granted together with the write verbs. These specs
 // delete no Service or budget. The API server also checks that verb when the manager adopts one.
-// They have no backup schedule and no ban from the game, which the end-to-end tests cover.
+// They have no schedule of backups or drills and no ban from the game, which other tests cover.
 func unusedGrants() []string {
 	return []string{
 		"ClusterRole: create events",
@@ -95,6 +95,8 @@ func unusedGrants() []string {
 		"ClusterRole: delete poddisruptionbudgets.policy",
 		"ClusterRole: create backups.spawnery.cloud",
 		"ClusterRole: delete backups.spawnery.cloud",
+		"ClusterRole: create restores.spawnery.cloud",
+		"ClusterRole: delete restores.spawnery.cloud",
 		"ClusterRole: create joinrules.spawnery.cloud",
 		"ClusterRole: get backups/status.spawnery.cloud",
 		"ClusterRole: get restores/status.spawnery.cloud",

@@ -91,10 +91,11 @@ func (c *cluster) diagnoseBackups(page *page) {
 	GinkgoHelper()
 	c.patchGroup("survival", func(survival *v1alpha1.ServerGroup) {
 		survival.Spec.Backup = v1alpha1.BackupPolicy{Repository: v1alpha1.BackupRepository{SecretRef: v1alpha1.LocalReference{Name: "restic"}}}
-		survival.Spec.ScheduledRestart.Schedule = "nightly"
+		survival.Spec.Backup.DrillSchedule, survival.Spec.ScheduledRestart.Schedule = "0 6 29 2 *", "nightly"
 	})
 	Eventually(c.run).WithArguments(page.block("BackedUp")).Should(HavePrefix("NoBackupYet: survival-0"))
 	Expect(c.run(page.block("lastSuccessfulTime"))).To(Equal("survival-0-data: \nsurvival-1-data: \n"))
+	Expect(c.run(page.block("Restorable"))).To(HavePrefix("NoDrillYet: survival-0"))
 	Expect(c.run(page.block("InvalidSchedule"))).To(HavePrefix(`spec.scheduledRestart.schedule "nightly" is invalid`))
 }
 

@@ -50,7 +50,7 @@ func (m *monitor) checkNewPod(now time.Time, pod *corev1.Pod) {
 }
 
 func (m *monitor) checkFirstPod(now time.Time, pod *corev1.Pod) {
-	run := pod.Labels[podspec.LabelBackup] + pod.Labels[podspec.LabelRestore]
+	run := pod.Labels[podspec.LabelBackup] + pod.Labels[podspec.LabelRestore] + pod.Labels[podspec.LabelDrill]
 	if run != "" && m.runsStarted[run] {
 		m.addViolation(now, "run %s got a second pod", run)
 	}
@@ -85,6 +85,7 @@ func (m *monitor) observeRunEnd(pod *corev1.Pod) {
 // countRun counts the new pod of a run, and reports whether it is one.
 func (m *monitor) countRun(pod *corev1.Pod) bool {
 	switch {
+	case podspec.IsDrillPod(pod):
 	case isRestore(pod):
 		m.counters.increment(restoresStarted)
 		m.mounted[mountedClaims(pod)[0]] = true

@@ -97,6 +97,16 @@ func (t *trial) restoreOverClaim() {
 	t.createRestore(claim.Name)
 }
 
+// drill tests the snapshot of the first ordinal. The monitor takes a drill that mounts a claim for a writer.
+func (t *trial) drill() {
+	t.runs++
+	drill := &v1alpha1.Restore{ObjectMeta: t.objectMeta("drill-" + strconv.Itoa(t.runs)), Spec: v1alpha1.RestoreSpec{
+		GroupRef: v1alpha1.GroupReference{Name: groupName}, Source: v1alpha1.RestoreSource{Ordinal: new(int32(0))},
+		Repository: t.randomRepository(), Size: new(resource.MustParse("1Gi")), Drill: new(true),
+	}}
+	t.recordAction(t.userClient.Create(t.ctx, drill), "create drill %s", drill.Name)
+}
+
 // unfinishedRuns returns the Backups and Restores that have not ended.
 func (t *trial) unfinishedRuns() []*runs.Run {
 	var backups v1alpha1.BackupList
@@ -165,7 +175,7 @@ func (t *trial) checkRunsEnded() error {
 // a kind whose CRD was created again.
 func (t *trial) ownerIsGone(pod *corev1.Pod) bool {
 	var owner client.Object = &v1alpha1.Backup{}
-	if pod.Labels[podspec.LabelRestore] != "" {
+	if !isBackup(pod) {
 		owner = &v1alpha1.Restore{}
 	}
 	return t.userClient.Get(t.ctx, t.key(metav1.GetControllerOf(pod).Name), owner) != nil

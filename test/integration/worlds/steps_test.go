@@ -65,6 +65,7 @@ func steps() []step {
 		{3, (*trial).backUpStoppedWorld},
 		{7, (*trial).restoreWorld},
 		{3, (*trial).restoreOverClaim},
+		{2, (*trial).drill},
 		{5, (*trial).deleteRun},
 		{1, (*trial).uninstall},
 		{3, (*trial).restartManager},

@@ -51,6 +51,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: beforeImageChange
       type:
         scalar: boolean
+    - name: drillSchedule
+      type:
+        scalar: string
     - name: exclude
       type:
         list:
@@ -73,10 +76,16 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupPolicyStatus
   map:
     fields:
+    - name: lastDrillScheduleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: lastScheduleTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: lastSuccessfulTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: nextDrillScheduleTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: nextScheduleTime
@@ -272,6 +281,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: valueFrom
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.EnvVarSource
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.DrillResult
+  scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.EgressPort
   map:
     fields:
@@ -1007,6 +1018,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: claimName
       type:
         scalar: string
+    - name: drill
+      type:
+        scalar: boolean
     - name: groupRef
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.GroupReference
@@ -1052,6 +1066,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.RunPhase
     - name: podName
+      type:
+        scalar: string
+    - name: repository
       type:
         scalar: string
     - name: sizeBytes
@@ -1814,6 +1831,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: claimUID
       type:
         scalar: string
+    - name: drill
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldDrillStatus
     - name: dueSince
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -1841,6 +1861,27 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: versionDigest
       type:
         scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldDrillStatus
+  map:
+    fields:
+    - name: completedAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: dueSince
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastScheduleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastSuccessfulTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: reason
+      type:
+        scalar: string
+    - name: result
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.DrillResult
 - name: io.k8s.api.core.v1.Affinity
   map:
     fields:

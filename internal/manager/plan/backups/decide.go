@@ -33,6 +33,7 @@ type Plan struct {
 	// Running adds the Backups that are about to be created to Input.Running.
 	Running map[string]string
 	Summary Summary
+	Drills  DrillPlan
 	// Recheck is the time at which the plan must be computed again. It is zero if there is none.
 	Recheck time.Time
 
@@ -51,9 +52,11 @@ func Decide(in Input) Plan {
 		plan.guardImage(&in, world, &record)
 		plan.schedule(&in, world, &record)
 		plan.Delete = slices.Concat(plan.Delete, oldest(world, v1alpha1.RunSucceeded, in.Keep), oldest(world, v1alpha1.RunFailed, keepFailed))
+		plan.planDrills(&in, world, &record)
 		plan.Records = append(plan.Records, record)
 	}
 	plan.summarize(&in)
+	plan.summarizeDrills(&in)
 	return plan
 }
 
@@ -99,7 +102,11 @@ func currentRecord(in *Input, world *World) Record {
 	}
 	record := Record{
 		Ordinal: world.Ordinal, Claim: world.Claim, ClaimUID: world.ClaimUID, Repository: world.Repository,
-		Software: old.Software, LastSchedule: in.PreviousDue,
+		Software: old.Software, LastSchedule: in.PreviousDue, Drill: DrillRecord{LastSchedule: in.PreviousDrillDue},
+	}
+	if old.Repository == world.Repository {
+		// A drill tests the snapshots of the ordinal, whichever claim it has now.
+		record.Drill = old.Drill
 	}
 	if !sameClaim && world.Pod == PodNone && in.Now.Before(world.RestoredAt.Add(maxRestoreAge)) {
 		record.Software = in.Software

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package backups decides which Backups a persistent group creates and deletes, and which image may
-// start on each of its worlds.
+// Package backups decides which Backups and drills a persistent group creates and deletes, and which
+// image may start on each of its worlds.
 package backups
 
 import (
@@ -19,6 +19,8 @@ type Input struct {
 	// Due is the last time at which the schedule was due, and PreviousDue is its value in the group's
 	// status. They are zero if there is no such time.
 	Due, PreviousDue time.Time
+	// DrillDue and PreviousDrillDue are the same for the schedule of drills.
+	DrillDue, PreviousDrillDue time.Time
 	// Software is the group's. It is zero unless beforeImageChange is set.
 	Software
 	// Revision identifies the group's current spec in the names of Backups.
@@ -46,6 +48,8 @@ type World struct {
 	Record Record
 	// Backups are the Backups of the ordinal or the claim that name no repository of their own.
 	Backups []Backup
+	// Drills are the drills of the ordinal's newest snapshot in the group's repository.
+	Drills []Drill
 }
 
 // Content indicates whether a claim may hold a world.
@@ -80,6 +84,7 @@ type Record struct {
 	Claim, ClaimUID, Repository            string
 	LastSuccess, LastFailure, LastSchedule time.Time
 	DueSince, StoppedAt                    time.Time
+	Drill                                  DrillRecord
 }
 
 // Failing reports whether the last backup that ended has failed.

@@ -27,6 +27,7 @@ func Events() []Event {
 		{servers, v1alpha1.EventServerTakenBack, v1alpha1.EventActionTakeBack, "A Server was unretired and may accept players again, because the reason to retire it no longer applies."},
 		{servers, v1alpha1.EventServerDeleted, v1alpha1.EventActionDelete, "A Server was deleted. Its players are moved before its pod stops."},
 		{servers, v1alpha1.EventBackupCreated, v1alpha1.EventActionCreate, "A Backup was created, because `backup.schedule` was due or for `backup.beforeImageChange`."},
+		{servers, v1alpha1.EventDrillCreated, v1alpha1.EventActionCreate, "A Restore with `spec.drill` was created, because `backup.drillSchedule` was due."},
 		{servers, v1alpha1.EventBoostAdded, v1alpha1.EventActionBoost, "A ScaleBoost was created at the request of a plugin or a `/cloud` command."},
 		{servers, v1alpha1.EventBoostEnded, v1alpha1.EventActionBoost, "A ScaleBoost was ended at the request of a plugin or a `/cloud` command."},
 		{servers, v1alpha1.EventPlayerSent, v1alpha1.EventActionSend, "A plugin or a `/cloud` command sent players to another server or group."},

@@ -36,15 +36,16 @@ func backupConditions() []Entry {
 func restoreConditions() []Entry {
 	return entries("Restore", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
 		isTrue(v1alpha1.ReasonCompleted, "The new claim holds the verified files. The message gives the entry for `storage.existingClaims`."),
+		isTrue(v1alpha1.ReasonDrillPassed, "The Restore is a drill. It has read the whole snapshot, which is intact, and has restored nothing."),
 		isUnknown(v1alpha1.ReasonGroupNotFound, "The group does not exist, and the Restore lacks `repository` or `size`."),
 		isUnknown(v1alpha1.ReasonClaimInUse, "A pod or a group would mount the new claim before it is restored. The message names it."),
 		isUnknown(v1alpha1.ReasonPermissionDenied, "The files are verified, but the operator may not mark the claim as complete. The admission policy may be outdated."),
 	}, runWaits(), []Entry{
 		isFalse(v1alpha1.ReasonClaimExists, "A claim with the name of the new claim exists. It was not changed."),
 		isFalse(v1alpha1.ReasonSnapshotNotFound, "The repository has no snapshot that matches `source`."),
-		isFalse(v1alpha1.ReasonClaimTooSmall, "The snapshot does not fit on the new claim."),
+		isFalse(v1alpha1.ReasonClaimTooSmall, "The snapshot does not fit on the new claim, or on the claim that a Restore would create in place of this drill."),
 		isFalse(v1alpha1.ReasonClaimNotEmpty, "The volume of the new claim already holds files. They were not changed."),
-		isFalse(v1alpha1.ReasonVerificationFailed, "The restored files differ from the snapshot."),
+		isFalse(v1alpha1.ReasonVerificationFailed, "The restored files differ from the snapshot. Or a drill has found that the newest snapshot is gone, or is smaller than its backup recorded."),
 	}, runFailures())...)
 }
 
@@ -72,10 +73,10 @@ func runFailures() []Entry {
 		isFalse(v1alpha1.ReasonRepositoryAccessDenied, "The storage of the repository refuses the credentials or the user."),
 		isFalse(v1alpha1.ReasonRepositoryNotFound, "The repository does not exist."),
 		isFalse(v1alpha1.ReasonRepositoryLocked, "Another restic process holds a lock on the repository."),
-		isFalse(v1alpha1.ReasonRepositoryDamaged, "The repository has lost data. The message names the repair."),
+		isFalse(v1alpha1.ReasonRepositoryDamaged, "The repository has lost data, or its data is damaged. The message names the repair."),
 		isFalse(v1alpha1.ReasonStartTimeout, "restic did not start in time. The message gives the last cause."),
 		isFalse(v1alpha1.ReasonDeadlineExceeded, "The pod did not finish within 12 hours."),
-		isFalse(v1alpha1.ReasonInterrupted, "The pod was deleted, evicted or killed, or its server or claim changed."),
+		isFalse(v1alpha1.ReasonInterrupted, "The pod was deleted, evicted or killed, or its server or claim changed. A drill also ends like this when it gives way to another run."),
 		isFalse(v1alpha1.ReasonOutOfMemory, "The pod ran out of memory."),
 		isFalse(v1alpha1.ReasonResticFailed, "The pod failed for another reason. The message quotes its output."),
 	}

@@ -2,12 +2,16 @@
 
 package catalogue
 
-import "github.com/spawnery/spawnery-operator/api/v1alpha1"
+import (
+	"slices"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
 
 // schedules returns the entries of the conditions for spec.backup and spec.scheduledRestart.
 func schedules(kind string) []Entry {
 	const invalid = "The schedule or its time zone is invalid. The message names the field. The servers keep running."
-	return append(
+	return slices.Concat(
 		entries(kind, v1alpha1.ConditionBackedUp,
 			isTrue(v1alpha1.ReasonBackedUp, "The last backup of each world has succeeded. The message may quote a Backup's warning. The condition is absent without `spec.backup`."),
 			isFalse(v1alpha1.ReasonNoBackupYet, "A world has no backup yet. The first scheduled backup is made at the schedule's next time."),
@@ -16,10 +20,18 @@ func schedules(kind string) []Entry {
 			isFalse(v1alpha1.ReasonBackupOverdue, "A scheduled backup has been due for two hours. The message says what its Backup waits for."),
 			isFalse(v1alpha1.ReasonInvalidSchedule, invalid),
 		),
+		entries(kind, v1alpha1.ConditionRestorable,
+			isTrue(v1alpha1.ReasonDrillPassed, "The last drill of each world has passed. The condition is absent until the group has `backup.drillSchedule` or the result of a drill."),
+			isFalse(v1alpha1.ReasonNoDrillYet, "A world has had no drill yet, or had no snapshot at its last drill."),
+			isFalse(v1alpha1.ReasonDrillFailed, "The last drill of a world has failed, or the API server refused the drill. The message gives the cause and the remedy."),
+			isFalse(v1alpha1.ReasonDrillOverdue, "A scheduled drill has been due for 12 hours, and has no result. The message says what it waits for."),
+			isFalse(v1alpha1.ReasonInvalidSchedule, invalid),
+		),
 		entries(kind, v1alpha1.ConditionRestartScheduled,
 			isTrue(v1alpha1.ReasonScheduled, "No restart is due. The message gives the next time. The condition is absent without `spec.scheduledRestart`."),
 			isTrue(v1alpha1.ReasonRestarting, "A restart is announced or due. The message names the next server, and its time or what it waits for."),
 			isFalse(v1alpha1.ReasonRestartMissed, "A restart could not start within an hour and was skipped. The message names the servers."),
 			isFalse(v1alpha1.ReasonInvalidSchedule, invalid),
-		)...)
+		),
+	)
 }

@@ -17,7 +17,11 @@ type BackupPolicyApplyConfiguration struct {
 	// The world of an ordinal that replicas no longer includes gets one last backup. If unset, backups
 	// are made only on request.
 	Schedule *string `json:"schedule,omitempty"`
-	// timeZone is the IANA name of the time zone of the schedule, such as Europe/Berlin. Defaults to
+	// drillSchedule is a cron expression with five fields, such as "0 6 * * 0". At that time, each world
+	// gets a drill, which reads its newest snapshot back and does not touch the world. If unset, drills
+	// are made only on request.
+	DrillSchedule *string `json:"drillSchedule,omitempty"`
+	// timeZone is the IANA name of the time zone of both schedules, such as Europe/Berlin. Defaults to
 	// UTC.
 	TimeZone *string `json:"timeZone,omitempty"`
 	// keep is the number of snapshots to keep for each world. Older snapshots are removed from the
@@ -55,6 +59,14 @@ func (b *BackupPolicyApplyConfiguration) WithRepository(value *BackupRepositoryA
 // If called multiple times, the Schedule field is set to the value of the last call.
 func (b *BackupPolicyApplyConfiguration) WithSchedule(value string) *BackupPolicyApplyConfiguration {
 	b.Schedule = &value
+	return b
+}
+
+// WithDrillSchedule sets the DrillSchedule field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DrillSchedule field is set to the value of the last call.
+func (b *BackupPolicyApplyConfiguration) WithDrillSchedule(value string) *BackupPolicyApplyConfiguration {
+	b.DrillSchedule = &value
 	return b
 }
 

@@ -20,6 +20,10 @@ type BackupPolicyStatusApplyConfiguration struct {
 	LastScheduleTime *v1.Time `json:"lastScheduleTime,omitempty"`
 	// nextScheduleTime is the next time at which scheduled backups are due.
 	NextScheduleTime *v1.Time `json:"nextScheduleTime,omitempty"`
+	// lastDrillScheduleTime is the last time at which scheduled drills were due.
+	LastDrillScheduleTime *v1.Time `json:"lastDrillScheduleTime,omitempty"`
+	// nextDrillScheduleTime is the next time at which scheduled drills are due.
+	NextDrillScheduleTime *v1.Time `json:"nextDrillScheduleTime,omitempty"`
 	// worlds has one entry for each ordinal that has a claim.
 	Worlds []WorldBackupStatusApplyConfiguration `json:"worlds,omitempty"`
 }
@@ -51,6 +55,22 @@ func (b *BackupPolicyStatusApplyConfiguration) WithLastScheduleTime(value v1.Tim
 // If called multiple times, the NextScheduleTime field is set to the value of the last call.
 func (b *BackupPolicyStatusApplyConfiguration) WithNextScheduleTime(value v1.Time) *BackupPolicyStatusApplyConfiguration {
 	b.NextScheduleTime = &value
+	return b
+}
+
+// WithLastDrillScheduleTime sets the LastDrillScheduleTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastDrillScheduleTime field is set to the value of the last call.
+func (b *BackupPolicyStatusApplyConfiguration) WithLastDrillScheduleTime(value v1.Time) *BackupPolicyStatusApplyConfiguration {
+	b.LastDrillScheduleTime = &value
+	return b
+}
+
+// WithNextDrillScheduleTime sets the NextDrillScheduleTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the NextDrillScheduleTime field is set to the value of the last call.
+func (b *BackupPolicyStatusApplyConfiguration) WithNextDrillScheduleTime(value v1.Time) *BackupPolicyStatusApplyConfiguration {
+	b.NextDrillScheduleTime = &value
 	return b
 }
 

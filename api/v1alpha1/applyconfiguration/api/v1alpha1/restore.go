@@ -18,7 +18,8 @@ import (
 //
 // Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never writes
 // to an existing claim. To use the restored world, name the claim in the group's
-// storage.existingClaims. Deleting a Restore does not delete the claim.
+// storage.existingClaims. Deleting a Restore does not delete the claim. With spec.drill, it only
+// tests the snapshot, and creates no claim.
 type RestoreApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
 	// metadata is the standard object metadata.

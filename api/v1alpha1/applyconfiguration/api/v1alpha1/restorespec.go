@@ -28,6 +28,10 @@ type RestoreSpecApplyConfiguration struct {
 	// storageClassName names the StorageClass of the new claim. Defaults to the group's
 	// storage.storageClassName.
 	StorageClassName *string `json:"storageClassName,omitempty"`
+	// drill makes this Restore a test that restores nothing. It reads the whole snapshot, compares it
+	// with what its backup recorded, and checks that it fits into size. It creates no claim, so
+	// claimName and storageClassName have no effect. Defaults to false.
+	Drill *bool `json:"drill,omitempty"`
 }
 
 // RestoreSpecApplyConfiguration constructs a declarative configuration of the RestoreSpec type for use with
@@ -81,5 +85,13 @@ func (b *RestoreSpecApplyConfiguration) WithSize(value resource.Quantity) *Resto
 // If called multiple times, the StorageClassName field is set to the value of the last call.
 func (b *RestoreSpecApplyConfiguration) WithStorageClassName(value string) *RestoreSpecApplyConfiguration {
 	b.StorageClassName = &value
+	return b
+}
+
+// WithDrill sets the Drill field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Drill field is set to the value of the last call.
+func (b *RestoreSpecApplyConfiguration) WithDrill(value bool) *RestoreSpecApplyConfiguration {
+	b.Drill = &value
 	return b
 }

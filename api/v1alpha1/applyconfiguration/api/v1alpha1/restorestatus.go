@@ -41,6 +41,8 @@ type RestoreStatusApplyConfiguration struct {
 	Files *int64 `json:"files,omitempty"`
 	// claimName is the claim that was created.
 	ClaimName *string `json:"claimName,omitempty"`
+	// repository names the Secret of the repository that is used, and after a slash its claim, if it has one.
+	Repository *string `json:"repository,omitempty"`
 }
 
 // RestoreStatusApplyConfiguration constructs a declarative configuration of the RestoreStatus type for use with
@@ -147,5 +149,13 @@ func (b *RestoreStatusApplyConfiguration) WithFiles(value int64) *RestoreStatusA
 // If called multiple times, the ClaimName field is set to the value of the last call.
 func (b *RestoreStatusApplyConfiguration) WithClaimName(value string) *RestoreStatusApplyConfiguration {
 	b.ClaimName = &value
+	return b
+}
+
+// WithRepository sets the Repository field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Repository field is set to the value of the last call.
+func (b *RestoreStatusApplyConfiguration) WithRepository(value string) *RestoreStatusApplyConfiguration {
+	b.Repository = &value
 	return b
 }

@@ -40,6 +40,8 @@ type WorldBackupStatusApplyConfiguration struct {
 	// stoppedAt is set while replicas does not include the ordinal, and its server has stopped. The
 	// schedule skips the world once it has a later backup.
 	StoppedAt *v1.Time `json:"stoppedAt,omitempty"`
+	// drill summarizes the drills of the ordinal. It starts anew only with another repository.
+	Drill *WorldDrillStatusApplyConfiguration `json:"drill,omitempty"`
 }
 
 // WorldBackupStatusApplyConfiguration constructs a declarative configuration of the WorldBackupStatus type for use with
@@ -133,5 +135,13 @@ func (b *WorldBackupStatusApplyConfiguration) WithDueSince(value v1.Time) *World
 // If called multiple times, the StoppedAt field is set to the value of the last call.
 func (b *WorldBackupStatusApplyConfiguration) WithStoppedAt(value v1.Time) *WorldBackupStatusApplyConfiguration {
 	b.StoppedAt = &value
+	return b
+}
+
+// WithDrill sets the Drill field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Drill field is set to the value of the last call.
+func (b *WorldBackupStatusApplyConfiguration) WithDrill(value *WorldDrillStatusApplyConfiguration) *WorldBackupStatusApplyConfiguration {
+	b.Drill = value
 	return b
 }

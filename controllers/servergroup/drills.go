@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servergroup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+)
+
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=restores,verbs=get;list;watch;create;delete
+
+// drillsOf describes the drills that count for the world of an ordinal.
+func (o observation) drillsOf(group *v1alpha1.ServerGroup, ordinal int32) []backups.Drill {
+	var drills []backups.Drill
+	for _, object := range o.drills {
+		if !podspec.DrillsWorld(object, ordinal) {
+			continue
+		}
+		drill := backups.Drill{
+			Name: object.Name, Phase: object.Status.Phase, Owned: kube.OwnedBy(object, group.UID),
+			Obsolete: object.Status.Repository != group.Spec.Backup.Repository.Key(), CompletedAt: observe.FromAPITime(object.Status.CompletedAt),
+		}
+		if condition := apimeta.FindStatusCondition(object.Status.Conditions, v1alpha1.ConditionSucceeded); condition != nil {
+			drill.Reason, drill.Message = condition.Reason, condition.Message
+		}
+		drills = append(drills, drill)
+	}
+	slices.SortFunc(drills, func(a, b backups.Drill) int { return strings.Compare(a.Name, b.Name) })
+	return drills
+}
+
+// reconcileDrills creates and deletes drills, as reconcileBackups does for Backups.
+func (r *Reconciler) reconcileDrills(ctx context.Context, group *v1alpha1.ServerGroup, observed observation, decided *backups.DrillPlan) (result.Outcome, string) {
+	var errs []error
+	for _, drill := range observed.drills {
+		if slices.Contains(decided.Delete, drill.Name) {
+			errs = append(errs, kube.DeleteChild(ctx, r.Client, drill))
+		}
+	}
+	outcome := result.FromError(errors.Join(errs...))
+	for _, creation := range decided.Create {
+		drill := podspec.BuildDrill(group, int32(creation.Ordinal))
+		drill.Name = creation.Name
+		switch err := r.Client.Create(ctx, drill, fieldOwner); {
+		case err == nil:
+			drillEvent.Record(ctx, r.Events, group, drill, "backup.drillSchedule is due")
+		case apierrors.IsAlreadyExists(err):
+			// The cache will show the drill soon.
+		case kube.IsRejected(err):
+			return result.Join(outcome, result.Wait(rejectedRetryDelay, "", "")), fmt.Sprintf("the Restore for drill %s could not be created: %v", drill.Name, err)
+		default:
+			return result.Join(outcome, result.Retry(fmt.Errorf("create drill %s: %w", drill.Name, err))), ""
+		}
+	}
+	return outcome, ""
+}
+
+// reportDrills sets the condition Restorable, if the group has a schedule of drills or a result.
+func reportDrills(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation, decided *backups.Plan) {
+	hasResult := slices.ContainsFunc(decided.Records, func(r backups.Record) bool { return r.Drill.Result != "" })
+	switch drills := &decided.Drills; {
+	case observed.invalidDrillSchedule != nil:
+		// The error begins with the name of a field, which is schedule or timeZone.
+		message := "spec.backup." + observed.invalidDrillSchedule.Error()
+		conditions.False(v1alpha1.ConditionRestorable, v1alpha1.ReasonInvalidSchedule, strings.Replace(message, "backup.schedule", "backup.drillSchedule", 1))
+	case observed.drillRefusal != "":
+		conditions.False(v1alpha1.ConditionRestorable, v1alpha1.ReasonDrillFailed, observed.drillRefusal)
+	case group.Spec.Backup.DrillSchedule == "" && !hasResult:
+	case drills.Reason == v1alpha1.ReasonDrillPassed:
+		conditions.True(v1alpha1.ConditionRestorable, drills.Reason, drills.Message)
+	default:
+		conditions.False(v1alpha1.ConditionRestorable, drills.Reason, drills.Message)
+	}
+}
+
+// drillRecordOf reads a world's drills in the group's status. drillStatus writes them.
+func drillRecordOf(drill *v1alpha1.WorldDrillStatus) backups.DrillRecord {
+	return backups.DrillRecord{
+		Result: drill.Result, Reason: drill.Reason,
+		CompletedAt: observe.FromAPITime(drill.CompletedAt), LastSuccess: observe.FromAPITime(drill.LastSuccessfulTime),
+		LastSchedule: observe.FromAPITime(drill.LastScheduleTime), DueSince: observe.FromAPITime(drill.DueSince),
+	}
+}
+
+func drillStatus(record *backups.DrillRecord) v1alpha1.WorldDrillStatus {
+	return v1alpha1.WorldDrillStatus{
+		Result: record.Result, Reason: record.Reason,
+		CompletedAt: observe.ToAPITime(record.CompletedAt), LastSuccessfulTime: observe.ToAPITime(record.LastSuccess),
+		LastScheduleTime: observe.ToAPITime(record.LastSchedule), DueSince: observe.ToAPITime(record.DueSince),
+	}
+}
+
+func groupForDrill(_ context.Context, object client.Object) []reconcile.Request {
+	restore, ok := object.(*v1alpha1.Restore)
+	if !ok || !restore.IsDrill() {
+		return nil
+	}
+	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: restore.Namespace, Name: restore.Spec.GroupRef.Name}}}
+}

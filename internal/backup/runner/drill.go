@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"archive/tar"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+)
+
+// maxDrillAttempts limits how often a drill starts again because a prune has changed the repository.
+const maxDrillAttempts = 3
+
+// Drill reads the snapshot that Restore would select, and keeps none of its files. It takes no lock
+// and writes nothing to the repository, so no other run waits for it.
+func Drill(ctx context.Context, cfg Config) job.Result { return execute(ctx, cfg, (*run).drill) }
+
+func (r *run) drill(ctx context.Context) (job.Result, error) {
+	switch err := r.open(ctx); {
+	case failureOf(err) == job.RepositoryNotFound:
+		return job.Result{}, fail(job.RepositoryNotFound, "There is no repository at this location. If no world has been backed up yet, make a backup, "+
+			"which creates it. Otherwise check RESTIC_REPOSITORY in the Secret, or repository.claimName. Details: %v", err)
+	case err != nil:
+		return job.Result{}, err
+	}
+	for range maxDrillAttempts {
+		before, err := r.listFiles(ctx)
+		if err != nil {
+			return job.Result{}, err
+		}
+		result, failure := r.readBack(ctx, before.snapshots)
+		if failure == nil || failureOf(failure) == job.RepositoryUnreachable {
+			return result, failure
+		}
+		switch after, err := r.listFiles(ctx); {
+		case err != nil:
+			return job.Result{}, err
+		case !before.prunedIn(after):
+			return job.Result{}, explainDamage(failure)
+		}
+		r.progress.step("Starting again, because old snapshots were removed meanwhile")
+	}
+	return job.Result{}, fail(job.Interrupted, "Old snapshots were removed from the repository during each of %d attempts, so the drill has no result. "+
+		"Run it at a time without backups.", maxDrillAttempts)
+}
+
+// repositoryFiles holds the IDs of a repository's snapshots and index files.
+type repositoryFiles struct{ snapshots, indexes []string }
+
+func (r *run) listFiles(ctx context.Context) (repositoryFiles, error) {
+	snapshots, err := r.command(ctx, "list", "snapshots", "--no-lock")
+	if err != nil {
+		return repositoryFiles{}, err
+	}
+	indexes, err := r.command(ctx, "list", "index", "--no-lock")
+	return repositoryFiles{strings.Fields(string(snapshots)), strings.Fields(string(indexes))}, err
+}
+
+// prunedIn reports whether a file is gone in a later list. A prune looks like damage to a reader
+// without a lock. But it removes the index files that name a pack before it removes that pack
+// (cmd/restic/cmd_prune.go in 0.14, internal/repository/prune.go in 0.18).
+func (f repositoryFiles) prunedIn(later repositoryFiles) bool {
+	left := slices.Concat(later.snapshots, later.indexes)
+	return slices.ContainsFunc(slices.Concat(f.snapshots, f.indexes), func(id string) bool { return !slices.Contains(left, id) })
+}
+
+// explainDamage adds the remedy to an error that shows damage. It returns other errors as they are.
+func explainDamage(err error) error {
+	if details := resticError(err); !details.Corrupt && details.Failure != job.RepositoryDamaged {
+		return err
+	}
+	return fail(job.RepositoryDamaged, "The repository has damaged or missing data. A new backup alone does not repair it. Run restic check --read-data "+
+		"and the repair that it prints, and then back up and drill again. Or switch to a new repository. Details: %v", err)
+}
+
+// readBack is one attempt of a drill. ids are the snapshot files of the repository.
+func (r *run) readBack(ctx context.Context, ids []string) (job.Result, error) {
+	all, err := r.listAll(ctx, ids)
+	if err != nil {
+		return job.Result{}, err
+	}
+	if err := r.checkNewest(all); err != nil {
+		return job.Result{}, err
+	}
+	chosen, err := r.choose(all)
+	if err != nil {
+		return job.Result{}, err
+	}
+	listed, err := r.readDirectories(ctx, chosen)
+	if err != nil {
+		return job.Result{}, err
+	}
+	read, err := r.readFiles(ctx, chosen, listed.SizeBytes)
+	if err != nil {
+		return job.Result{}, err
+	}
+	if recorded := max(chosen.sizes()[bytesKey], listed.SizeBytes); read < recorded {
+		return job.Result{}, fail(job.VerificationFailed, "Snapshot %s has %d bytes, but its backup recorded %d, so it was repaired or rewritten. "+
+			"Back up the world, and drill again.", chosen, read, recorded)
+	}
+	if room := r.Spec.CapacityBytes; room > 0 && read > room {
+		return job.Result{}, fail(job.ClaimTooSmall, "Snapshot %s is intact, but it has %s, and a Restore would create a claim of %s. "+
+			"Raise the group's storage.size, or the drill's spec.size if it has one.", chosen, formatBytes(read), formatBytes(room))
+	}
+	return listed, nil
+}
+
+// listAll fails if restic cannot read one of the snapshots. Its list only warns about those and leaves
+// them out (cmd/restic/find.go), so the drill would test an older snapshot.
+func (r *run) listAll(ctx context.Context, ids []string) (catalog, error) {
+	all, err := r.list(ctx, "--no-lock")
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range ids {
+		if slices.ContainsFunc(all, func(s snapshot) bool { return s.ID == id }) {
+			continue
+		}
+		if _, err := r.command(ctx, "cat", "snapshot", id, "--no-lock"); err != nil {
+			return nil, fmt.Errorf("reading snapshot %.8s: %w", id, err)
+		}
+		return nil, &restic.Error{Failure: job.RepositoryUnreachable, Detail: fmt.Sprintf("snapshot %.8s could be read only at the second attempt", id)}
+	}
+	return all, nil
+}
+
+// checkNewest fails if the world has no snapshot, or if a receipt or a Backup shows that its newest
+// one is gone.
+func (r *run) checkNewest(all catalog) error {
+	if r.Spec.SnapshotID != "" || !r.Spec.Before.IsZero() {
+		return nil
+	}
+	host, recorded := hostOf(r.Spec.World), r.Spec.LastBackup
+	good, receipts := all.good(host), all.filter(func(s snapshot) bool { return s.isReceipt() && s.Hostname == receiptPrefix+host })
+	if len(receipts) > 0 && !slices.ContainsFunc(good, func(s snapshot) bool { return s.tag(copyKey) == receipts[0].tag(copyKey) }) {
+		recorded = receipts[0].Time
+	}
+	switch {
+	case len(good) > 0 && !good[0].Time.Before(recorded):
+		return nil
+	case recorded.IsZero():
+		return fail(job.SnapshotNotFound, "There is no snapshot of %s yet. Back up the world, and drill again. %s", host, all.overview())
+	}
+	return fail(job.VerificationFailed, "The snapshot of the last backup, from %s, is no longer in the repository. Find out what has removed it, "+
+		"and whether RESTIC_REPOSITORY has changed. Then back up the world, and drill again. %s", recorded.UTC().Format(time.RFC3339), all.overview())
+}
+
+// readDirectories returns the number and the size of a snapshot's files. restic's dump is not enough,
+// because it ends without an error at a directory that it cannot read (internal/dump/common.go).
+func (r *run) readDirectories(ctx context.Context, chosen snapshot) (job.Result, error) {
+	r.progress.step(fmt.Sprintf("Reading the directories of snapshot %s", chosen))
+	listed := job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC()}
+	_, err := r.restic.Run(ctx, restic.Command{Args: []string{"ls", chosen.ID, "--json", "--no-lock"}, OnLine: func(line []byte) {
+		var node struct {
+			Type string `json:"type"`
+			Size int64  `json:"size"`
+		}
+		if json.Unmarshal(line, &node) == nil && node.Type == "file" {
+			listed.Files++
+			listed.SizeBytes += node.Size
+		}
+	}})
+	if err != nil {
+		return job.Result{}, fmt.Errorf("reading the directories of snapshot %s: %w", chosen, err)
+	}
+	return listed, nil
+}
+
+// readFiles streams the content of all files, and returns its size. restic decrypts each part and
+// compares it with the hash that the backup recorded (LoadBlob in internal/repository/repository.go).
+func (r *run) readFiles(ctx context.Context, chosen snapshot, total int64) (int64, error) {
+	r.progress.step(fmt.Sprintf("Reading the files of snapshot %s", chosen))
+	archive, output := io.Pipe()
+	exit := make(chan error, 1)
+	go func() {
+		_, err := r.restic.Run(ctx, restic.Command{Args: []string{"dump", chosen.ID, "/", "--archive", "tar", "--no-lock"}, Output: output})
+		_ = output.Close()
+		exit <- err
+	}()
+	read, last, readErr := r.discardFiles(tar.NewReader(archive), total)
+	// restic must be able to write the rest, so that it ends.
+	_, _ = io.Copy(io.Discard, archive)
+	if err := <-exit; err != nil {
+		return 0, fmt.Errorf("reading snapshot %s, at %q: %w", chosen, last, err)
+	}
+	if readErr != nil {
+		return 0, fmt.Errorf("reading the output of restic dump: %w", readErr)
+	}
+	return read, nil
+}
+
+// discardFiles reads an archive. It returns the size of the files, and the path of the last entry.
+func (r *run) discardFiles(archive *tar.Reader, total int64) (int64, string, error) {
+	var read int64
+	for last := "/"; ; {
+		header, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			return read, last, nil
+		} else if err != nil {
+			return read, last, err
+		}
+		last = header.Name
+		size, err := io.Copy(io.Discard, archive)
+		if read += size; err != nil {
+			return read, last, err
+		}
+		r.progress.advance(read, total)
+	}
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// drillOptions holds the flags of the drill command. It selects worlds as the backup command does.
+type drillOptions struct{ backupOptions }
+
+// NewDrillCommand returns the drill command.
+func NewDrillCommand(connection *cluster.Connection) *cobra.Command {
+	var o drillOptions
+	cmd := &cobra.Command{
+		Use:   "drill GROUP|SERVER",
+		Short: "Test that the newest snapshot of each world can be restored",
+		Long: "Reads the newest snapshot of each world of a Persistent group, or of one world, and compares\n" +
+			"it with what its backup recorded. It creates no claim, and touches no world and no server.\n" +
+			"The command fails if a drill does not pass, and prints the cause. The result is also in the\n" +
+			"group's status. Ctrl-C stops only the waiting.",
+		Example: "  kubectl spawnery drill survival\n" +
+			"  kubectl spawnery drill survival-0\n" +
+			"  kubectl spawnery drill survival --ordinal 2",
+		Args:              cluster.Arguments("GROUP or SERVER"),
+		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Server),
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), connection, args) },
+	}
+	cmd.Flags().Var(&o.ordinal, "ordinal", "test only this ordinal of GROUP, which may be stopped")
+	o.addTo(cmd)
+	return cmd
+}
+
+func (o *drillOptions) run(ctx context.Context, connection *cluster.Connection, args []string) error {
+	if err := o.connect(connection); err != nil {
+		return err
+	}
+	drills, err := o.build(ctx, args)
+	if err != nil {
+		return err
+	}
+	for _, drill := range drills {
+		// The CRD of an earlier release would otherwise drop spec.drill, and make this a real restore.
+		if err := o.client.Create(ctx, drill, client.FieldValidation(metav1.FieldValidationStrict)); err != nil {
+			return fmt.Errorf("creating the drill of %s: %w", drilledWorld(drill), explainRefusal(err))
+		}
+		o.say("Created drill %s of %s.", drill.Name, drilledWorld(drill))
+	}
+	if !o.wait {
+		return nil
+	}
+	return o.followDrills(ctx, drills)
+}
+
+func (o *drillOptions) build(ctx context.Context, args []string) ([]*v1alpha1.Restore, error) {
+	world, err := o.findWorld(ctx, args)
+	if err != nil {
+		return nil, err
+	}
+	name := world.GroupRef.Name
+	group, err := readGroup(ctx, o.client, name)
+	if err != nil {
+		return nil, err
+	}
+	if group == nil || group.Spec.Backup.Repository.SecretRef.Name == "" {
+		return nil, fmt.Errorf("ServerGroup %s has no repository; set spec.backup.repository, and then make a backup: %s", name, cluster.Hint(o.cmd, "backup", name))
+	}
+	worlds, err := eachWorld(world, group)
+	drills := make([]*v1alpha1.Restore, len(worlds))
+	for i := range worlds {
+		drills[i] = podspec.BuildDrill(group, *worlds[i].Ordinal)
+		drills[i].GenerateName = o.metadata(name, worlds[i].Ordinal, "drill").GenerateName
+	}
+	return drills, err
+}
+
+// followDrills waits for one drill after the other. A failed drill does not end the wait for the rest.
+func (o *drillOptions) followDrills(ctx context.Context, drills []*v1alpha1.Restore) error {
+	var failures []error
+	for _, drill := range drills {
+		run := drillRun(drill)
+		if err := o.follow(ctx, run); err != nil {
+			return errors.Join(append(failures, err)...)
+		}
+		if err := run.failure(); err != nil {
+			failures = append(failures, errors.New(cluster.HintsOf(o.cmd.Flags()).Complete(err.Error())))
+			continue
+		}
+		status := &drill.Status
+		o.say("The drill of %s passed: snapshot %s%s can be restored, with %s.",
+			drilledWorld(drill), shortID(status.SnapshotID), madeAt(status.SnapshotTime), describeFiles(status.Files, status.SizeBytes))
+	}
+	return errors.Join(failures...)
+}
+
+func drilledWorld(drill *v1alpha1.Restore) string {
+	return podspec.PersistentServerName(drill.Spec.GroupRef.Name, *drill.Spec.Source.Ordinal)
+}

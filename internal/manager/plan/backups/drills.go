@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backups
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+)
+
+const (
+	// keepDrills is the number of ended drills to keep for each world.
+	keepDrills = 3
+	// drillOverdueAfter is how long a scheduled drill may take, with its wait for the drills of other
+	// worlds. The alert SpawneryDrillOverdue uses it too.
+	drillOverdueAfter = 12 * time.Hour
+)
+
+// transientReasons are the failures after which a scheduled drill is repeated.
+var transientReasons = []string{
+	v1alpha1.ReasonInterrupted, v1alpha1.ReasonRepositoryUnreachable, v1alpha1.ReasonStartTimeout, v1alpha1.ReasonResticFailed,
+}
+
+// Drill is a Restore object with spec.drill.
+type Drill struct {
+	Name  string
+	Phase v1alpha1.RunPhase
+	// Owned is true if the group may delete the drill. Obsolete is true if it used another repository.
+	Owned, Obsolete bool
+	CompletedAt     time.Time
+	// Reason and Message are those of the condition Succeeded.
+	Reason, Message string
+}
+
+// hasResult reports whether the drill says something about the world's newest snapshot.
+func (d Drill) hasResult() bool {
+	return d.Phase.Ended() && !d.Obsolete && d.Reason != v1alpha1.ReasonInterrupted
+}
+
+// DrillRecord is what a group remembers about the drills of a world. v1alpha1.WorldDrillStatus
+// explains the fields.
+type DrillRecord struct {
+	Result                                           v1alpha1.DrillResult
+	Reason                                           string
+	CompletedAt, LastSuccess, LastSchedule, DueSince time.Time
+}
+
+// DrillPlan lists the changes to the drills of a group.
+type DrillPlan struct {
+	Create []Creation
+	// Delete names old drills.
+	Delete []string
+	// Reason and Message are those of the condition Restorable.
+	Reason, Message string
+}
+
+func (p *Plan) planDrills(in *Input, world *World, record *Record) {
+	ended := endedDrills(world)
+	for _, drill := range ended {
+		record.addDrill(drill)
+	}
+	p.scheduleDrill(in, world, &record.Drill)
+	owned := slices.DeleteFunc(ended, func(d Drill) bool { return !d.Owned })
+	for _, drill := range owned[:max(0, len(owned)-keepDrills)] {
+		p.Drills.Delete = append(p.Drills.Delete, drill.Name)
+	}
+}
+
+// endedDrills returns the oldest first.
+func endedDrills(world *World) []Drill {
+	ended := slices.DeleteFunc(slices.Clone(world.Drills), func(d Drill) bool { return !d.Phase.Ended() })
+	slices.SortFunc(ended, func(a, b Drill) int { return cmp.Or(a.CompletedAt.Compare(b.CompletedAt), cmp.Compare(a.Name, b.Name)) })
+	return ended
+}
+
+// addDrill records a result that is new. A missing snapshot is a failure only if the world is known
+// to have had one. That is decided once, because a later backup changes what is known.
+func (r *Record) addDrill(drill Drill) {
+	last := &r.Drill
+	if !drill.hasResult() || drill.CompletedAt.Before(last.CompletedAt) || drill.CompletedAt.Equal(last.CompletedAt) && drill.Reason == last.Reason {
+		return
+	}
+	missing := drill.Reason == v1alpha1.ReasonSnapshotNotFound || drill.Reason == v1alpha1.ReasonRepositoryNotFound
+	hadSnapshot := !last.LastSuccess.IsZero() || !r.LastSuccess.IsZero() && r.LastSuccess.Before(drill.CompletedAt)
+	last.Result, last.Reason, last.CompletedAt = v1alpha1.DrillFailed, drill.Reason, drill.CompletedAt
+	switch {
+	case drill.Phase == v1alpha1.RunSucceeded:
+		last.Result, last.LastSuccess = v1alpha1.DrillPassed, drill.CompletedAt
+	case missing && !hadSnapshot:
+		last.Result = v1alpha1.DrillNoSnapshot
+	}
+}
+
+// scheduleDrill creates the drill for the last due time, and repeats it after a transient failure. The
+// record changes only when the drill is observed, so a failed creation is repeated.
+func (p *Plan) scheduleDrill(in *Input, world *World, record *DrillRecord) {
+	if in.DrillDue.IsZero() || !record.CompletedAt.Before(record.DueSince) {
+		record.DueSince = time.Time{}
+	}
+	last, attempts := lastScheduledDrill(world, in.DrillDue)
+	open := record.CompletedAt.Before(in.DrillDue)
+	if record.LastSchedule.Before(in.DrillDue) {
+		if open {
+			record.DueSince = model.Earliest(record.DueSince, in.DrillDue)
+		}
+		if open && attempts == 0 {
+			p.createDrill(world, in.DrillDue, 1)
+			return
+		}
+		record.LastSchedule = in.DrillDue
+	}
+	if !slices.Contains(transientReasons, last.Reason) || attempts >= scheduledAttempts || !open && !slices.Contains(transientReasons, record.Reason) {
+		return
+	}
+	if retryAt := last.CompletedAt.Add(firstRetryDelay << (attempts - 1)); in.Now.Before(retryAt) {
+		p.Recheck = model.Earliest(p.Recheck, retryAt)
+		return
+	}
+	p.createDrill(world, in.DrillDue, attempts+1)
+}
+
+// drillName is shorter than scheduledName, so that it fits with the longest name of a server.
+func drillName(server string, due time.Time, attempt int) string {
+	name := server + "-drill-" + due.UTC().Format("0601021504")
+	if attempt > 1 {
+		name += "-" + strconv.Itoa(attempt)
+	}
+	return name
+}
+
+// lastScheduledDrill returns the last attempt for a due time and its number, or zero values.
+func lastScheduledDrill(world *World, due time.Time) (Drill, int) {
+	for attempt := scheduledAttempts; attempt > 0 && len(world.Drills) > 0; attempt-- {
+		name := drillName(world.Server, due, attempt)
+		if at := slices.IndexFunc(world.Drills, func(d Drill) bool { return d.Name == name }); at >= 0 {
+			return world.Drills[at], attempt
+		}
+	}
+	return Drill{}, 0
+}
+
+// createDrill adds a drill, unless the world already has one that has not ended.
+func (p *Plan) createDrill(world *World, due time.Time, attempt int) {
+	if !slices.ContainsFunc(world.Drills, func(d Drill) bool { return !d.Phase.Ended() }) {
+		p.Drills.Create = append(p.Drills.Create, Creation{Name: drillName(world.Server, due, attempt), Ordinal: world.Ordinal, Trigger: v1alpha1.TriggerSchedule})
+	}
+}
+
+// summarizeDrills reports the most serious problem, for the lowest ordinal that has it.
+func (p *Plan) summarizeDrills(in *Input) {
+	for i := range p.Records {
+		if deadline := p.Records[i].Drill.DueSince.Add(drillOverdueAfter); in.Now.Before(deadline) {
+			p.Recheck = model.Earliest(p.Recheck, deadline)
+		}
+	}
+	p.Drills.Reason, p.Drills.Message = describeDrills(in, p.Records)
+}
+
+func describeDrills(in *Input, records []Record) (string, string) {
+	if i := slices.IndexFunc(records, func(r Record) bool { return r.Drill.Result == v1alpha1.DrillFailed }); i >= 0 {
+		last := &records[i].Drill
+		return v1alpha1.ReasonDrillFailed, fmt.Sprintf("the last drill of %s failed at %s with %s%s",
+			in.Worlds[i].Server, model.FormatTime(last.CompletedAt), last.Reason, quoteDrill(&in.Worlds[i], Drill.hasResult))
+	}
+	overdue := func(r Record) bool {
+		return !r.Drill.DueSince.IsZero() && !in.Now.Before(r.Drill.DueSince.Add(drillOverdueAfter))
+	}
+	if i := slices.IndexFunc(records, overdue); i >= 0 {
+		return v1alpha1.ReasonDrillOverdue, fmt.Sprintf("the drill of %s has been due since %s%s",
+			in.Worlds[i].Server, model.FormatTime(records[i].Drill.DueSince), quoteDrill(&in.Worlds[i], func(d Drill) bool { return !d.hasResult() }))
+	}
+	var oldest time.Time
+	for i := range records {
+		switch last := &records[i].Drill; {
+		case last.Result == v1alpha1.DrillPassed:
+			oldest = model.Earliest(oldest, last.CompletedAt)
+		case records[i].Ordinal >= in.Replicas:
+		case last.Result == v1alpha1.DrillNoSnapshot:
+			return v1alpha1.ReasonNoDrillYet, in.Worlds[i].Server + " had no snapshot at its last drill; back it up, and drill again"
+		default:
+			return v1alpha1.ReasonNoDrillYet, in.Worlds[i].Server + " has had no drill yet"
+		}
+	}
+	if oldest.IsZero() {
+		return v1alpha1.ReasonNoDrillYet, "no ordinal below replicas has a world yet"
+	}
+	return v1alpha1.ReasonDrillPassed, "each world has passed a drill at " + model.FormatTime(oldest) + " or later"
+}
+
+// quoteDrill quotes the newest drill that matches. One that has not ended is the newest.
+func quoteDrill(world *World, matches func(Drill) bool) string {
+	unfinished := slices.DeleteFunc(slices.Clone(world.Drills), func(d Drill) bool { return d.Phase.Ended() })
+	for _, drill := range slices.Backward(append(endedDrills(world), unfinished...)) {
+		if matches(drill) {
+			return fmt.Sprintf(". Drill %s reports: %s", drill.Name, cmp.Or(drill.Message, "it has not started"))
+		}
+	}
+	return ""
+}
