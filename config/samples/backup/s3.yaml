@@ -33,6 +33,7 @@ spec:
       secretRef:
         name: backups
     schedule: "0 4 * * *"
+    drillSchedule: "0 6 * * 0"
     timeZone: Europe/Berlin
     keep: 14
     beforeImageChange: true
