@@ -96,6 +96,7 @@ func (c *cluster) diagnoseBackups(page *page) {
 	Eventually(c.run).WithArguments(page.block("BackedUp")).Should(HavePrefix("NoBackupYet: survival-0"))
 	Expect(c.run(page.block("lastSuccessfulTime"))).To(Equal("survival-0-data: \nsurvival-1-data: \n"))
 	Expect(c.run(page.block("Restorable"))).To(HavePrefix("NoDrillYet: survival-0"))
+	c.run(page.block("get mcrestore"))
 	Expect(c.run(page.block("InvalidSchedule"))).To(HavePrefix(`spec.scheduledRestart.schedule "nightly" is invalid`))
 }
 
