@@ -136,7 +136,7 @@ func TestDrillNamesEachFault(t *testing.T) {
 		"a flipped byte in the snapshot": {func(f *fixture) { f.flipByte(snapshotFile(f), 40) }, job.RepositoryDamaged, repair},
 		"a flipped byte in the index":    {func(f *fixture) { f.flipByte(filepath.Join(f.RepositoryDir, "index", f.ids("index")[0]), 40) }, job.RepositoryDamaged, repair},
 		"a lost index":                   {func(f *fixture) { must(f.t, os.RemoveAll(filepath.Join(f.RepositoryDir, "index"))) }, job.RepositoryDamaged, repair},
-		"a lost pack":                    {func(f *fixture) { must(f.t, os.Remove(f.packOf("chunks"))) }, job.RepositoryDamaged, repair},
+		"a lost pack":                    {func(f *fixture) { must(f.t, os.Remove(f.packOf("level"))) }, job.RepositoryDamaged, repair},
 		"a short pack": {func(f *fixture) {
 			if version, _ := f.plainRestic("version").Output(); bytes.HasPrefix(version, []byte("restic 0.14")) {
 				f.t.Skip("restic 0.14 retries for most of a minute")
