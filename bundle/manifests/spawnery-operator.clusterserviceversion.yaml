@@ -225,7 +225,7 @@ metadata:
                 "value": "26.1.2"
               }
             ],
-            "image": "itzg/minecraft-server:2026.8.1-java25",
+            "image": "docker.io/itzg/minecraft-server:2026.8.1-java25",
             "maxPlayers": 50,
             "networkRef": {
               "name": "production"
@@ -280,7 +280,7 @@ metadata:
                 "value": "26.1.2"
               }
             ],
-            "image": "itzg/minecraft-server:2026.8.1-java25",
+            "image": "docker.io/itzg/minecraft-server:2026.8.1-java25",
             "maxPlayers": 30,
             "networkRef": {
               "name": "production"
@@ -318,7 +318,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-26T21:00:29Z"
+    createdAt: "2026-12-27T10:23:28Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -441,6 +441,11 @@ spec:
         version: v1alpha1
       specDescriptors:
       - description: |-
+          addresses lists IP addresses and ranges, such as 203.0.113.7 or 2001:db8:1::/48. It is required
+          for the type BanAddress. A range that is wider than /8, or /16 for IPv6, is not enforced.
+        displayName: Addresses
+        path: addresses
+      - description: |-
           expiresAt is the time at which the rule ends, in RFC 3339 format. If unset, the rule never
           expires.
         displayName: Expires
@@ -460,6 +465,11 @@ spec:
           is only allowed for the type Maintenance.
         displayName: Message of the day
         path: motd
+      - description: |-
+          names lists players by any name that can log in, such as *Bedrock or max-m. It is required for
+          the types BanName and AllowName, and optional for Ban and Allow.
+        displayName: Names
+        path: names
       - description: networkRef names the Network whose proxies enforce the rule.
         displayName: Network
         path: networkRef
@@ -470,7 +480,8 @@ spec:
       - description: reason is shown to the players who are refused.
         displayName: Reason
         path: reason
-      - description: type is Ban, Allow, AllowlistOnly, Maintenance or Queue.
+      - description: type is Ban, Allow, AllowlistOnly, Maintenance, Queue, BanName,
+          AllowName or BanAddress.
         displayName: Type
         path: type
       version: v1alpha1
@@ -552,7 +563,8 @@ spec:
       statusDescriptors:
       - description: |-
           conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
-          ForwardingSecretReady, ForwardingSecretRotating, OnlineModeSettled and ChannelDegraded.
+          ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled and
+          ChannelDegraded.
           Reconciling and Stalled are present only while they are True.
         displayName: Conditions
         path: conditions
@@ -699,7 +711,8 @@ spec:
     - description: |-
         Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never writes
         to an existing claim. To use the restored world, name the claim in the group's
-        storage.existingClaims. Deleting a Restore does not delete the claim.
+        storage.existingClaims. Deleting a Restore does not delete the claim. With spec.drill, it only
+        tests the snapshot, and creates no claim.
       displayName: Restore
       kind: Restore
       name: restores.spawnery.cloud
@@ -716,6 +729,12 @@ spec:
           like an ordinal's default claim, as in -0-data. Defaults to the name of the Restore.
         displayName: New claim
         path: claimName
+      - description: |-
+          drill makes this Restore a test that restores nothing. It reads the whole snapshot, compares it
+          with what its backup recorded, and checks that it fits into size. It creates no claim, so
+          claimName and storageClassName have no effect. Defaults to false.
+        displayName: Drill
+        path: drill
       - description: |-
           groupRef names the ServerGroup that may use the new claim. The group does not have to exist if
           repository and size are set.
@@ -770,6 +789,10 @@ spec:
           when the restore has ended.
         displayName: Pod
         path: podName
+      - description: repository names the Secret of the repository that is used, and
+          after a slash its claim, if it has one.
+        displayName: Used repository
+        path: repository
       - description: sizeBytes is the total size of the snapshot's files.
         displayName: Size in bytes
         path: sizeBytes
@@ -1559,6 +1582,7 @@ spec:
           - spawnery.cloud
           resources:
           - joinrules
+          - restores
           - scaleboosts
           verbs:
           - create
@@ -1571,7 +1595,6 @@ spec:
           resources:
           - networks
           - proxygroups
-          - restores
           - servergroups
           verbs:
           - get
@@ -1621,6 +1644,8 @@ spec:
                 env:
                 - name: RELATED_IMAGE_OPERATOR
                   value: ghcr.io/spawnery/spawnery-operator:v0.3.0
+                - name: RELATED_IMAGE_RESTIC
+                  value: docker.io/restic/restic@sha256:39d9072fb5651c80d75c7a811612eb60b4c06b32ffe87c2e9f3c7222e1797e76
                 - name: POD_NAMESPACE
                   valueFrom:
                     fieldRef:
@@ -1729,5 +1754,7 @@ spec:
   relatedImages:
   - image: ghcr.io/spawnery/spawnery-operator:v0.3.0
     name: operator
+  - image: docker.io/restic/restic@sha256:39d9072fb5651c80d75c7a811612eb60b4c06b32ffe87c2e9f3c7222e1797e76
+    name: restic
   replaces: spawnery-operator.v0.2.0
   version: 0.3.0

@@ -22,6 +22,14 @@ spec:
     - jsonPath: .spec.players
       name: Players
       type: string
+    - jsonPath: .spec.names
+      name: Names
+      priority: 1
+      type: string
+    - jsonPath: .spec.addresses
+      name: Addresses
+      priority: 1
+      type: string
     - jsonPath: .spec.groupRef.name
       name: Group
       type: string
@@ -58,6 +66,19 @@ spec:
           spec:
             description: spec defines the rule.
             properties:
+              addresses:
+                description: |-
+                  addresses lists IP addresses and ranges, such as 203.0.113.7 or 2001:db8:1::/48. It is required
+                  for the type BanAddress. A range that is wider than /8, or /16 for IPv6, is not enforced.
+                items:
+                  maxLength: 49
+                  minLength: 2
+                  pattern: ^[0-9a-fA-F:.]+(/[1-9][0-9]{0,2})?$
+                  type: string
+                maxItems: 1000
+                minItems: 1
+                type: array
+                x-kubernetes-list-type: set
               expiresAt:
                 description: |-
                   expiresAt is the time at which the rule ends, in RFC 3339 format. If unset, the rule never
@@ -92,6 +113,19 @@ spec:
                 maxLength: 512
                 minLength: 1
                 type: string
+              names:
+                description: |-
+                  names lists players by any name that can log in, such as *Bedrock or max-m. It is required for
+                  the types BanName and AllowName, and optional for Ban and Allow.
+                items:
+                  maxLength: 16
+                  minLength: 1
+                  pattern: ^[!-~]+$
+                  type: string
+                maxItems: 1000
+                minItems: 1
+                type: array
+                x-kubernetes-list-type: set
               networkRef:
                 description: networkRef names the Network whose proxies enforce the
                   rule.
@@ -122,13 +156,17 @@ spec:
                 minLength: 1
                 type: string
               type:
-                description: type is Ban, Allow, AllowlistOnly, Maintenance or Queue.
+                description: type is Ban, Allow, AllowlistOnly, Maintenance, Queue,
+                  BanName, AllowName or BanAddress.
                 enum:
                 - Ban
                 - Allow
                 - AllowlistOnly
                 - Maintenance
                 - Queue
+                - BanName
+                - AllowName
+                - BanAddress
                 type: string
             required:
             - networkRef

@@ -967,7 +967,8 @@ spec:
               conditions:
                 description: |-
                   conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
-                  ForwardingSecretReady, ForwardingSecretRotating, OnlineModeSettled and ChannelDegraded.
+                  ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled and
+                  ChannelDegraded.
                   Reconciling and Stalled are present only while they are True.
                 items:
                   properties:

@@ -21,6 +21,9 @@ spec:
     - jsonPath: .spec.groupRef.name
       name: Group
       type: string
+    - jsonPath: .spec.drill
+      name: Drill
+      type: boolean
     - jsonPath: .status.claimName
       name: Claim
       type: string
@@ -39,7 +42,8 @@ spec:
         description: |-
           Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never writes
           to an existing claim. To use the restored world, name the claim in the group's
-          storage.existingClaims. Deleting a Restore does not delete the claim.
+          storage.existingClaims. Deleting a Restore does not delete the claim. With spec.drill, it only
+          tests the snapshot, and creates no claim.
         properties:
           apiVersion:
             description: |-
@@ -72,6 +76,12 @@ spec:
                 - message: 'claimName must be the name of a PersistentVolumeClaim:
                     lower case letters, digits, dashes and dots'
                   rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+              drill:
+                description: |-
+                  drill makes this Restore a test that restores nothing. It reads the whole snapshot, compares it
+                  with what its backup recorded, and checks that it fits into size. It creates no claim, so
+                  claimName and storageClassName have no effect. Defaults to false.
+                type: boolean
               groupRef:
                 description: |-
                   groupRef names the ServerGroup that may use the new claim. The group does not have to exist if
@@ -313,6 +323,12 @@ spec:
                 description: podName is the name of the pod of the restore. The pod
                   is deleted when the restore has ended.
                 maxLength: 63
+                minLength: 1
+                type: string
+              repository:
+                description: repository names the Secret of the repository that is
+                  used, and after a slash its claim, if it has one.
+                maxLength: 507
                 minLength: 1
                 type: string
               sizeBytes:

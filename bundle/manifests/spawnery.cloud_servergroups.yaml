@@ -177,6 +177,14 @@ spec:
                       be backed up only while it is stopped. A world whose last image is unknown is backed up too. A
                       change of the claim alone causes no backup. Defaults to false.
                     type: boolean
+                  drillSchedule:
+                    description: |-
+                      drillSchedule is a cron expression with five fields, such as "0 6 * * 0". At that time, each world
+                      gets a drill, which reads its newest snapshot back and does not touch the world. If unset, drills
+                      are made only on request.
+                    maxLength: 128
+                    minLength: 1
+                    type: string
                   exclude:
                     description: |-
                       exclude lists restic's patterns for files that are not backed up, such as logs or *.jar. A
@@ -286,7 +294,7 @@ spec:
                     type: string
                   timeZone:
                     description: |-
-                      timeZone is the IANA name of the time zone of the schedule, such as Europe/Berlin. Defaults to
+                      timeZone is the IANA name of the time zone of both schedules, such as Europe/Berlin. Defaults to
                       UTC.
                     maxLength: 64
                     minLength: 1
@@ -2948,6 +2956,11 @@ spec:
                   is set.
                 minProperties: 1
                 properties:
+                  lastDrillScheduleTime:
+                    description: lastDrillScheduleTime is the last time at which scheduled
+                      drills were due.
+                    format: date-time
+                    type: string
                   lastScheduleTime:
                     description: lastScheduleTime is the last time at which scheduled
                       backups were due.
@@ -2957,6 +2970,11 @@ spec:
                     description: |-
                       lastSuccessfulTime is the time of the last good backup of the world that has gone longest
                       without one. It is unset while a world has no backup. Only ordinals below replicas count.
+                    format: date-time
+                    type: string
+                  nextDrillScheduleTime:
+                    description: nextDrillScheduleTime is the next time at which scheduled
+                      drills are due.
                     format: date-time
                     type: string
                   nextScheduleTime:
@@ -2982,6 +3000,47 @@ spec:
                           maxLength: 128
                           minLength: 1
                           type: string
+                        drill:
+                          description: drill summarizes the drills of the ordinal.
+                            It starts anew only with another repository.
+                          minProperties: 1
+                          properties:
+                            completedAt:
+                              description: completedAt is the time at which the last
+                                drill ended.
+                              format: date-time
+                              type: string
+                            dueSince:
+                              description: |-
+                                dueSince is the first scheduled time after which no drill has had a result. It is unset while no
+                                drill is due.
+                              format: date-time
+                              type: string
+                            lastScheduleTime:
+                              description: lastScheduleTime is the last scheduled
+                                time for which the world needs no further drill.
+                              format: date-time
+                              type: string
+                            lastSuccessfulTime:
+                              description: lastSuccessfulTime is the time at which
+                                a drill last passed.
+                              format: date-time
+                              type: string
+                            reason:
+                              description: reason is the reason of the last drill's
+                                condition Succeeded, such as RepositoryDamaged.
+                              maxLength: 1024
+                              minLength: 1
+                              type: string
+                            result:
+                              description: 'result is the outcome of the last drill:
+                                Passed, Failed or NoSnapshot.'
+                              enum:
+                              - Passed
+                              - Failed
+                              - NoSnapshot
+                              type: string
+                          type: object
                         dueSince:
                           description: |-
                             dueSince is the first scheduled time after which no backup has succeeded. It is unset while no

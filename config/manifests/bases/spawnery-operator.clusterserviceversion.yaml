@@ -127,6 +127,11 @@ spec:
         version: v1alpha1
       specDescriptors:
       - description: |-
+          addresses lists IP addresses and ranges, such as 203.0.113.7 or 2001:db8:1::/48. It is required
+          for the type BanAddress. A range that is wider than /8, or /16 for IPv6, is not enforced.
+        displayName: Addresses
+        path: addresses
+      - description: |-
           expiresAt is the time at which the rule ends, in RFC 3339 format. If unset, the rule never
           expires.
         displayName: Expires
@@ -146,6 +151,11 @@ spec:
           is only allowed for the type Maintenance.
         displayName: Message of the day
         path: motd
+      - description: |-
+          names lists players by any name that can log in, such as *Bedrock or max-m. It is required for
+          the types BanName and AllowName, and optional for Ban and Allow.
+        displayName: Names
+        path: names
       - description: networkRef names the Network whose proxies enforce the rule.
         displayName: Network
         path: networkRef
@@ -156,7 +166,8 @@ spec:
       - description: reason is shown to the players who are refused.
         displayName: Reason
         path: reason
-      - description: type is Ban, Allow, AllowlistOnly, Maintenance or Queue.
+      - description: type is Ban, Allow, AllowlistOnly, Maintenance, Queue, BanName,
+          AllowName or BanAddress.
         displayName: Type
         path: type
       version: v1alpha1
@@ -238,7 +249,8 @@ spec:
       statusDescriptors:
       - description: |-
           conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
-          ForwardingSecretReady, ForwardingSecretRotating, OnlineModeSettled and ChannelDegraded.
+          ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled and
+          ChannelDegraded.
           Reconciling and Stalled are present only while they are True.
         displayName: Conditions
         path: conditions
@@ -385,7 +397,8 @@ spec:
     - description: |-
         Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never writes
         to an existing claim. To use the restored world, name the claim in the group's
-        storage.existingClaims. Deleting a Restore does not delete the claim.
+        storage.existingClaims. Deleting a Restore does not delete the claim. With spec.drill, it only
+        tests the snapshot, and creates no claim.
       displayName: Restore
       kind: Restore
       name: restores.spawnery.cloud
@@ -402,6 +415,12 @@ spec:
           like an ordinal's default claim, as in -0-data. Defaults to the name of the Restore.
         displayName: New claim
         path: claimName
+      - description: |-
+          drill makes this Restore a test that restores nothing. It reads the whole snapshot, compares it
+          with what its backup recorded, and checks that it fits into size. It creates no claim, so
+          claimName and storageClassName have no effect. Defaults to false.
+        displayName: Drill
+        path: drill
       - description: |-
           groupRef names the ServerGroup that may use the new claim. The group does not have to exist if
           repository and size are set.
@@ -456,6 +475,10 @@ spec:
           when the restore has ended.
         displayName: Pod
         path: podName
+      - description: repository names the Secret of the repository that is used, and
+          after a slash its claim, if it has one.
+        displayName: Used repository
+        path: repository
       - description: sizeBytes is the total size of the snapshot's files.
         displayName: Size in bytes
         path: sizeBytes
