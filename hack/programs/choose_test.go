@@ -107,16 +107,18 @@ missing: helm; get it from https://helm.sh/docs/intro/install, or put micromamba
 	}
 }
 
-func chooseFrom(t *testing.T, fakes []fakeSource, names ...string) (chosen []choice, installed []string, err error) {
+// chooseFrom also returns what was installed.
+func chooseFrom(t *testing.T, fakes []fakeSource, names ...string) ([]choice, []string, error) {
 	t.Helper()
 	wanted, err := lookUp(names)
 	if err != nil {
 		t.Fatal(err)
 	}
+	var installed []string
 	sources := make([]source, len(fakes))
 	for i, fake := range fakes {
 		sources[i] = fake.source(&installed)
 	}
-	chosen, err = choose(t.Context(), wanted, sources)
+	chosen, err := choose(t.Context(), wanted, sources)
 	return chosen, installed, err
 }

@@ -112,7 +112,7 @@ func (d download) run(ctx context.Context) error {
 }
 
 // buildOffers offers to build a program with hack/binaries.sh, which has a cache of its own.
-func (h host) buildOffers(ctx context.Context, p program) []offer {
+func (h host) buildOffers(_ context.Context, p program) []offer {
 	if !p.buildable {
 		return nil
 	}
