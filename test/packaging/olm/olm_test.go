@@ -130,6 +130,12 @@ var _ = Describe("The operator under OLM", Ordered, Label("olm"), func() {
 		catalog.publish(current)
 		installed = current
 		waitUntilInstalled(installed)
+		// The ticket key is the only object that an earlier release lacks.
+		const ticketKey = "Secret production-tickets"
+		Eventually(networkObjects).Should(HaveKey(ticketKey))
+		if _, existed := original[ticketKey]; !existed {
+			original[ticketKey] = networkObjects()[ticketKey]
+		}
 		Expect(networkObjects()).To(Equal(original), "the upgrade must not recreate an object or change a spec")
 
 		By("waiting for the lease to move to the new manager")
