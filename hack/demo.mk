@@ -33,7 +33,7 @@ test-images: image ## Build the images of the game servers that run on test clus
 
 .PHONY: demo
 demo: ## Run the demo on a local cluster (KUBECONFIG=... LOAD=...: on an existing cluster).
-	@echo 'Preparing the cluster and the images. On two cores, this takes about six minutes the first time, and half a minute later.'
+	@echo 'Preparing the cluster and the images. On two cores, this takes about seven minutes the first time, and half a minute later.'
 	@$(MAKE) --no-print-directory --jobs=4 demo-parts
 	@$(DEMO)
 
