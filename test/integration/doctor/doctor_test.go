@@ -143,6 +143,7 @@ var _ = Describe("doctor", func() {
 			setStatus(ctx, ours("ProxyGroup", "edge"), condition("Progressing", "False", "AgentOutdated", "older versions run in edge-a"))
 		}, "failed versions ProxyGroup minecraft/edge: .*older versions run in edge-a"),
 		Entry("proxies without the ticket key", func(ctx context.Context) {
+			DeferCleanup(remove, ours("Network", "production"))
 			setStatus(ctx, ours("Network", "production"), condition("TicketKeyEnforced", "False", "ProxiesOutdated", "edge-a lacks the key"))
 		}, "warning versions Network minecraft/production: .*edge-a lacks the key"),
 		Entry("a plugin that is newer than a healthy installation", func(ctx context.Context) {

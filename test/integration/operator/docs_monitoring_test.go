@@ -67,7 +67,7 @@ func (c *cluster) diagnoseFailedServer(page *page) {
 	c.expectKnownFlags(page.block("kubectl logs survival-1"))
 }
 
-// diagnoseOperator runs the page's commands for the manager, the ceiling, drains and certificates.
+// diagnoseOperator runs the page's commands for the manager, the ceiling, drains, JoinRules and certificates.
 func (c *cluster) diagnoseOperator(page *page) {
 	GinkgoHelper()
 	c.run(page.block("get pods,lease"))
@@ -82,6 +82,11 @@ func (c *cluster) diagnoseOperator(page *page) {
 
 	Expect(c.run(page.block("get events"))).To(ContainSubstring("ServerCreated"))
 	Expect(c.run(page.block("drainStartedAt"))).To(MatchRegexp(`^(\S+ since \S+\n)*$`))
+	c.run(`kubectl create -n minecraft -f - <<'END'
+---
+{apiVersion: spawnery.cloud/v1alpha1, kind: JoinRule, metadata: {name: typo}, spec: {networkRef: {name: production}, type: Queue, groupRef: {name: hbu}}}
+END`)
+	Eventually(c.run).WithArguments(page.block("JoinRulesEnforced")).Should(HavePrefix("GroupNotFound: "))
 	Expect(c.run(page.block("auth can-i"))).To(Equal("yes\n"))
 	Expect(c.gaugeSeries("spawnery_certificate_expiration_timestamp_seconds")).To(MatchRegexp(`"ca"} \d{10}\n.*"serving"} \d{10}$`))
 }
