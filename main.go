@@ -27,8 +27,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderfence"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
-	"github.com/spawnery/spawnery-operator/internal/manager/memorylimit"
-	"github.com/spawnery/spawnery-operator/internal/manager/metricsserver"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/memorylimit"
+	"github.com/spawnery/spawnery-operator/internal/manager/metrics/metricsserver"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 

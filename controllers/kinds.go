@@ -26,13 +26,13 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers/scaleboost"
 	"github.com/spawnery/spawnery-operator/controllers/server"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup"
+	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/auth"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
-	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
@@ -120,8 +120,8 @@ func (s *setup) addProxyGroup() error {
 
 // addRuns adds the controllers of Backups and Restores.
 func (s *setup) addRuns() error {
-	driver := func(name string) runs.Driver {
-		return runs.Driver{
+	driver := func(name string) backuprun.Driver {
+		return backuprun.Driver{
 			Client: s.mgr.GetClient(), Live: s.mgr.GetAPIReader(), Events: s.mgr.GetEventRecorder(name), Clock: s.Clock,
 			Image: s.Image, ResticImage: s.ResticImage, ClaimLocks: &s.claimLocks,
 		}

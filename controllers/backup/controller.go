@@ -13,31 +13,31 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 )
 
 // Reconciler reconciles Backups.
 type Reconciler struct {
-	runs.Driver
+	backuprun.Driver
 }
 
 // SetupWithManager registers the controller.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	err := runs.NewController(mgr, &v1alpha1.Backup{}, r.list).Named("backup").Complete(reconcile.AsReconciler(mgr.GetClient(), r))
+	err := backuprun.NewController(mgr, &v1alpha1.Backup{}, r.list).Named("backup").Complete(reconcile.AsReconciler(mgr.GetClient(), r))
 	if err != nil {
 		return fmt.Errorf("set up the backup controller: %w", err)
 	}
 	return nil
 }
 
-func (r *Reconciler) list(ctx context.Context, namespace string) ([]*runs.Run, error) {
+func (r *Reconciler) list(ctx context.Context, namespace string) ([]*backuprun.Run, error) {
 	var backups v1alpha1.BackupList
 	err := r.Client.List(ctx, &backups, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
-	all := make([]*runs.Run, len(backups.Items))
+	all := make([]*backuprun.Run, len(backups.Items))
 	for i := range backups.Items {
-		all[i] = runs.OfBackup(&backups.Items[i])
+		all[i] = backuprun.OfBackup(&backups.Items[i])
 	}
 	return all, err
 }
@@ -45,7 +45,7 @@ func (r *Reconciler) list(ctx context.Context, namespace string) ([]*runs.Run, e
 // Reconcile advances one Backup. The cache is enough for a wait. Before the Backup starts or ends,
 // the decision is made again with what the API server shows.
 func (r *Reconciler) Reconcile(ctx context.Context, backup *v1alpha1.Backup) (ctrl.Result, error) {
-	if run := runs.OfBackup(backup); run.Over() {
+	if run := backuprun.OfBackup(backup); run.Over() {
 		return r.DeletePod(ctx, run)
 	}
 	switch err := r.recordUID(ctx, backup); {
@@ -70,7 +70,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, backup *v1alpha1.Backup) (ct
 	if decision.Start {
 		decision, err = r.start(ctx, lock, observed)
 	}
-	return r.Report(ctx, observed.Observation, observed.Claim, runs.Outcome{Decision: observed.LimitWait(decision), Err: err})
+	return r.Report(ctx, observed.Observation, observed.Claim, backuprun.Outcome{Decision: observed.LimitWait(decision), Err: err})
 }
 
 // recordUID sets AnnotationOriginalUID on a new Backup.
@@ -80,7 +80,7 @@ func (r *Reconciler) recordUID(ctx context.Context, backup *v1alpha1.Backup) err
 	}
 	patch := client.MergeFromWithOptions(backup.DeepCopy(), client.MergeFromWithOptimisticLock{})
 	metav1.SetMetaDataAnnotation(&backup.ObjectMeta, v1alpha1.AnnotationOriginalUID, string(backup.UID))
-	if err := r.Client.Patch(ctx, backup, patch, runs.OfBackup(backup).FieldOwner()); err != nil {
+	if err := r.Client.Patch(ctx, backup, patch, backuprun.OfBackup(backup).FieldOwner()); err != nil {
 		return fmt.Errorf("record the UID: %w", err)
 	}
 	return nil
@@ -88,14 +88,14 @@ func (r *Reconciler) recordUID(ctx context.Context, backup *v1alpha1.Backup) err
 
 // start creates the pod. Without a server, no agent can make the files hold still, so no other pod
 // may be able to write to them.
-func (r *Reconciler) start(ctx context.Context, lock *runs.Lock, observed *observation) (runs.Decision, error) {
+func (r *Reconciler) start(ctx context.Context, lock *backuprun.Lock, observed *observation) (backuprun.Decision, error) {
 	if observed.serverPod == nil {
 		switch problem, err := live.CheckUsers(ctx, r.Live, observed.mount); {
 		case err != nil:
-			return runs.Decision{}, err
+			return backuprun.Decision{}, err
 		case problem.Found():
-			return runs.Block(v1alpha1.ReasonClaimInUse, problem.Message), nil
+			return backuprun.Block(v1alpha1.ReasonClaimInUse, problem.Message), nil
 		}
 	}
-	return r.Launch(ctx, lock, observed.Observation, runs.Objects{Pod: podInputs(observed)})
+	return r.Launch(ctx, lock, observed.Observation, backuprun.Objects{Pod: podInputs(observed)})
 }

@@ -12,10 +12,10 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
-	"github.com/spawnery/spawnery-operator/internal/manager/gitops"
+	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/gitops"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 )
 
 const (
@@ -33,11 +33,11 @@ const (
 )
 
 // decide returns the next state of a Backup that has not ended.
-func decide(o *observation) runs.Decision {
+func decide(o *observation) backuprun.Decision {
 	if o.Started() {
 		return decideStarted(o)
 	}
-	for _, rule := range []func() runs.Decision{o.checkRequest, o.CheckRepository, o.checkClaim, o.awaitServer, o.awaitRestart, o.yieldToServer} {
+	for _, rule := range []func() backuprun.Decision{o.checkRequest, o.CheckRepository, o.checkClaim, o.awaitServer, o.awaitRestart, o.yieldToServer} {
 		if decision := rule(); decision.Made() {
 			return decision
 		}
@@ -47,39 +47,39 @@ func decide(o *observation) runs.Decision {
 
 // checkRequest fails a copy of a Backup. A tool that restores a namespace creates all its Backups
 // again without a status. If they ran, snapshots of a new, empty world would replace the good ones.
-func (o *observation) checkRequest() runs.Decision {
+func (o *observation) checkRequest() backuprun.Decision {
 	switch {
 	case o.backup.Annotations[v1alpha1.AnnotationOriginalUID] != string(o.backup.UID):
-		return runs.Fail(v1alpha1.ReasonCopiedObject, fmt.Sprintf("this object is a copy of an earlier Backup, so it does not run, and the "+
+		return backuprun.Fail(v1alpha1.ReasonCopiedObject, fmt.Sprintf("this object is a copy of an earlier Backup, so it does not run, and the "+
 			"repository is unchanged. For a new backup, create a Backup without the annotation %s", v1alpha1.AnnotationOriginalUID))
 	case o.Group == nil && (o.backup.Spec.Ordinal != nil || o.Repository.SecretRef.Name == ""):
 		if slices.ContainsFunc(o.Groups, func(group v1alpha1.ServerGroup) bool { return group.Name == o.Run.Group }) {
-			return runs.Fail(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("ServerGroup %s is Ephemeral, and only Persistent groups have "+
+			return backuprun.Fail(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("ServerGroup %s is Ephemeral, and only Persistent groups have "+
 				"worlds to back up. Create a Backup whose spec.groupRef names a Persistent group", o.Run.Group))
 		}
-		return runs.Fail(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("namespace %s has no Persistent ServerGroup %s. "+
+		return backuprun.Fail(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("namespace %s has no Persistent ServerGroup %s. "+
 			"To back up a claim without its group, set spec.claimName and spec.repository", o.backup.Namespace, o.Run.Group))
 	}
-	return runs.Decision{}
+	return backuprun.Decision{}
 }
 
-func (o *observation) checkClaim() runs.Decision {
+func (o *observation) checkClaim() backuprun.Decision {
 	if o.serverPod != nil && o.claim != nil && o.claim.Status.Phase == corev1.ClaimPending {
 		// The claim is bound for the first pod of its server.
 		return o.waitForServer("is starting")
 	}
 	if problem := o.mount.CheckSource(o.claim); problem.Found() {
-		return runs.Fail(problem.Reason, problem.Message)
+		return backuprun.Fail(problem.Reason, problem.Message)
 	}
 	if o.serverPod != nil && slices.Contains(o.claim.Spec.AccessModes, corev1.ReadWriteOncePod) {
-		return runs.Fail(v1alpha1.ReasonClaimNotUsable, fmt.Sprintf("claim %s has the access mode ReadWriteOncePod, so no second pod can "+
+		return backuprun.Fail(v1alpha1.ReasonClaimNotUsable, fmt.Sprintf("claim %s has the access mode ReadWriteOncePod, so no second pod can "+
 			"mount it while server %s runs. Back it up while the server is stopped, or move the world to a ReadWriteOnce claim", o.Claim, o.serverPod.Name))
 	}
-	return runs.Decision{}
+	return backuprun.Decision{}
 }
 
 // awaitServer waits while a game may write to the world and its agent cannot be relied on.
-func (o *observation) awaitServer() runs.Decision {
+func (o *observation) awaitServer() backuprun.Decision {
 	switch pod := o.serverPod; {
 	case pod == nil:
 	case pod.DeletionTimestamp != nil, isStopping(o.server):
@@ -87,7 +87,7 @@ func (o *observation) awaitServer() runs.Decision {
 	case !podstatus.Ready(pod), pod.Status.PodIP == "":
 		return o.waitForServer("is starting or not ready")
 	}
-	return runs.Decision{}
+	return backuprun.Decision{}
 }
 
 func isStopping(server *v1alpha1.Server) bool {
@@ -95,37 +95,37 @@ func isStopping(server *v1alpha1.Server) bool {
 		(server.DeletionTimestamp != nil || server.Status.Phase == v1alpha1.ServerDraining || server.Status.Phase == v1alpha1.ServerTerminating)
 }
 
-func (o *observation) waitForServer(state string) runs.Decision {
-	return runs.Block(v1alpha1.ReasonWaitingForServer, fmt.Sprintf(
+func (o *observation) waitForServer(state string) backuprun.Decision {
+	return backuprun.Block(v1alpha1.ReasonWaitingForServer, fmt.Sprintf(
 		"server %s %s. The backup starts when that server is ready or stays stopped", o.serverPod.Name, state))
 }
 
 // awaitRestart leaves the claim to a server between two pods. Otherwise the world would stay down for
 // the whole copy. Before an image change, the server needs the backup first.
-func (o *observation) awaitRestart() runs.Decision {
+func (o *observation) awaitRestart() backuprun.Decision {
 	since := o.Run.Status.BlockedSince
 	if !o.expectsServerPod() || o.beforeImageChange() || since != nil && o.Now.Sub(since.Time) >= restartWait {
-		return runs.Decision{}
+		return backuprun.Decision{}
 	}
-	return runs.Block(v1alpha1.ReasonWaitingForServer, fmt.Sprintf("server %s is about to start, and a copy would delay it. "+
+	return backuprun.Block(v1alpha1.ReasonWaitingForServer, fmt.Sprintf("server %s is about to start, and a copy would delay it. "+
 		"The backup starts when that server is ready, or if it has no pod after %.0f minutes",
 		podspec.PersistentServerName(o.Run.Group, *o.ordinal), restartWait.Minutes()))
 }
 
 // yieldToServer keeps a series of backups from delaying a server again and again.
-func (o *observation) yieldToServer() runs.Decision {
+func (o *observation) yieldToServer() backuprun.Decision {
 	justRan := func(other v1alpha1.Backup) bool {
 		s := other.Status
 		return s.ClaimName == o.Claim && s.StartedAt != nil && other.DeletionTimestamp == nil &&
 			(s.CompletedAt == nil || o.Now.Sub(s.CompletedAt.Time) < serverTurn)
 	}
 	if o.serverWaits() && slices.ContainsFunc(o.Backups, justRan) {
-		return runs.Queue(fmt.Sprintf("server %s has waited for another Backup, and starts first", o.server.Name))
+		return backuprun.Queue(fmt.Sprintf("server %s has waited for another Backup, and starts first", o.server.Name))
 	}
-	return runs.Decision{}
+	return backuprun.Decision{}
 }
 
-func decideStarted(o *observation) runs.Decision {
+func decideStarted(o *observation) backuprun.Decision {
 	timeout := startTimeout
 	if o.serverWaits() {
 		timeout = urgentStartTimeout
@@ -134,7 +134,7 @@ func decideStarted(o *observation) runs.Decision {
 	switch {
 	case decision.Phase == v1alpha1.RunSucceeded:
 		warning := decision.Message
-		decision.Message = fmt.Sprintf("claim %s is saved as %s", o.Claim, runs.Describe(decision.Result))
+		decision.Message = fmt.Sprintf("claim %s is saved as %s", o.Claim, backuprun.Describe(decision.Result))
 		if warning != "" {
 			// The group quotes everything after the first sentence.
 			decision.Message += ". " + warning
@@ -142,7 +142,7 @@ func decideStarted(o *observation) runs.Decision {
 	case decision.Phase == v1alpha1.RunFailed || o.Pod == nil:
 	case o.serverChanged():
 		// The pod is deleted, so that it does not hold the volume on this node.
-		return runs.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("a server stopped or started on claim %s during the backup; create a new Backup", o.Claim))
+		return backuprun.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("a server stopped or started on claim %s during the backup; create a new Backup", o.Claim))
 	case decision.Phase == v1alpha1.RunPending:
 		decision.Recheck = min(decision.Recheck, startPollInterval)
 	}
@@ -157,7 +157,7 @@ func (o *observation) serverChanged() bool {
 // podInputs describes the pod. Only a backup to the group's own repository removes old snapshots. One
 // that a GitOps tool tracks removes none, because the tool creates it again in a new cluster.
 func podInputs(o *observation) podspec.Run {
-	policy := runs.PolicyOf(o.Group)
+	policy := backuprun.PolicyOf(o.Group)
 	inputs := o.PodInputs()
 	inputs.Server, inputs.SubPath = o.serverPod, o.mount.SubPath
 	inputs.Job = job.Spec{

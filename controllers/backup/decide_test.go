@@ -11,8 +11,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 )
 
 // observeRunningWorld describes a new Backup of a claim with a ready server.
@@ -24,7 +24,7 @@ func observeRunningWorld(claim string) *observation {
 	backup := &v1alpha1.Backup{ObjectMeta: metav1.ObjectMeta{UID: "1", Annotations: map[string]string{v1alpha1.AnnotationOriginalUID: "1"}}}
 	backup.Spec = v1alpha1.BackupSpec{GroupRef: v1alpha1.GroupReference{Name: "survival"}, ClaimName: claim}
 	o := &observation{
-		Observation: &runs.Observation{Run: runs.OfBackup(backup), Claim: claim, Group: group, Repository: repository},
+		Observation: &backuprun.Observation{Run: backuprun.OfBackup(backup), Claim: claim, Group: group, Repository: repository},
 		backup:      backup, claim: podspec.BuildDataClaim(group, 0), server: &v1alpha1.Server{},
 		serverPod: &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "survival-0"}, Status: corev1.PodStatus{
 			PodIP: "10.0.0.9", Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}},

@@ -15,17 +15,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 )
 
 // observation is the state that one reconcile of a Backup reads.
 type observation struct {
-	*runs.Observation
+	*backuprun.Observation
 	backup *v1alpha1.Backup
 	// mount describes the world. ordinal is nil for a claim that no ordinal uses.
 	mount   claims.Mount
@@ -39,7 +39,7 @@ type observation struct {
 }
 
 func (r *Reconciler) observe(ctx context.Context, reader client.Reader, backup *v1alpha1.Backup) (*observation, error) {
-	shared, err := r.Observe(ctx, reader, runs.OfBackup(backup), backup.Spec.Repository)
+	shared, err := r.Observe(ctx, reader, backuprun.OfBackup(backup), backup.Spec.Repository)
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +76,7 @@ func findClaim(ctx context.Context, reader client.Reader, observed *observation)
 	if err := reader.Get(ctx, client.ObjectKey{Namespace: backup.Namespace, Name: name}, &pod); client.IgnoreNotFound(err) != nil {
 		return "", fmt.Errorf("read pod %s: %w", name, err)
 	}
-	planned := runs.PlannedClaim(backup, observed.Group)
+	planned := backuprun.PlannedClaim(backup, observed.Group)
 	if pod.Labels[podspec.LabelRole] != string(podspec.RoleServer) || podstatus.Finished(&pod) {
 		return planned, nil
 	}

@@ -19,10 +19,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
 )
 
 // errNoCertificate means that the manager's certificate has not been issued yet.
@@ -72,7 +72,7 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 	key, directory := types.NamespacedName{Namespace: network.Namespace, Name: network.Name}, buildDirectory(observed)
 	r.forecasts.addTo(directory, key, observed)
 	var acted actResult
-	directory.Rules, acted.omittedRules = rulelist.Build(observed.rules)
+	directory.Rules, acted.omittedRules = joinrules.Build(observed.rules)
 	r.Sessions.SetDirectory(key, directory)
 	acted.recheck, acted.prepareErr = r.prepareNamespace(ctx, network, observed.now)
 	if network.Spec.ForwardingSecretRef.Name == "" {

@@ -15,7 +15,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -147,5 +147,5 @@ func seatAddress(game string) string {
 	if err != nil {
 		return ""
 	}
-	return net.JoinHostPort(host, strconv.Itoa(seats.Port))
+	return net.JoinHostPort(host, strconv.Itoa(seatrequest.Port))
 }

@@ -17,7 +17,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/retirement"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/retirement"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 )
 
 func TestRetireAnnotation(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
@@ -90,8 +90,8 @@ func (h *Handler) addBoost(ctx context.Context, sender serverInfo, body *agentv1
 	if at := slices.IndexFunc(own, func(boost v1alpha1.ScaleBoost) bool { return boost.Name == name }); at >= 0 {
 		return boostsResponse(own[at : at+1]), nil
 	}
-	wanted := limits.Boost{Server: sender.server.Name, Replicas: int(body.GetReplicas()), Duration: time.Duration(body.GetSeconds()) * time.Second}
-	until, denial := wanted.Admit(limits.Group{
+	wanted := requestrules.Boost{Server: sender.server.Name, Replicas: int(body.GetReplicas()), Duration: time.Duration(body.GetSeconds()) * time.Second}
+	until, denial := wanted.Admit(requestrules.Group{
 		Name: sender.group.Name, Size: sizeOf(&sender.group),
 		Min: int(ptr.Deref(sender.group.Spec.Scaling.MinReplicas, 0)), Max: int(sender.group.Spec.Scaling.MaxReplicas),
 		Boosted: current.added, CreatedByServers: len(byPlugins), CreatedByRequester: len(own),

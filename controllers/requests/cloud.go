@@ -15,8 +15,8 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/limits"
-	"github.com/spawnery/spawnery-operator/internal/manager/retirement"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
@@ -111,9 +111,9 @@ func (h *Handler) readGroup(ctx context.Context, sender staffRequest, name strin
 // denyStaff builds the response to a denied /cloud request. It records an event unless the
 // request is malformed.
 func (h *Handler) denyStaff(
-	ctx context.Context, sender staffRequest, group *v1alpha1.ServerGroup, description string, denial *limits.Denial,
+	ctx context.Context, sender staffRequest, group *v1alpha1.ServerGroup, description string, denial *requestrules.Denial,
 ) *agentv1alpha1.CloudAnswer {
-	if denial.Cause == limits.Malformed {
+	if denial.Cause == requestrules.Malformed {
 		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, denial.Message)
 	}
 	refusedEvent.RecordForPart(ctx, h.Events, group, sender.eventRef(fmt.Sprintf("asks{%s}.refused{%s}", description, denial.Cause)),

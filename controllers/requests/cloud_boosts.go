@@ -15,7 +15,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
@@ -24,11 +24,11 @@ import (
 
 // sizeOf returns limits.Fixed for a Persistent group, and limits.Scaled for a group that scales
 // with its players.
-func sizeOf(group *v1alpha1.ServerGroup) limits.Size {
+func sizeOf(group *v1alpha1.ServerGroup) requestrules.Size {
 	if group.Spec.Type == v1alpha1.GroupPersistent {
-		return limits.Fixed
+		return requestrules.Fixed
 	}
-	return limits.Scaled
+	return requestrules.Scaled
 }
 
 // boostsByCreator holds the unexpired boosts of a group by their creator.
@@ -76,7 +76,7 @@ func (h *Handler) boostForStaff(
 	if at := slices.IndexFunc(current.byOperator, func(boost v1alpha1.ScaleBoost) bool { return boost.Name == name }); at >= 0 {
 		return cloudBoostsResponse(current.byOperator[at : at+1]), nil
 	}
-	description, until, denial := admit(body, mode, limits.Group{
+	description, until, denial := admit(body, mode, requestrules.Group{
 		Name: group.Name, Size: sizeOf(group),
 		Min: int(ptr.Deref(group.Spec.Scaling.MinReplicas, 0)), Max: int(group.Spec.Scaling.MaxReplicas),
 		Boosted: current.added, CreatedByStaff: len(current.byStaff),
@@ -101,15 +101,15 @@ func (h *Handler) boostForStaff(
 
 // admit checks a boost against the limits. It returns a description of the request, the boost's
 // expiry time, and a denial if the boost is not allowed.
-func admit(body *agentv1alpha1.ScaleGroup, mode v1alpha1.BoostMode, group limits.Group, now time.Time) (string, time.Time, *limits.Denial) {
+func admit(body *agentv1alpha1.ScaleGroup, mode v1alpha1.BoostMode, group requestrules.Group, now time.Time) (string, time.Time, *requestrules.Denial) {
 	// Clamp to avoid overflowing time.Duration. The limits reject the clamped values too.
 	seconds := max(-1, min(body.GetSeconds(), math.MaxInt64/int64(time.Second)))
 	replicas, duration := int(body.GetReplicas()), time.Duration(seconds)*time.Second
 	if mode == v1alpha1.BoostExact {
-		until, denial := limits.Pin{Replicas: replicas, Duration: duration}.Admit(group, now)
+		until, denial := requestrules.Pin{Replicas: replicas, Duration: duration}.Admit(group, now)
 		return "exactly " + english.Plural(replicas, "server", ""), until, denial
 	}
-	until, denial := limits.Boost{Replicas: replicas, Duration: duration}.Admit(group, now)
+	until, denial := requestrules.Boost{Replicas: replicas, Duration: duration}.Admit(group, now)
 	return moreServers(replicas), until, denial
 }
 

@@ -12,7 +12,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/retirement"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 )
 
 // retryOnConflict handles a request again if the Server changed between the read and the patch.

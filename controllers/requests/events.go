@@ -8,9 +8,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/retirement"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
@@ -39,7 +39,7 @@ func playerSentRef(from *v1alpha1.Server, player, to string) *corev1.ObjectRefer
 
 // refusalRef returns the related object of an AskRefused event. Each combination of request and
 // cause gets a separate event.
-func refusalRef(sender *v1alpha1.Server, description string, cause limits.Cause) *corev1.ObjectReference {
+func refusalRef(sender *v1alpha1.Server, description string, cause requestrules.Cause) *corev1.ObjectReference {
 	return serverRef(sender, fmt.Sprintf("asks{%s}.refused{%s}", description, cause))
 }
 

@@ -12,9 +12,9 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/retirement"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
@@ -25,7 +25,7 @@ func (h *Handler) retire(ctx context.Context, request sessions.Request) (*agentv
 	if err != nil {
 		return nil, err
 	}
-	subject := limits.Server{
+	subject := requestrules.Server{
 		Name: sender.server.Name, Group: sender.group.Name, Size: sizeOf(&sender.group), Phase: phaseOf(&sender.server),
 		ReadySince: observe.FromAPITime(sender.server.Status.ReadySince),
 	}
@@ -73,16 +73,16 @@ func (h *Handler) setRetirement(ctx context.Context, server *v1alpha1.Server, ne
 
 // phaseOf returns the Server's phase in the form that package limits uses. A retired or deleted
 // Server counts as leaving.
-func phaseOf(server *v1alpha1.Server) limits.Phase {
+func phaseOf(server *v1alpha1.Server) requestrules.Phase {
 	if server.Spec.RetireReason != v1alpha1.RetireNone || server.DeletionTimestamp != nil {
-		return limits.Leaving
+		return requestrules.Leaving
 	}
 	switch server.Status.Phase {
 	case v1alpha1.ServerReady:
-		return limits.Serving
+		return requestrules.Serving
 	case v1alpha1.ServerRetiring, v1alpha1.ServerDraining, v1alpha1.ServerTerminating, v1alpha1.ServerFailed:
-		return limits.Leaving
+		return requestrules.Leaving
 	case v1alpha1.ServerPending, v1alpha1.ServerStarting:
 	}
-	return limits.Starting
+	return requestrules.Starting
 }

@@ -12,11 +12,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 )
 
 // releaseRetryDelay is the delay before a refused change of the claim's label is tried again.
@@ -24,24 +24,24 @@ const releaseRetryDelay = 30 * time.Second
 
 // Reconciler reconciles Restores.
 type Reconciler struct {
-	runs.Driver
+	backuprun.Driver
 }
 
 // SetupWithManager registers the controller.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	err := runs.NewController(mgr, &v1alpha1.Restore{}, r.list).Named("restore").Complete(reconcile.AsReconciler(mgr.GetClient(), r))
+	err := backuprun.NewController(mgr, &v1alpha1.Restore{}, r.list).Named("restore").Complete(reconcile.AsReconciler(mgr.GetClient(), r))
 	if err != nil {
 		return fmt.Errorf("set up the restore controller: %w", err)
 	}
 	return nil
 }
 
-func (r *Reconciler) list(ctx context.Context, namespace string) ([]*runs.Run, error) {
+func (r *Reconciler) list(ctx context.Context, namespace string) ([]*backuprun.Run, error) {
 	var restores v1alpha1.RestoreList
 	err := r.Client.List(ctx, &restores, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
-	all := make([]*runs.Run, len(restores.Items))
+	all := make([]*backuprun.Run, len(restores.Items))
 	for i := range restores.Items {
-		all[i] = runs.OfRestore(&restores.Items[i])
+		all[i] = backuprun.OfRestore(&restores.Items[i])
 	}
 	return all, err
 }
@@ -49,7 +49,7 @@ func (r *Reconciler) list(ctx context.Context, namespace string) ([]*runs.Run, e
 // Reconcile advances one Restore. The cache is enough for a wait. Before the Restore starts or ends,
 // the decision is made again with what the API server shows.
 func (r *Reconciler) Reconcile(ctx context.Context, restore *v1alpha1.Restore) (ctrl.Result, error) {
-	if run := runs.OfRestore(restore); run.Over() {
+	if run := backuprun.OfRestore(restore); run.Over() {
 		return r.DeletePod(ctx, run)
 	}
 	observed, err := r.observe(ctx, r.Client, restore)
@@ -67,7 +67,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, restore *v1alpha1.Restore) (
 	}
 	switch {
 	case decision.Start && restore.IsDrill():
-		decision, err = r.Launch(ctx, lock, observed.Observation, runs.Objects{Pod: drillInputs(observed)})
+		decision, err = r.Launch(ctx, lock, observed.Observation, backuprun.Objects{Pod: drillInputs(observed)})
 	case decision.Start:
 		decision, err = r.start(ctx, lock, observed)
 	case decision.Phase == v1alpha1.RunSucceeded && !restore.IsDrill():
@@ -77,11 +77,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, restore *v1alpha1.Restore) (
 	if observed.ownsClaim() {
 		created = observed.Claim
 	}
-	return r.Report(ctx, observed.Observation, created, runs.Outcome{Decision: observed.addRemedy(observed.LimitWait(decision)), Err: err})
+	return r.Report(ctx, observed.Observation, created, backuprun.Outcome{Decision: observed.addRemedy(observed.LimitWait(decision)), Err: err})
 }
 
 func (r *Reconciler) observe(ctx context.Context, reader client.Reader, restore *v1alpha1.Restore) (*observation, error) {
-	shared, err := r.Observe(ctx, reader, runs.OfRestore(restore), restore.Spec.Repository)
+	shared, err := r.Observe(ctx, reader, backuprun.OfRestore(restore), restore.Spec.Repository)
 	if err != nil {
 		return nil, err
 	}
@@ -95,15 +95,15 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, restore 
 
 // start creates the claim and the pod. A pod that already names the claim, for example after an
 // earlier claim with that name was deleted, would mount it at once.
-func (r *Reconciler) start(ctx context.Context, lock *runs.Lock, observed *observation) (runs.Decision, error) {
+func (r *Reconciler) start(ctx context.Context, lock *backuprun.Lock, observed *observation) (backuprun.Decision, error) {
 	switch pod, err := live.FindMounter(ctx, r.Live, observed.restore.Namespace, observed.Claim); {
 	case err != nil:
-		return runs.Decision{}, err
+		return backuprun.Decision{}, err
 	case pod != nil:
-		return runs.Block(v1alpha1.ReasonClaimInUse, fmt.Sprintf(
+		return backuprun.Block(v1alpha1.ReasonClaimInUse, fmt.Sprintf(
 			"pod %s names claim %s, and would mount it before it is restored; delete that pod", pod.Name, observed.Claim)), nil
 	}
-	var objects runs.Objects
+	var objects backuprun.Objects
 	if observed.claim == nil {
 		objects.Claim = podspec.BuildRestoredClaim(observed.restore, observed.Group)
 		objects.Pod = podInputs(observed, objects.Claim)
@@ -119,7 +119,7 @@ func (r *Reconciler) start(ctx context.Context, lock *runs.Lock, observed *obser
 
 // releaseClaim removes the label that keeps servers off the claim. It comes before the status, so
 // that the claim of a Restore that has succeeded is always usable.
-func (r *Reconciler) releaseClaim(ctx context.Context, observed *observation, success runs.Decision) (runs.Decision, error) {
+func (r *Reconciler) releaseClaim(ctx context.Context, observed *observation, success backuprun.Decision) (backuprun.Decision, error) {
 	if !claims.IsRestoring(observed.claim) {
 		return success, nil
 	}
@@ -130,9 +130,9 @@ func (r *Reconciler) releaseClaim(ctx context.Context, observed *observation, su
 	case err == nil:
 		return success, nil
 	case kube.RejectionReason(err) == "":
-		return runs.Decision{}, fmt.Errorf("mark claim %s as restored: %w", released.Name, err)
+		return backuprun.Decision{}, fmt.Errorf("mark claim %s as restored: %w", released.Name, err)
 	default:
-		return runs.Decision{Phase: v1alpha1.RunRunning, Reason: v1alpha1.ReasonPermissionDenied, Recheck: releaseRetryDelay, Message: fmt.Sprintf(
+		return backuprun.Decision{Phase: v1alpha1.RunRunning, Reason: v1alpha1.ReasonPermissionDenied, Recheck: releaseRetryDelay, Message: fmt.Sprintf(
 			"the files are restored and verified, but the operator may not mark the claim as complete: %v. Apply the admission policy "+
 				"of this version, or run: kubectl label pvc %s -n %s %s-", err, released.Name, released.Namespace, v1alpha1.LabelRestoring)}, nil
 	}

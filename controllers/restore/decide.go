@@ -14,9 +14,9 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 )
 
 // startTimeout is how long the pod may take to start restic. It includes provisioning the volume.
@@ -24,7 +24,7 @@ const startTimeout = 15 * time.Minute
 
 // observation is the state that one reconcile of a Restore reads.
 type observation struct {
-	*runs.Observation
+	*backuprun.Observation
 	restore *v1alpha1.Restore
 	// claim is the claim with the new claim's name, or nil.
 	claim *corev1.PersistentVolumeClaim
@@ -37,14 +37,14 @@ func (o *observation) ownsClaim() bool {
 }
 
 // decide returns the next state of a Restore that has not ended.
-func decide(o *observation) runs.Decision {
+func decide(o *observation) backuprun.Decision {
 	if o.restore.IsDrill() {
 		return decideDrill(o)
 	}
 	if o.Started() {
 		return decideStarted(o)
 	}
-	for _, rule := range []func() runs.Decision{o.checkClaim, o.awaitGroup, o.CheckRepository, o.checkOtherUses} {
+	for _, rule := range []func() backuprun.Decision{o.checkClaim, o.awaitGroup, o.CheckRepository, o.checkOtherUses} {
 		if decision := rule(); decision.Made() {
 			return decision
 		}
@@ -53,11 +53,11 @@ func decide(o *observation) runs.Decision {
 }
 
 // checkClaim allows only a claim that this Restore has created for a pod that was then refused.
-func (o *observation) checkClaim() runs.Decision {
+func (o *observation) checkClaim() backuprun.Decision {
 	var remedy string
 	switch {
 	case o.claim == nil, o.ownsClaim() && claims.IsRestoring(o.claim) && o.claim.DeletionTimestamp == nil:
-		return runs.Decision{}
+		return backuprun.Decision{}
 	case o.claim.DeletionTimestamp != nil:
 		remedy = "It is being deleted. Create a new Restore when it is gone"
 	case claims.IsRestoring(o.claim):
@@ -68,46 +68,46 @@ func (o *observation) checkClaim() runs.Decision {
 	default:
 		remedy = "Create a new Restore with another spec.claimName"
 	}
-	return runs.Fail(v1alpha1.ReasonClaimExists, fmt.Sprintf("claim %s exists and was not changed, because a restore never overwrites. %s", o.Claim, remedy))
+	return backuprun.Fail(v1alpha1.ReasonClaimExists, fmt.Sprintf("claim %s exists and was not changed, because a restore never overwrites. %s", o.Claim, remedy))
 }
 
 // awaitGroup waits for a group that may be applied together with the Restore.
-func (o *observation) awaitGroup() runs.Decision {
+func (o *observation) awaitGroup() backuprun.Decision {
 	if o.Group == nil && (o.Repository.SecretRef.Name == "" || o.restore.Spec.Size == nil) {
-		return runs.Block(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("namespace %s has no Persistent ServerGroup %s. Create it, or set "+
+		return backuprun.Block(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("namespace %s has no Persistent ServerGroup %s. Create it, or set "+
 			"spec.repository and spec.size in a new Restore", o.restore.Namespace, o.Run.Group))
 	}
-	return runs.Decision{}
+	return backuprun.Decision{}
 }
 
 // checkOtherUses refuses a claim that pods would mount without looking at its labels.
-func (o *observation) checkOtherUses() runs.Decision {
+func (o *observation) checkOtherUses() backuprun.Decision {
 	for i := range o.Groups {
 		group := &o.Groups[i]
 		inVolumes := slices.ContainsFunc(group.Spec.Volumes, func(v v1alpha1.Volume) bool { return v.PersistentVolumeClaim.ClaimName == o.Claim })
 		inTemplate := slices.ContainsFunc(group.Spec.Server.Template, func(l v1alpha1.TemplateLayer) bool { return l.PersistentVolumeClaim.Name == o.Claim })
-		if inVolumes || inTemplate || runs.PolicyOf(group).Repository.ClaimName == o.Claim {
-			return runs.Block(v1alpha1.ReasonClaimInUse, fmt.Sprintf("ServerGroup %s names claim %s in volumes, server.template or "+
+		if inVolumes || inTemplate || backuprun.PolicyOf(group).Repository.ClaimName == o.Claim {
+			return backuprun.Block(v1alpha1.ReasonClaimInUse, fmt.Sprintf("ServerGroup %s names claim %s in volumes, server.template or "+
 				"backup.repository, so its pods would mount the claim before it is restored. Remove it there, or use another spec.claimName", group.Name, o.Claim))
 		}
 	}
-	return runs.Decision{}
+	return backuprun.Decision{}
 }
 
-func decideStarted(o *observation) runs.Decision {
+func decideStarted(o *observation) backuprun.Decision {
 	decision := o.FollowPod(startTimeout)
 	switch {
 	case decision.Phase == v1alpha1.RunFailed || o.Pod == nil:
 	case !o.ownsClaim() || o.claim.DeletionTimestamp != nil:
-		return runs.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("claim %s was deleted during the restore", o.Claim))
+		return backuprun.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("claim %s was deleted during the restore", o.Claim))
 	case decision.Phase == v1alpha1.RunSucceeded:
 		decision.Message = o.describeSuccess(decision)
 	}
 	return decision
 }
 
-func (o *observation) describeSuccess(success runs.Decision) string {
-	message := fmt.Sprintf("%s is restored to claim %s and verified. ", runs.Describe(success.Result), o.Claim)
+func (o *observation) describeSuccess(success backuprun.Decision) string {
+	message := fmt.Sprintf("%s is restored to claim %s and verified. ", backuprun.Describe(success.Result), o.Claim)
 	if success.Message != "" {
 		message += strings.TrimSuffix(success.Message, ".") + ". "
 	}
@@ -128,7 +128,7 @@ func (o *observation) describeSuccess(success runs.Decision) string {
 }
 
 // addRemedy says what becomes of the claim of a Restore that fails.
-func (o *observation) addRemedy(decision runs.Decision) runs.Decision {
+func (o *observation) addRemedy(decision backuprun.Decision) backuprun.Decision {
 	if decision.Phase == v1alpha1.RunFailed && o.ownsClaim() && claims.IsRestoring(o.claim) && o.claim.DeletionTimestamp == nil {
 		decision.Message = fmt.Sprintf("%s. Claim %s is incomplete, and no server starts on it. Delete it before you restore to that name again: "+
 			"kubectl delete pvc %s -n %s", strings.TrimSuffix(decision.Message, "."), o.Claim, o.Claim, o.restore.Namespace)

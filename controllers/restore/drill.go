@@ -9,15 +9,15 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 )
 
 // decideDrill returns the next state of a drill that has not ended.
-func decideDrill(o *observation) runs.Decision {
+func decideDrill(o *observation) backuprun.Decision {
 	if !o.Started() {
-		for _, rule := range []func() runs.Decision{o.awaitGroup, o.CheckRepository} {
+		for _, rule := range []func() backuprun.Decision{o.awaitGroup, o.CheckRepository} {
 			if decision := rule(); decision.Made() {
 				return decision
 			}
@@ -28,7 +28,7 @@ func decideDrill(o *observation) runs.Decision {
 	if decision.Phase == v1alpha1.RunSucceeded {
 		warning := decision.Message
 		decision.Reason, decision.Message = v1alpha1.ReasonDrillPassed, fmt.Sprintf("%s of %s was read completely and is intact; nothing was restored",
-			runs.Describe(decision.Result), model.FormatTime(decision.Result.SnapshotTime))
+			backuprun.Describe(decision.Result), model.FormatTime(decision.Result.SnapshotTime))
 		if warning != "" {
 			decision.Message += ". " + warning
 		}

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/expiry"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/expiry"
 )
 
 // Sweeper removes expired boosts.

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/expiry"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/expiry"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 

@@ -15,7 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/retirement"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 )
 
 // retire sets the retire reason of each server. An error for one server does not stop the others.

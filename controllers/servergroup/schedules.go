@@ -10,11 +10,11 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/cron"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 

@@ -23,12 +23,12 @@ const (
 var violations = []struct{ rule, folder, imports string }{
 	{"decisions-import-only-the-model", "internal/manager/plan/scaling", module + "/internal/manager/sessions"},
 	{"decisions-import-only-the-model", "internal/manager/phase", "k8s.io/client-go"},
-	{"decisions-have-no-side-effects", "internal/proxy/routing", "os"},
+	{"decisions-have-no-side-effects", "internal/proxy/placement/routing", "os"},
 	{"plans-have-no-side-effects", "internal/manager/plan", "context"},
 	{"rendering-is-pure", "internal/manager/podspec", "k8s.io/client-go"},
 	{"api-is-light", "api/v1alpha1", module + "/internal/channel"},
 	{"agent-and-proxy-are-light", "internal/agent", module + "/internal/manager/sessions"},
-	{"agent-and-proxy-are-light", "internal/proxy/session", "k8s.io/client-go"},
+	{"agent-and-proxy-are-light", "internal/proxy/player", "k8s.io/client-go"},
 	{"no-upward-imports", "internal/manager/kube", module + "/controllers/network"},
 	{"controllers-are-separate", "controllers/server", module + "/controllers/network"},
 }

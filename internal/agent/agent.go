@@ -24,7 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
 	"github.com/spawnery/spawnery-operator/internal/channel"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -64,7 +64,7 @@ type Agent struct {
 	clock     clock.WithTicker
 	occupancy *occupancy.Tracker
 	watcher   *players.Watcher
-	verifier  *seats.Verifier
+	verifier  *seatrequest.Verifier
 	pauser    *autosave.Pauser
 	// A send on reportTrigger requests a report, and a send on probeTrigger requests a probe login.
 	// Both channels have a buffer size of 1.
@@ -93,7 +93,7 @@ func New(cfg Config) (*Agent, error) {
 	if err != nil {
 		return nil, err
 	}
-	verifier, err := seats.NewVerifier(cfg.Channel.Clock, cfg.ForwardingSecrets...)
+	verifier, err := seatrequest.NewVerifier(cfg.Channel.Clock, cfg.ForwardingSecrets...)
 	if err != nil {
 		return nil, err
 	}

@@ -24,7 +24,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
@@ -238,9 +238,9 @@ func TestSettingsChangeLimitsWithoutRestart(t *testing.T) {
 	if _, err := client.Reserve(t.Context(), address, p.seatRequest(testPlayer(9))); err != nil {
 		t.Fatal(err)
 	}
-	p.expectRefusal(client, address, seats.PlayableSeatsTaken)
+	p.expectRefusal(client, address, seatrequest.PlayableSeatsTaken)
 	byName := p.seatRequest(testPlayer(8))
-	byName.Way = seats.ByName
+	byName.Way = seatrequest.ByName
 	if _, err := client.Reserve(t.Context(), address, byName); err != nil {
 		t.Errorf("request by name with advisory playable seats = %v, want a seat", err)
 	}
@@ -249,8 +249,8 @@ func TestSettingsChangeLimitsWithoutRestart(t *testing.T) {
 	manager.orders <- settingsOrder(&agentv1alpha1.ServerSettings{MaxPlayers: 3, PlayableSlots: &playable, EnforcePlayableSlots: true})
 	manager.waitForReport("a seat is free", func(r *agentv1alpha1.ServerReport) bool { return r.GetSlots() == 3 })
 	byName.Player = testPlayer(7)
-	var refused *seats.Refusal
-	if _, err := client.Reserve(t.Context(), address, byName); !errors.As(err, &refused) || refused.Reason != seats.PlayableSeatsTaken {
+	var refused *seatrequest.Refusal
+	if _, err := client.Reserve(t.Context(), address, byName); !errors.As(err, &refused) || refused.Reason != seatrequest.PlayableSeatsTaken {
 		t.Errorf("request by name with enforced playable seats = %v, want refusal PlayableSeatsTaken", err)
 	}
 	manager.orders <- settingsOrder(&agentv1alpha1.ServerSettings{MaxPlayers: 4})

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
@@ -24,12 +24,12 @@ func FuzzReadAsk(f *testing.F) {
 		f.Add(seed, "seat-1")
 	}
 	f.Fuzz(func(t *testing.T, body, id string) {
-		r := httptest.NewRequestWithContext(t.Context(), http.MethodPut, seats.Path, strings.NewReader(body))
+		r := httptest.NewRequestWithContext(t.Context(), http.MethodPut, seatrequest.Path, strings.NewReader(body))
 		r.SetPathValue("id", id)
 		w := httptest.NewRecorder()
 		request, ok := readSeatRequest(w, r)
 		switch {
-		case ok && (!protocol.ValidName(request.Player.Name) || request.Way != seats.ByChoice && request.Way != seats.ByName || len(id) > maxSeatIDLength):
+		case ok && (!protocol.ValidName(request.Player.Name) || request.Way != seatrequest.ByChoice && request.Way != seatrequest.ByName || len(id) > maxSeatIDLength):
 			t.Fatalf("accepted the invalid request %+v", request)
 		case !ok && w.Code != http.StatusBadRequest:
 			t.Fatalf("status = %d, want 400", w.Code)

@@ -21,7 +21,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/agent"
 	"github.com/spawnery/spawnery-operator/internal/channel"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/internal/testing/parallel"
@@ -226,15 +226,15 @@ func (p *pod) eventually(description string, condition func() bool, last *string
 
 // seatRequest returns a seat request for a player who did not ask for this server by name: the
 // proxy chose it (seats.ByChoice).
-func (p *pod) seatRequest(player seats.Player) seats.Request {
-	return seats.Request{Server: p.spec.Server, Player: player, Way: seats.ByChoice}
+func (p *pod) seatRequest(player seatrequest.Player) seatrequest.Request {
+	return seatrequest.Request{Server: p.spec.Server, Player: player, Way: seatrequest.ByChoice}
 }
 
 // seatClient returns a seat client that signs its requests with forwardingSecret. It also returns
 // the agent's address.
-func (p *pod) seatClient() (*seats.Client, string) {
+func (p *pod) seatClient() (*seatrequest.Client, string) {
 	p.t.Helper()
-	client, err := seats.NewClient(p.clock, []byte(forwardingSecret))
+	client, err := seatrequest.NewClient(p.clock, []byte(forwardingSecret))
 	if err != nil {
 		p.t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
@@ -31,9 +31,9 @@ func (a *Agent) newHTTPServer(ctx context.Context) *http.Server {
 	mux.HandleFunc("GET "+serverspec.LivePath, func(w http.ResponseWriter, _ *http.Request) { writeText(w, http.StatusOK, "alive") })
 	mux.HandleFunc("GET "+serverspec.ReadyPath, a.serveReady)
 	mux.HandleFunc("GET "+serverspec.StopPath, a.serveStop(ctx))
-	mux.Handle("POST "+seats.Path, a.verifier.Protect(http.HandlerFunc(a.serveReserve)))
-	mux.Handle("PUT "+seats.Path+"/{id}", a.verifier.Protect(http.HandlerFunc(a.serveRenew)))
-	mux.Handle("DELETE "+seats.Path+"/{id}", a.verifier.Protect(http.HandlerFunc(a.serveRelease)))
+	mux.Handle("POST "+seatrequest.Path, a.verifier.Protect(http.HandlerFunc(a.serveReserve)))
+	mux.Handle("PUT "+seatrequest.Path+"/{id}", a.verifier.Protect(http.HandlerFunc(a.serveRenew)))
+	mux.Handle("DELETE "+seatrequest.Path+"/{id}", a.verifier.Protect(http.HandlerFunc(a.serveRelease)))
 	a.pauser.Register(mux)
 	return &http.Server{
 		Handler:     mux,
@@ -80,16 +80,16 @@ func (a *Agent) serveRenew(w http.ResponseWriter, r *http.Request) {
 
 func (a *Agent) serveRelease(w http.ResponseWriter, r *http.Request) {
 	if !a.occupancy.Release(r.PathValue("id")) {
-		seats.Refuse(w, http.StatusNotFound, seats.Refusal{Reason: seats.UnknownSeat, Message: "there is no such seat"})
+		seatrequest.Refuse(w, http.StatusNotFound, seatrequest.Refusal{Reason: seatrequest.UnknownSeat, Message: "there is no such seat"})
 		return
 	}
 	a.updateState(func(*state) {}) // The empty update triggers a report with the new SeatsPending.
 	w.WriteHeader(http.StatusNoContent)
 }
 
-func (a *Agent) writeSeatResponse(w http.ResponseWriter, seat seats.Seat, refusal *seats.Refusal) {
+func (a *Agent) writeSeatResponse(w http.ResponseWriter, seat seatrequest.Seat, refusal *seatrequest.Refusal) {
 	if refusal != nil {
-		seats.Refuse(w, http.StatusConflict, *refusal)
+		seatrequest.Refuse(w, http.StatusConflict, *refusal)
 		return
 	}
 	a.updateState(func(*state) {}) // The empty update triggers a report with the new SeatsPending.
@@ -100,22 +100,22 @@ func (a *Agent) writeSeatResponse(w http.ResponseWriter, seat seats.Seat, refusa
 
 // readSeatRequest decodes and validates a seat request. On failure it writes the error response and
 // returns false.
-func readSeatRequest(w http.ResponseWriter, r *http.Request) (seats.Request, bool) {
-	var request seats.Request
+func readSeatRequest(w http.ResponseWriter, r *http.Request) (seatrequest.Request, bool) {
+	var request seatrequest.Request
 	err := json.NewDecoder(r.Body).Decode(&request)
 	switch {
 	case err != nil:
 		err = fmt.Errorf("decoding the seat request: %w", err)
 	case !protocol.ValidName(request.Player.Name):
 		err = fmt.Errorf("invalid player name %q", request.Player.Name)
-	case request.Way != seats.ByChoice && request.Way != seats.ByName:
+	case request.Way != seatrequest.ByChoice && request.Way != seatrequest.ByName:
 		err = fmt.Errorf("invalid value %q for the field way", request.Way)
 	case len(r.PathValue("id")) > maxSeatIDLength:
 		err = fmt.Errorf("the seat ID is longer than %d characters", maxSeatIDLength)
 	}
 	if err != nil {
-		seats.Refuse(w, http.StatusBadRequest, seats.Refusal{Reason: seats.Malformed, Message: err.Error()})
-		return seats.Request{}, false
+		seatrequest.Refuse(w, http.StatusBadRequest, seatrequest.Refusal{Reason: seatrequest.Malformed, Message: err.Error()})
+		return seatrequest.Request{}, false
 	}
 	return request, true
 }

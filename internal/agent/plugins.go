@@ -12,7 +12,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 )
 
 // pluginBackend implements pluginapi.Agent.
@@ -53,11 +53,11 @@ func (p *pluginBackend) UpdateOverrides(change func(*pluginapi.Overrides)) error
 
 // ReportPlayers records a plugin's list of online players, for a game that can only be pinged.
 func (p *pluginBackend) ReportPlayers(online []pluginapi.Player) error {
-	list := make([]seats.Player, 0, len(online))
+	list := make([]seatrequest.Player, 0, len(online))
 	for _, player := range online {
 		// A player with an invalid UUID is identified by name.
 		id, _ := uuid.Parse(player.UUID)
-		list = append(list, seats.Player{UUID: id, Name: player.Name})
+		list = append(list, seatrequest.Player{UUID: id, Name: player.Name})
 	}
 	if err := p.agent.watcher.Push(list); err != nil {
 		return &pluginapi.StatusError{Status: http.StatusConflict, Message: err.Error()}

@@ -13,7 +13,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
@@ -194,12 +194,12 @@ func TestClosedDoorRefusesOnlyNewRoutedPlayers(t *testing.T) {
 		t.Errorf("renewing a seat from before the door closed = %v, want nil", err)
 	}
 	_, err = client.Reserve(t.Context(), address, p.seatRequest(testPlayer(2)))
-	var refused *seats.Refusal
-	if !errors.As(err, &refused) || refused.Reason != seats.DoorClosed {
-		t.Errorf("request by routing = %v, want refusal %s", err, seats.DoorClosed)
+	var refused *seatrequest.Refusal
+	if !errors.As(err, &refused) || refused.Reason != seatrequest.DoorClosed {
+		t.Errorf("request by routing = %v, want refusal %s", err, seatrequest.DoorClosed)
 	}
 	byName := p.seatRequest(testPlayer(2))
-	byName.Way = seats.ByName
+	byName.Way = seatrequest.ByName
 	if _, err := client.Reserve(t.Context(), address, byName); err != nil {
 		t.Errorf("request by name = %v, want a seat", err)
 	}

@@ -12,7 +12,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
@@ -191,7 +191,7 @@ func TestHungGameIsNotReadyAndRefusesSeats(t *testing.T) {
 			test.hang(h)
 			waitForStale(p, h.clock)
 			client, address := p.seatClient()
-			p.expectRefusal(client, address, seats.UnknownCounts)
+			p.expectRefusal(client, address, seatrequest.UnknownCounts)
 			test.recover(h)
 			last := ""
 			p.eventually("the server is ready again", func() bool {

@@ -17,7 +17,7 @@ import (
 
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
@@ -58,7 +58,7 @@ func newRecordingProxy(p *pod, target string) *recordingProxy {
 
 // send sends a recorded request to the agent.
 func (rp *recordingProxy) send(ctx context.Context, p *pod, recorded recordedRequest) (int, []byte) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+rp.target+seats.Path, bytes.NewReader(recorded.body))
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+rp.target+seatrequest.Path, bytes.NewReader(recorded.body))
 	if err != nil {
 		p.t.Error(err)
 		return 0, nil
@@ -86,7 +86,7 @@ type crowd struct {
 
 // proxyClient is the seat client of one proxy, and the address that it sends to.
 type proxyClient struct {
-	client  *seats.Client
+	client  *seatrequest.Client
 	address string
 }
 
@@ -96,7 +96,7 @@ func (c *crowd) addProxy(address string, signingSecrets ...string) {
 	for _, secret := range signingSecrets {
 		secrets = append(secrets, []byte(secret))
 	}
-	client, err := seats.NewClient(c.clock, secrets...)
+	client, err := seatrequest.NewClient(c.clock, secrets...)
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -108,11 +108,11 @@ func (c *crowd) addProxy(address string, signingSecrets ...string) {
 func (c *crowd) requestSeat(n int) bool {
 	proxy := c.proxies[n%len(c.proxies)]
 	seat, err := proxy.client.Reserve(c.t.Context(), proxy.address, c.seatRequest(testPlayer(n)))
-	var refused *seats.Refusal
+	var refused *seatrequest.Refusal
 	switch {
 	case err == nil && seat.Taken > c.slots:
 		c.t.Errorf("seats taken = %d, want at most %d", seat.Taken, c.slots)
-	case err != nil && (!errors.As(err, &refused) || refused.Reason != seats.Full):
+	case err != nil && (!errors.As(err, &refused) || refused.Reason != seatrequest.Full):
 		c.t.Error(err)
 	}
 	return err == nil
@@ -179,8 +179,8 @@ func TestConcurrentSeatRequestsNeverExceedSlots(t *testing.T) {
 		elapsed, last = elapsed+time.Second, err.Error()
 		return false
 	}, &last)
-	if elapsed < seats.Lifetime {
-		t.Errorf("a seat expired after %s, want %s", elapsed, seats.Lifetime)
+	if elapsed < seatrequest.Lifetime {
+		t.Errorf("a seat expired after %s, want %s", elapsed, seatrequest.Lifetime)
 	}
 	if got := players.requestSeats(1000); got != slots-1 {
 		t.Errorf("admitted after the seats expired = %d, want %d", got, slots-1)

@@ -15,15 +15,15 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
-func testPlayer(n int) seats.Player {
+func testPlayer(n int) seatrequest.Player {
 	name := fmt.Sprint("Player", n)
-	return seats.Player{UUID: protocol.OfflineUUID(name), Name: name}
+	return seatrequest.Player{UUID: protocol.OfflineUUID(name), Name: name}
 }
 
 // join connects a bot directly to a game that runs in offline mode without forwarding.
@@ -42,10 +42,10 @@ func (p *pod) join(name string) *mctest.Bot {
 	return bot
 }
 
-func (p *pod) expectRefusal(client *seats.Client, address string, want seats.Reason) {
+func (p *pod) expectRefusal(client *seatrequest.Client, address string, want seatrequest.Reason) {
 	p.t.Helper()
 	_, err := client.Reserve(p.t.Context(), address, p.seatRequest(testPlayer(1)))
-	var refused *seats.Refusal
+	var refused *seatrequest.Refusal
 	if !errors.As(err, &refused) || refused.Reason != want {
 		p.t.Errorf("seat request = %v, want refusal %s", err, want)
 	}
@@ -95,7 +95,7 @@ func TestReleasedSeatIsFreeImmediately(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.expectRefusal(client, address, seats.Full)
+	p.expectRefusal(client, address, seatrequest.Full)
 	for range 2 {
 		if err := client.Release(t.Context(), address, seat.ID); err != nil {
 			t.Error(err)
@@ -108,15 +108,15 @@ func TestReleasedSeatIsFreeImmediately(t *testing.T) {
 
 func TestSeatRequestsRequireNetworkSignature(t *testing.T) {
 	p := startReadyPod(t, 10)
-	foreignClient, err := seats.NewClient(clock.RealClock{}, []byte("another secret"))
+	foreignClient, err := seatrequest.NewClient(clock.RealClock{}, []byte("another secret"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer foreignClient.Close()
 	_, address := p.seatClient()
-	p.expectRefusal(foreignClient, address, seats.NotSigned)
+	p.expectRefusal(foreignClient, address, seatrequest.NotSigned)
 	for _, method := range []string{http.MethodPost, http.MethodPut, http.MethodDelete} {
-		url := p.baseURL + seats.Path
+		url := p.baseURL + seatrequest.Path
 		if method != http.MethodPost {
 			url += "/some-id"
 		}
@@ -138,24 +138,24 @@ func TestSeatRequestsRequireNetworkSignature(t *testing.T) {
 func TestInvalidSeatRequestIsRefusedAsMalformed(t *testing.T) {
 	p := startReadyPod(t, 10)
 	client, address := p.seatClient()
-	tests := map[string]seats.Request{
-		"no player":     {Server: p.spec.Server, Way: seats.ByName},
-		"name too long": {Server: p.spec.Server, Way: seats.ByName, Player: seats.Player{UUID: uuid.New(), Name: "ThisNameIsFarTooLong"}},
+	tests := map[string]seatrequest.Request{
+		"no player":     {Server: p.spec.Server, Way: seatrequest.ByName},
+		"name too long": {Server: p.spec.Server, Way: seatrequest.ByName, Player: seatrequest.Player{UUID: uuid.New(), Name: "ThisNameIsFarTooLong"}},
 		"no way field":  {Server: p.spec.Server, Player: testPlayer(1)},
 	}
 	for name, request := range tests {
 		t.Run(name, func(t *testing.T) {
 			_, err := client.Reserve(t.Context(), address, request)
-			var refused *seats.Refusal
-			if !errors.As(err, &refused) || refused.Reason != seats.Malformed {
-				t.Errorf("seat request = %v, want refusal %s", err, seats.Malformed)
+			var refused *seatrequest.Refusal
+			if !errors.As(err, &refused) || refused.Reason != seatrequest.Malformed {
+				t.Errorf("seat request = %v, want refusal %s", err, seatrequest.Malformed)
 			}
 		})
 	}
 }
 
 func TestSeatPortMatchesAgentPort(t *testing.T) {
-	if seats.Port != serverspec.Port {
-		t.Errorf("seats.Port = %d, want the agent's port %d", seats.Port, serverspec.Port)
+	if seatrequest.Port != serverspec.Port {
+		t.Errorf("seats.Port = %d, want the agent's port %d", seatrequest.Port, serverspec.Port)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
@@ -156,7 +156,7 @@ func (s *state) limits() occupancy.Limits {
 }
 
 // report builds the report for the manager, including the seats that were granted.
-func (s *state) report(pending int, admitted []seats.Player) *agentv1alpha1.ServerReport {
+func (s *state) report(pending int, admitted []seatrequest.Player) *agentv1alpha1.ServerReport {
 	status, limits := s.gameStatus(), s.limits()
 	report := &agentv1alpha1.ServerReport{
 		GameState:    status.state,
@@ -181,7 +181,7 @@ func (s *state) report(pending int, admitted []seats.Player) *agentv1alpha1.Serv
 }
 
 // playersToProto converts players to protobuf messages.
-func playersToProto(list []seats.Player) []*agentv1alpha1.Player {
+func playersToProto(list []seatrequest.Player) []*agentv1alpha1.Player {
 	var messages []*agentv1alpha1.Player
 	for _, p := range list {
 		message := &agentv1alpha1.Player{Name: p.Name}
@@ -194,12 +194,12 @@ func playersToProto(list []seats.Player) []*agentv1alpha1.Player {
 }
 
 // playersFromProto converts protobuf messages to players.
-func playersFromProto(messages []*agentv1alpha1.Player) []seats.Player {
-	list := make([]seats.Player, 0, len(messages))
+func playersFromProto(messages []*agentv1alpha1.Player) []seatrequest.Player {
+	list := make([]seatrequest.Player, 0, len(messages))
 	for _, message := range messages {
 		// A player with an invalid UUID is identified by name.
 		id, _ := uuid.FromBytes(message.GetUuid())
-		list = append(list, seats.Player{UUID: id, Name: message.GetName()})
+		list = append(list, seatrequest.Player{UUID: id, Name: message.GetName()})
 	}
 	return list
 }

@@ -16,7 +16,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
@@ -159,7 +159,7 @@ func TestReportContainsPlayersAndSeats(t *testing.T) {
 	id := uuid.MustParse("aaaaaaaa-0000-0000-0000-000000000001")
 	s := state{spec: lobbySpec(), forwarding: probeResult{state: active}, game: players.Observation{
 		Presence: players.Answering, Counted: true,
-		Sample: occupancy.Sample{At: noon, Online: 3, Players: []seats.Player{{UUID: id, Name: "Alice"}, {Name: "Bob"}}},
+		Sample: occupancy.Sample{At: noon, Online: 3, Players: []seatrequest.Player{{UUID: id, Name: "Alice"}, {Name: "Bob"}}},
 	}}
 	want := &agentv1alpha1.ServerReport{
 		SampledAt: timestamppb.New(noon), GameState: ready, Forwarding: active,
@@ -167,7 +167,7 @@ func TestReportContainsPlayersAndSeats(t *testing.T) {
 		Slots: 50, JoinsOpen: true, SeatsPending: 2,
 		Admitted: []*agentv1alpha1.Player{{Uuid: id[:], Name: "Cyd"}, {Name: "Dan"}},
 	}
-	admitted := []seats.Player{{UUID: id, Name: "Cyd"}, {Name: "Dan"}}
+	admitted := []seatrequest.Player{{UUID: id, Name: "Cyd"}, {Name: "Dan"}}
 	if diff := cmp.Diff(want, s.report(2, admitted), protocmp.Transform()); diff != "" {
 		t.Errorf("report (-want +got):\n%s", diff)
 	}

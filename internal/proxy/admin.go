@@ -18,7 +18,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 const (
@@ -97,7 +97,7 @@ func (p *Proxy) handleAdmin(w http.ResponseWriter, r *http.Request) {
 }
 
 // findPlayer returns the confirmed player with a name or a UUID, or nil.
-func (p *Proxy) findPlayer(nameOrID string) *session.Player {
+func (p *Proxy) findPlayer(nameOrID string) *player.Player {
 	profile := &agentv1alpha1.Player{Name: nameOrID}
 	if id, err := uuid.Parse(nameOrID); err == nil {
 		profile.Uuid = id[:]
@@ -106,7 +106,7 @@ func (p *Proxy) findPlayer(nameOrID string) *session.Player {
 }
 
 func (p *Proxy) listPlayers(request admin.Request) []admin.Player {
-	var players []*session.Player
+	var players []*player.Player
 	if request.Player == "" {
 		players = p.roster.all()
 	} else if player := p.findPlayer(request.Player); player != nil {
@@ -131,25 +131,25 @@ func (p *Proxy) listPlayers(request admin.Request) []admin.Player {
 // sendPlayer moves a player as /cloud send does. It succeeds also if the player now waits for a
 // sleeping group, or is already on the server or in the group.
 func (p *Proxy) sendPlayer(ctx context.Context, request admin.Request) error {
-	player := p.findPlayer(request.Player)
-	if player == nil {
+	who := p.findPlayer(request.Player)
+	if who == nil {
 		return errors.New("the player has left this proxy")
 	}
-	current := player.Server()
+	current := who.Server()
 	if current == "" {
 		return errors.New("the player is not on a server yet; try again when they are")
 	}
 	if request.To == current || request.To == p.store.View().Server(current).GetGroup() {
 		return nil
 	}
-	p.log.Info("an administrator sends a player", "player", player.Profile().Name, "to", request.To)
+	p.log.Info("an administrator sends a player", "player", who.Profile().Name, "to", request.To)
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
-	err := player.SwitchPastQueue(ctx, request.To)
-	if _, waiting := errors.AsType[*session.WaitingError](err); err == nil || waiting {
+	err := who.SwitchPastQueue(ctx, request.To)
+	if _, waiting := errors.AsType[*player.WaitingError](err); err == nil || waiting {
 		return nil
 	}
-	if _, refused := errors.AsType[*session.SwitchError](err); refused {
+	if _, refused := errors.AsType[*player.SwitchError](err); refused {
 		return fmt.Errorf("the move was refused: %w", err)
 	}
 	return fmt.Errorf("the switch did not finish, and the player may still be moved: %w", err)

@@ -18,7 +18,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -101,7 +101,7 @@ func (n *network) configuringClient(p *Proxy, name string) *rawClient {
 }
 
 func (p *Proxy) hasPlayer(name string) bool {
-	return slices.ContainsFunc(p.roster.all(), func(player *session.Player) bool { return player.Profile().Name == name })
+	return slices.ContainsFunc(p.roster.all(), func(player *player.Player) bool { return player.Profile().Name == name })
 }
 
 // expectClosed waits for the proxy to close the connection.

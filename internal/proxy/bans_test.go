@@ -14,9 +14,9 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
+	managerrules "github.com/spawnery/spawnery-operator/internal/manager/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -42,7 +42,7 @@ func (s *cloudFixture) changeRules(staff *mctest.Bot, line, reply string) {
 	if err := s.kube.List(s.ctx, &stored); err != nil {
 		s.t.Fatal(err)
 	}
-	list, _ := rulelist.Build(stored.Items)
+	list, _ := managerrules.Build(stored.Items)
 	s.setRules(list.GetRules()...)
 }
 

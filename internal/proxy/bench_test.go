@@ -10,9 +10,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
-	"github.com/spawnery/spawnery-operator/internal/proxy/routing"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
 )
 
 // BenchmarkSeat measures a complete seat request: choosing a server, calling its agent over the
@@ -31,7 +31,7 @@ func BenchmarkSeat(b *testing.B) {
 			b.ResetTimer()
 			for b.Loop() {
 				place, err := p.world.Finder.Find(n.ctx, placement.Request{
-					Player: seats.Player{Name: "Ada", UUID: uuid.New()}, Kind: routing.ByChoice, Groups: []string{"lobby"},
+					Player: seatrequest.Player{Name: "Ada", UUID: uuid.New()}, Kind: routing.ByChoice, Groups: []string{"lobby"},
 				})
 				if err != nil {
 					b.Fatal(err)

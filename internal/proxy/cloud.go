@@ -14,8 +14,8 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
-	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
 )
 
 // Ask implements commands.Manager. It sends a /cloud request to the manager once

@@ -23,8 +23,8 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers/requests" //nolint:depguard // both ends of the channel are on trial
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
-	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
 )
 
 // cloudFixture has two proxies and a manager that executes /cloud requests. The player Ada has the

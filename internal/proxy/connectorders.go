@@ -10,7 +10,7 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 // maxConnectResults limits the number of connect orders that are remembered. A repeated order gets
@@ -90,23 +90,23 @@ func (c *connectOrders) finish(result *agentv1alpha1.ConnectResult) {
 // connect moves a player to the order's target, if the player is still on the server that the order
 // names as the source.
 func (p *Proxy) connect(ctx context.Context, order *agentv1alpha1.ConnectOrder) *agentv1alpha1.ConnectResult {
-	player := p.roster.findByUUID(order.GetPlayer())
-	if player == nil || player.Location().Server != order.GetFrom() {
+	who := p.roster.findByUUID(order.GetPlayer())
+	if who == nil || who.Location().Server != order.GetFrom() {
 		return &agentv1alpha1.ConnectResult{
 			Verdict: agentv1alpha1.Verdict_VERDICT_NOT_FOUND, Detail: "the player is no longer on " + order.GetFrom(),
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
-	move := player.Switch
+	move := who.Switch
 	if order.GetSkipQueue() {
-		move = player.SwitchPastQueue
+		move = who.SwitchPastQueue
 	}
 	err := move(ctx, order.GetTo())
-	if _, refused := errors.AsType[*session.SwitchError](err); refused {
+	if _, refused := errors.AsType[*player.SwitchError](err); refused {
 		return &agentv1alpha1.ConnectResult{Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED, Detail: err.Error()}
 	}
-	if _, waiting := errors.AsType[*session.WaitingError](err); waiting {
+	if _, waiting := errors.AsType[*player.WaitingError](err); waiting {
 		// DONE would mean that the player has arrived, and REFUSED that the player stays.
 		return &agentv1alpha1.ConnectResult{Verdict: agentv1alpha1.Verdict_VERDICT_FAILED, Detail: err.Error()}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 const (
@@ -47,7 +47,7 @@ type countdown struct {
 	warnedAt time.Time
 }
 
-type countdowns map[*session.Player]countdown
+type countdowns map[*player.Player]countdown
 
 // newCountdown starts the warnings of a player. No one is moved before a scheduled restart, so its
 // first warning needs no grace.

@@ -14,7 +14,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/ticket"
+	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 )
 
 const (

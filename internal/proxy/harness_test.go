@@ -22,7 +22,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
@@ -399,4 +399,4 @@ func (n *network) expectNoViolations() {
 }
 
 // refusalFull is the agent's response when the server has no free seat.
-var refusalFull = &seats.Refusal{Reason: seats.Full, Message: "every slot is taken"}
+var refusalFull = &seatrequest.Refusal{Reason: seatrequest.Full, Message: "every slot is taken"}

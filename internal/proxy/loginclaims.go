@@ -15,7 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 const (
@@ -32,7 +32,7 @@ const (
 
 // precedence decides which session stays when a player logs in twice. The new session wins only if
 // the player's identity is proven, by online mode or by a transfer ticket.
-func precedence(player *session.Player, mode login.Mode) agentv1alpha1.Precedence {
+func precedence(player *player.Player, mode login.Mode) agentv1alpha1.Precedence {
 	if mode == login.Online || player.Transferred() {
 		return agentv1alpha1.Precedence_PRECEDENCE_NEWEST_WINS
 	}
@@ -42,7 +42,7 @@ func precedence(player *session.Player, mode login.Mode) agentv1alpha1.Precedenc
 // claimLogin checks with the manager that no other proxy has the same player, and then confirms the
 // player on the roster. It returns the reason for a refusal, or nil. The channel API calls a login
 // claim a Newcomer.
-func (p *Proxy) claimLogin(ctx context.Context, player *session.Player, rule agentv1alpha1.Precedence) *protocol.Text {
+func (p *Proxy) claimLogin(ctx context.Context, player *player.Player, rule agentv1alpha1.Precedence) *protocol.Text {
 	profile := player.Profile()
 	claim := &agentv1alpha1.Newcomer{
 		Id: uuid.NewString(), Player: &agentv1alpha1.Player{Uuid: profile.ID[:], Name: profile.Name}, Precedence: rule,

@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/proxy/grants"
-	"github.com/spawnery/spawnery-operator/internal/proxy/luckperms"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/luckperms"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 // refreshPatience limits how long one player delays the new command lists of the others.
@@ -88,7 +88,7 @@ func (p *Proxy) runLuckPerms(ctx context.Context) {
 	}
 }
 
-func (p *Proxy) refreshCommands(ctx context.Context, player *session.Player) {
+func (p *Proxy) refreshCommands(ctx context.Context, player *player.Player) {
 	ctx, done := context.WithTimeout(ctx, refreshPatience)
 	go func() {
 		defer done()

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/grants"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
 	"github.com/spawnery/spawnery-operator/internal/testing/luckpermstest"
 )
 

@@ -14,13 +14,13 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/bungee"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/luckperms"
+	"github.com/spawnery/spawnery-operator/internal/proxy/commands/bungee"
 	"github.com/spawnery/spawnery-operator/internal/proxy/configmaps"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
-	"github.com/spawnery/spawnery-operator/internal/proxy/luckperms"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
@@ -302,7 +302,7 @@ func reasonLabel(key string) string { return strings.TrimPrefix(key, keyPrefix) 
 // observeSeatRequest records the duration and the outcome of a seat request.
 func (m *metrics) observeSeatRequest(took time.Duration, err error) {
 	outcome := seatGranted
-	if _, refused := errors.AsType[*seats.Refusal](err); refused {
+	if _, refused := errors.AsType[*seatrequest.Refusal](err); refused {
 		outcome = seatRefused
 	} else if err != nil {
 		outcome = seatSilent

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/grants"
-	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 )
 
 // sourceFunc adapts a function to grants.Source.

@@ -13,8 +13,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
-	"github.com/spawnery/spawnery-operator/internal/proxy/queue"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 // namedPositions is the number of players at the head of a queue whose demand is reported by name. The
@@ -54,7 +54,7 @@ func newPlayerCounts(view *directory.View, now time.Time) *playerCounts {
 	return c
 }
 
-func (c *playerCounts) count(profile protocol.Profile, from netip.Addr, state session.Location) {
+func (c *playerCounts) count(profile protocol.Profile, from netip.Addr, state player.Location) {
 	entry := &agentv1alpha1.RosterEntry{
 		Player: &agentv1alpha1.Player{Uuid: profile.ID[:], Name: profile.Name},
 		Server: state.Server, Destination: state.Destination, Watches: state.Spectator,
@@ -77,7 +77,7 @@ func (c *playerCounts) count(profile protocol.Profile, from netip.Addr, state se
 
 // countDemand counts a waiting player. A queued player without a server can wait for two groups: the
 // group of the queue, and a fallback group.
-func (c *playerCounts) countDemand(name string, from netip.Addr, state session.Location) {
+func (c *playerCounts) countDemand(name string, from netip.Addr, state player.Location) {
 	key := demandKey{from: guard.PrefixOf(from)}
 	if c.view.Settings.GetOnlineMode() {
 		key = demandKey{name: name}

@@ -14,7 +14,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 // In offline mode a client can choose any name. Many held players from one address must therefore
@@ -38,7 +38,7 @@ func TestHeldPlayersCountOncePerAddressInOfflineMode(t *testing.T) {
 			c := newPlayerCounts(store.View(), time.Time{})
 			for i, from := range test.from {
 				profile := protocol.Profile{Name: fmt.Sprint("Name", i)}
-				c.count(profile, netip.MustParseAddr(from), session.Location{WaitingFor: "lobby"})
+				c.count(profile, netip.MustParseAddr(from), player.Location{WaitingFor: "lobby"})
 			}
 			counted, named := int32(0), 0
 			for _, waiting := range c.waiting() {
@@ -53,10 +53,10 @@ func TestHeldPlayersCountOncePerAddressInOfflineMode(t *testing.T) {
 
 func TestPlayerWithSeatIsNotCountedAsWaiting(t *testing.T) {
 	c := newPlayerCounts(directory.NewStore().View(), time.Time{})
-	c.count(protocol.Profile{Name: "Ada"}, netip.MustParseAddr("192.0.2.1"), session.Location{WaitingFor: "lobby"})
-	c.count(protocol.Profile{Name: "Ben"}, netip.MustParseAddr("192.0.2.1"), session.Location{WaitingFor: "lobby", Destination: "lobby-a"})
-	c.count(protocol.Profile{Name: "Cyd"}, netip.MustParseAddr("192.0.2.2"), session.Location{WaitingFor: "lobby", Destination: "lobby-a"})
-	c.count(protocol.Profile{Name: "Dan"}, netip.MustParseAddr("192.0.2.1"), session.Location{WaitingFor: "game"})
+	c.count(protocol.Profile{Name: "Ada"}, netip.MustParseAddr("192.0.2.1"), player.Location{WaitingFor: "lobby"})
+	c.count(protocol.Profile{Name: "Ben"}, netip.MustParseAddr("192.0.2.1"), player.Location{WaitingFor: "lobby", Destination: "lobby-a"})
+	c.count(protocol.Profile{Name: "Cyd"}, netip.MustParseAddr("192.0.2.2"), player.Location{WaitingFor: "lobby", Destination: "lobby-a"})
+	c.count(protocol.Profile{Name: "Dan"}, netip.MustParseAddr("192.0.2.1"), player.Location{WaitingFor: "game"})
 	want := []*agentv1alpha1.WaitingPlayers{
 		{Group: "game", Players: 1, Names: []string{"Dan"}},
 		{Group: "lobby", Players: 1, Names: []string{"Ada"}},

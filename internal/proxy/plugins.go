@@ -12,9 +12,9 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/bungee"
+	"github.com/spawnery/spawnery-operator/internal/proxy/commands/bungee"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 // maxPluginTasks limits the number of queued tasks. The same limit applies separately to running
@@ -94,7 +94,7 @@ func (h *pluginHandler) count(subchannel bungee.Subchannel, outcome pluginOutcom
 }
 
 // handlers maps each BungeeCord subchannel, which is the type of a request, to its handler.
-var handlers = map[bungee.Subchannel]func(*pluginHandler, session.ServerConn, bungee.Request) pluginOutcome{
+var handlers = map[bungee.Subchannel]func(*pluginHandler, player.ServerConn, bungee.Request) pluginOutcome{
 	bungee.ForwardToPlayer: (*pluginHandler).forwardToPlayer,
 	bungee.Forward:         (*pluginHandler).forward,
 	bungee.Connect:         (*pluginHandler).connect,
@@ -116,7 +116,7 @@ var handlers = map[bungee.Subchannel]func(*pluginHandler, session.ServerConn, bu
 }
 
 // HandleMessage implements session.Plugins.
-func (h *pluginHandler) HandleMessage(via session.ServerConn, data []byte) {
+func (h *pluginHandler) HandleMessage(via player.ServerConn, data []byte) {
 	request, err := bungee.Parse(data)
 	if err != nil {
 		h.proxy.log.V(1).Info("cannot parse a plugin message", "server", via.Server(), "cause", err.Error())
@@ -129,7 +129,7 @@ func (h *pluginHandler) HandleMessage(via session.ServerConn, data []byte) {
 // respond sends a response to the requesting server. It drops an oversized response, because the
 // server would disconnect the player whose connection carries it. A response can be oversized if it
 // repeats a very long name from the request.
-func (h *pluginHandler) respond(via session.ServerConn, data []byte) pluginOutcome {
+func (h *pluginHandler) respond(via player.ServerConn, data []byte) pluginOutcome {
 	if len(data) > bungee.MaxMessage || !via.Send(data) {
 		return pluginRefused
 	}
@@ -146,15 +146,15 @@ func (h *pluginHandler) enqueue(subchannel bungee.Subchannel, task func(context.
 	}
 }
 
-func (h *pluginHandler) ip(via session.ServerConn, _ bungee.Request) pluginOutcome {
+func (h *pluginHandler) ip(via player.ServerConn, _ bungee.Request) pluginOutcome {
 	return h.respond(via, bungee.IPResponse(via.Player().RemoteAddr()))
 }
 
-func (h *pluginHandler) uuid(via session.ServerConn, _ bungee.Request) pluginOutcome {
+func (h *pluginHandler) uuid(via player.ServerConn, _ bungee.Request) pluginOutcome {
 	return h.respond(via, bungee.UUIDResponse(via.Player().Profile().ID))
 }
 
-func (h *pluginHandler) getServer(via session.ServerConn, _ bungee.Request) pluginOutcome {
+func (h *pluginHandler) getServer(via player.ServerConn, _ bungee.Request) pluginOutcome {
 	return h.respond(via, bungee.GetServerResponse(via.Server()))
 }
 
@@ -180,7 +180,7 @@ func (h *pluginHandler) serversOf(target string) []string {
 	return names
 }
 
-func (h *pluginHandler) getServers(via session.ServerConn, _ bungee.Request) pluginOutcome {
+func (h *pluginHandler) getServers(via player.ServerConn, _ bungee.Request) pluginOutcome {
 	var names []string
 	for _, server := range h.proxy.store.View().All() {
 		names = append(names, server.GetName())
@@ -190,7 +190,7 @@ func (h *pluginHandler) getServers(via session.ServerConn, _ bungee.Request) plu
 
 // serverIP responds with the address of a server. It does not respond for a group, because a group
 // has no address.
-func (h *pluginHandler) serverIP(via session.ServerConn, r bungee.Request) pluginOutcome {
+func (h *pluginHandler) serverIP(via player.ServerConn, r bungee.Request) pluginOutcome {
 	server := h.proxy.store.View().Server(strings.ToLower(r.Target))
 	host, text, err := net.SplitHostPort(server.GetAddress())
 	if err != nil {
@@ -205,7 +205,7 @@ func (h *pluginHandler) serverIP(via session.ServerConn, r bungee.Request) plugi
 
 // playerCount responds with the number of players. For each server it uses the larger of two
 // counts: the manager's count, which is about one second old, and this proxy's current count.
-func (h *pluginHandler) playerCount(via session.ServerConn, r bungee.Request) pluginOutcome {
+func (h *pluginHandler) playerCount(via player.ServerConn, r bungee.Request) pluginOutcome {
 	if r.Target == bungee.All {
 		return h.respond(via, bungee.PlayerCountResponse(bungee.All, h.proxy.networkPlayers()))
 	}
@@ -224,21 +224,21 @@ func (h *pluginHandler) playerCount(via session.ServerConn, r bungee.Request) pl
 	return h.respond(via, bungee.PlayerCountResponse(target, players))
 }
 
-func (h *pluginHandler) connect(via session.ServerConn, r bungee.Request) pluginOutcome {
+func (h *pluginHandler) connect(via player.ServerConn, r bungee.Request) pluginOutcome {
 	player := via.Player()
 	return h.enqueue(r.Subchannel, func(ctx context.Context) pluginOutcome { return switchOutcome(h.switchPlayer(ctx, player, r.Target)) })
 }
 
 // switchPlayer moves a player of this proxy to a server or group. If the switch is refused, it
 // shows the reason in the player's chat. A wait for a sleeping group counts as success.
-func (h *pluginHandler) switchPlayer(ctx context.Context, player *session.Player, to string) error {
+func (h *pluginHandler) switchPlayer(ctx context.Context, who *player.Player, to string) error {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
-	err := player.Switch(ctx, strings.ToLower(to))
-	if refused, ok := errors.AsType[*session.SwitchError](err); ok {
-		player.QueueChat(refused.Reason)
+	err := who.Switch(ctx, strings.ToLower(to))
+	if refused, ok := errors.AsType[*player.SwitchError](err); ok {
+		who.QueueChat(refused.Reason)
 	}
-	if _, waiting := errors.AsType[*session.WaitingError](err); waiting {
+	if _, waiting := errors.AsType[*player.WaitingError](err); waiting {
 		return nil
 	}
 	return err

@@ -11,8 +11,8 @@ import (
 	"github.com/google/uuid"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/bungee"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/commands/bungee"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 // The handlers in this file may involve players on other proxies. Those requests go through the
@@ -21,7 +21,7 @@ import (
 
 // enqueueRemote queues a task that sends requests to other proxies. It refuses the task if the
 // server connection has exceeded its rate limit for such requests.
-func (h *pluginHandler) enqueueRemote(via session.ServerConn, r bungee.Request, task func(context.Context) pluginOutcome) pluginOutcome {
+func (h *pluginHandler) enqueueRemote(via player.ServerConn, r bungee.Request, task func(context.Context) pluginOutcome) pluginOutcome {
 	if !via.AllowRelayedRequest() {
 		return pluginRefused
 	}
@@ -29,13 +29,13 @@ func (h *pluginHandler) enqueueRemote(via session.ServerConn, r bungee.Request, 
 }
 
 // relay sends a request to other proxies. Requests keep the order in which plugins sent them.
-func (h *pluginHandler) relay(via session.ServerConn, r bungee.Request, request *agentv1alpha1.Errand) pluginOutcome {
+func (h *pluginHandler) relay(via player.ServerConn, r bungee.Request, request *agentv1alpha1.Errand) pluginOutcome {
 	return h.startRelay(via, r, request, relayOutcome)
 }
 
 // relayRemainder relays a request that this proxy has already handled in part. It succeeds even if
 // no other proxy has a recipient.
-func (h *pluginHandler) relayRemainder(via session.ServerConn, r bungee.Request, request *agentv1alpha1.Errand) pluginOutcome {
+func (h *pluginHandler) relayRemainder(via player.ServerConn, r bungee.Request, request *agentv1alpha1.Errand) pluginOutcome {
 	return h.startRelay(via, r, request, func(result *agentv1alpha1.ErrandResult) pluginOutcome {
 		if result.GetVerdict() == agentv1alpha1.Verdict_VERDICT_NOT_FOUND {
 			return pluginDone
@@ -45,7 +45,7 @@ func (h *pluginHandler) relayRemainder(via session.ServerConn, r bungee.Request,
 }
 
 func (h *pluginHandler) startRelay(
-	via session.ServerConn, r bungee.Request, request *agentv1alpha1.Errand, outcomeFor func(*agentv1alpha1.ErrandResult) pluginOutcome,
+	via player.ServerConn, r bungee.Request, request *agentv1alpha1.Errand, outcomeFor func(*agentv1alpha1.ErrandResult) pluginOutcome,
 ) pluginOutcome {
 	if !via.AllowRelayedRequest() {
 		return pluginRefused
@@ -81,7 +81,7 @@ func relayOutcome(result *agentv1alpha1.ErrandResult) pluginOutcome {
 
 func byName(name string) *agentv1alpha1.Player { return &agentv1alpha1.Player{Name: name} }
 
-func (h *pluginHandler) connectOther(via session.ServerConn, r bungee.Request) pluginOutcome {
+func (h *pluginHandler) connectOther(via player.ServerConn, r bungee.Request) pluginOutcome {
 	if player := h.proxy.roster.findByName(r.Player); player != nil {
 		return h.enqueue(r.Subchannel, func(ctx context.Context) pluginOutcome { return switchOutcome(h.switchPlayer(ctx, player, r.Target)) })
 	}
@@ -90,7 +90,7 @@ func (h *pluginHandler) connectOther(via session.ServerConn, r bungee.Request) p
 	}})
 }
 
-func (h *pluginHandler) ipOther(via session.ServerConn, r bungee.Request) pluginOutcome {
+func (h *pluginHandler) ipOther(via player.ServerConn, r bungee.Request) pluginOutcome {
 	if player := h.proxy.roster.findByName(r.Player); player != nil {
 		return h.respond(via, bungee.IPOtherResponse(player.Profile().Name, player.RemoteAddr()))
 	}
@@ -110,7 +110,7 @@ func (h *pluginHandler) ipOther(via session.ServerConn, r bungee.Request) plugin
 	})
 }
 
-func (h *pluginHandler) uuidOther(via session.ServerConn, r bungee.Request) pluginOutcome {
+func (h *pluginHandler) uuidOther(via player.ServerConn, r bungee.Request) pluginOutcome {
 	if player := h.proxy.roster.findByName(r.Player); player != nil {
 		return h.respond(via, bungee.UUIDOtherResponse(player.Profile().Name, player.Profile().ID))
 	}
@@ -124,7 +124,7 @@ func (h *pluginHandler) uuidOther(via session.ServerConn, r bungee.Request) plug
 	})
 }
 
-func (h *pluginHandler) getPlayerServer(via session.ServerConn, r bungee.Request) pluginOutcome {
+func (h *pluginHandler) getPlayerServer(via player.ServerConn, r bungee.Request) pluginOutcome {
 	if player := h.proxy.roster.findByName(r.Player); player != nil {
 		return h.respond(via, bungee.GetPlayerServerResponse(r.Player, player.Location().Server))
 	}
@@ -143,7 +143,7 @@ func (h *pluginHandler) findRemotePlayer(ctx context.Context, name string) *agen
 	return nil
 }
 
-func (h *pluginHandler) playerList(via session.ServerConn, r bungee.Request) pluginOutcome {
+func (h *pluginHandler) playerList(via player.ServerConn, r bungee.Request) pluginOutcome {
 	target, known := h.resolveTarget(r.Target)
 	if r.Target == bungee.All {
 		target, known = bungee.All, true
@@ -175,7 +175,7 @@ func (h *pluginHandler) playerList(via session.ServerConn, r bungee.Request) plu
 // each other. All proxies support it.
 const textProtocol = 766
 
-func (h *pluginHandler) message(via session.ServerConn, r bungee.Request) pluginOutcome {
+func (h *pluginHandler) message(via player.ServerConn, r bungee.Request) pluginOutcome {
 	line, err := parseText(r)
 	if err != nil {
 		return pluginMalformed
@@ -198,7 +198,7 @@ func (h *pluginHandler) message(via session.ServerConn, r bungee.Request) plugin
 	return h.relay(via, r, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_TellPlayers{TellPlayers: chat}})
 }
 
-func (h *pluginHandler) kick(via session.ServerConn, r bungee.Request) pluginOutcome {
+func (h *pluginHandler) kick(via player.ServerConn, r bungee.Request) pluginOutcome {
 	reason, err := parseText(r)
 	if err != nil {
 		return pluginMalformed
@@ -214,7 +214,7 @@ func (h *pluginHandler) kick(via session.ServerConn, r bungee.Request) pluginOut
 	}})
 }
 
-func (h *pluginHandler) forwardToPlayer(via session.ServerConn, r bungee.Request) pluginOutcome {
+func (h *pluginHandler) forwardToPlayer(via player.ServerConn, r bungee.Request) pluginOutcome {
 	if len(r.Payload) > bungee.MaxMessage {
 		return pluginRefused
 	}
@@ -228,7 +228,7 @@ func (h *pluginHandler) forwardToPlayer(via session.ServerConn, r bungee.Request
 	return pluginDone
 }
 
-func (h *pluginHandler) forward(via session.ServerConn, r bungee.Request) pluginOutcome {
+func (h *pluginHandler) forward(via player.ServerConn, r bungee.Request) pluginOutcome {
 	if len(r.Payload) > bungee.MaxMessage {
 		return pluginRefused
 	}
@@ -255,7 +255,7 @@ func (h *pluginHandler) forward(via session.ServerConn, r bungee.Request) plugin
 
 // forwardTargets returns the servers that a Forward message is addressed to, and whether its target
 // exists. If the target is ALL, ONLINE or a group, the sending server is left out.
-func (h *pluginHandler) forwardTargets(via session.ServerConn, target string) ([]string, bool) {
+func (h *pluginHandler) forwardTargets(via player.ServerConn, target string) ([]string, bool) {
 	var servers []string
 	if target == bungee.All || target == bungee.Online {
 		for _, server := range h.proxy.store.View().All() {
@@ -272,8 +272,8 @@ func (h *pluginHandler) forwardTargets(via session.ServerConn, target string) ([
 
 // carriers returns one player connection per server, because a plugin message can only be sent over
 // a player's connection.
-func (h *pluginHandler) carriers() map[string]session.ServerConn {
-	found := map[string]session.ServerConn{}
+func (h *pluginHandler) carriers() map[string]player.ServerConn {
+	found := map[string]player.ServerConn{}
 	for _, player := range h.proxy.roster.all() {
 		via, ok := player.ServerConn()
 		if !ok {

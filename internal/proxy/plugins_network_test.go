@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/bungee"
+	"github.com/spawnery/spawnery-operator/internal/proxy/commands/bungee"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 

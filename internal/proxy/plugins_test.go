@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/bungee"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/commands/bungee"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -368,7 +368,7 @@ func TestPluginFloodIsRateLimited(t *testing.T) {
 	}
 	n.eventually("the connection's message limit applies", func() bool { return p.pluginMessageCount(bungee.Unknown, pluginRefused) > 1000 })
 	n.eventually("the limit on relayed requests applies", func() bool { return p.pluginMessageCount(bungee.UUIDOther, pluginRefused) > 100 })
-	if got := p.player("Ada").Location(); got != (session.Location{Server: "lobby-a"}) {
+	if got := p.player("Ada").Location(); got != (player.Location{Server: "lobby-a"}) {
 		t.Errorf("player state = %+v, want on lobby-a", got)
 	}
 	n.expectNoViolations()

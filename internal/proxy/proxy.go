@@ -18,18 +18,18 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
 	"github.com/spawnery/spawnery-operator/internal/proxy/configmaps"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
+	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
-	"github.com/spawnery/spawnery-operator/internal/proxy/queue"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
-	"github.com/spawnery/spawnery-operator/internal/proxy/ticket"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 // maxConcurrentMoves limits how many players are moved off draining servers at once, because each
@@ -90,9 +90,9 @@ type Proxy struct {
 	gate              *guard.ConnLimiter
 	rates             rateLimiters
 	origins           *loginOrigins
-	world             *session.Dependencies
+	world             *player.Dependencies
 	roster            *roster
-	held              session.HeldPlayers
+	held              player.HeldPlayers
 	grants            *grants.Checker
 	permissionSources *grants.Sources
 	luckPerms         luckPermsLink
@@ -101,7 +101,7 @@ type Proxy struct {
 	ticketKeys        atomic.Pointer[keyring]
 	upstreamSecrets   atomic.Pointer[[][]byte]
 	handovers         *handovers
-	agents            *seats.Client
+	agents            *seatrequest.Client
 	connectOrders     connectOrders
 	loginClaims       *channel.Tracker[agentv1alpha1.ProxyMessage, agentv1alpha1.NewcomerAnswer]
 	relay             *relayClient
@@ -141,7 +141,7 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 	if err != nil {
 		return nil, err
 	}
-	agents, err := seats.NewClient(config.Clock, config.Secrets...)
+	agents, err := seatrequest.NewClient(config.Clock, config.Secrets...)
 	if err != nil {
 		return nil, err
 	}
@@ -165,12 +165,12 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 	p.grants, p.console = resolver, commands.NewConsole(store, access, p, config.Clock)
 	finder := placement.NewFinder(config.Clock, store, agents)
 	finder.OnSeatRequest = p.metrics.observeSeatRequest
-	p.world = &session.Dependencies{
+	p.world = &player.Dependencies{
 		Clock: config.Clock, Log: log, Store: store, Finder: finder, Traffic: &p.serverTraffic, Metrics: p.metrics,
 		Secrets: p.mountedSecrets, Tickets: tickets, Commands: p.console, Grants: access, Localizer: texts, Plugins: p.plugins,
 		KeepCommandTrees: p.luckPerms.client != nil,
 
-		Held: &p.held, Transfers: session.NewTransferCache(), OnChange: p.requestReport, ReportForwarding: p.recordForwarding, MoveSlots: make(chan struct{}, maxConcurrentMoves),
+		Held: &p.held, Transfers: player.NewTransferCache(), OnChange: p.requestReport, ReportForwarding: p.recordForwarding, MoveSlots: make(chan struct{}, maxConcurrentMoves),
 		Queues: queue.New(config.Clock, p.requestReport), QueuePriority: p.hasQueuePriority,
 	}
 	if err := p.initSecrets(); err != nil {

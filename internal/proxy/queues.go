@@ -3,8 +3,8 @@
 package proxy
 
 import (
-	"github.com/spawnery/spawnery-operator/internal/proxy/grants"
-	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 )
 
 // hasQueuePriority reports whether a player comes before the others in a group's queue.

@@ -19,10 +19,10 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/grants"
-	"github.com/spawnery/spawnery-operator/internal/proxy/queue"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -308,7 +308,7 @@ func TestPlaceSurvivesATransferAndTheLossOfTheLobby(t *testing.T) {
 	settings.Transfer = &agentv1alpha1.Transfer{Address: f.b.address()}
 	f.manager.store.SetProxySettings("a", settings)
 	f.eventually("the proxy has the settings", func() bool { return f.a.store.View().Settings.GetTransfer() != nil })
-	f.a.player("Ada").RequestTransfer(session.TransferRequest{Hops: 1})
+	f.a.player("Ada").RequestTransfer(player.TransferRequest{Hops: 1})
 	ada = f.follow(ada, "lobby-a")
 	f.eventually("Ada is first again", func() bool {
 		entry := f.b.player("Ada").Location().Queue
@@ -345,7 +345,7 @@ func TestDemandFarBackInAQueueIsReportedWithoutNames(t *testing.T) {
 	entries[0].Poll()
 	counts := newPlayerCounts(&directory.View{Settings: &agentv1alpha1.ProxySettings{OnlineMode: true}}, clk.Now())
 	for i, entry := range entries {
-		counts.count(protocol.Profile{Name: fmt.Sprint("player", i)}, netip.IPv6Loopback(), session.Location{Queue: entry})
+		counts.count(protocol.Profile{Name: fmt.Sprint("player", i)}, netip.IPv6Loopback(), player.Location{Queue: entry})
 	}
 	report, players := &agentv1alpha1.ProxyReport{Waiting: counts.waiting()}, int32(0)
 	for _, waiting := range report.GetWaiting() {

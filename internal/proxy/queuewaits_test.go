@@ -12,10 +12,10 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
-	"github.com/spawnery/spawnery-operator/internal/proxy/grants"
-	"github.com/spawnery/spawnery-operator/internal/proxy/joinrules"
-	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 // changeSettings changes the settings of proxy a.
@@ -101,7 +101,7 @@ func TestPrioritySurvivesATransfer(t *testing.T) {
 	f.changeSettings(func(s *agentv1alpha1.ProxySettings) { s.Transfer = &agentv1alpha1.Transfer{Address: f.b.address()} })
 	ada := f.enqueue(f.a, "Ada")
 	f.waitForServer(ada, "lobby-a")
-	f.a.player("Ada").RequestTransfer(session.TransferRequest{Hops: 1})
+	f.a.player("Ada").RequestTransfer(player.TransferRequest{Hops: 1})
 	f.follow(ada, "lobby-a")
 	if !f.b.player("Ada").Location().Queue.Request().Priority {
 		t.Error("Ada has lost her priority")
@@ -136,7 +136,7 @@ func TestTransferKeepsServerAndBypassWhilePermissionSourceIsDown(t *testing.T) {
 			}
 			n.eventually("the bypass is recorded", func() bool { return bypasses(a) == (rules != nil) })
 			lb.to.Store(b)
-			a.player("Ada").RequestTransfer(session.TransferRequest{Hops: 1})
+			a.player("Ada").RequestTransfer(player.TransferRequest{Hops: 1})
 			if got := n.follow(ada).Server(); got != "duels-a" {
 				t.Fatalf("Ada is on %s, want duels-a", got)
 			}
@@ -181,7 +181,7 @@ func TestUpstreamHandsOverQueuedPlayerWithoutServer(t *testing.T) {
 			if shutdown {
 				old.disconnectAll(u.ctx)
 			} else {
-				old.player("Ada").RequestTransfer(session.TransferRequest{Hops: 1})
+				old.player("Ada").RequestTransfer(player.TransferRequest{Hops: 1})
 			}
 			u.waitUntilHeld("Ada")
 			if entry := next.player("Ada").Location().Queue; entry == nil || entry.Request().Number != number {

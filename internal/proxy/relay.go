@@ -19,7 +19,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 const (
@@ -237,7 +237,7 @@ func (p *Proxy) sendChat(body *agentv1alpha1.TellPlayers) error {
 }
 
 // localPlayer finds a player of this proxy by UUID, or by name if no UUID is given.
-func (p *Proxy) localPlayer(ref *agentv1alpha1.Player) (*session.Player, error) {
+func (p *Proxy) localPlayer(ref *agentv1alpha1.Player) (*player.Player, error) {
 	player := p.roster.findByUUID(ref)
 	if player == nil && len(ref.GetUuid()) == 0 {
 		player = p.roster.findByName(ref.GetName())

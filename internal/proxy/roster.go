@@ -12,29 +12,29 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 // roster holds the authenticated players of this proxy. No two players have the same UUID or the
 // same name. Names are case-insensitive, because servers also ignore their case.
 type roster struct {
 	mu        sync.Mutex
-	byID      map[uuid.UUID]*session.Player
-	byName    map[string]*session.Player
-	sizeAtAdd map[*session.Player]int  // the roster's size when each player was added
-	pending   map[*session.Player]bool // players whose duplicate session check has not finished
+	byID      map[uuid.UUID]*player.Player
+	byName    map[string]*player.Player
+	sizeAtAdd map[*player.Player]int  // the roster's size when each player was added
+	pending   map[*player.Player]bool // players whose duplicate session check has not finished
 }
 
 func newRoster() *roster {
 	return &roster{
-		byID: map[uuid.UUID]*session.Player{}, byName: map[string]*session.Player{},
-		sizeAtAdd: map[*session.Player]int{}, pending: map[*session.Player]bool{},
+		byID: map[uuid.UUID]*player.Player{}, byName: map[string]*player.Player{},
+		sizeAtAdd: map[*player.Player]int{}, pending: map[*player.Player]bool{},
 	}
 }
 
 // admit adds a player. If the player already has a session on this proxy, admit evicts that session
 // if the precedence rule allows it. It returns the reason for a refusal, or nil.
-func (r *roster) admit(ctx context.Context, player *session.Player, rule agentv1alpha1.Precedence) *protocol.Text {
+func (r *roster) admit(ctx context.Context, player *player.Player, rule agentv1alpha1.Precedence) *protocol.Text {
 	for {
 		older := r.add(player)
 		if older == nil {
@@ -49,7 +49,7 @@ func (r *roster) admit(ctx context.Context, player *session.Player, rule agentv1
 // evict disconnects an older session in favor of a new login, and reports whether the session has
 // ended. If the new login's identity is not proven, the older session is kept as long as its client
 // responds. Otherwise any client could disconnect any player.
-func (r *roster) evict(ctx context.Context, older *session.Player, rule agentv1alpha1.Precedence) bool {
+func (r *roster) evict(ctx context.Context, older *player.Player, rule agentv1alpha1.Precedence) bool {
 	if rule != agentv1alpha1.Precedence_PRECEDENCE_NEWEST_WINS && !older.Leaving() && older.Alive(ctx) {
 		return false
 	}
@@ -65,7 +65,7 @@ func (r *roster) evict(ctx context.Context, older *session.Player, rule agentv1a
 }
 
 // add adds a player as pending, or returns the player who already has that UUID or name.
-func (r *roster) add(player *session.Player) *session.Player {
+func (r *roster) add(player *player.Player) *player.Player {
 	profile := player.Profile()
 	name := strings.ToLower(profile.Name)
 	r.mu.Lock()
@@ -82,7 +82,7 @@ func (r *roster) add(player *session.Player) *session.Player {
 }
 
 // remove removes a player. A newer session with the same UUID or name is not removed.
-func (r *roster) remove(player *session.Player) {
+func (r *roster) remove(player *player.Player) {
 	profile := player.Profile()
 	name := strings.ToLower(profile.Name)
 	r.mu.Lock()
@@ -98,14 +98,14 @@ func (r *roster) remove(player *session.Player) {
 }
 
 // confirm ends a player's pending state, after the check for duplicate sessions on other proxies.
-func (r *roster) confirm(player *session.Player) {
+func (r *roster) confirm(player *player.Player) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.pending, player)
 }
 
 // findConfirmed returns the confirmed player with that UUID or name, or nil.
-func (r *roster) findConfirmed(profile *agentv1alpha1.Player) *session.Player {
+func (r *roster) findConfirmed(profile *agentv1alpha1.Player) *player.Player {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	found := r.byName[strings.ToLower(profile.GetName())]
@@ -120,10 +120,10 @@ func (r *roster) findConfirmed(profile *agentv1alpha1.Player) *session.Player {
 
 // all returns the players in no particular order. It leaves out players whose login is still
 // pending.
-func (r *roster) all() []*session.Player {
+func (r *roster) all() []*player.Player {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	list := make([]*session.Player, 0, len(r.byID))
+	list := make([]*player.Player, 0, len(r.byID))
 	for _, player := range r.byID {
 		if !r.pending[player] {
 			list = append(list, player)
@@ -133,7 +133,7 @@ func (r *roster) all() []*session.Player {
 }
 
 // findByUUID returns the player with that UUID, or nil.
-func (r *roster) findByUUID(profile *agentv1alpha1.Player) *session.Player {
+func (r *roster) findByUUID(profile *agentv1alpha1.Player) *player.Player {
 	id, err := uuid.FromBytes(profile.GetUuid())
 	if err != nil {
 		return nil
@@ -144,7 +144,7 @@ func (r *roster) findByUUID(profile *agentv1alpha1.Player) *session.Player {
 }
 
 // findByName returns the player with that name in any letter case, or nil.
-func (r *roster) findByName(name string) *session.Player {
+func (r *roster) findByName(name string) *player.Player {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.byName[strings.ToLower(name)]
@@ -158,7 +158,7 @@ func (r *roster) size() int {
 
 // sizeBefore returns the number of players that the roster had just before this player was added.
 // If two players compete for the last free slot, the player who was added first therefore gets it.
-func (r *roster) sizeBefore(player *session.Player) int {
+func (r *roster) sizeBefore(player *player.Player) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.sizeAtAdd[player]

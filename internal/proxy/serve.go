@@ -16,13 +16,13 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/configmaps"
-	"github.com/spawnery/spawnery-operator/internal/proxy/grants"
+	"github.com/spawnery/spawnery-operator/internal/proxy/front/serverlist"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
-	"github.com/spawnery/spawnery-operator/internal/proxy/status"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 const (
@@ -163,7 +163,7 @@ func (p *Proxy) resolveClient(nc net.Conn) (net.Conn, netip.Addr) {
 	return rest, from
 }
 
-func (p *Proxy) runSession(ctx context.Context, player *session.Player) {
+func (p *Proxy) runSession(ctx context.Context, player *player.Player) {
 	defer p.roster.remove(player)
 	defer p.console.Unsubscribe(player.Identity())
 	err := player.Run(ctx)
@@ -187,7 +187,7 @@ type incoming struct {
 }
 
 // handleHandshake answers a server list ping, or logs the client in and returns the player.
-func (p *Proxy) handleHandshake(ctx context.Context, in incoming) (*session.Player, error) {
+func (p *Proxy) handleHandshake(ctx context.Context, in incoming) (*player.Player, error) {
 	if err := in.conn.SetReadTimeout(statusTimeout); err != nil {
 		return nil, err
 	}
@@ -200,7 +200,7 @@ func (p *Proxy) handleHandshake(ctx context.Context, in incoming) (*session.Play
 			return nil, err
 		}
 		p.metrics.status.Inc()
-		return nil, status.Serve(in.packets, p.configMaps.Content().Protocols, handshake.Protocol, func() status.Info { return p.serverListEntry(handshake.CleanHost()) })
+		return nil, serverlist.Serve(in.packets, p.configMaps.Content().Protocols, handshake.Protocol, func() serverlist.Info { return p.serverListEntry(handshake.CleanHost()) })
 	}
 	if !p.behindUpstream() {
 		p.origins.count(in.from, p.store.View().Settings.GetClusterCidrs())
@@ -232,9 +232,9 @@ func (p *Proxy) checkStatusRequest(from netip.Addr) error {
 }
 
 // serverListEntry returns the data for a server list ping to a host name.
-func (p *Proxy) serverListEntry(host string) status.Info {
+func (p *Proxy) serverListEntry(host string) serverlist.Info {
 	view := p.store.View()
-	return status.Info{
+	return serverlist.Info{
 		MOTD:    p.motd(view, host),
 		Favicon: p.configMaps.Content().Favicon,
 		Online:  p.networkPlayers(),
@@ -253,7 +253,7 @@ func (p *Proxy) networkPlayers() int { return max(p.store.View().NetworkPlayers,
 
 // checkPlayerLimit returns the network's player limit, and whether the player must be refused
 // because the network is full. The player must already be on the roster.
-func (p *Proxy) checkPlayerLimit(player *session.Player) (int, bool) {
+func (p *Proxy) checkPlayerLimit(player *player.Player) (int, bool) {
 	view := p.store.View()
 	limit := int(view.Settings.GetPlayerLimit())
 	// The limit does not apply to a transferred player, because that player was already on the
@@ -334,7 +334,7 @@ func (p *Proxy) identifyDirect(ctx context.Context, in incoming, handshake proto
 }
 
 // logIn logs a client in and adds it to the roster. The client is then in the configuration phase.
-func (p *Proxy) logIn(ctx context.Context, in incoming, handshake protocol.Handshake) (*session.Player, error) {
+func (p *Proxy) logIn(ctx context.Context, in incoming, handshake protocol.Handshake) (*player.Player, error) {
 	view := p.store.View()
 	if err := p.checkConfigured(view); err != nil {
 		return nil, p.login.Reject(in.packets, handshake.Protocol, messages.Text(messages.LoginStarting), err)
@@ -355,7 +355,7 @@ func (p *Proxy) logIn(ctx context.Context, in incoming, handshake protocol.Hands
 	if err != nil {
 		return nil, err
 	}
-	player := session.New(p.world, client, mode, in.from)
+	player := player.New(p.world, client, mode, in.from)
 	if reason := p.admit(ctx, player, precedence(player, mode)); reason != nil {
 		return nil, p.login.Reject(in.packets, handshake.Protocol, *reason, refusalCause(*reason))
 	}
@@ -369,7 +369,7 @@ func (p *Proxy) logIn(ctx context.Context, in incoming, handshake protocol.Hands
 
 // admit adds a player to the roster and checks the JoinRules, duplicate sessions and the player
 // limit. It returns the reason for a refusal, or nil.
-func (p *Proxy) admit(ctx context.Context, player *session.Player, rule agentv1alpha1.Precedence) *protocol.Text {
+func (p *Proxy) admit(ctx context.Context, player *player.Player, rule agentv1alpha1.Precedence) *protocol.Text {
 	if reason := p.ruleRefusal(player); reason != nil {
 		return reason
 	}

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/internal/testing/proxytest"
 )
@@ -86,13 +86,13 @@ func (s *soak) play(p *Proxy, b *mctest.Bot, random *rand.Rand) {
 			}
 			continue
 		}
-		player := p.player(b.Name())
-		if player == nil {
+		who := p.player(b.Name())
+		if who == nil {
 			s.recordFailure("%s is not on the roster: %v", b.Name(), b.Err())
 			return
 		}
-		err := player.Switch(s.ctx, s.servers[random.IntN(len(s.servers))])
-		if _, ok := errors.AsType[*session.SwitchError](err); ok {
+		err := who.Switch(s.ctx, s.servers[random.IntN(len(s.servers))])
+		if _, ok := errors.AsType[*player.SwitchError](err); ok {
 			s.refused.Add(1)
 		} else if err != nil {
 			s.recordFailure("%s: %v", b.Name(), err)

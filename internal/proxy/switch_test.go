@@ -14,12 +14,12 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
 // player returns the player with that name from the roster, or nil. It ignores pending logins.
-func (p *Proxy) player(name string) *session.Player {
+func (p *Proxy) player(name string) *player.Player {
 	for _, player := range p.roster.all() {
 		if player.Profile().Name == name {
 			return player
@@ -32,7 +32,7 @@ func (p *Proxy) player(name string) *session.Player {
 func (n *network) trySwitch(p *Proxy, name, target string) string {
 	n.t.Helper()
 	err := p.player(name).Switch(n.ctx, target)
-	if refused, ok := errors.AsType[*session.SwitchError](err); ok {
+	if refused, ok := errors.AsType[*player.SwitchError](err); ok {
 		return refused.Reason.String()
 	}
 	if err != nil {
@@ -101,7 +101,7 @@ func TestRefusedSwitchKeepsPlayerOnServer(t *testing.T) {
 			if got := n.trySwitch(p, "Ada", tt.target); got != tt.want {
 				t.Errorf("refusal = %q, want %q", got, tt.want)
 			}
-			if b.Server() != "lobby-a" || len(b.Stats().Switches) != 0 || p.player("Ada").Location() != (session.Location{Server: "lobby-a"}) {
+			if b.Server() != "lobby-a" || len(b.Stats().Switches) != 0 || p.player("Ada").Location() != (player.Location{Server: "lobby-a"}) {
 				t.Errorf("server = %q, state = %+v, want lobby-a without a switch", b.Server(), p.player("Ada").Location())
 			}
 			n.eventually("the reserved seat is released", func() bool { return n.servers["survival-0"].agent.Pending() == 0 })

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 const (
@@ -35,14 +35,14 @@ func (p *Proxy) runTransfers(ctx context.Context) {
 	ticker := p.config.Clock.NewTicker(transferPollInterval)
 	defer ticker.Stop()
 	limiter := rate.NewLimiter(defaultTransferRate, 1)
-	var sent map[*session.Player]bool
+	var sent map[*player.Player]bool
 	for {
 		switch cordonedAt := p.cordonedAt.Load(); {
 		case !p.cordoned():
 			p.cordonedAt.Store(nil)
 		case cordonedAt == nil:
 			p.cordonedAt.Store(new(p.config.Clock.Now()))
-			sent = map[*session.Player]bool{}
+			sent = map[*player.Player]bool{}
 		default:
 			p.transferPlayers(ctx, *cordonedAt, limiter, sent)
 		}
@@ -54,28 +54,28 @@ func (p *Proxy) runTransfers(ctx context.Context) {
 	}
 }
 
-func (p *Proxy) transferPlayers(ctx context.Context, cordonedAt time.Time, limiter *rate.Limiter, sent map[*session.Player]bool) {
-	maps.DeleteFunc(sent, func(player *session.Player, _ bool) bool {
+func (p *Proxy) transferPlayers(ctx context.Context, cordonedAt time.Time, limiter *rate.Limiter, sent map[*player.Player]bool) {
+	maps.DeleteFunc(sent, func(who *player.Player, _ bool) bool {
 		select {
-		case <-player.Done():
+		case <-who.Done():
 			return true
 		default:
 			return false
 		}
 	})
-	for _, player := range p.roster.all() {
+	for _, who := range p.roster.all() {
 		if !p.canTransfer(cordonedAt) {
 			return
 		}
-		if sent[player] || !p.dueForTransfer(player, cordonedAt) {
+		if sent[who] || !p.dueForTransfer(who, cordonedAt) {
 			continue
 		}
 		limiter.SetLimit(rate.Limit(cmp.Or(p.store.View().Settings.GetTransfer().GetPerSecond(), defaultTransferRate)))
 		if err := limiter.Wait(ctx); err != nil {
 			return
 		}
-		sent[player] = true
-		player.RequestTransfer(session.TransferRequest{Hops: hopsOf(player, cordonedAt) + 1})
+		sent[who] = true
+		who.RequestTransfer(player.TransferRequest{Hops: hopsOf(who, cordonedAt) + 1})
 	}
 }
 
@@ -94,7 +94,7 @@ func (p *Proxy) canTransfer(cordonedAt time.Time) bool {
 // dueForTransfer reports whether a player may be transferred now. The transfer of a player who
 // joined after the proxy was cordoned is delayed, because a load balancer may have sent the player
 // back to this proxy.
-func (p *Proxy) dueForTransfer(player *session.Player, cordonedAt time.Time) bool {
+func (p *Proxy) dueForTransfer(player *player.Player, cordonedAt time.Time) bool {
 	if player.JoinedAt().Before(cordonedAt) {
 		return true
 	}
@@ -104,7 +104,7 @@ func (p *Proxy) dueForTransfer(player *session.Player, cordonedAt time.Time) boo
 
 // hopsOf returns the number of consecutive transfers of a player by cordoned proxies. It is 0 for a
 // player who joined before this proxy was cordoned.
-func hopsOf(player *session.Player, cordonedAt time.Time) int {
+func hopsOf(player *player.Player, cordonedAt time.Time) int {
 	if player.JoinedAt().Before(cordonedAt) {
 		return 0
 	}

@@ -22,8 +22,8 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
-	"github.com/spawnery/spawnery-operator/internal/proxy/ticket"
+	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -194,10 +194,10 @@ func TestTerminatingProxyTransfersPlayersAndExits(t *testing.T) {
 func TestPlayersInConfigurationAreTransferred(t *testing.T) {
 	for name, tt := range map[string]struct {
 		server string
-		at     func(session.Location) bool
+		at     func(player.Location) bool
 	}{
-		"held":             {at: func(at session.Location) bool { return at.WaitingFor != "" }},
-		"in configuration": {server: "lobby-a", at: func(at session.Location) bool { return at.Server != "" }},
+		"held":             {at: func(at player.Location) bool { return at.WaitingFor != "" }},
+		"in configuration": {server: "lobby-a", at: func(at player.Location) bool { return at.Server != "" }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNetwork(t)

@@ -16,7 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/session"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -181,7 +181,7 @@ func TestWaitForGroupEndsWithReason(t *testing.T) {
 			f.waitForServer(f.ada, "lobby-b")
 		}, messageCancelled},
 		"the player is transferred": {60, func(f *wakeFixture) {
-			f.proxy.player("Ada").RequestTransfer(session.TransferRequest{Hops: 1})
+			f.proxy.player("Ada").RequestTransfer(player.TransferRequest{Hops: 1})
 			f.ada = f.follow(f.ada, "lobby-a")
 		}, messageCancelled},
 	} {

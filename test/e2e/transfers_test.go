@@ -21,8 +21,8 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
-	"github.com/spawnery/spawnery-operator/internal/proxy/ticket"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )

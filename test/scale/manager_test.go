@@ -15,7 +15,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/memorylimit"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/memorylimit"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 )
 
 // network is the test's model of which players are really connecting or online. The tracker cannot
@@ -47,14 +47,14 @@ func (n *network) check(t *rapid.T) {
 
 func (n *network) request(t *rapid.T) {
 	person := rapid.IntRange(0, 9).Draw(t, "person")
-	way := rapid.SampledFrom([]seats.Way{seats.ByChoice, seats.ByName}).Draw(t, "way")
+	way := rapid.SampledFrom([]seatrequest.Way{seatrequest.ByChoice, seatrequest.ByName}).Draw(t, "way")
 	_, seated := n.seated[person]
 	counted := seated || n.online[person]
 	previous := len(n.online) + n.tracker.Pending(n.now)
-	seat, refusal := n.tracker.Reserve(n.now, seats.Request{Server: server, Player: player(person), Way: way})
+	seat, refusal := n.tracker.Reserve(n.now, seatrequest.Request{Server: server, Player: player(person), Way: way})
 	if refusal != nil {
 		limit := n.limits.Slots
-		if way == seats.ByChoice {
+		if way == seatrequest.ByChoice {
 			limit = n.limits.Playable
 		}
 		if !n.countOnly && (counted || previous < limit) {

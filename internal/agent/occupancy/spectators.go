@@ -6,7 +6,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 )
 
 // A spectator is a player who may join full rounds. Spectators do not count against the limit on
@@ -17,7 +17,7 @@ import (
 // SetReportedSpectators records the spectators that the proxies report. The list affects only
 // players who got no seat from this Tracker. For all other players, Bypass in the seat request
 // decides, because the request may be newer than the list.
-func (t *Tracker) SetReportedSpectators(spectators []seats.Player) {
+func (t *Tracker) SetReportedSpectators(spectators []seatrequest.Player) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.reportedSpectators = make(map[string]struct{}, len(spectators))
@@ -96,4 +96,4 @@ func (t *Tracker) isOnlineOrIn(name string, names map[string]struct{}) bool {
 	return online || listed
 }
 
-func nameKey(player seats.Player) string { return strings.ToLower(player.Name) }
+func nameKey(player seatrequest.Player) string { return strings.ToLower(player.Name) }

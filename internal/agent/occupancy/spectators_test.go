@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 )
 
 var twoEnforced = occupancy.Limits{Slots: 10, Playable: 2, PlayableRule: occupancy.Enforced}
 
-func observeOnline(tr *occupancy.Tracker, list ...seats.Player) {
+func observeOnline(tr *occupancy.Tracker, list ...seatrequest.Player) {
 	tr.Observe(occupancy.Sample{At: start, Online: len(list), Players: list})
 }
 
@@ -19,26 +19,26 @@ func TestSpectatorsCountAsPlayersUntilReportedAfterRestart(t *testing.T) {
 	for name, tr := range map[string]func() *occupancy.Tracker{
 		"report after the sample": func() *occupancy.Tracker {
 			tr := newOpenTracker(twoEnforced, player(90), player(1))
-			expectRefused(t, tr, start, byName(player(2)), seats.PlayableSeatsTaken)
-			tr.SetReportedSpectators([]seats.Player{player(90)})
+			expectRefused(t, tr, start, byName(player(2)), seatrequest.PlayableSeatsTaken)
+			tr.SetReportedSpectators([]seatrequest.Player{player(90)})
 			return tr
 		},
 		"report before the sample": func() *occupancy.Tracker {
 			tr := newOpenTracker(twoEnforced)
-			tr.SetReportedSpectators([]seats.Player{player(90)})
+			tr.SetReportedSpectators([]seatrequest.Player{player(90)})
 			observeOnline(tr, player(90), player(1))
 			return tr
 		},
 		"name in a different case": func() *occupancy.Tracker {
 			tr := newOpenTracker(twoEnforced, player(90), player(1))
-			tr.SetReportedSpectators([]seats.Player{{Name: "PLAYER90"}})
+			tr.SetReportedSpectators([]seatrequest.Player{{Name: "PLAYER90"}})
 			return tr
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tr := tr()
 			mustReserve(t, tr, start, byName(player(2)))
-			expectRefused(t, tr, start, byName(player(3)), seats.PlayableSeatsTaken)
+			expectRefused(t, tr, start, byName(player(3)), seatrequest.PlayableSeatsTaken)
 		})
 	}
 }
@@ -47,12 +47,12 @@ func TestSpectatorsCountAsPlayersUntilReportedAfterRestart(t *testing.T) {
 // Bypass field decides whether the player is a spectator.
 func TestSeatRequestOverridesSpectatorReport(t *testing.T) {
 	tr := newOpenTracker(twoEnforced)
-	tr.SetReportedSpectators([]seats.Player{player(1)})
+	tr.SetReportedSpectators([]seatrequest.Player{player(1)})
 	mustReserve(t, tr, start, byName(player(1)))
 	mustReserve(t, tr, start, byName(player(2)))
 	observeOnline(tr, player(1), player(2))
-	tr.SetReportedSpectators([]seats.Player{player(1)})
-	expectRefused(t, tr, start, byName(player(3)), seats.PlayableSeatsTaken)
+	tr.SetReportedSpectators([]seatrequest.Player{player(1)})
+	expectRefused(t, tr, start, byName(player(3)), seatrequest.PlayableSeatsTaken)
 
 	spectator := byName(player(90))
 	spectator.Bypass = true
@@ -64,15 +64,15 @@ func TestSeatRequestOverridesSpectatorReport(t *testing.T) {
 
 func TestReportedSpectatorWhoRejoinsAsPlayerIsCounted(t *testing.T) {
 	tr := newOpenTracker(twoEnforced, player(90), player(1))
-	tr.SetReportedSpectators([]seats.Player{player(90)})
+	tr.SetReportedSpectators([]seatrequest.Player{player(90)})
 	observeOnline(tr, player(1))
 	mustReserve(t, tr, start, byName(player(90)))
 	observeOnline(tr, player(1), player(90))
-	expectRefused(t, tr, start, byName(player(2)), seats.PlayableSeatsTaken)
+	expectRefused(t, tr, start, byName(player(2)), seatrequest.PlayableSeatsTaken)
 }
 
 func TestSpectatorReportIgnoresOfflinePlayers(t *testing.T) {
 	tr := newOpenTracker(twoEnforced, player(1), player(2))
-	tr.SetReportedSpectators([]seats.Player{player(90)})
-	expectRefused(t, tr, start, byName(player(90)), seats.PlayableSeatsTaken)
+	tr.SetReportedSpectators([]seatrequest.Player{player(90)})
+	expectRefused(t, tr, start, byName(player(90)), seatrequest.PlayableSeatsTaken)
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 )
 
 // StaleAfter is the age at which a Sample is no longer trusted.
@@ -53,7 +53,7 @@ type Sample struct {
 	// Online is the number of players.
 	Online int
 	// Players lists the players that the game named. It may be incomplete.
-	Players []seats.Player
+	Players []seatrequest.Player
 }
 
 // Door controls which players the server admits.
@@ -103,7 +103,7 @@ const (
 
 // seat is one reservation.
 type seat struct {
-	player  seats.Player
+	player  seatrequest.Player
 	expires time.Time
 	state   seatState
 }
@@ -205,41 +205,41 @@ func (t *Tracker) DiscardSample() {
 }
 
 // Reserve grants a seat to a player, or returns the reason why the request is refused.
-func (t *Tracker) Reserve(now time.Time, request seats.Request) (seats.Seat, *seats.Refusal) {
+func (t *Tracker) Reserve(now time.Time, request seatrequest.Request) (seatrequest.Seat, *seatrequest.Refusal) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.expire(now)
 	if request.Server == t.server && t.door == Shut {
-		return seats.Seat{}, &seats.Refusal{Reason: seats.NotReady, Message: t.doorMessage}
+		return seatrequest.Seat{}, &seatrequest.Refusal{Reason: seatrequest.NotReady, Message: t.doorMessage}
 	}
-	if request.Server == t.server && t.door == ByName && request.Way == seats.ByChoice && !t.isCounted(request.Player) {
-		return seats.Seat{}, &seats.Refusal{Reason: seats.DoorClosed, Message: t.doorMessage}
+	if request.Server == t.server && t.door == ByName && request.Way == seatrequest.ByChoice && !t.isCounted(request.Player) {
+		return seatrequest.Seat{}, &seatrequest.Refusal{Reason: seatrequest.DoorClosed, Message: t.doorMessage}
 	}
 	if refusal := t.checkLimits(now, request); refusal != nil {
-		return seats.Seat{}, refusal
+		return seatrequest.Seat{}, refusal
 	}
 	return t.grant(now, t.newID(), request), nil
 }
 
 // Renew extends a seat. An unknown seat is granted again under the same ID if there is room,
 // because a restarted agent has lost the seats of the players who are still connecting.
-func (t *Tracker) Renew(now time.Time, id string, request seats.Request) (seats.Seat, *seats.Refusal) {
+func (t *Tracker) Renew(now time.Time, id string, request seatrequest.Request) (seatrequest.Seat, *seatrequest.Refusal) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.expire(now)
 	if known, ok := t.seats[id]; ok && request.Server == t.server {
-		known.expires = now.Add(seats.Lifetime)
+		known.expires = now.Add(seatrequest.Lifetime)
 		t.correctGuess(known)
 		return t.response(id), nil
 	}
 	refusal := t.checkLimits(now, request)
-	if refusal == nil || refusal.Reason == seats.UnknownCounts && t.mayRestoreSeat() {
+	if refusal == nil || refusal.Reason == seatrequest.UnknownCounts && t.mayRestoreSeat() {
 		return t.grant(now, id, request), nil
 	}
-	if refusal.Reason != seats.WrongServer {
-		refusal = &seats.Refusal{Reason: seats.UnknownSeat, Message: "the seat has expired: " + refusal.Message}
+	if refusal.Reason != seatrequest.WrongServer {
+		refusal = &seatrequest.Refusal{Reason: seatrequest.UnknownSeat, Message: "the seat has expired: " + refusal.Message}
 	}
-	return seats.Seat{}, refusal
+	return seatrequest.Seat{}, refusal
 }
 
 // mayRestoreSeat reports whether an unknown seat can be renewed without a player count. This is
@@ -267,17 +267,17 @@ func (t *Tracker) Pending(now time.Time) int {
 
 // Admitted returns the players who have a seat and are not yet named in a sample, sorted by name.
 // They are still connecting, or they are online on a game that does not list its players.
-func (t *Tracker) Admitted(now time.Time) []seats.Player {
+func (t *Tracker) Admitted(now time.Time) []seatrequest.Player {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.expire(now)
-	byName := map[string]seats.Player{}
+	byName := map[string]seatrequest.Player{}
 	for _, s := range t.seats {
 		if s.state != joined && !t.online.has(s.player) {
 			byName[nameKey(s.player)] = s.player
 		}
 	}
-	admitted := make([]seats.Player, 0, len(byName))
+	admitted := make([]seatrequest.Player, 0, len(byName))
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
 		admitted = append(admitted, byName[name])
 	}
@@ -293,38 +293,38 @@ func (t *Tracker) expire(now time.Time) {
 }
 
 // checkLimits returns the reason why the player cannot get a seat, or nil.
-func (t *Tracker) checkLimits(now time.Time, request seats.Request) *seats.Refusal {
+func (t *Tracker) checkLimits(now time.Time, request seatrequest.Request) *seatrequest.Refusal {
 	switch {
 	case request.Server != t.server:
-		return &seats.Refusal{Reason: seats.WrongServer, Message: fmt.Sprintf("this is %s, not %s", t.server, request.Server)}
+		return &seatrequest.Refusal{Reason: seatrequest.WrongServer, Message: fmt.Sprintf("this is %s, not %s", t.server, request.Server)}
 	case t.countState != countKnown || now.Sub(t.sample.At) > StaleAfter:
-		return &seats.Refusal{Reason: seats.UnknownCounts, Message: "the game's player count is unknown"}
+		return &seatrequest.Refusal{Reason: seatrequest.UnknownCounts, Message: "the game's player count is unknown"}
 	case t.isCounted(request.Player):
 		return nil
 	case t.taken() >= t.limits.Slots:
-		return &seats.Refusal{Reason: seats.Full, Message: fmt.Sprintf("all %d seats are taken", t.limits.Slots)}
+		return &seatrequest.Refusal{Reason: seatrequest.Full, Message: fmt.Sprintf("all %d seats are taken", t.limits.Slots)}
 	case t.playableTaken(request) >= t.limits.Playable:
-		return &seats.Refusal{Reason: seats.PlayableSeatsTaken, Message: fmt.Sprintf("all %d playable seats are taken", t.limits.Playable)}
+		return &seatrequest.Refusal{Reason: seatrequest.PlayableSeatsTaken, Message: fmt.Sprintf("all %d playable seats are taken", t.limits.Playable)}
 	}
 	return nil
 }
 
 // playableTaken returns the number of taken seats that count against the playable limit for this
 // request. It returns 0 if the limit does not apply.
-func (t *Tracker) playableTaken(request seats.Request) int {
+func (t *Tracker) playableTaken(request seatrequest.Request) int {
 	switch {
 	case request.Bypass:
 		return 0
 	case t.limits.PlayableRule == Enforced:
 		return t.taken() - t.spectatorCount()
-	case request.Way == seats.ByName:
+	case request.Way == seatrequest.ByName:
 		return 0
 	}
 	return t.taken()
 }
 
 // isCounted reports whether the player is online, or already has a seat and is expected to connect.
-func (t *Tracker) isCounted(player seats.Player) bool {
+func (t *Tracker) isCounted(player seatrequest.Player) bool {
 	if t.online.has(player) {
 		return true
 	}
@@ -344,9 +344,9 @@ func (t *Tracker) pending() int {
 	return len(t.seatHolders(func(s *seat) bool { return s.isWaiting() && !t.online.has(s.player) }))
 }
 
-func (t *Tracker) grant(now time.Time, id string, request seats.Request) seats.Seat {
+func (t *Tracker) grant(now time.Time, id string, request seatrequest.Request) seatrequest.Seat {
 	t.dropExcessSeat(request.Player)
-	granted := &seat{player: request.Player, expires: now.Add(seats.Lifetime), state: pending}
+	granted := &seat{player: request.Player, expires: now.Add(seatrequest.Lifetime), state: pending}
 	if t.online.has(request.Player) {
 		granted.state = rejoining
 	}
@@ -361,7 +361,7 @@ func (t *Tracker) grant(now time.Time, id string, request seats.Request) seats.S
 }
 
 // dropExcessSeat drops the player's oldest seat if the player already has maxSeatsPerPlayer seats.
-func (t *Tracker) dropExcessSeat(player seats.Player) {
+func (t *Tracker) dropExcessSeat(player seatrequest.Player) {
 	oldest, count := "", 0
 	for id, s := range t.seats {
 		if !samePlayer(s.player, player) {
@@ -377,10 +377,10 @@ func (t *Tracker) dropExcessSeat(player seats.Player) {
 	}
 }
 
-func (t *Tracker) response(id string) seats.Seat {
-	return seats.Seat{
+func (t *Tracker) response(id string) seatrequest.Seat {
+	return seatrequest.Seat{
 		ID:             id,
-		ExpiresSeconds: int32(seats.Lifetime / time.Second),
+		ExpiresSeconds: int32(seatrequest.Lifetime / time.Second),
 		Taken:          int32(t.taken()),
 	}
 }
@@ -392,7 +392,7 @@ type playerSet struct {
 	names map[string]struct{}
 }
 
-func newPlayerSet(list []seats.Player) playerSet {
+func newPlayerSet(list []seatrequest.Player) playerSet {
 	p := playerSet{ids: make(map[uuid.UUID]struct{}, len(list)), names: make(map[string]struct{}, len(list))}
 	for _, player := range list {
 		if player.UUID != uuid.Nil {
@@ -405,7 +405,7 @@ func newPlayerSet(list []seats.Player) playerSet {
 	return p
 }
 
-func (p playerSet) has(player seats.Player) bool {
+func (p playerSet) has(player seatrequest.Player) bool {
 	if _, found := p.ids[player.UUID]; found {
 		return true
 	}
@@ -413,6 +413,6 @@ func (p playerSet) has(player seats.Player) bool {
 	return found
 }
 
-func samePlayer(a, b seats.Player) bool {
+func samePlayer(a, b seatrequest.Player) bool {
 	return a.UUID != uuid.Nil && a.UUID == b.UUID || strings.EqualFold(a.Name, b.Name)
 }

@@ -13,42 +13,42 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 )
 
 const server = "lobby-ab2c"
 
 var start = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 
-func player(n int) seats.Player {
-	return seats.Player{UUID: uuid.NewSHA1(uuid.Nil, fmt.Append(nil, n)), Name: fmt.Sprintf("Player%d", n)}
+func player(n int) seatrequest.Player {
+	return seatrequest.Player{UUID: uuid.NewSHA1(uuid.Nil, fmt.Append(nil, n)), Name: fmt.Sprintf("Player%d", n)}
 }
 
-func players(count int) []seats.Player {
-	list := make([]seats.Player, count)
+func players(count int) []seatrequest.Player {
+	list := make([]seatrequest.Player, count)
 	for i := range list {
 		list[i] = player(i)
 	}
 	return list
 }
 
-func byChoice(p seats.Player) seats.Request {
-	return seats.Request{Server: server, Player: p, Way: seats.ByChoice}
+func byChoice(p seatrequest.Player) seatrequest.Request {
+	return seatrequest.Request{Server: server, Player: p, Way: seatrequest.ByChoice}
 }
 
-func byName(p seats.Player) seats.Request {
-	return seats.Request{Server: server, Player: p, Way: seats.ByName}
+func byName(p seatrequest.Player) seatrequest.Request {
+	return seatrequest.Request{Server: server, Player: p, Way: seatrequest.ByName}
 }
 
 // newOpenTracker returns the tracker of a ready game with the given players.
-func newOpenTracker(limits occupancy.Limits, online ...seats.Player) *occupancy.Tracker {
+func newOpenTracker(limits occupancy.Limits, online ...seatrequest.Player) *occupancy.Tracker {
 	tr := occupancy.New(server, limits)
 	tr.SetDoor(occupancy.Open, "")
 	tr.Observe(occupancy.Sample{At: start, Online: len(online), Players: online})
 	return tr
 }
 
-func mustReserve(t *testing.T, tr *occupancy.Tracker, at time.Time, request seats.Request) seats.Seat {
+func mustReserve(t *testing.T, tr *occupancy.Tracker, at time.Time, request seatrequest.Request) seatrequest.Seat {
 	t.Helper()
 	seat, refusal := tr.Reserve(at, request)
 	if refusal != nil {
@@ -57,7 +57,7 @@ func mustReserve(t *testing.T, tr *occupancy.Tracker, at time.Time, request seat
 	return seat
 }
 
-func expectRefused(t *testing.T, tr *occupancy.Tracker, at time.Time, request seats.Request, want seats.Reason) {
+func expectRefused(t *testing.T, tr *occupancy.Tracker, at time.Time, request seatrequest.Request, want seatrequest.Reason) {
 	t.Helper()
 	if _, refusal := tr.Reserve(at, request); refusal == nil || refusal.Reason != want {
 		t.Errorf("Reserve() = %v, want a refusal %s", refusal, want)
@@ -68,27 +68,27 @@ func TestReserveAppliesLimits(t *testing.T) {
 	limits := occupancy.Limits{Slots: 4, Playable: 2}
 	tests := map[string]struct {
 		online  int
-		request seats.Request
+		request seatrequest.Request
 		at      time.Duration
-		want    seats.Reason
+		want    seatrequest.Reason
 	}{
 		"routed, playable seat free":      {1, byChoice(player(9)), 0, ""},
-		"routed, playable seats taken":    {2, byChoice(player(9)), 0, seats.PlayableSeatsTaken},
+		"routed, playable seats taken":    {2, byChoice(player(9)), 0, seatrequest.PlayableSeatsTaken},
 		"by name, playable seats taken":   {2, byName(player(9)), 0, ""},
 		"by name, last slot":              {3, byName(player(9)), 0, ""},
-		"by name, server full":            {4, byName(player(9)), 0, seats.Full},
-		"spectator, playable seats taken": {2, seats.Request{Server: server, Player: player(9), Way: seats.ByChoice, Bypass: true}, 0, ""},
-		"spectator, server full":          {4, seats.Request{Server: server, Player: player(9), Way: seats.ByChoice, Bypass: true}, 0, seats.Full},
+		"by name, server full":            {4, byName(player(9)), 0, seatrequest.Full},
+		"spectator, playable seats taken": {2, seatrequest.Request{Server: server, Player: player(9), Way: seatrequest.ByChoice, Bypass: true}, 0, ""},
+		"spectator, server full":          {4, seatrequest.Request{Server: server, Player: player(9), Way: seatrequest.ByChoice, Bypass: true}, 0, seatrequest.Full},
 		"already online, server full":     {4, byChoice(player(3)), 0, ""},
 		"sample is ten seconds old":       {1, byChoice(player(9)), occupancy.StaleAfter, ""},
-		"sample is stale":                 {1, byChoice(player(9)), occupancy.StaleAfter + 1, seats.UnknownCounts},
-		"request for another server":      {0, seats.Request{Server: "lobby-zzzz", Player: player(9), Way: seats.ByName}, 0, seats.WrongServer},
+		"sample is stale":                 {1, byChoice(player(9)), occupancy.StaleAfter + 1, seatrequest.UnknownCounts},
+		"request for another server":      {0, seatrequest.Request{Server: "lobby-zzzz", Player: player(9), Way: seatrequest.ByName}, 0, seatrequest.WrongServer},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			tr := newOpenTracker(limits, players(test.online)...)
 			_, refusal := tr.Reserve(start.Add(test.at), test.request)
-			got := seats.Reason("")
+			got := seatrequest.Reason("")
 			if refusal != nil {
 				got = refusal.Reason
 			}
@@ -102,18 +102,18 @@ func TestReserveAppliesLimits(t *testing.T) {
 func TestSlotsLimitAppliesBeforePlayableLimit(t *testing.T) {
 	tr := newOpenTracker(occupancy.Limits{Slots: 2, Playable: 5}, player(0))
 	mustReserve(t, tr, start, byChoice(player(1)))
-	expectRefused(t, tr, start, byChoice(player(2)), seats.Full)
+	expectRefused(t, tr, start, byChoice(player(2)), seatrequest.Full)
 }
 
 func TestNoSeatWithoutPlayerCount(t *testing.T) {
 	tr := occupancy.New(server, occupancy.Limits{Slots: 4, Playable: 4})
-	expectRefused(t, tr, start, byName(player(1)), seats.NotReady)
+	expectRefused(t, tr, start, byName(player(1)), seatrequest.NotReady)
 	tr.SetDoor(occupancy.Open, "")
-	expectRefused(t, tr, start, byName(player(1)), seats.UnknownCounts)
+	expectRefused(t, tr, start, byName(player(1)), seatrequest.UnknownCounts)
 	tr.Observe(occupancy.Sample{At: start})
 	mustReserve(t, tr, start, byName(player(1)))
 	tr.DiscardSample()
-	expectRefused(t, tr, start, byName(player(2)), seats.UnknownCounts)
+	expectRefused(t, tr, start, byName(player(2)), seatrequest.UnknownCounts)
 }
 
 func TestSeatEndsOnReleaseExpiryOrJoin(t *testing.T) {
@@ -121,7 +121,7 @@ func TestSeatEndsOnReleaseExpiryOrJoin(t *testing.T) {
 	t.Run("released", func(t *testing.T) {
 		tr := newOpenTracker(limits)
 		seat := mustReserve(t, tr, start, byChoice(player(1)))
-		expectRefused(t, tr, start, byChoice(player(2)), seats.Full)
+		expectRefused(t, tr, start, byChoice(player(2)), seatrequest.Full)
 		if !tr.Release(seat.ID) || tr.Release(seat.ID) {
 			t.Error("Release() must return true once, then false")
 		}
@@ -130,19 +130,19 @@ func TestSeatEndsOnReleaseExpiryOrJoin(t *testing.T) {
 	t.Run("expired", func(t *testing.T) {
 		tr := newOpenTracker(limits)
 		mustReserve(t, tr, start, byChoice(player(1)))
-		at := start.Add(seats.Lifetime)
+		at := start.Add(seatrequest.Lifetime)
 		tr.Observe(occupancy.Sample{At: at})
-		expectRefused(t, tr, at.Add(-1), byChoice(player(2)), seats.Full)
+		expectRefused(t, tr, at.Add(-1), byChoice(player(2)), seatrequest.Full)
 		mustReserve(t, tr, at, byChoice(player(2)))
 	})
 	t.Run("joined and left", func(t *testing.T) {
 		tr := newOpenTracker(limits)
 		mustReserve(t, tr, start, byChoice(player(1)))
-		tr.Observe(occupancy.Sample{At: start, Online: 1, Players: []seats.Player{player(1)}})
+		tr.Observe(occupancy.Sample{At: start, Online: 1, Players: []seatrequest.Player{player(1)}})
 		if got := tr.Pending(start); got != 0 {
 			t.Errorf("Pending() = %d after joining, want 0", got)
 		}
-		expectRefused(t, tr, start, byChoice(player(2)), seats.Full)
+		expectRefused(t, tr, start, byChoice(player(2)), seatrequest.Full)
 		tr.Observe(occupancy.Sample{At: start})
 		mustReserve(t, tr, start, byChoice(player(2)))
 	})
@@ -153,32 +153,32 @@ func TestRenewedSeatDoesNotExpire(t *testing.T) {
 	seat := mustReserve(t, tr, start, byChoice(player(1)))
 	at := start
 	for range 20 {
-		at = at.Add(seats.RenewInterval)
+		at = at.Add(seatrequest.RenewInterval)
 		tr.Observe(occupancy.Sample{At: at})
 		if _, refusal := tr.Renew(at, seat.ID, byChoice(player(1))); refusal != nil {
 			t.Fatal(refusal)
 		}
-		expectRefused(t, tr, at, byChoice(player(2)), seats.Full)
+		expectRefused(t, tr, at, byChoice(player(2)), seatrequest.Full)
 	}
 }
 
 func TestPlayersAreMatchedByIDAndThenByName(t *testing.T) {
-	requested := seats.Player{UUID: uuid.MustParse("11111111-1111-1111-1111-111111111111"), Name: "Alice"}
+	requested := seatrequest.Player{UUID: uuid.MustParse("11111111-1111-1111-1111-111111111111"), Name: "Alice"}
 	tests := map[string]struct {
-		online seats.Player
+		online seatrequest.Player
 		want   int
 	}{
-		"same UUID":                             {seats.Player{UUID: requested.UUID, Name: "Renamed"}, 0},
-		"different UUID, as without forwarding": {seats.Player{UUID: player(1).UUID, Name: "alice"}, 0},
-		"no UUID, as in a ping response":        {seats.Player{Name: "ALICE"}, 0},
+		"same UUID":                             {seatrequest.Player{UUID: requested.UUID, Name: "Renamed"}, 0},
+		"different UUID, as without forwarding": {seatrequest.Player{UUID: player(1).UUID, Name: "alice"}, 0},
+		"no UUID, as in a ping response":        {seatrequest.Player{Name: "ALICE"}, 0},
 		"different player":                      {player(1), 1},
-		"anonymous player":                      {seats.Player{}, 1},
+		"anonymous player":                      {seatrequest.Player{}, 1},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			tr := newOpenTracker(occupancy.Limits{Slots: 4, Playable: 4})
 			mustReserve(t, tr, start, byChoice(requested))
-			tr.Observe(occupancy.Sample{At: start, Online: 1, Players: []seats.Player{test.online}})
+			tr.Observe(occupancy.Sample{At: start, Online: 1, Players: []seatrequest.Player{test.online}})
 			if got := tr.Pending(start); got != test.want {
 				t.Errorf("Pending() = %d, want %d", got, test.want)
 			}
@@ -214,19 +214,19 @@ func TestRejoiningPlayerKeepsSeatBetweenConnections(t *testing.T) {
 	}
 	// The first sample still shows player 1's old connection. It must not mark the new seat as
 	// joined, so the seat stays taken when the second sample shows no player.
-	tr.Observe(occupancy.Sample{At: start, Online: 1, Players: []seats.Player{player(1)}})
+	tr.Observe(occupancy.Sample{At: start, Online: 1, Players: []seatrequest.Player{player(1)}})
 	tr.Observe(occupancy.Sample{At: start})
-	expectRefused(t, tr, start, byName(player(2)), seats.Full)
-	tr.Observe(occupancy.Sample{At: start, Online: 1, Players: []seats.Player{player(1)}})
+	expectRefused(t, tr, start, byName(player(2)), seatrequest.Full)
+	tr.Observe(occupancy.Sample{At: start, Online: 1, Players: []seatrequest.Player{player(1)}})
 	tr.Observe(occupancy.Sample{At: start})
 	mustReserve(t, tr, start, byName(player(2)))
 }
 
 func TestRenewRestoresSeatsAfterAgentRestart(t *testing.T) {
 	tr := occupancy.New(server, occupancy.Limits{Slots: 2, Playable: 2})
-	for n, want := range []seats.Reason{"", "", seats.UnknownSeat} {
+	for n, want := range []seatrequest.Reason{"", "", seatrequest.UnknownSeat} {
 		_, refusal := tr.Renew(start, fmt.Sprint("seat", n), byChoice(player(n)))
-		got := seats.Reason("")
+		got := seatrequest.Reason("")
 		if refusal != nil {
 			got = refusal.Reason
 		}
@@ -236,7 +236,7 @@ func TestRenewRestoresSeatsAfterAgentRestart(t *testing.T) {
 	}
 	tr.SetDoor(occupancy.Open, "")
 	tr.Observe(occupancy.Sample{At: start})
-	expectRefused(t, tr, start, byChoice(player(3)), seats.Full)
+	expectRefused(t, tr, start, byChoice(player(3)), seatrequest.Full)
 	if _, refusal := tr.Renew(start, "seat1", byChoice(player(1))); refusal != nil {
 		t.Error(refusal)
 	}
@@ -245,35 +245,35 @@ func TestRenewRestoresSeatsAfterAgentRestart(t *testing.T) {
 func TestExpiredSeatIsRenewedOnlyIfThereIsRoom(t *testing.T) {
 	tr := newOpenTracker(occupancy.Limits{Slots: 1, Playable: 1})
 	seat := mustReserve(t, tr, start, byChoice(player(1)))
-	late := start.Add(seats.Lifetime + time.Second)
+	late := start.Add(seatrequest.Lifetime + time.Second)
 	tr.Observe(occupancy.Sample{At: late})
 	if _, refusal := tr.Renew(late, seat.ID, byChoice(player(1))); refusal != nil {
 		t.Fatal(refusal)
 	}
-	later := late.Add(seats.Lifetime + time.Second)
+	later := late.Add(seatrequest.Lifetime + time.Second)
 	tr.Observe(occupancy.Sample{At: later})
 	mustReserve(t, tr, later, byChoice(player(2)))
 	_, refusal := tr.Renew(later, seat.ID, byChoice(player(1)))
-	if refusal == nil || refusal.Reason != seats.UnknownSeat {
-		t.Errorf("Renew() = %v, want %s", refusal, seats.UnknownSeat)
+	if refusal == nil || refusal.Reason != seatrequest.UnknownSeat {
+		t.Errorf("Renew() = %v, want %s", refusal, seatrequest.UnknownSeat)
 	}
-	_, refusal = tr.Renew(later, "x", seats.Request{Server: "other", Player: player(3)})
-	if refusal == nil || refusal.Reason != seats.WrongServer {
-		t.Errorf("Renew() = %v, want %s", refusal, seats.WrongServer)
+	_, refusal = tr.Renew(later, "x", seatrequest.Request{Server: "other", Player: player(3)})
+	if refusal == nil || refusal.Reason != seatrequest.WrongServer {
+		t.Errorf("Renew() = %v, want %s", refusal, seatrequest.WrongServer)
 	}
 }
 
 func TestLimitsChangeAtRuntime(t *testing.T) {
 	tr := newOpenTracker(occupancy.Limits{Slots: 4, Playable: 1}, player(0))
-	expectRefused(t, tr, start, byChoice(player(1)), seats.PlayableSeatsTaken)
+	expectRefused(t, tr, start, byChoice(player(1)), seatrequest.PlayableSeatsTaken)
 	tr.SetLimits(occupancy.Limits{Slots: 4, Playable: 2})
 	mustReserve(t, tr, start, byChoice(player(1)))
 	tr.SetLimits(occupancy.Limits{Slots: 1, Playable: 1})
-	expectRefused(t, tr, start, byName(player(2)), seats.Full)
+	expectRefused(t, tr, start, byName(player(2)), seatrequest.Full)
 }
 
 func TestEnforcedLimitExemptsOnlySpectators(t *testing.T) {
-	spectator := func(n int) seats.Request {
+	spectator := func(n int) seatrequest.Request {
 		request := byName(player(n))
 		request.Bypass = true
 		return request
@@ -281,12 +281,12 @@ func TestEnforcedLimitExemptsOnlySpectators(t *testing.T) {
 	tr := newOpenTracker(occupancy.Limits{Slots: 4, Playable: 2, PlayableRule: occupancy.Enforced})
 	mustReserve(t, tr, start, spectator(90))
 	mustReserve(t, tr, start, byChoice(player(1)))
-	tr.Observe(occupancy.Sample{At: start, Online: 2, Players: []seats.Player{player(90), player(1)}})
+	tr.Observe(occupancy.Sample{At: start, Online: 2, Players: []seatrequest.Player{player(90), player(1)}})
 	mustReserve(t, tr, start, byName(player(2)))
-	expectRefused(t, tr, start, byName(player(3)), seats.PlayableSeatsTaken)
-	expectRefused(t, tr, start, byChoice(player(3)), seats.PlayableSeatsTaken)
+	expectRefused(t, tr, start, byName(player(3)), seatrequest.PlayableSeatsTaken)
+	expectRefused(t, tr, start, byChoice(player(3)), seatrequest.PlayableSeatsTaken)
 	mustReserve(t, tr, start, spectator(91))
-	expectRefused(t, tr, start, spectator(92), seats.Full)
+	expectRefused(t, tr, start, spectator(92), seatrequest.Full)
 
 	tr.SetLimits(occupancy.Limits{Slots: 5, Playable: 2, PlayableRule: occupancy.Advisory})
 	mustReserve(t, tr, start, byName(player(3)))
@@ -297,11 +297,11 @@ func TestFormerSpectatorIsCountedAsPlayer(t *testing.T) {
 	spectator := byName(player(90))
 	spectator.Bypass = true
 	seat := mustReserve(t, tr, start, spectator)
-	tr.Observe(occupancy.Sample{At: start, Online: 1, Players: []seats.Player{player(90)}})
+	tr.Observe(occupancy.Sample{At: start, Online: 1, Players: []seatrequest.Player{player(90)}})
 	tr.Release(seat.ID)
 	tr.Observe(occupancy.Sample{At: start})
 	mustReserve(t, tr, start, byChoice(player(90)))
-	expectRefused(t, tr, start, byChoice(player(1)), seats.PlayableSeatsTaken)
+	expectRefused(t, tr, start, byChoice(player(1)), seatrequest.PlayableSeatsTaken)
 }
 
 func TestConcurrentRequestsNeverExceedLimit(t *testing.T) {
@@ -317,7 +317,7 @@ func TestConcurrentRequestsNeverExceedLimit(t *testing.T) {
 				t.Errorf("Taken = %d, want at most %d", seat.Taken, slots)
 			case refusal == nil:
 				admitted.Add(1)
-			case refusal.Reason != seats.PlayableSeatsTaken:
+			case refusal.Reason != seatrequest.PlayableSeatsTaken:
 				t.Error(refusal)
 			}
 		})
@@ -339,12 +339,12 @@ func TestArrivalsAreGuessedFromCount(t *testing.T) {
 		t.Errorf("Pending() = %d after one of two arrived, want 1", got)
 	}
 	mustReserve(t, tr, at, byChoice(player(3)))
-	expectRefused(t, tr, at, byChoice(player(4)), seats.Full)
+	expectRefused(t, tr, at, byChoice(player(4)), seatrequest.Full)
 	// The tracker may have guessed that player 1 is the one who arrived. Renewing player 1's seat
 	// shows that it was player 2. The seats of players 2 and 3 expire during the loop, but player 2
 	// is still counted as online.
 	for range 4 {
-		at = at.Add(seats.RenewInterval)
+		at = at.Add(seatrequest.RenewInterval)
 		count(at, 1)
 		if _, refusal := tr.Renew(at, waiting.ID, byChoice(player(1))); refusal != nil {
 			t.Fatal(refusal)
@@ -354,15 +354,15 @@ func TestArrivalsAreGuessedFromCount(t *testing.T) {
 		t.Errorf("Pending() = %d while one player is connecting, want 1", got)
 	}
 	mustReserve(t, tr, at, byChoice(player(5)))
-	expectRefused(t, tr, at, byChoice(player(6)), seats.Full)
+	expectRefused(t, tr, at, byChoice(player(6)), seatrequest.Full)
 }
 
 func TestAdmittedListsSeatedPlayersNotYetOnline(t *testing.T) {
-	both := []seats.Player{player(1), player(2)}
+	both := []seatrequest.Player{player(1), player(2)}
 	tests := map[string]struct {
 		event func(tr *occupancy.Tracker)
 		after time.Duration
-		want  []seats.Player
+		want  []seatrequest.Player
 	}{
 		"both connecting":           {func(*occupancy.Tracker) {}, 0, both},
 		"one named in the sample":   {func(tr *occupancy.Tracker) { tr.Observe(occupancy.Sample{At: start, Online: 1, Players: both[:1]}) }, 0, both[1:]},
@@ -371,13 +371,13 @@ func TestAdmittedListsSeatedPlayersNotYetOnline(t *testing.T) {
 			tr.Observe(occupancy.Sample{At: start, Online: 1, Players: both[:1]})
 			tr.Observe(occupancy.Sample{At: start})
 		}, 0, both[1:]},
-		"seats expired": {func(*occupancy.Tracker) {}, seats.Lifetime, []seats.Player{}},
+		"seats expired": {func(*occupancy.Tracker) {}, seatrequest.Lifetime, []seatrequest.Player{}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			tr := newOpenTracker(occupancy.Limits{Slots: 5, Playable: 5})
 			// Player 1 appears twice, because two proxies may each hold a seat for one player.
-			for _, p := range []seats.Player{player(2), player(1), player(1)} {
+			for _, p := range []seatrequest.Player{player(2), player(1), player(1)} {
 				mustReserve(t, tr, start, byChoice(p))
 			}
 			test.event(tr)
@@ -396,9 +396,9 @@ func TestNamedArrivalCorrectsGuess(t *testing.T) {
 	tr.Observe(occupancy.Sample{At: at, Online: 1})
 	// The sample above has no names, so the tracker guessed that player 1, who has the older seat,
 	// arrived. The next sample shows that it was player 2.
-	tr.Observe(occupancy.Sample{At: at, Online: 1, Players: []seats.Player{player(2)}})
+	tr.Observe(occupancy.Sample{At: at, Online: 1, Players: []seatrequest.Player{player(2)}})
 	if got := tr.Pending(at); got != 1 {
 		t.Errorf("Pending() = %d, want 1", got)
 	}
-	expectRefused(t, tr, at, byChoice(player(3)), seats.Full)
+	expectRefused(t, tr, at, byChoice(player(3)), seatrequest.Full)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
 )
@@ -247,16 +247,16 @@ func (t *tracker) detail() string {
 // roster tracks the online players from the last status response and the join and leave
 // notifications since then.
 type roster struct {
-	online   map[string]seats.Player
+	online   map[string]seatrequest.Player
 	complete bool
 	// events are the notifications since the last status request was sent.
 	events []management.Notification
 }
 
 func (r *roster) replace(players []management.Player) {
-	r.online, r.complete = make(map[string]seats.Player, len(players)), true
+	r.online, r.complete = make(map[string]seatrequest.Player, len(players)), true
 	for _, p := range players {
-		r.online[playerKey(p)] = seats.Player{UUID: p.ID, Name: p.Name}
+		r.online[playerKey(p)] = seatrequest.Player{UUID: p.ID, Name: p.Name}
 	}
 	for _, n := range r.events {
 		r.apply(n)
@@ -276,17 +276,17 @@ func (r *roster) apply(n management.Notification) {
 		delete(r.online, playerKey(n.Player))
 		return
 	}
-	r.online[playerKey(n.Player)] = seats.Player{UUID: n.Player.ID, Name: n.Player.Name}
+	r.online[playerKey(n.Player)] = seatrequest.Player{UUID: n.Player.ID, Name: n.Player.Name}
 }
 
 // sample returns the roster as a Sample. It sorts the players, so that equal rosters give equal
 // reports.
 func (r *roster) sample(at time.Time) occupancy.Sample {
-	list := make([]seats.Player, 0, len(r.online))
+	list := make([]seatrequest.Player, 0, len(r.online))
 	for _, p := range r.online {
 		list = append(list, p)
 	}
-	slices.SortFunc(list, func(a, b seats.Player) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(list, func(a, b seatrequest.Player) int { return strings.Compare(a.Name, b.Name) })
 	return occupancy.Sample{At: at, Online: len(list), Players: list}
 }
 
@@ -299,14 +299,14 @@ func playerKey(p management.Player) string {
 
 // playersFromPing converts the player list of a ping response. It skips entries without a UUID,
 // which come from servers that hide their players.
-func playersFromPing(sample []ping.Player) []seats.Player {
-	var list []seats.Player
+func playersFromPing(sample []ping.Player) []seatrequest.Player {
+	var list []seatrequest.Player
 	for _, p := range sample {
 		id, err := uuid.Parse(p.ID)
 		if err != nil || id == uuid.Nil {
 			continue
 		}
-		list = append(list, seats.Player{UUID: id, Name: p.Name})
+		list = append(list, seatrequest.Player{UUID: id, Name: p.Name})
 	}
 	return list
 }

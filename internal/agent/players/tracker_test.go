@@ -11,7 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
 )
@@ -257,7 +257,7 @@ func TestPingSkipsPlayersWithoutUUID(t *testing.T) {
 		{ID: "hello", Name: "§aWelcome"},
 	}})
 	got := tr.observe(at(0))
-	want := []seats.Player{{UUID: alice.ID, Name: "Alice"}}
+	want := []seatrequest.Player{{UUID: alice.ID, Name: "Alice"}}
 	if diff := cmp.Diff(want, got.Sample.Players); diff != "" || got.Sample.Online != 3 || got.Protocol != 763 {
 		t.Errorf("observed %+v (-want +got):\n%s", got, diff)
 	}

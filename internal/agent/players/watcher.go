@@ -17,7 +17,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
 )
@@ -110,7 +110,7 @@ func (w *Watcher) Run(ctx context.Context) {
 
 // Push records a plugin's list of online players, for a game that can only be pinged. The list
 // overrides ping results for occupancy.StaleAfter.
-func (w *Watcher) Push(online []seats.Player) error {
+func (w *Watcher) Push(online []seatrequest.Player) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.managed {

@@ -15,7 +15,7 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 )
 
 // These constants describe the rest of the fake network and the limits of the fake server's group.
@@ -187,17 +187,17 @@ func matchesPlayer(player Player, requested *agentv1alpha1.Player) bool {
 
 // addBoost creates a boost if the limits allow it. The caller holds the lock.
 func (f *FakeAgent) addBoost(response *agentv1alpha1.Answer, request *agentv1alpha1.AddBoost, now time.Time) {
-	group := limits.Group{
+	group := requestrules.Group{
 		Name: f.self.Group, Min: minReplicas, Max: maxReplicas, CreatedByRequester: len(f.boosts), CreatedByServers: len(f.boosts),
 	}
 	for _, boost := range f.boosts {
 		group.Boosted += boost.Replicas
 	}
-	requested := limits.Boost{Server: f.self.Server, Replicas: int(request.GetReplicas()), Duration: time.Duration(request.GetSeconds()) * time.Second}
+	requested := requestrules.Boost{Server: f.self.Server, Replicas: int(request.GetReplicas()), Duration: time.Duration(request.GetSeconds()) * time.Second}
 	until, denial := requested.Admit(group, now)
 	if denial != nil {
 		response.Verdict, response.Detail = agentv1alpha1.Verdict_VERDICT_REFUSED, denial.Message
-		if denial.Cause == limits.Malformed {
+		if denial.Cause == requestrules.Malformed {
 			response.Verdict = agentv1alpha1.Verdict_VERDICT_MALFORMED
 		}
 		return

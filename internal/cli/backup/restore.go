@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
@@ -144,7 +144,7 @@ func parseBefore(text string, now time.Time) (*metav1.Time, error) {
 	if text == "" {
 		return nil, nil
 	}
-	if age, ok := limits.ParseDuration(text); ok && age > 0 {
+	if age, ok := requestrules.ParseDuration(text); ok && age > 0 {
 		return new(metav1.NewTime(now.Add(-age))), nil
 	}
 	for _, layout := range []string{time.RFC3339, time.DateTime, "2006-01-02 15:04", time.DateOnly} {

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
@@ -70,7 +70,7 @@ func (o *createOptions) parse(servers string) (request, error) {
 	if err != nil {
 		return request{}, fmt.Errorf("SERVERS is %q; use a whole number, such as 2", servers)
 	}
-	duration, ok := limits.ParseDuration(o.duration)
+	duration, ok := requestrules.ParseDuration(o.duration)
 	if !ok {
 		return request{}, fmt.Errorf("--for is %q; use a duration such as 90m, 3h or 2d", o.duration)
 	}

@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
@@ -32,11 +32,11 @@ type request struct {
 }
 
 // facts returns what the limits of /cloud need to know about the group.
-func (r request) facts() limits.Group {
+func (r request) facts() requestrules.Group {
 	scaling := r.group.Spec.Scaling
-	facts := limits.Group{Name: r.group.Name, Min: int(ptr.Deref(scaling.MinReplicas, 0)), Max: int(scaling.MaxReplicas)}
+	facts := requestrules.Group{Name: r.group.Name, Min: int(ptr.Deref(scaling.MinReplicas, 0)), Max: int(scaling.MaxReplicas)}
 	if !r.group.IsEphemeral() {
-		facts.Size = limits.Fixed
+		facts.Size = requestrules.Fixed
 	}
 	for _, boost := range observe.BoostsOf(r.active) {
 		if boost.Mode != v1alpha1.BoostExact {
@@ -48,9 +48,9 @@ func (r request) facts() limits.Group {
 
 // build returns the ScaleBoost, or the reason why the request is refused.
 func (r request) build() (*v1alpha1.ScaleBoost, error) {
-	admit := limits.Boost{Replicas: r.replicas, Duration: r.duration}.Admit
+	admit := requestrules.Boost{Replicas: r.replicas, Duration: r.duration}.Admit
 	if r.mode == v1alpha1.BoostExact {
-		admit = limits.Pin{Replicas: r.replicas, Duration: r.duration}.Admit
+		admit = requestrules.Pin{Replicas: r.replicas, Duration: r.duration}.Admit
 	}
 	until, denial := admit(r.facts(), r.now)
 	if denial != nil {

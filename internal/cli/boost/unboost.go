@@ -17,7 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/manager/gitops"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/gitops"
 )
 
 // unboostOptions holds the flags of unboost.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
-	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
@@ -52,7 +52,7 @@ func (c *converter) add(r record, listType string) {
 		return
 	}
 	if spec.Reason = truncate(r.Reason); spec.Reason != strings.TrimSpace(r.Reason) {
-		c.notes = append(c.notes, fmt.Sprintf("%s: the reason is cut to %d characters", r.place, rulelist.MaxReasonLength))
+		c.notes = append(c.notes, fmt.Sprintf("%s: the reason is cut to %d characters", r.place, joinrules.MaxReasonLength))
 	}
 	if name := strings.TrimSpace(r.Name); name != "" && r.IP == "" && !protocol.ValidName(name) {
 		c.notes = append(c.notes, fmt.Sprintf("%s: the rule has only the UUID, because the name %q cannot log in", r.place, name))
@@ -61,7 +61,7 @@ func (c *converter) add(r record, listType string) {
 	if source := truncate(r.Source); source != "" {
 		rule.Annotations = map[string]string{v1alpha1.AnnotationRequestedBy: source}
 	}
-	c.namesBesideUUIDs = c.namesBesideUUIDs || len(rulelist.Entries(&spec)) > 1
+	c.namesBesideUUIDs = c.namesBesideUUIDs || len(joinrules.Entries(&spec)) > 1
 	c.rules = append(c.rules, rule)
 }
 
@@ -72,7 +72,7 @@ func isInternal(address string) bool {
 
 func truncate(text string) string {
 	characters := []rune(strings.TrimSpace(text))
-	return string(characters[:min(len(characters), rulelist.MaxReasonLength)])
+	return string(characters[:min(len(characters), joinrules.MaxReasonLength)])
 }
 
 // specOf returns a spec without the network and the reason.
@@ -92,7 +92,7 @@ func (c *converter) specOf(r record, listType string) (v1alpha1.JoinRuleSpec, er
 	if err != nil {
 		return v1alpha1.JoinRuleSpec{}, err
 	}
-	spec := rulelist.NewSpec("", kind, entries)
+	spec := joinrules.NewSpec("", kind, entries)
 	end, err := parseExpiry(strings.TrimSpace(r.Expires))
 	if !end.IsZero() {
 		spec.ExpiresAt = &metav1.Time{Time: end}

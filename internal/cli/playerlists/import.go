@@ -24,7 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 )
 
 const (
@@ -207,7 +207,7 @@ func (o *options) apply(cmd *cobra.Command, c *cluster.Client, lists *converter)
 }
 
 func hasKind(rules []v1alpha1.JoinRule, kind v1alpha1.JoinRuleType) bool {
-	return slices.ContainsFunc(rules, func(rule v1alpha1.JoinRule) bool { return rulelist.Kind(&rule.Spec) == kind })
+	return slices.ContainsFunc(rules, func(rule v1alpha1.JoinRule) bool { return joinrules.Kind(&rule.Spec) == kind })
 }
 
 func (o *options) findNetwork(ctx context.Context, c *cluster.Client) (string, error) {

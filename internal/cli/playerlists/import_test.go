@@ -20,7 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/crdschema"
-	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 )
 
 const (
@@ -62,18 +62,18 @@ func printRules(t *testing.T, file, content string, flags ...string) ([]string, 
 		if err := errors.Join(yaml.Unmarshal([]byte(manifest), &object), yaml.Unmarshal([]byte(manifest), &rule)); err != nil {
 			t.Fatal(err)
 		}
-		if err := crdschema.Admit(t.Context(), object); err != nil || !rulelist.IsImportedName(rule.Name) {
+		if err := crdschema.Admit(t.Context(), object); err != nil || !joinrules.IsImportedName(rule.Name) {
 			t.Errorf("error = %v, want a valid rule with the name of an import:\n%s", err, manifest)
 		}
-		subject := rulelist.SubjectDigest(rulelist.Kind(&rule.Spec), rulelist.Entries(&rule.Spec)[0], "")
-		if !maps.Equal(rule.Labels, rulelist.Labels("production", subject)) {
+		subject := joinrules.SubjectDigest(joinrules.Kind(&rule.Spec), joinrules.Entries(&rule.Spec)[0], "")
+		if !maps.Equal(rule.Labels, joinrules.Labels("production", subject)) {
 			t.Errorf("labels = %v, want those that let staff lift the rule in the game", rule.Labels)
 		}
 		end := "forever"
 		if rule.Spec.ExpiresAt != nil {
 			end = rule.Spec.ExpiresAt.UTC().Format(time.RFC3339)
 		}
-		lines = append(lines, strings.TrimSpace(fmt.Sprint(rule.Spec.Type, " ", rulelist.Entries(&rule.Spec), " ", end, " ", rule.Spec.Reason)))
+		lines = append(lines, strings.TrimSpace(fmt.Sprint(rule.Spec.Type, " ", joinrules.Entries(&rule.Spec), " ", end, " ", rule.Spec.Reason)))
 	}
 	return lines, notes.String(), err
 }
@@ -129,7 +129,7 @@ func TestListsBecomeRules(t *testing.T) {
 func TestBadInputIsNamedAndNothingIsImported(t *testing.T) {
 	second := func(entry string) string { return strings.TrimSuffix(banOfEve, "\n]") + ",\n" + entry + "]" }
 	var many []string
-	for i := range rulelist.MaxEntries + 1 {
+	for i := range joinrules.MaxEntries + 1 {
 		many = append(many, fmt.Sprint("Bot", i))
 	}
 	for want, tt := range map[string]struct{ file, content, flags string }{

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 )
 
 // coverage holds the rule that ends last for each type and entry.
@@ -16,8 +16,8 @@ type coverage map[string]*v1alpha1.JoinRule
 
 func keysOf(rule *v1alpha1.JoinRule) []string {
 	var keys []string
-	for _, entry := range rulelist.Entries(&rule.Spec) {
-		keys = append(keys, string(rulelist.Kind(&rule.Spec))+" "+strings.ToLower(entry))
+	for _, entry := range joinrules.Entries(&rule.Spec) {
+		keys = append(keys, string(joinrules.Kind(&rule.Spec))+" "+strings.ToLower(entry))
 	}
 	return keys
 }
@@ -59,14 +59,14 @@ func missingRules(network string, wanted, existing []v1alpha1.JoinRule) ([]v1alp
 		if rule := &wanted[i]; covered.add(rule) {
 			rule.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("JoinRule"))
 			rule.Spec.NetworkRef.Name = network
-			rule.Name = rulelist.ImportedName(&rule.Spec)
-			rule.Labels = rulelist.Labels(network, rulelist.SubjectDigest(rulelist.Kind(&rule.Spec), rulelist.Entries(&rule.Spec)[0], ""))
+			rule.Name = joinrules.ImportedName(&rule.Spec)
+			rule.Labels = joinrules.Labels(network, joinrules.SubjectDigest(joinrules.Kind(&rule.Spec), joinrules.Entries(&rule.Spec)[0], ""))
 			missing = append(missing, *rule)
 		}
 	}
-	if _, omitted := rulelist.Build(slices.Concat(existing, missing)); len(omitted) > 0 && len(missing) > 0 {
+	if _, omitted := joinrules.Build(slices.Concat(existing, missing)); len(omitted) > 0 && len(missing) > 0 {
 		return nil, fmt.Errorf("nothing was imported, because %d of the %d rules would exceed the limit of a network (%s); "+
-			"remove entries or JoinRules, or use --uuid-only to count one entry for each player", len(omitted), len(existing)+len(missing), rulelist.Limit)
+			"remove entries or JoinRules, or use --uuid-only to count one entry for each player", len(omitted), len(existing)+len(missing), joinrules.Limit)
 	}
 	return missing, nil
 }

@@ -12,7 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 )
 
 // minSecretLength keeps values such as "true" and "20" from being removed from every message.
@@ -91,7 +91,7 @@ func (s *scrubber) removeSecrets(text string) string {
 // hideRuleNames replaces the names of JoinRules that could reveal an address or a player.
 func (s *scrubber) hideRuleNames(text string) string {
 	return objectName.ReplaceAllStringFunc(text, func(name string) string {
-		if !s.privateNames.Has(name) && !rulelist.IsImportedName(name) {
+		if !s.privateNames.Has(name) && !joinrules.IsImportedName(name) {
 			return name
 		}
 		return s.alias("rule", name)

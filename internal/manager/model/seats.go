@@ -5,25 +5,25 @@ package model
 import (
 	"cmp"
 
-	"github.com/spawnery/spawnery-operator/internal/channel/seating"
+	"github.com/spawnery/spawnery-operator/internal/channel/seats"
 )
 
 type (
 	// Seats holds the total and playable seats of one server.
-	Seats = seating.Seats
+	Seats = seats.Seats
 	// CountState indicates whether a player count is fresh, stale or unknown.
-	CountState = seating.CountState
+	CountState = seats.CountState
 	// Door indicates whether proxies may choose a server for new players.
-	Door = seating.Door
+	Door = seats.Door
 )
 
-// The values of CountState and Door, re-exported from package seating.
+// The values of CountState and Door, re-exported from package seats.
 const (
-	CountsUnknown = seating.CountsUnknown
-	CountsStale   = seating.CountsStale
-	CountsFresh   = seating.CountsFresh
-	DoorOpen      = seating.DoorOpen
-	DoorClosed    = seating.DoorClosed
+	CountsUnknown = seats.CountsUnknown
+	CountsStale   = seats.CountsStale
+	CountsFresh   = seats.CountsFresh
+	DoorOpen      = seats.DoorOpen
+	DoorClosed    = seats.DoorClosed
 )
 
 // SeatLimits holds the settings that limit a server's seats. Zero means unset.

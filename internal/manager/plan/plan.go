@@ -13,12 +13,12 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/cron"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/nodedrain"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/rollout"

@@ -7,9 +7,9 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/cron"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 )
 

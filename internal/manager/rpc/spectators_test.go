@@ -18,7 +18,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent"
 	"github.com/spawnery/spawnery-operator/internal/channel"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
@@ -33,7 +33,7 @@ const (
 type serverPod struct {
 	*testing.T
 	ip, mounted string
-	seats       *seats.Client
+	seats       *seatrequest.Client
 	stop        func()
 }
 
@@ -48,7 +48,7 @@ func newServerPod(t *testing.T) *serverPod {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pod.seats, err = seats.NewClient(clock.RealClock{}, []byte(networkSecret))
+	pod.seats, err = seatrequest.NewClient(clock.RealClock{}, []byte(networkSecret))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,9 +115,9 @@ func (pod *serverPod) startAgent() {
 	}
 }
 
-func (pod *serverPod) requestSeat(name string, bypass bool) (seats.Seat, error) {
-	return pod.seats.Reserve(pod.Context(), net.JoinHostPort(pod.ip, "9357"), seats.Request{
-		Server: "pod-a", Player: seats.Player{UUID: protocol.OfflineUUID(name), Name: name}, Way: seats.ByName, Bypass: bypass,
+func (pod *serverPod) requestSeat(name string, bypass bool) (seatrequest.Seat, error) {
+	return pod.seats.Reserve(pod.Context(), net.JoinHostPort(pod.ip, "9357"), seatrequest.Request{
+		Server: "pod-a", Player: seatrequest.Player{UUID: protocol.OfflineUUID(name), Name: name}, Way: seatrequest.ByName, Bypass: bypass,
 	})
 }
 
@@ -134,8 +134,8 @@ func (pod *serverPod) join(name string) {
 }
 
 // refusalReason returns the reason of a refusal, or "" if err is not a refusal.
-func refusalReason(err error) seats.Reason {
-	if refused, ok := errors.AsType[*seats.Refusal](err); ok {
+func refusalReason(err error) seatrequest.Reason {
+	if refused, ok := errors.AsType[*seatrequest.Refusal](err); ok {
 		return refused.Reason
 	}
 	return ""
@@ -204,7 +204,7 @@ func TestSpectatorsAreRestoredAfterRestart(t *testing.T) {
 	}
 	refused := func(name, because string) {
 		t.Helper()
-		if _, err := pod.requestSeat(name, false); refusalReason(err) != seats.PlayableSeatsTaken {
+		if _, err := pod.requestSeat(name, false); refusalReason(err) != seatrequest.PlayableSeatsTaken {
 			t.Errorf("%s, so %s should be refused, but error = %v", because, name, err)
 		}
 	}

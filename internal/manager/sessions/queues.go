@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/queue"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions/playerqueue"
 )
 
 const (
@@ -29,7 +29,7 @@ const (
 
 // groupQueue is the queue of a group. It exists while it has entries.
 type groupQueue struct {
-	queue.Queue
+	playerqueue.Queue
 
 	length   int
 	servedAt time.Time
@@ -39,7 +39,7 @@ type groupQueue struct {
 
 // queuedPlayers holds the queue entries of one proxy.
 type queuedPlayers struct {
-	proxy queue.Proxy
+	proxy playerqueue.Proxy
 	byKey map[string]queuedPlayer
 	// lastNumber is the highest number of all entries so far.
 	lastNumber int64
@@ -47,7 +47,7 @@ type queuedPlayers struct {
 
 type queuedPlayer struct {
 	group types.NamespacedName
-	entry *queue.Entry
+	entry *playerqueue.Entry
 }
 
 // updateQueues applies the changes of a roster to the queues.
@@ -99,7 +99,7 @@ func (s *Store) enqueue(p *proxy, change rosterChange, number int64) queuedPlaye
 	}
 	added := queuedPlayer{
 		group: types.NamespacedName{Namespace: p.pod.Pod.Namespace, Name: reported.GetGroup()},
-		entry: &queue.Entry{Key: queue.Key{Priority: reported.GetPriority(), Number: number, Proxy: &p.queued.proxy, ID: reported.GetId()}},
+		entry: &playerqueue.Entry{Key: playerqueue.Key{Priority: reported.GetPriority(), Number: number, Proxy: &p.queued.proxy, ID: reported.GetId()}},
 	}
 	p.queued.byKey[change.key], p.queued.lastNumber = added, max(p.queued.lastNumber, number)
 	if s.queues[added.group] == nil {

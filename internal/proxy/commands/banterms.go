@@ -8,7 +8,7 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
@@ -28,14 +28,14 @@ func parseBanTerms(change *agentv1alpha1.RuleChange, arguments []string, syntax 
 	case strings.EqualFold(rest[0], foreverWord):
 		rest = rest[1:]
 	case '0' <= rest[0][0] && rest[0][0] <= '9':
-		length, ok := limits.ParseDuration(rest[0])
+		length, ok := requestrules.ParseDuration(rest[0])
 		if !ok {
 			return new(usage(syntax))
 		}
 		change.Seconds, rest = int64(length/time.Second), rest[1:]
 	default:
 		misplaced := durationLike.FindString(strings.Join(rest, " "))
-		if _, first := limits.ParseDuration(arguments[0]); first {
+		if _, first := requestrules.ParseDuration(arguments[0]); first {
 			misplaced = arguments[0]
 		}
 		if misplaced != "" {

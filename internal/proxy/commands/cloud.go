@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/grants"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
-	"github.com/spawnery/spawnery-operator/internal/proxy/permissions"
 )
 
 const cloudCommand = "cloud"

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/limits"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
@@ -83,7 +83,7 @@ func parseScaleArguments(arguments []string) (*agentv1alpha1.ScaleGroup, bool) {
 	}
 	spec := &agentv1alpha1.ScaleGroup{Group: arguments[0], Replicas: int32(replicas)}
 	if len(arguments) == 4 {
-		length, ok := limits.ParseDuration(arguments[3])
+		length, ok := requestrules.ParseDuration(arguments[3])
 		if !ok {
 			return nil, false
 		}

@@ -19,7 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
 )
 
 // View is a snapshot of the network. It is shared and must not be modified.

@@ -10,9 +10,9 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/routing"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
 )
 
 const (
@@ -29,14 +29,14 @@ const (
 type Finder struct {
 	clock     clock.WithTicker
 	store     *directory.Store
-	agents    *seats.Client
+	agents    *seatrequest.Client
 	estimates *estimates
 	// OnSeatRequest is called with the duration and error of each seat request. It is optional.
 	OnSeatRequest func(took time.Duration, err error)
 }
 
 // NewFinder returns a Finder that chooses from the servers in store.
-func NewFinder(clk clock.WithTicker, store *directory.Store, agents *seats.Client) *Finder {
+func NewFinder(clk clock.WithTicker, store *directory.Store, agents *seatrequest.Client) *Finder {
 	return &Finder{clock: clk, store: store, agents: agents, estimates: newEstimates(clk)}
 }
 
@@ -55,7 +55,7 @@ func (f *Finder) Find(ctx context.Context, r Request) (*Place, error) {
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
-		if _, refused := errors.AsType[*seats.Refusal](err); refused {
+		if _, refused := errors.AsType[*seatrequest.Refusal](err); refused {
 			reason = NoSeats
 		}
 	}
@@ -159,7 +159,7 @@ func (a alternative) beats(place, other *Place) bool {
 // seat can only be released after the agent's response has arrived. Otherwise players who
 // disconnect immediately could fill a server with unused seats.
 func (f *Finder) requestSeat(ctx context.Context, server *agentv1alpha1.DirectoryServer, r Request) (*Place, error) {
-	request := seats.Request{Server: server.GetName(), Player: r.Player, Way: r.way(), Bypass: r.privilege(server.GetGroup()) == routing.MayJoinFull}
+	request := seatrequest.Request{Server: server.GetName(), Player: r.Player, Way: r.way(), Bypass: r.privilege(server.GetGroup()) == routing.MayJoinFull}
 	requestCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), agentTimeout)
 	defer cancel()
 	// Count the player before the request, so that concurrent searches include this player.
@@ -180,16 +180,16 @@ func (f *Finder) requestSeat(ctx context.Context, server *agentv1alpha1.Director
 
 // recordRefusal records that a server is full, so that the next searches skip it.
 func (f *Finder) recordRefusal(server *agentv1alpha1.DirectoryServer, err error) {
-	refused, ok := errors.AsType[*seats.Refusal](err)
+	refused, ok := errors.AsType[*seatrequest.Refusal](err)
 	if !ok {
 		return
 	}
 	switch refused.Reason {
-	case seats.PlayableSeatsTaken:
+	case seatrequest.PlayableSeatsTaken:
 		f.estimates.recordAgentCount(server.GetName(), int(server.GetPlayableSlots()))
-	case seats.Full:
+	case seatrequest.Full:
 		f.estimates.recordAgentCount(server.GetName(), int(server.GetSlots()))
-	case seats.UnknownCounts, seats.DoorClosed, seats.NotReady, seats.WrongServer,
-		seats.UnknownSeat, seats.NotSigned, seats.Malformed:
+	case seatrequest.UnknownCounts, seatrequest.DoorClosed, seatrequest.NotReady, seatrequest.WrongServer,
+		seatrequest.UnknownSeat, seatrequest.NotSigned, seatrequest.Malformed:
 	}
 }

@@ -17,9 +17,9 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/routing"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
 	"github.com/spawnery/spawnery-operator/internal/testing/seatstest"
 )
 
@@ -68,7 +68,7 @@ func (n *network) useFillStrategy() {
 
 func (n *network) finder(clk clock.WithTicker) *Finder {
 	n.t.Helper()
-	client, err := seats.NewClient(clock.RealClock{}, secret)
+	client, err := seatrequest.NewClient(clock.RealClock{}, secret)
 	if err != nil {
 		n.t.Fatal(err)
 	}
@@ -79,7 +79,7 @@ func (n *network) finder(clk clock.WithTicker) *Finder {
 func (n *network) request(kind routing.JoinKind, groups ...string) Request {
 	n.players++
 	name := fmt.Sprintf("player%d", n.players)
-	return Request{Player: seats.Player{UUID: uuid.New(), Name: name}, Kind: kind, Groups: groups}
+	return Request{Player: seatrequest.Player{UUID: uuid.New(), Name: name}, Kind: kind, Groups: groups}
 }
 
 func noPlace(err error) *NoPlaceError {
@@ -281,7 +281,7 @@ func TestSeatIsRenewedUntilArrivalAndReleasedIfUnused(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, clk.HasWaiters)
-	clk.Step(seats.RenewInterval)
+	clk.Step(seatrequest.RenewInterval)
 	eventually(t, func() bool { return agent.Renewals() == 1 })
 	arrives.Arrived()
 	arrives.Close()

@@ -10,7 +10,7 @@ import (
 	"github.com/go-logr/logr"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 )
 
 // declineTimeout limits the wait for an agent to release a declined seat.
@@ -25,7 +25,7 @@ type Place struct {
 	Secret []byte
 
 	finder  *Finder
-	request seats.Request
+	request seatrequest.Request
 	seat    string
 	taken   int
 
@@ -36,7 +36,7 @@ type Place struct {
 	arrived bool
 }
 
-func newPlace(ctx context.Context, f *Finder, server *agentv1alpha1.DirectoryServer, request seats.Request, seat seats.Seat) *Place {
+func newPlace(ctx context.Context, f *Finder, server *agentv1alpha1.DirectoryServer, request seatrequest.Request, seat seatrequest.Seat) *Place {
 	base := context.WithoutCancel(ctx)
 	renewCtx, stop := context.WithCancel(base)
 	p := &Place{
@@ -60,7 +60,7 @@ func (p *Place) exceedsPlayable() bool { return p.taken > int(p.Server.GetPlayab
 // renew renews the seat periodically until ctx ends. A failed renewal is only logged and the login
 // continues, because the agent is responsible for counting its players.
 func (p *Place) renew(ctx context.Context) {
-	ticker := p.finder.clock.NewTicker(seats.RenewInterval)
+	ticker := p.finder.clock.NewTicker(seatrequest.RenewInterval)
 	defer ticker.Stop()
 	for {
 		select {

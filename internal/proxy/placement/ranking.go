@@ -4,9 +4,9 @@ package placement
 
 import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel/seating"
+	"github.com/spawnery/spawnery-operator/internal/channel/seats"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/routing"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
 )
 
 // rank calls routing.Rank with the estimated player count of each server.
@@ -57,18 +57,18 @@ func admitsPlayers(s *agentv1alpha1.DirectoryServer) bool {
 func (f *Finder) toRoutingServer(s *agentv1alpha1.DirectoryServer, r Request) routing.Server {
 	server := routing.Server{
 		Name:    s.GetName(),
-		Seats:   seating.Seats{Slots: int(s.GetSlots()), Playable: int(s.GetPlayableSlots())},
+		Seats:   seats.Seats{Slots: int(s.GetSlots()), Playable: int(s.GetPlayableSlots())},
 		Players: f.estimates.players(s),
-		Counts:  seating.CountsFresh,
+		Counts:  seats.CountsFresh,
 	}
 	if s.Players == nil {
-		server.Counts = seating.CountsUnknown
+		server.Counts = seats.CountsUnknown
 	}
 	if r.HasTurn && server.Players >= server.Seats.Playable {
-		server.Players, server.Counts = 0, seating.CountsUnknown
+		server.Players, server.Counts = 0, seats.CountsUnknown
 	}
 	if s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME {
-		server.Door = seating.DoorClosed
+		server.Door = seats.DoorClosed
 	}
 	return server
 }

@@ -8,14 +8,14 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/routing"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
 )
 
 // Request describes a search for a seat.
 type Request struct {
-	Player seats.Player
+	Player seatrequest.Player
 	Kind   routing.JoinKind
 	// Groups are tried in order. They are ignored with routing.ByName.
 	Groups []string
@@ -40,11 +40,11 @@ func (r Request) privilege(group string) routing.Privilege {
 }
 
 // way converts the request's join kind to the corresponding value of the seat protocol.
-func (r Request) way() seats.Way {
+func (r Request) way() seatrequest.Way {
 	if r.Kind == routing.ByChoice || r.HasTurn {
-		return seats.ByChoice
+		return seatrequest.ByChoice
 	}
-	return seats.ByName
+	return seatrequest.ByName
 }
 
 // preferredGroup returns the group that the player waits for if no seat is found: the first group

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/routing"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
 	"github.com/spawnery/spawnery-operator/internal/simulator"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"k8s.io/utils/clock"
 
-	"github.com/spawnery/spawnery-operator/internal/channel/seats"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 )
 
 // Agent is the fake agent of one server.
@@ -29,8 +29,8 @@ type Agent struct {
 	playable  int
 	slots     int
 	online    func() []string
-	refusal   *seats.Refusal
-	granted   map[string]seats.Request
+	refusal   *seatrequest.Refusal
+	granted   map[string]seatrequest.Request
 	next      int
 	requests  int
 	renewals  int
@@ -49,15 +49,15 @@ type Config struct {
 
 // Start starts an Agent, which serves until Close is called.
 func Start(c Config) (*Agent, error) {
-	verifier, err := seats.NewVerifier(clock.RealClock{}, c.Secret)
+	verifier, err := seatrequest.NewVerifier(clock.RealClock{}, c.Secret)
 	if err != nil {
 		return nil, fmt.Errorf("starting an agent: %w", err)
 	}
-	a := &Agent{server: c.Server, playable: c.Playable, slots: c.Slots, online: c.Online, granted: map[string]seats.Request{}, closed: make(chan struct{})}
+	a := &Agent{server: c.Server, playable: c.Playable, slots: c.Slots, online: c.Online, granted: map[string]seatrequest.Request{}, closed: make(chan struct{})}
 	mux := http.NewServeMux()
-	mux.HandleFunc("POST "+seats.Path, a.reserve)
-	mux.HandleFunc("PUT "+seats.Path+"/{id}", a.renew)
-	mux.HandleFunc("DELETE "+seats.Path+"/{id}", a.release)
+	mux.HandleFunc("POST "+seatrequest.Path, a.reserve)
+	mux.HandleFunc("PUT "+seatrequest.Path+"/{id}", a.renew)
+	mux.HandleFunc("DELETE "+seatrequest.Path+"/{id}", a.release)
 	a.http = httptest.NewServer(verifier.Protect(mux))
 	go a.pollArrivals()
 	return a, nil
@@ -89,7 +89,7 @@ func (a *Agent) Address() string { return strings.TrimPrefix(a.http.URL, "http:/
 
 // SetRefusal makes the agent refuse all seat requests with the given refusal. nil restores normal
 // behavior.
-func (a *Agent) SetRefusal(refusal *seats.Refusal) {
+func (a *Agent) SetRefusal(refusal *seatrequest.Refusal) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.refusal = refusal
@@ -144,13 +144,13 @@ func (a *Agent) reserve(w http.ResponseWriter, r *http.Request) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.requests++
-	var request seats.Request
+	var request seatrequest.Request
 	if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
-		seats.Refuse(w, http.StatusBadRequest, seats.Refusal{Reason: seats.Malformed, Message: err.Error()})
+		seatrequest.Refuse(w, http.StatusBadRequest, seatrequest.Refusal{Reason: seatrequest.Malformed, Message: err.Error()})
 		return
 	}
 	if refusal := a.checkLimits(request); refusal != nil {
-		seats.Refuse(w, http.StatusConflict, *refusal)
+		seatrequest.Refuse(w, http.StatusConflict, *refusal)
 		return
 	}
 	a.next++
@@ -160,17 +160,17 @@ func (a *Agent) reserve(w http.ResponseWriter, r *http.Request) {
 	a.writeSeat(w, id)
 }
 
-func (a *Agent) checkLimits(request seats.Request) *seats.Refusal {
+func (a *Agent) checkLimits(request seatrequest.Request) *seatrequest.Refusal {
 	taken := a.taken()
 	switch {
 	case a.refusal != nil:
 		return a.refusal
 	case request.Server != a.server:
-		return &seats.Refusal{Reason: seats.WrongServer, Message: "this is " + a.server}
+		return &seatrequest.Refusal{Reason: seatrequest.WrongServer, Message: "this is " + a.server}
 	case taken >= a.slots:
-		return &seats.Refusal{Reason: seats.Full, Message: fmt.Sprintf("%d of %d slots are taken", taken, a.slots)}
-	case request.Way == seats.ByChoice && !request.Bypass && taken >= a.playable:
-		return &seats.Refusal{Reason: seats.PlayableSeatsTaken, Message: fmt.Sprintf("%d of %d seats are taken", taken, a.playable)}
+		return &seatrequest.Refusal{Reason: seatrequest.Full, Message: fmt.Sprintf("%d of %d slots are taken", taken, a.slots)}
+	case request.Way == seatrequest.ByChoice && !request.Bypass && taken >= a.playable:
+		return &seatrequest.Refusal{Reason: seatrequest.PlayableSeatsTaken, Message: fmt.Sprintf("%d of %d seats are taken", taken, a.playable)}
 	}
 	return nil
 }
@@ -180,7 +180,7 @@ func (a *Agent) renew(w http.ResponseWriter, r *http.Request) {
 	defer a.mu.Unlock()
 	a.renewals++
 	if _, ok := a.granted[r.PathValue("id")]; !ok {
-		seats.Refuse(w, http.StatusNotFound, seats.Refusal{Reason: seats.UnknownSeat, Message: "there is no such seat"})
+		seatrequest.Refuse(w, http.StatusNotFound, seatrequest.Refusal{Reason: seatrequest.UnknownSeat, Message: "there is no such seat"})
 		return
 	}
 	a.writeSeat(w, r.PathValue("id"))
@@ -190,7 +190,7 @@ func (a *Agent) release(w http.ResponseWriter, r *http.Request) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if _, ok := a.granted[r.PathValue("id")]; !ok {
-		seats.Refuse(w, http.StatusNotFound, seats.Refusal{Reason: seats.UnknownSeat, Message: "there is no such seat"})
+		seatrequest.Refuse(w, http.StatusNotFound, seatrequest.Refusal{Reason: seatrequest.UnknownSeat, Message: "there is no such seat"})
 		return
 	}
 	delete(a.granted, r.PathValue("id"))
@@ -200,5 +200,5 @@ func (a *Agent) release(w http.ResponseWriter, r *http.Request) {
 func (a *Agent) writeSeat(w http.ResponseWriter, id string) {
 	w.Header().Set("Content-Type", "application/json")
 	// The write fails only if the client has disconnected.
-	_ = json.NewEncoder(w).Encode(seats.Seat{ID: id, ExpiresSeconds: int32(seats.Lifetime.Seconds()), Taken: int32(a.taken())})
+	_ = json.NewEncoder(w).Encode(seatrequest.Seat{ID: id, ExpiresSeconds: int32(seatrequest.Lifetime.Seconds()), Taken: int32(a.taken())})
 }

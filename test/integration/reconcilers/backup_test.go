@@ -13,9 +13,9 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers/backup"
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 )
 
 func ofClaim(name string) func(*v1alpha1.Backup) {
@@ -106,7 +106,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 
 	It("does not start while a server's pod is being created on the claim, or from an outdated copy of itself", func() {
 		expectNoServerPod()
-		reconciler := &backup.Reconciler{Driver: runs.Driver{
+		reconciler := &backup.Reconciler{Driver: backuprun.Driver{
 			Client: f.cache, Live: f.Client, Events: f.events, Clock: f.clock, Image: "operator", ClaimLocks: &claims.Locks{},
 		}}
 		mount := claims.Mount{Namespace: f.namespace, Claim: claimName, Server: "survival-0"}

@@ -32,11 +32,11 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers/restore"
 	"github.com/spawnery/spawnery-operator/controllers/server"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup"
+	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
@@ -129,7 +129,7 @@ func (f *fixture) restartManager() {
 		KubernetesVersion: f.getKubernetesVersion, Manager: podspec.ManagerAddress{Namespace: "spawnery-system", Ports: []int32{9443}},
 		Metrics: f.recorder,
 	}), &v1alpha1.ServerGroup{})
-	driver := runs.Driver{
+	driver := backuprun.Driver{
 		Client: f.cache, Live: f.Client, Events: f.events, Clock: f.clock, Image: "spawnery.test/operator:dev", ClaimLocks: &claims.Locks{},
 	}
 	f.register(reconcile.AsReconciler(f.cache, &backup.Reconciler{Driver: driver}), &v1alpha1.Backup{})

@@ -14,7 +14,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/rulelist"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
@@ -86,7 +86,7 @@ var _ = Describe("JoinRules", Label("network"), func() {
 		for i := range players {
 			players[i] = "p" + strconv.Itoa(i)
 		}
-		for i := range rulelist.MaxEntries / len(players) {
+		for i := range joinrules.MaxEntries / len(players) {
 			createRule("list-"+strconv.Itoa(i), v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleAllow, Players: players})
 		}
 		Expect(condition()).To(HavePrefix("True RulesSent"))

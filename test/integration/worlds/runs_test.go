@@ -18,9 +18,9 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/runs"
 )
 
 const (
@@ -39,7 +39,7 @@ func (t *trial) createBackup(spec v1alpha1.BackupSpec) {
 	t.runs++
 	spec.GroupRef.Name, spec.Repository = groupName, t.randomRepository()
 	backup := &v1alpha1.Backup{ObjectMeta: t.objectMeta("backup-" + strconv.Itoa(t.runs)), Spec: spec}
-	t.recordAction(t.userClient.Create(t.ctx, backup), "create Backup %s of %s", backup.Name, runs.PlannedClaim(backup, &v1alpha1.ServerGroup{
+	t.recordAction(t.userClient.Create(t.ctx, backup), "create Backup %s of %s", backup.Name, backuprun.PlannedClaim(backup, &v1alpha1.ServerGroup{
 		ObjectMeta: t.objectMeta(groupName),
 	}))
 }
@@ -108,7 +108,7 @@ func (t *trial) drill() {
 }
 
 // unfinishedRuns returns the Backups and Restores that have not ended.
-func (t *trial) unfinishedRuns() []*runs.Run {
+func (t *trial) unfinishedRuns() []*backuprun.Run {
 	var backups v1alpha1.BackupList
 	var restores v1alpha1.RestoreList
 	if t.runs == 0 {
@@ -116,14 +116,14 @@ func (t *trial) unfinishedRuns() []*runs.Run {
 	}
 	_ = t.userClient.List(t.ctx, &backups, client.InNamespace(t.namespace))
 	_ = t.userClient.List(t.ctx, &restores, client.InNamespace(t.namespace))
-	var all []*runs.Run
+	var all []*backuprun.Run
 	for i := range backups.Items {
-		all = append(all, runs.OfBackup(&backups.Items[i]))
+		all = append(all, backuprun.OfBackup(&backups.Items[i]))
 	}
 	for i := range restores.Items {
-		all = append(all, runs.OfRestore(&restores.Items[i]))
+		all = append(all, backuprun.OfRestore(&restores.Items[i]))
 	}
-	return slices.DeleteFunc(all, func(run *runs.Run) bool { return run.Status.Phase.Ended() })
+	return slices.DeleteFunc(all, func(run *backuprun.Run) bool { return run.Status.Phase.Ended() })
 }
 
 func (t *trial) deleteRun() {
@@ -147,7 +147,7 @@ func (t *trial) triggerRuns(patch client.Patch) {
 // abandonFailedRestores takes each claim from the group that no Restore will complete.
 func (t *trial) abandonFailedRestores(group *v1alpha1.ServerGroup) {
 	for _, entry := range group.Spec.Storage.ExistingClaims {
-		if !strings.HasPrefix(entry.Name, restorePrefix) || slices.ContainsFunc(t.unfinishedRuns(), func(run *runs.Run) bool { return run.Kind == podspec.KindRestore }) {
+		if !strings.HasPrefix(entry.Name, restorePrefix) || slices.ContainsFunc(t.unfinishedRuns(), func(run *backuprun.Run) bool { return run.Kind == podspec.KindRestore }) {
 			continue
 		}
 		var claim corev1.PersistentVolumeClaim

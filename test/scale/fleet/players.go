@@ -67,7 +67,7 @@ func (f *Fleet) MovePlayers(ctx context.Context, perMinute int) {
 	}
 }
 
-// moveRandomPlayer takes the steps of a real move, as in internal/proxy/session/connect.go.
+// moveRandomPlayer takes the steps of a real move, as in internal/proxy/player/connect.go.
 func (f *Fleet) moveRandomPlayer() {
 	p, to := f.beginMove()
 	if p == nil {

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backuprun
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// maxBackups is the number of backups that may run at the same time in one namespace. A restore does
+// not wait for it.
+const maxBackups = 4
+
+// Entry is a run that waits for its turn.
+type Entry struct {
+	*Run
+	// Claim is the claim that it backs up or restores. Repository is a podspec.RepositoryKey.
+	Claim, Repository string
+}
+
+// rank orders restores before backups, and drills last.
+func (e Entry) rank() int {
+	switch {
+	case e.Drill:
+		return 2
+	case e.Kind == podspec.KindBackup:
+		return 1
+	}
+	return 0
+}
+
+// compareEntries orders by rank, and older runs first.
+func compareEntries(a, b Entry) int {
+	return cmp.Or(
+		cmp.Compare(a.rank(), b.rank()), a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time), strings.Compare(a.GetName(), b.GetName()))
+}
+
+// slots holds what the running pods and the earlier entries use. A repository serves one run at a
+// time: its claim may be ReadWriteOnce, and restic locks it to remove snapshots.
+type slots struct {
+	// claims and repositories name the last run in the line for each.
+	claims, repositories map[string]string
+	backups              int
+}
+
+// obstacle describes what an entry waits for, or returns "". It names only the run directly ahead, so
+// that the end of one run does not change the status of all others.
+func (s *slots) obstacle(entry Entry) string {
+	switch {
+	case s.isTaken(entry.Claim):
+		return s.claims[entry.Claim] + " comes first, because it also uses claim " + entry.Claim
+	case s.repositories[entry.Repository] != "":
+		return s.repositories[entry.Repository] + " comes first, because only one Backup or Restore at a time uses the repository in " + entry.Repository
+	case entry.Kind == podspec.KindBackup && s.backups >= maxBackups:
+		return fmt.Sprintf("other Backups come first, because at most %d run at the same time in a namespace", maxBackups)
+	}
+	return ""
+}
+
+// isTaken reports whether a run is in the line for a claim. The claim of a drill is "".
+func (s *slots) isTaken(claim string) bool { return claim != "" && s.claims[claim] != "" }
+
+func (s *slots) take(kind podspec.Kind, repository, run string) {
+	s.repositories[repository] = run
+	if kind == podspec.KindBackup {
+		s.backups++
+	}
+}
+
+// add puts an earlier entry into the lines for its claim and its repository.
+func (s *slots) add(entry Entry) {
+	run := fmt.Sprintf("%s %s", entry.Kind, entry.GetName())
+	switch {
+	case entry.Status.BlockedSince != nil, s.isTaken(entry.Claim):
+	case s.repositories[entry.Repository] != "":
+		s.repositories[entry.Repository] = run
+	case s.obstacle(entry) == "":
+		s.take(entry.Kind, entry.Repository, run)
+	}
+	s.claims[entry.Claim] = run
+}
+
+// TakeTurn starts the run if no pod and no earlier run needs its claim or its repository. A run that
+// is blocked keeps its place for its claim, but lets others use the repository.
+func (o *Observation) TakeTurn() Decision {
+	if problem := o.unreadable(); problem != "" {
+		return Block(v1alpha1.ReasonPodRefused, problem)
+	}
+	used := slots{claims: map[string]string{}, repositories: map[string]string{}}
+	for i := range o.Pods {
+		if pod := &o.Pods[i]; o.isWorking(pod) && (o.Run.Drill || !podspec.IsDrillPod(pod)) {
+			kind := podspec.KindRestore
+			if pod.Labels[podspec.LabelRole] == podspec.RunRoleBackup {
+				kind = podspec.KindBackup
+			}
+			run := "pod " + pod.Name
+			if owner := metav1.GetControllerOfNoCopy(pod); owner != nil {
+				run = owner.Kind + " " + owner.Name
+			}
+			used.claims[podspec.RunClaim(pod)] = run
+			used.take(kind, pod.Annotations[podspec.AnnotationRepository], run)
+		}
+	}
+	own := Entry{Run: o.Run, Claim: o.Claim, Repository: podspec.RepositoryKey(o.Repository)}
+	for _, entry := range slices.SortedFunc(slices.Values(o.Others), compareEntries) {
+		if compareEntries(entry, own) >= 0 {
+			break
+		}
+		used.add(entry)
+	}
+	if obstacle := used.obstacle(own); obstacle != "" {
+		return Queue(obstacle)
+	}
+	return Start()
+}
+
+// GiveWay ends a drill whose pod may keep the repository's claim from the pod of a Backup or a Restore.
+// A server may be waiting for that run. The cache usually lacks the claim, so the API server has the last word.
+func (o *Observation) GiveWay() Decision {
+	shared := o.RepositoryClaim != nil && slices.Contains(o.RepositoryClaim.Spec.AccessModes, corev1.ReadWriteMany)
+	if o.Repository.ClaimName == "" || shared {
+		return Decision{}
+	}
+	for i := range o.Pods {
+		if pod := &o.Pods[i]; o.isWorking(pod) && !podspec.IsDrillPod(pod) && pod.Annotations[podspec.AnnotationRepository] == podspec.RepositoryKey(o.Repository) {
+			return Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("the drill has no result, because it gave way to pod %s. That pod also needs "+
+				"claim %s, which is not ReadWriteMany. Drill again at a time without backups", pod.Name, o.Repository.ClaimName))
+		}
+	}
+	return Decision{}
+}
+
+// isWorking reports whether restic may run in a pod, now or later. A pod that outlasts its grace
+// period is on a dead node, and must not block other runs.
+func (o *Observation) isWorking(pod *corev1.Pod) bool {
+	return !podstatus.Finished(pod) && (pod.DeletionTimestamp == nil || o.Now.Before(pod.DeletionTimestamp.Time))
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backuprun
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strings"
+	"unicode"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+)
+
+// maxQuote is the most bytes of a pod's text that a condition quotes.
+const maxQuote = 2000
+
+var reasonOfFailure = map[job.Failure]string{
+	job.RepositoryNotConfigured: v1alpha1.ReasonRepositoryNotConfigured,
+	job.WrongPassword:           v1alpha1.ReasonWrongPassword,
+	job.RepositoryUnreachable:   v1alpha1.ReasonRepositoryUnreachable,
+	job.RepositoryAccessDenied:  v1alpha1.ReasonRepositoryAccessDenied,
+	job.RepositoryNotFound:      v1alpha1.ReasonRepositoryNotFound,
+	job.RepositoryFull:          v1alpha1.ReasonRepositoryFull,
+	job.RepositoryLocked:        v1alpha1.ReasonRepositoryLocked,
+	job.RepositoryDamaged:       v1alpha1.ReasonRepositoryDamaged,
+	job.SnapshotNotFound:        v1alpha1.ReasonSnapshotNotFound,
+	job.ClaimTooSmall:           v1alpha1.ReasonClaimTooSmall,
+	job.ClaimNotEmpty:           v1alpha1.ReasonClaimNotEmpty,
+	job.VerificationFailed:      v1alpha1.ReasonVerificationFailed,
+	job.WorldEmpty:              v1alpha1.ReasonWorldEmpty,
+	job.WorldUnreadable:         v1alpha1.ReasonWorldUnreadable,
+	job.AutosaveNotPaused:       v1alpha1.ReasonAutosaveNotPaused,
+	job.Interrupted:             v1alpha1.ReasonInterrupted,
+	job.ResticFailed:            v1alpha1.ReasonResticFailed,
+}
+
+var snapshotID = regexp.MustCompile(`^[0-9a-f]{8,64}$`)
+
+// decideExit turns the exit of a container into a final decision. The termination message comes from
+// an image that the user chose, so each of its values is checked.
+func decideExit(container string, exit *corev1.ContainerStateTerminated) Decision {
+	var result job.Result
+	valid := json.Unmarshal([]byte(exit.Message), &result) == nil
+	switch {
+	case valid && result.Failure != "":
+		return Fail(cmp.Or(reasonOfFailure[result.Failure], v1alpha1.ReasonResticFailed), cmp.Or(clean(result.Message), "the pod gave no details"))
+	case valid && exit.ExitCode == 0 && snapshotID.MatchString(result.SnapshotID):
+		return Decision{Phase: v1alpha1.RunSucceeded, Reason: v1alpha1.ReasonCompleted, Message: clean(result.Message), Result: result}
+	case podstatus.OutOfMemory(exit):
+		return Fail(v1alpha1.ReasonOutOfMemory, fmt.Sprintf(
+			"container %s ran out of memory; raise the memory limit in repository.resources", container))
+	}
+	reason, message := v1alpha1.ReasonResticFailed, fmt.Sprintf("container %s exited with code %d and reported no result", container, exit.ExitCode)
+	if signal := exit.ExitCode - 128; signal > 0 && signal <= 64 {
+		reason, message = v1alpha1.ReasonInterrupted, fmt.Sprintf("container %s was killed by signal %d", container, signal)
+	}
+	if output := clean(exit.Message); output != "" {
+		message += ". Its last output: " + output
+	}
+	return Fail(reason, message)
+}
+
+// clean returns the end of a text as one line of printable characters.
+func clean(text string) string {
+	text = strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) }), " ")
+	if len(text) > maxQuote {
+		text = "… " + text[len(text)-maxQuote:]
+	}
+	return strings.ToValidUTF8(text, "")
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package serverlist responds to server list pings from the proxy's own data. It does not contact or
+// start any server.
+package serverlist
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+)
+
+// Info is the network's entry in a client's server list.
+type Info struct {
+	// MOTD is the message of the day. It may contain the tags that messages.Markup supports.
+	MOTD string
+	// Favicon is an optional image as a data URL.
+	Favicon string
+	// Online is the number of players on the whole network.
+	Online int
+	// Limit is the displayed maximum number of players.
+	Limit int
+}
+
+// maxResponse is the longest response that clients accept, in characters.
+const maxResponse = 32767
+
+// maxStatusFrame limits the size of status packets, which are tiny.
+const maxStatusFrame = 64
+
+// Serve responds to at most one status request and one ping on a connection.
+func Serve(conn *protocol.Conn, protocols *protocol.Table, client int32, getInfo func() Info) error {
+	conn.SetMaxFrame(maxStatusFrame)
+	var frame protocol.Frame
+	responded := false
+	for {
+		if err := conn.ReadFrame(&frame); err != nil {
+			return fmt.Errorf("reading a status request: %w", err)
+		}
+		payload, err := frame.Payload()
+		if err != nil {
+			return fmt.Errorf("reading a status request: %w", err)
+		}
+		switch {
+		case frame.ID == protocol.StatusRequest && !responded:
+			responded = true
+			response := protocol.NewWriter().String(getInfo().json(protocols, client))
+			if err := conn.WritePacket(protocol.StatusResponse, response.Bytes()); err != nil {
+				return fmt.Errorf("sending a status response: %w", err)
+			}
+		case frame.ID == protocol.StatusPing:
+			if err := conn.WritePacket(protocol.StatusPong, payload); err != nil {
+				return fmt.Errorf("sending a status pong: %w", err)
+			}
+			return nil
+		default:
+			return fmt.Errorf("%w: status packet %#x", protocol.ErrMalformed, frame.ID)
+		}
+	}
+}
+
+// json returns the status response. If it is too long for clients, the favicon is dropped first and
+// then the formatting of the MOTD.
+func (info Info) json(protocols *protocol.Table, client int32) string {
+	motd := messages.Markup(info.MOTD)
+	response := info.encode(protocols, client, motd)
+	if len(response) > maxResponse && info.Favicon != "" {
+		info.Favicon = ""
+		response = info.encode(protocols, client, motd)
+	}
+	if len(response) > maxResponse {
+		return info.encode(protocols, client, protocol.Plain(motd.String()))
+	}
+	return response
+}
+
+// encode encodes the status response as JSON. client is the client's protocol number. If it is
+// supported, the response repeats it. Otherwise the response has the newest supported number, so
+// that the client's server list shows the network as incompatible.
+func (info Info) encode(protocols *protocol.Table, client int32, motd protocol.Text) string {
+	oldest, newest := protocols.Oldest(), protocols.Newest()
+	shown := newest.Number
+	if _, ok := protocols.Lookup(client); ok {
+		shown = client
+	}
+	type version struct {
+		Name     string `json:"name"`
+		Protocol int32  `json:"protocol"`
+	}
+	type players struct {
+		Max    int `json:"max"`
+		Online int `json:"online"`
+	}
+	response, err := json.Marshal(struct {
+		Version     version         `json:"version"`
+		Players     players         `json:"players"`
+		Description json.RawMessage `json:"description"`
+		Favicon     string          `json:"favicon,omitempty"`
+	}{
+		Version:     version{Name: oldest.Releases[0] + " - " + newest.Releases[len(newest.Releases)-1], Protocol: shown},
+		Players:     players{Max: info.Limit, Online: info.Online},
+		Description: json.RawMessage(motd.JSON(client)),
+		Favicon:     info.Favicon,
+	})
+	if err != nil {
+		// This is unreachable, because numbers, strings and a text component can always be encoded
+		// as JSON.
+		return "{}"
+	}
+	return string(response)
+}
