@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/backend"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player/wait"
 )
 
 const (
@@ -56,9 +57,6 @@ type search struct {
 	// switchStartedAt is the time at which the server switch began. It is zero if this search is
 	// not a switch.
 	switchStartedAt time.Time
-	// dialogShownAt is the time at which the waiting dialog was last sent. It is zero if no dialog
-	// is open.
-	dialogShownAt time.Time
 	// arrivedAt is the time at which the player entered a world. It is zero until then.
 	arrivedAt time.Time
 }
@@ -207,4 +205,13 @@ func refusalText(name protocol.Text, err error) protocol.Text {
 		return messages.Text(messages.JoinNone)
 	}
 	return messages.Text(messages.JoinFailed, name, messages.Text(messages.JoinUnreachable))
+}
+
+// dialog returns what a player at the proxy sees: the group, the progress, and the last refusal.
+func (s *search) dialog(group, progress protocol.Text, since time.Time) wait.Display {
+	display := wait.Display{Title: messages.Text(messages.Hold, group), Progress: &progress, Since: since}
+	if s.hasReason {
+		display.Notes = []protocol.Text{s.reason}
+	}
+	return display
 }

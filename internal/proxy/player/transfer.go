@@ -9,11 +9,12 @@ import (
 	"strconv"
 	"time"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
-	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player/wait"
 )
 
 const (
@@ -29,49 +30,20 @@ const (
 	maxAvoided = 8
 )
 
-// TransferRequest is a request to transfer a player to another proxy of the network.
-type TransferRequest struct {
-	// Hops counts the proxies that have transferred the player, including this proxy.
-	Hops int
-}
-
-// RequestTransfer requests a transfer to another proxy through the network's public address. It does not
-// block and can be called repeatedly.
-func (p *Player) RequestTransfer(req TransferRequest) {
-	select {
-	case p.transfers <- req:
-	default:
-	}
-}
-
-// Transferred reports whether the player joined with a valid transfer ticket.
-func (p *Player) Transferred() bool { return p.client.Ticket != nil }
-
-// JoinedAt returns when the player joined this proxy.
-func (p *Player) JoinedAt() time.Time { return p.joinedAt }
-
-// Hops returns the number of consecutive transfers that brought the player to this proxy.
-func (p *Player) Hops() int {
-	if p.ticket == nil {
-		return 0
-	}
-	return p.ticket.Hops
-}
-
 // initialSearch starts the search of a player who has just joined. For a transferred player it
 // continues the search from the previous proxy.
-func (p *Player) initialSearch() *search {
-	t := p.ticket
+func (c *coordinator) initialSearch() *search {
+	t := c.player.ticket
 	if t == nil {
-		s := p.beginSearch(routing.ByChoice)
-		s.preferredGroups = p.forcedGroups()
+		s := c.beginSearch(routing.ByChoice)
+		s.preferredGroups = c.groups.forcedGroups()
 		return s
 	}
 	kind := routing.ByChoice
 	if t.Server != "" || len(t.Avoid) > 0 {
 		kind = routing.ByNeed
 	}
-	s := p.beginSearch(kind)
+	s := c.beginSearch(kind)
 	s.preferredGroups, s.previousServer, s.retries = t.Groups, t.Server, t.Retries
 	for _, server := range t.Avoid {
 		s.avoid(server)
@@ -83,47 +55,69 @@ func (p *Player) initialSearch() *search {
 	return s
 }
 
+// handlePendingTransfer carries out the pending transfer request, if there is one. It returns true
+// if the session has ended.
+func (c *coordinator) handlePendingTransfer(ctx context.Context) bool {
+	select {
+	case req := <-c.transfersDuringSearch():
+		return c.handleTransferRequest(ctx, req)
+	default:
+		return false
+	}
+}
+
+// transfersDuringSearch returns the requests that may interrupt a search. Behind Velocity, a player
+// who has or had a server first reaches a world, because their registries may be incomplete, and
+// older builds ignore a disconnect in a second configuration (Velocity issue 1603). runSearch makes an
+// exception for a queue.
+func (c *coordinator) transfersDuringSearch() <-chan TransferRequest {
+	if c.deps.behindUpstream() && (c.current != nil || c.client.HasEnteredWorld()) {
+		return nil
+	}
+	return c.transfers
+}
+
 // handleTransferRequest carries out a transfer request. It returns false if the player cannot be
 // transferred. Otherwise it blocks until the session ends.
-func (p *Player) handleTransferRequest(ctx context.Context, req TransferRequest) bool {
-	t := p.buildTicket()
+func (c *coordinator) handleTransferRequest(ctx context.Context, req TransferRequest) bool {
+	t := c.buildTicket()
 	t.Hops = req.Hops
-	if p.behindUpstream() {
-		p.failOver(ctx, t, messages.Text(messages.UpstreamReconnect))
+	if c.deps.behindUpstream() {
+		c.failOver(ctx, t, messages.Text(messages.UpstreamReconnect))
 		return true
 	}
-	return p.transfer(ctx, t)
+	return c.transfer(ctx, t)
 }
 
 // retryByTransfer transfers a client that no server can configure on this connection, so that the
 // search continues on a new connection. It returns false if a transfer is not possible.
-func (p *Player) retryByTransfer(ctx context.Context) bool {
-	if p.search == nil || p.search.retries >= maxRetryTransfers || p.clientState.currentPhase() == phaseAwaitingAck {
+func (c *coordinator) retryByTransfer(ctx context.Context) bool {
+	if c.search == nil || c.search.retries >= maxRetryTransfers || c.client.AwaitsAck() {
 		return false
 	}
-	t := p.buildTicket()
-	t.Hops = p.Hops()
-	t.Retries = p.search.retries + 1
-	if p.behindUpstream() {
-		p.failOver(ctx, t, *cmp.Or(t.Reason, new(messages.Text(messages.JoinNone))))
+	t := c.buildTicket()
+	t.Hops = c.player.Hops()
+	t.Retries = c.search.retries + 1
+	if c.deps.behindUpstream() {
+		c.failOver(ctx, t, *cmp.Or(t.Reason, new(messages.Text(messages.JoinNone))))
 		return true
 	}
-	if p.search.hasReason && !p.clientState.hasEnteredWorld() {
-		t.PendingChat = append(t.PendingChat, p.search.reason)
+	if c.search.hasReason && !c.client.HasEnteredWorld() {
+		t.PendingChat = append(t.PendingChat, c.search.reason)
 	}
-	return p.transfer(ctx, t)
+	return c.transfer(ctx, t)
 }
 
 // buildTicket builds a ticket with the player's server and the state of the search.
-func (p *Player) buildTicket() ticket.Ticket {
+func (c *coordinator) buildTicket() ticket.Ticket {
 	t := ticket.Ticket{
-		Profile: p.client.Profile, Authentication: p.identity.Authentication, Address: p.address,
-		Network: p.deps.Store.View().Settings.GetNetwork(), Queue: queuePlace(p.Location().Queue), Bypass: p.Bypass(),
+		Profile: c.login.Profile, Authentication: c.groups.identity.Authentication, Address: c.player.address,
+		Network: c.deps.Store.View().Settings.GetNetwork(), Queue: queuePlace(c.location.get().Queue), Bypass: c.player.Bypass(),
 	}
-	if p.current != nil {
-		t.Server = p.current.name
+	if c.current != nil {
+		t.Server = c.current.Name()
 	}
-	if s := p.search; s != nil {
+	if s := c.search; s != nil {
 		t.Groups, t.Retries, t.Refused = s.preferredGroups, s.retries, s.refused
 		if t.Server == "" {
 			t.Server = s.previousServer
@@ -133,11 +127,9 @@ func (p *Player) buildTicket() ticket.Ticket {
 			t.Reason = &s.reason
 		}
 	}
-	p.clientState.mu.Lock()
-	t.PendingChat = append(t.PendingChat, p.clientState.pendingChat...)
-	p.clientState.mu.Unlock()
-	if p.wait != nil {
-		t.PendingChat = append(t.PendingChat, p.waitCancelledText())
+	t.PendingChat = c.client.PendingChat()
+	if w, ok := c.waits.Get(wait.ForStart).(*wakeWait); ok {
+		t.PendingChat = append(t.PendingChat, w.Cancelled)
 	}
 	return t
 }
@@ -145,52 +137,58 @@ func (p *Player) buildTicket() ticket.Ticket {
 // transfer sends the client to another proxy and returns true when the session has ended. It leaves
 // the server first, because the next proxy would otherwise log the player in to a server where they
 // are still online.
-func (p *Player) transfer(ctx context.Context, t ticket.Ticket) bool {
-	to, ok := p.transferAddress()
+func (c *coordinator) transfer(ctx context.Context, t ticket.Ticket) bool {
+	to, ok := transferAddress(c.deps.Store.View().Settings, c.login.Handshake)
 	if !ok {
-		p.log.Info("cannot transfer player because the client's handshake has no host or port")
+		c.log.Info("cannot transfer player because the client's handshake has no host or port")
 		return false
 	}
-	p.deps.Transfers.add(t.Profile.ID, t, p.deps.Clock.Now())
-	p.leaveQueue()
-	p.leaveCurrent()
-	if p.clientState.currentPhase() == phaseAwaitingAck {
-		if err := p.toConfiguration(ctx); err != nil {
-			p.giveUp(ctx, err)
+	c.deps.Transfers.add(t.Profile.ID, t, c.deps.Clock.Now())
+	c.waits.End(wait.ForTurn)
+	c.leaveCurrent()
+	if c.client.AwaitsAck() {
+		if err := c.client.ToConfiguration(ctx); err != nil {
+			c.giveUp(ctx, err)
 			return true
 		}
 	}
-	sealed, err := p.deps.Tickets.Seal(t)
+	sealed, err := c.deps.Tickets.Seal(t)
 	if err != nil {
 		// Continue without a ticket. The player can still log in normally at the next proxy.
-		p.log.Error(err, "transferring player without a ticket")
+		c.log.Error(err, "transferring player without a ticket")
 	}
-	p.clientState.withLock(p, func(s *clientState) error {
-		// Set p.ending before the write. The client may reconnect before the write returns, and
-		// this session must not block the new login as a duplicate.
-		p.ending.Store(true)
-		return s.sendTransfer(p, to, sealed)
-	})
-	p.log.Info("transferred player to another proxy", "to", net.JoinHostPort(to.Host, strconv.Itoa(int(to.Port))),
+	c.client.Transfer(to, sealed)
+	c.log.Info("transferred player to another proxy", "to", net.JoinHostPort(to.Host, strconv.Itoa(int(to.Port))),
 		"server", t.Server, "hops", t.Hops, "retries", t.Retries)
-	timer := p.deps.Clock.NewTimer(transferTimeout)
+	timer := c.deps.Clock.NewTimer(transferTimeout)
 	defer timer.Stop()
 	select {
 	case <-ctx.Done():
 	case <-timer.C():
-		p.conn.Close()
+		c.login.Conn.Close()
 		<-ctx.Done()
 	}
 	return true
 }
 
+// failOver is transfer for a player behind Velocity. It returns when the session has ended.
+func (c *coordinator) failOver(ctx context.Context, t ticket.Ticket, reason protocol.Text) {
+	c.waits.End(wait.ForTurn)
+	c.leaveCurrent()
+	if err := c.client.SettlePhase(ctx); err != nil {
+		c.log.Info("the client may not survive the failover", "cause", err.Error())
+	}
+	c.player.failOver(reason, t)
+	<-ctx.Done()
+}
+
 // transferAddress returns the configured transfer address, or else the address that the client
 // connected to.
-func (p *Player) transferAddress() (protocol.Transfer, bool) {
-	if address := p.deps.Store.View().Settings.GetTransfer().GetAddress(); address != "" {
+func transferAddress(settings *agentv1alpha1.ProxySettings, handshake protocol.Handshake) (protocol.Transfer, bool) {
+	if address := settings.GetTransfer().GetAddress(); address != "" {
 		return parseTransferAddress(address), true
 	}
-	host, port := p.client.Handshake.CleanHost(), p.client.Handshake.Port
+	host, port := handshake.CleanHost(), handshake.Port
 	return protocol.Transfer{Host: host, Port: int32(port)}, host != "" && port != 0
 }
 
@@ -205,35 +203,4 @@ func parseTransferAddress(address string) protocol.Transfer {
 		return protocol.Transfer{Host: host, Port: defaultPort}
 	}
 	return protocol.Transfer{Host: host, Port: int32(port)}
-}
-
-// findPreviousServer tries once to get a seat on the server that the player was on before the
-// transfer. It returns nil if there is no seat.
-func (p *Player) findPreviousServer(ctx context.Context) *placement.Place {
-	name := p.search.previousServer
-	server := p.deps.Store.View().Server(name)
-	p.search.previousServer = ""
-	// A player who stayed on a server in maintenance may have nowhere else to go.
-	if server == nil || p.isDenied(server.GetGroup()) && !p.underMaintenance(server.GetGroup()) {
-		return nil
-	}
-	request := p.newPlacementRequest(routing.ByName)
-	request.Server = name
-	place, err := p.deps.Finder.Rejoin(ctx, request)
-	if err != nil && ctx.Err() == nil {
-		p.queueChatForNextWorld(messages.Text(messages.Fallback, protocol.Plain(name), refusalText(protocol.Plain(name), err)))
-	}
-	p.search.returningTo = name
-	return place
-}
-
-// handlePendingTransfer carries out the pending transfer request, if there is one. It returns true
-// if the session has ended.
-func (p *Player) handlePendingTransfer(ctx context.Context) bool {
-	select {
-	case req := <-p.transfersDuringSearch():
-		return p.handleTransferRequest(ctx, req)
-	default:
-		return false
-	}
 }

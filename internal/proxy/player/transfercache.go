@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/lru"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/login"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 )
 
@@ -53,12 +54,12 @@ func (s *TransferCache) take(id uuid.UUID, now time.Time) *ticket.Ticket {
 
 // incomingTicket returns the ticket that the player joined with. For a transferred client without a
 // valid ticket it returns the cached ticket, if any.
-func (p *Player) incomingTicket() *ticket.Ticket {
-	cached := p.deps.Transfers.take(p.client.Profile.ID, p.joinedAt)
+func (s *TransferCache) incomingTicket(client *login.Client, now time.Time) *ticket.Ticket {
+	cached := s.take(client.Profile.ID, now)
 	switch {
-	case p.client.Ticket != nil:
-		return p.client.Ticket
-	case p.client.Handshake.Intent == protocol.IntentTransfer:
+	case client.Ticket != nil:
+		return client.Ticket
+	case client.Handshake.Intent == protocol.IntentTransfer:
 		return cached
 	}
 	return nil

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package player
+
+import (
+	"context"
+	"time"
+
+	"github.com/go-logr/logr"
+	"github.com/google/uuid"
+	"k8s.io/utils/clock"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
+	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player/relay"
+)
+
+// Grants looks up a player's permissions.
+type Grants interface {
+	// Privilege returns the player's routing privilege in a group.
+	Privilege(player permissions.Player, group string) routing.Privilege
+	// JoinDecision returns whether the player may be sent to a group. It is Unknown only if a
+	// permission source could not answer.
+	JoinDecision(player permissions.Player, group string) permissions.Decision
+	// Joinable filters groups down to those that the player may be sent to.
+	Joinable(player permissions.Player, groups []string) []string
+}
+
+// Metrics records session metrics. Its methods must not block.
+type Metrics interface {
+	// Switched records the duration of a server switch. err is set if it failed.
+	Switched(took time.Duration, err error)
+	// Disconnected records that the proxy disconnected a player with the given message.
+	Disconnected(reason protocol.Text)
+}
+
+// Plugins handles the messages that server plugins send to the proxy.
+type Plugins interface {
+	// HandleMessage handles a message that arrived on conn. It must not block or retain data.
+	HandleMessage(conn ServerConn, data []byte)
+	// RateLimited records a message that exceeded the rate limit of its connection.
+	RateLimited()
+}
+
+// Handovers tells the proxy that gets a player's next login what to do with it. Its methods return
+// when that proxy can know, or after a timeout.
+type Handovers interface {
+	// Continue makes the next login continue the session.
+	Continue(ctx context.Context, player uuid.UUID, t ticket.Ticket)
+	// Refuse refuses the logins of the next few seconds, so that Velocity gives up and shows the reason.
+	Refuse(ctx context.Context, player uuid.UUID, reason protocol.Text)
+}
+
+// Dependencies holds the parts of the proxy that all sessions share.
+type Dependencies struct {
+	Clock    clock.WithTicker
+	Log      logr.Logger
+	Store    *directory.Store
+	Finder   *placement.Finder
+	Secrets  func() [][]byte // returns the forwarding secrets that are mounted now
+	Tickets  *ticket.Authority
+	Commands relay.Commands
+	Grants   Grants
+	// KeepCommandTrees enables Player.RefreshCommands.
+	KeepCommandTrees bool
+	// Localizer is optional.
+	Localizer relay.Localizer
+	Plugins   Plugins
+	// OnChange is called when a player joins, leaves or moves. It must not block.
+	OnChange func()
+	// ReportForwarding is called with the forwarding state that was detected during a login to a
+	// server.
+	ReportForwarding func(server string, state agentv1alpha1.ForwardingState)
+	Held             *HeldPlayers
+	Transfers        *TransferCache
+	// Handovers is set only if the clients are connections of an upstream proxy.
+	Handovers Handovers
+	// Traffic counts the bytes of server connections. It is optional.
+	Traffic *guard.Traffic
+	Metrics Metrics
+	// MoveSlots is a semaphore that limits concurrent moves off draining servers.
+	MoveSlots chan struct{}
+	Queues    *queue.Queues
+	// QueuePriority reports whether a player comes before the others in a group's queue.
+	QueuePriority func(player permissions.Player, group string) bool
+}
+
+func (d *Dependencies) behindUpstream() bool { return d.Handovers != nil }

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package player
+
+import (
+	"slices"
+	"strings"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/proxy/login"
+	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
+)
+
+// groupRules answers which groups one player may join, and on what terms. It changes nothing.
+type groupRules struct {
+	deps     *Dependencies
+	login    *login.Client
+	identity permissions.Player
+}
+
+// joinable returns the groups that the player may join. A player is never held for other groups.
+func (g *groupRules) joinable(groups []string) []string {
+	return g.deps.Grants.Joinable(g.identity, groups)
+}
+
+func (g *groupRules) mayJoin(group string) bool {
+	return g.deps.Grants.JoinDecision(g.identity, group) == permissions.Granted
+}
+
+// isDenied differs from !mayJoin in that it is false if a permission source could not answer.
+func (g *groupRules) isDenied(group string) bool {
+	return g.deps.Grants.JoinDecision(g.identity, group) == permissions.Denied
+}
+
+func (g *groupRules) mayJoinFull(group string) bool {
+	return g.deps.Grants.Privilege(g.identity, group) == routing.MayJoinFull
+}
+
+// mustQueue reports whether the player must wait for their turn before they ask for a seat in the group.
+func (g *groupRules) mustQueue(view *directory.View, group string) bool {
+	return hasQueue(view, group) && g.deps.Queues.Length(group) > 0 && !g.mayJoinFull(group)
+}
+
+func (g *groupRules) underMaintenance(group string) bool {
+	return g.deps.Store.View().Rules.GroupMaintenance(group, g.deps.Clock.Now()) != nil
+}
+
+func (g *groupRules) newPlacementRequest(kind routing.JoinKind) placement.Request {
+	return placement.Request{
+		Player:    seatrequest.Player{UUID: g.login.Profile.ID, Name: g.login.Profile.Name},
+		Kind:      kind,
+		Privilege: func(group string) routing.Privilege { return g.deps.Grants.Privilege(g.identity, group) },
+	}
+}
+
+// groupName returns the display name of a group.
+func (g *groupRules) groupName(group string) protocol.Text {
+	return protocol.Plain(g.deps.Store.View().DisplayName(group))
+}
+
+// deniedText returns the message for a group that the player may not join.
+func (g *groupRules) deniedText(group string) protocol.Text {
+	if text, closed := g.deps.Store.View().MaintenanceText(group, g.deps.Clock.Now()); closed {
+		return text
+	}
+	return messages.Text(messages.JoinDenied, g.groupName(group))
+}
+
+// deniedError returns the error for a group that the player may not join.
+func (g *groupRules) deniedError(group string) error {
+	return &SwitchError{Reason: g.deniedText(group), Cause: errDenied}
+}
+
+// forcedGroups returns the groups that the forced hosts assign to the host name in the player's
+// handshake.
+func (g *groupRules) forcedGroups() []string {
+	return ForcedGroups(g.deps.Store.View().Settings, g.login.Handshake.CleanHost())
+}
+
+// ForcedGroups returns the groups that the forced hosts assign to a normalized host name.
+func ForcedGroups(settings *agentv1alpha1.ProxySettings, connectedTo string) []string {
+	var hosts []routing.ForcedHost
+	for _, host := range settings.GetForcedHosts() {
+		hosts = append(hosts, routing.ForcedHost{Host: normalizeForcedHost(host.GetHost()), Groups: host.GetGroups()})
+	}
+	return routing.ForcedGroups(hosts, connectedTo)
+}
+
+// normalizeForcedHost normalizes a forced host in the same way as the host in a handshake.
+func normalizeForcedHost(host string) string {
+	if parent, isWildcard := strings.CutPrefix(host, "*."); isWildcard {
+		return "*." + protocol.CleanHost(parent)
+	}
+	return protocol.CleanHost(host)
+}
+
+// mergeGroups returns first, followed by the groups of rest that are not in first.
+func mergeGroups(first, rest []string) []string {
+	groups := slices.Clone(first)
+	for _, group := range rest {
+		if !slices.Contains(first, group) {
+			groups = append(groups, group)
+		}
+	}
+	return groups
+}
+
+// hasQueue reports whether players can wait in a queue for the group.
+func hasQueue(view *directory.View, group string) bool {
+	return view.Group(group).GetMaxQueueLength() > 0 && !view.ScaledToZero(group)
+}

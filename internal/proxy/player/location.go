@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package player
+
+import (
+	"sync/atomic"
+
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
+)
+
+// Location describes where a player is.
+type Location struct {
+	// Server is the player's current server, if any.
+	Server string
+	// Destination is the server that the player is logging in to, if any.
+	Destination string
+	// WaitingFor is the group that the player waits for, either held or on Server.
+	WaitingFor string
+	// Spectator is set if the player joined Server with the permission to join a server whose
+	// playable seats are all taken.
+	Spectator bool
+	// Stuck is set while the player must leave Server but no other server has a free seat.
+	Stuck bool
+	// Queue is set while the player is in the queue of a group.
+	Queue *queue.Entry
+}
+
+// AwaitedGroup returns the group of the player's queue, or else WaitingFor.
+func (l Location) AwaitedGroup() string {
+	if l.Queue != nil {
+		return l.Queue.Group()
+	}
+	return l.WaitingFor
+}
+
+// locationStore holds a player's Location. Only the coordinator updates it.
+type locationStore struct {
+	current  atomic.Pointer[Location]
+	onChange func()
+}
+
+func (s *locationStore) get() Location { return *s.current.Load() }
+
+func (s *locationStore) update(change func(*Location)) {
+	next := s.get()
+	change(&next)
+	if next != s.get() {
+		s.current.Store(&next)
+		s.onChange()
+	}
+}

@@ -1,9 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-
-//go:build race
-
-package player
-
-// countsAllocations is false under the race detector. There sync.Pool drops items at random, so the
-// number of allocations varies. The tests that count them are named TestNoRace.
-const countsAllocations = false

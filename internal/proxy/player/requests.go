@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package player
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
+	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
+)
+
+// moveRequest is a request to move the player to another server. The player stays on the current
+// server until a new server has accepted the login.
+type moveRequest struct {
+	placement placement.Request
+	from      string       // the server to leave; empty means any
+	message   messages.Key // shown after the move; optional
+	done      chan<- error // receives the result; buffered and optional
+	target    string       // used in logs and messages
+	// skipsQueue is set if staff sent the player.
+	skipsQueue bool
+}
+
+var (
+	errBusy           = errors.New("the player is already being moved")
+	errDrainCancelled = errors.New("the server is no longer being drained")
+	errDenied         = errors.New("the player may not join the group")
+)
+
+// SwitchError is the error of a failed switch. Reason is the message for the player.
+type SwitchError struct {
+	Reason protocol.Text
+	Cause  error
+}
+
+// Error implements error.
+func (e *SwitchError) Error() string { return e.Reason.String() }
+
+// Unwrap returns the cause.
+func (e *SwitchError) Unwrap() error { return e.Cause }
+
+// WaitingError means that the player was not moved yet, but waits for a group to start a server
+// or in its queue. The player is told.
+type WaitingError struct {
+	Group string
+	// Seconds is the time until the wait ends.
+	Seconds int
+	// Queued is set if the player is in the group's queue, which has no time limit.
+	Queued bool
+}
+
+// Error implements error.
+func (e *WaitingError) Error() string {
+	if e.Queued {
+		return fmt.Sprintf("the player is in the queue of group %s, and will be moved in turn", e.Group)
+	}
+	return fmt.Sprintf("group %s is starting; the player will be moved if a server is ready within %d seconds", e.Group, e.Seconds)
+}
+
+// MoveOff requests that the player is moved from the given server to the fallback groups. It does
+// not block and can be called repeatedly.
+func (p *Player) MoveOff(server string) { p.requestMoveOff(server, messages.FallbackClosing) }
+
+// MoveOffClosedGroup is like MoveOff, for a server whose group is under maintenance.
+func (p *Player) MoveOffClosedGroup(server string) {
+	p.requestMoveOff(server, messages.FallbackMaintenance)
+}
+
+func (p *Player) requestMoveOff(server string, message messages.Key) {
+	select {
+	case p.coordinator.moves <- moveRequest{placement: p.groups.newPlacementRequest(routing.ByNeed), from: server, message: message}:
+	default:
+	}
+}
+
+// Switch moves the player to a server, or to any server of a group. If it returns a *SwitchError,
+// the player was not moved. If it returns a *WaitingError, the player may be moved later.
+func (p *Player) Switch(ctx context.Context, target string) error {
+	return p.requestSwitch(ctx, moveRequest{target: target})
+}
+
+// SwitchPastQueue is Switch for a player whom staff sends. The player does not wait in a queue.
+func (p *Player) SwitchPastQueue(ctx context.Context, target string) error {
+	return p.requestSwitch(ctx, moveRequest{target: target, skipsQueue: true})
+}
+
+func (p *Player) requestSwitch(ctx context.Context, req moveRequest) error {
+	view, target := p.deps.Store.View(), req.target
+	switch {
+	case view.Server(target) != nil:
+		if p.Location().Server == target {
+			return &SwitchError{Reason: messages.Text(messages.JoinHere, protocol.Plain(target))}
+		}
+		if group := view.Server(target).GetGroup(); !p.groups.mayJoin(group) {
+			return p.groups.deniedError(group)
+		}
+		req.placement = p.groups.newPlacementRequest(routing.ByName)
+		req.placement.Server = target
+	case view.HasGroup(target):
+		if !p.groups.mayJoin(target) {
+			return p.groups.deniedError(target)
+		}
+		req.placement = p.groups.newPlacementRequest(routing.ByChoice)
+		req.placement.Groups = []string{target}
+	default:
+		return &SwitchError{Reason: messages.Text(messages.JoinUnknown, protocol.Plain(target))}
+	}
+	return p.submitMove(ctx, req)
+}
+
+// Send moves the player to the target. It returns nil if the player was moved or waits for a
+// sleeping group, and otherwise a message for the player.
+func (p *Player) Send(ctx context.Context, to commands.Target) *protocol.Text {
+	var err error
+	if to.Name != "" {
+		err = p.Switch(ctx, to.Name)
+	} else {
+		req := moveRequest{target: strings.Join(to.Groups, ", "), placement: p.groups.newPlacementRequest(routing.ByChoice)}
+		req.placement.Groups = to.Groups
+		err = p.submitMove(ctx, req)
+	}
+	if _, waiting := errors.AsType[*WaitingError](err); err == nil || waiting {
+		return nil
+	}
+	if switchErr, ok := errors.AsType[*SwitchError](err); ok {
+		return &switchErr.Reason
+	}
+	// The move may still succeed.
+	return new(messages.Text(messages.JoinSlow))
+}
+
+// submitMove passes the request to the coordinator and waits for the result.
+func (p *Player) submitMove(ctx context.Context, req moveRequest) error {
+	done := make(chan error, 1)
+	req.done = done
+	select {
+	case p.coordinator.moves <- req:
+	default:
+		return &SwitchError{Reason: messages.Text(messages.JoinBusy), Cause: errBusy}
+	}
+	select {
+	case err := <-done:
+		return err
+	case <-p.done:
+		return errSessionEnded
+	case <-ctx.Done():
+		return fmt.Errorf("switching to %s: %w", req.target, context.Cause(ctx))
+	}
+}
+
+// TransferRequest is a request to transfer a player to another proxy of the network.
+type TransferRequest struct {
+	// Hops counts the proxies that have transferred the player, including this proxy.
+	Hops int
+}
+
+// RequestTransfer requests a transfer to another proxy through the network's public address. It does not
+// block and can be called repeatedly.
+func (p *Player) RequestTransfer(req TransferRequest) {
+	select {
+	case p.coordinator.transfers <- req:
+	default:
+	}
+}
+
+// QueuePosition returns a message with the player's position in their queue.
+func (p *Player) QueuePosition() protocol.Text {
+	entry := p.Location().Queue
+	if entry == nil {
+		return messages.Text(messages.QueueNone)
+	}
+	return positionText(messages.QueueJoined, p.groups.groupName(entry.Group()), entry.Status())
+}
+
+// LeaveQueue takes the player out of their queue. It does not block, and returns the message for the
+// player.
+func (p *Player) LeaveQueue() protocol.Text {
+	entry := p.Location().Queue
+	if entry == nil {
+		return messages.Text(messages.QueueNone)
+	}
+	entry.Cancel()
+	return messages.Text(messages.QueueLeft, p.groups.groupName(entry.Group()))
+}
+
+// QueueLength returns the number of players in a group's queue.
+func (p *Player) QueueLength(group string) int { return p.deps.Queues.Length(group) }

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package wait is the state machine for every wait of a player. A wait has a reason, a deadline, a
+// display and an outcome.
+//
+//	Begin ──► waiting ──► Case.Try ──► Done or Failed ──────────────┐
+//	           │  ▲          ├───────► Waiting, last attempt: Failed ┼──► Case.End
+//	           │  └──────────┴───────  Waiting: Display; or Retry    │
+//	           └── End or Cancel ───────────────────────────────────┘
+//
+// An attempt is due every second, on the wait's Signal, and at its deadline. To add a kind of wait,
+// add a Reason and a type that embeds Wait and implements Case.
+package wait
+
+import (
+	"context"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+)
+
+// Reason is what a player waits for. A player has at most one wait for each reason.
+type Reason int
+
+const (
+	// ForSeat: the player has no server, and is at the proxy until one has a seat.
+	ForSeat Reason = iota
+	// ForTurn: the player is in the queue of a full group, on a server or at the proxy.
+	ForTurn
+	// ForStart: the player is on a server, and moves when a sleeping group has started one.
+	ForStart
+	reasonCount
+)
+
+// Wait is the state that all waits have. A Case embeds it, and may change it during an attempt.
+type Wait struct {
+	Reason Reason
+	// Deadline is the time of the last attempt. A wait without one lasts until its Case ends it.
+	Deadline time.Time
+	// Signal asks for an attempt before the next regular one. It is optional.
+	Signal <-chan struct{}
+	// Cancelled is what the player reads if they give the wait up for something else.
+	Cancelled protocol.Text
+
+	next      time.Time // the next attempt
+	announced bool
+	shownAt   time.Time
+}
+
+func (w *Wait) state() *Wait { return w }
+
+// Case is the part of a wait that depends on its reason.
+type Case interface {
+	// Try makes one attempt to get what the player waits for. It may begin and end waits. If it ends
+	// its own, the outcome is ignored.
+	Try(ctx context.Context) Outcome
+	// End releases what the wait holds, and tells the player about a failure. It is called once.
+	End(outcome Outcome)
+	state() *Wait
+}
+
+// State is the result of an attempt.
+type State int
+
+const (
+	// Waiting: the wait continues, unless this was the last attempt.
+	Waiting State = iota
+	// Retry: the next attempt follows at once, also after the deadline.
+	Retry
+	// Done: the wait is over, and there is nothing to explain.
+	Done
+	// Failed: the player did not get what they waited for.
+	Failed
+)
+
+// Outcome describes the result of an attempt.
+type Outcome struct {
+	State State
+	// Message is what the player reads if the wait has failed, or if this was the last attempt.
+	Message protocol.Text
+	// Display is what the player sees while the wait continues.
+	Display Display
+}
+
+// Fail returns the outcome of a wait that has failed.
+func Fail(message protocol.Text) Outcome { return Outcome{State: Failed, Message: message} }
