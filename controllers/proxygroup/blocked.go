@@ -3,35 +3,40 @@
 package proxygroup
 
 import (
-	"slices"
-
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
 )
 
-// unreadyPods returns the pods of the proxies that are in stateServing and are not ready.
-func (o observation) unreadyPods() []observedPod {
-	return slices.DeleteFunc(slices.Clone(o.pods), func(pod observedPod) bool {
-		return podstatus.Available(pod.Pod) || o.proxyOf(pod).state != stateServing
-	})
-}
-
-// findStartProblem returns why a proxy with the current spec does not become ready. It reports the
-// first such proxy. If it finds no cause, the result's Recheck may hold the time to check again.
-func findStartProblem(observed observation) causes.Cause {
-	var cause causes.Cause
-	for _, pod := range observed.unreadyPods() {
+// findStartProblems returns the causes for the first proxies that should serve and are not ready.
+// The first, for StartBlocked, is about a proxy with the current spec. If it is not found, its Recheck
+// may hold the time to check again. The second, for Degraded, is about any proxy.
+func findStartProblems(observed observation) (causes.Cause, causes.Cause) {
+	var blocked, degraded causes.Cause
+	for _, pod := range observed.pods {
+		if podstatus.Available(pod.Pod) || observed.proxyOf(pod).state != stateServing {
+			continue
+		}
+		cause := causes.OfProxy(pod.Pod, observed.now)
+		degraded = degraded.Or(cause.Degrading())
 		if pod.reason != outdatedSpec {
-			cause = cause.Or(causes.OfProxy(pod.Pod, observed.now))
+			blocked = blocked.Or(cause)
 		}
 	}
-	return cause
+	return blocked, degraded
 }
 
-// reportBlocked sets the StartBlocked condition. It must run after reportAccepted.
-func reportBlocked(conditions *status.Conditions, observed observation) {
+// reportStartProblems sets the conditions StartBlocked and Degraded, and reports whether the group is
+// degraded. It must run after reportAccepted.
+func reportStartProblems(conditions *status.Conditions, observed observation) bool {
+	blocked, degraded := findStartProblems(observed)
 	accepted, _ := conditions.Get(v1alpha1.ConditionAccepted)
-	causes.Report(conditions, causes.OfRejection(accepted).Or(findStartProblem(observed)))
+	causes.Report(conditions, causes.OfRejection(accepted).Or(blocked))
+	if degraded.Found() {
+		degraded.Set(conditions, v1alpha1.ConditionDegraded)
+	} else {
+		conditions.False(v1alpha1.ConditionDegraded, v1alpha1.ReasonNoRecentFailures, "no proxy is failing to start")
+	}
+	return degraded.Found()
 }

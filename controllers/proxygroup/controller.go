@@ -129,6 +129,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	recheck := model.Earliest(decided.recheck, observed.pending.ExpiresAt, findStartProblem(observed).Recheck)
+	blocked, _ := findStartProblems(observed)
+	recheck := model.Earliest(decided.recheck, observed.pending.ExpiresAt, blocked.Recheck)
 	return outcome.Result(result.Soonest(due, result.Until(recheck, observed.now))), nil
 }

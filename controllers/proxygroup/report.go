@@ -41,9 +41,7 @@ func (r *Reconciler) report(
 	ready := readyPods(observed)
 	reportAccepted(conditions, group, observed, outcome)
 	reportProgress(conditions, group, observed, decided)
-	reportBlocked(conditions, observed)
-	failing := firstFailure(observed)
-	reportFailure(conditions, failing)
+	degraded := reportStartProblems(conditions, observed)
 	reportNodes(conditions, observed)
 	reportAddresses(conditions, group, observed)
 	reportConfig(conditions, group, observed)
@@ -59,7 +57,7 @@ func (r *Reconciler) report(
 		ConnectedPlayers:   new(connectedPlayers(observed, ptr.Deref(before.ConnectedPlayers, 0))),
 	}
 	switch {
-	case failing != nil:
+	case degraded:
 		status.Phase = v1alpha1.GroupDegraded
 	case len(ready) >= int(group.Spec.Replicas):
 		status.Phase = v1alpha1.GroupReady

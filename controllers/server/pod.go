@@ -3,7 +3,6 @@
 package server
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,14 +16,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
 )
 
-const (
-	// minRoundDuration is how long a game server must have been ready before an exit with code 0
-	// counts as the end of a round.
-	minRoundDuration = 60 * time.Second
-	// crashLoopRestarts is the number of restarts after which a crash-looping container counts as failed.
-	crashLoopRestarts = 3
-	crashLoop         = "CrashLoopBackOff"
-)
+// minRoundDuration is how long a game server must have been ready before an exit with code 0 counts
+// as the end of a round.
+const minRoundDuration = 60 * time.Second
 
 // roundInfo holds the facts that distinguish the end of a round from a failure.
 type roundInfo struct {
@@ -44,16 +38,19 @@ func podState(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
 	if pod.DeletionTimestamp != nil {
 		return phase.PodTerminating, ""
 	}
-	if state, detail, ended := initFailure(pod); ended {
-		return state, detail
+	if exit, failed := failedInitContainer(pod); failed {
+		if message := strings.TrimSpace(exit.Message); exit.Role == podstatus.RolePreparation && message != "" {
+			return phase.PodPrepareFailed, message
+		}
+		return phase.PodPrepareFailed, causes.OfExit(exit).Message()
 	}
-	if state, detail, ended := gameExit(pod, round); ended {
-		return state, detail
+	game := podstatus.Container(pod.Status.ContainerStatuses, podspec.ContainerServer)
+	if exit, ended := podstatus.FinalExit(pod, game); ended {
+		return stateAfterGame(exit, round)
 	}
 	if pod.Status.Phase == corev1.PodFailed {
 		return phase.PodGameExited, strings.TrimSpace(pod.Status.Reason + " " + pod.Status.Message)
 	}
-	game := podstatus.Container(pod.Status.ContainerStatuses, podspec.ContainerServer)
 	switch {
 	case podstatus.Ready(pod):
 		return phase.PodReady, ""
@@ -63,70 +60,30 @@ func podState(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
 	return phase.PodWaiting, waitingMessage(pod)
 }
 
-// initFailure reports whether an init container failed. The returned string is the container's
-// termination message, which names the template layer, or the file and key, that caused the
-// failure. For a user's container, it names the container instead.
-func initFailure(pod *corev1.Pod) (phase.Pod, string, bool) {
-	users := podspec.UserInitContainers(pod)
-	for _, name := range append(podspec.PreparingContainers(), users...) {
-		status := podstatus.Container(pod.Status.InitContainerStatuses, name)
-		if status == nil {
-			continue
+// failedInitContainer returns the exit of the init container that has failed for good.
+func failedInitContainer(pod *corev1.Pod) (podstatus.Exit, bool) {
+	for i := range pod.Status.InitContainerStatuses {
+		exit, ended := podstatus.FinalExit(pod, &pod.Status.InitContainerStatuses[i])
+		if ended && exit.Role != podstatus.RoleService && exit.ExitCode != 0 {
+			return exit, true
 		}
-		ended := finalTermination(pod, status)
-		if ended == nil || ended.ExitCode == 0 {
-			continue
-		}
-		if slices.Contains(users, name) {
-			return phase.PodPrepareFailed, "init container " + describeUserExit(pod, name, ended), true
-		}
-		return phase.PodPrepareFailed, cmp.Or(strings.TrimSpace(ended.Message), describeExit(name, ended)), true
 	}
-	return 0, "", false
+	return podstatus.Exit{}, false
 }
 
-// describeExit describes a container that left no termination message, usually because it was killed.
-func describeExit(name string, ended *corev1.ContainerStateTerminated) string {
-	if podstatus.OutOfMemory(ended) {
-		return fmt.Sprintf("container %s ran out of memory", name)
-	}
-	return fmt.Sprintf("exit code %d", ended.ExitCode)
-}
-
-// gameExit reports whether the game server has stopped permanently. If so, it also returns the
-// pod's state and details about the exit.
-func gameExit(pod *corev1.Pod, round roundInfo) (phase.Pod, string, bool) {
-	status := podstatus.Container(pod.Status.ContainerStatuses, podspec.ContainerServer)
-	if status == nil {
-		return 0, "", false
-	}
-	ended := finalTermination(pod, status)
+// stateAfterGame returns the state of a pod whose game has stopped for good, with details.
+func stateAfterGame(exit podstatus.Exit, round roundInfo) (phase.Pod, string) {
 	switch {
-	case ended == nil:
-		return 0, "", false
-	case podstatus.OutOfMemory(ended):
-		return phase.PodOutOfMemory, fmt.Sprintf("exit code %d", ended.ExitCode), true
-	case ended.ExitCode != 0:
-		return phase.PodGameExited, fmt.Sprintf("exit code %d", ended.ExitCode), true
+	case exit.OutOfMemory():
+		return phase.PodOutOfMemory, causes.OfExit(exit).Message()
 	case round.readySince.IsZero():
-		return phase.PodGameExited, "exit code 0 before the server was ready; check " + causes.EULAHint, true
-	case !round.ended && ended.FinishedAt.Sub(round.readySince) < minRoundDuration:
-		return phase.PodGameExited, fmt.Sprintf("exit code 0 less than %s after the server became ready, and no plugin reported the end of a round", minRoundDuration), true
+		return phase.PodGameExited, causes.OfEarlyGameExit(exit).Message()
+	case exit.ExitCode != 0:
+		return phase.PodGameExited, causes.OfExit(exit).Message()
+	case !round.ended && exit.FinishedAt.Sub(round.readySince) < minRoundDuration:
+		return phase.PodGameExited, fmt.Sprintf("exit code 0 less than %s after the server became ready, and no plugin reported the end of a round", minRoundDuration)
 	}
-	return phase.PodFinished, "", true
-}
-
-// finalTermination returns a container's last termination if the container will not be restarted or
-// is in a crash loop. Otherwise it returns nil.
-func finalTermination(pod *corev1.Pod, status *corev1.ContainerStatus) *corev1.ContainerStateTerminated {
-	if pod.Spec.RestartPolicy == corev1.RestartPolicyNever {
-		return status.State.Terminated
-	}
-	waiting := status.State.Waiting
-	if waiting != nil && waiting.Reason == crashLoop && status.RestartCount >= crashLoopRestarts {
-		return status.LastTerminationState.Terminated
-	}
-	return nil
+	return phase.PodFinished, ""
 }
 
 // waitingMessage returns the first message that explains why a pod is not running yet.

@@ -13,6 +13,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -66,7 +67,7 @@ func gameCrashLoops(restarts, code int32) change {
 		restarting(p)
 		p.Status.ContainerStatuses[0] = corev1.ContainerStatus{
 			Name: podspec.ContainerServer, RestartCount: restarts,
-			State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: crashLoop}},
+			State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: podstatus.CrashLoop}},
 			LastTerminationState: terminated(code, "Error"),
 		}
 	}
@@ -97,10 +98,10 @@ func TestPodState(t *testing.T) {
 		"round too short":                  {pod(gameExits(0, "Completed")), now.Add(-59 * time.Second), phase.PodGameExited, "less than 1m0s"},
 		"a round of exactly a minute":      {pod(gameExits(0, "Completed")), now.Add(-time.Minute), phase.PodFinished, ""},
 		"exit 0 without ever being ready":  {pod(gameExits(0, "Completed")), time.Time{}, phase.PodGameExited, "EULA"},
-		"crashed":                          {pod(gameExits(137, "Error")), ready, phase.PodGameExited, "exit code 137"},
+		"crashed":                          {pod(gameExits(137, "Error")), ready, phase.PodGameExited, "exited with code 137"},
 		"out of memory":                    {pod(gameExits(137, "OOMKilled")), ready, phase.PodOutOfMemory, "137"},
 		"prepare failed":                   {pod(prepareExits(1, "server.properties: server-port is not yours")), time.Time{}, phase.PodPrepareFailed, "server.properties"},
-		"prepare failed without a message": {pod(prepareExits(2, "")), time.Time{}, phase.PodPrepareFailed, "exit code 2"},
+		"prepare failed without a message": {pod(prepareExits(2, "")), time.Time{}, phase.PodPrepareFailed, "exited with code 2"},
 		"evicted": {pod(func(p *corev1.Pod) {
 			p.Status.Phase = corev1.PodFailed
 			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}}
@@ -108,7 +109,7 @@ func TestPodState(t *testing.T) {
 		"rejected by the kubelet": {pod(func(p *corev1.Pod) {
 			p.Status = corev1.PodStatus{Phase: corev1.PodFailed, Reason: "OutOfcpu", Message: "no room"}
 		}), time.Time{}, phase.PodGameExited, "OutOfcpu no room"},
-		"crash loop":                        {pod(gameCrashLoops(3, 1)), time.Time{}, phase.PodGameExited, "exit code 1"},
+		"crash loop":                        {pod(gameCrashLoops(3, 1)), time.Time{}, phase.PodGameExited, "exited with code 1"},
 		"too few restarts for a crash loop": {pod(gameCrashLoops(2, 1)), time.Time{}, phase.PodWaiting, ""},
 		"crashed and will be restarted":     {pod(gameExits(1, "Error"), restarting), ready, phase.PodWaiting, ""},
 		"unschedulable": {pod(func(p *corev1.Pod) {

@@ -3,7 +3,6 @@
 package server
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
 )
 
 // observeSidecars stops ignoring a crashed sidecar when the pod's node is down. Kubernetes marks the
@@ -88,23 +88,11 @@ func reportSidecars(conditions *status.Conditions, observed observation) {
 // first start.
 func sidecarProblem(pod *corev1.Pod, container *corev1.ContainerStatus) string {
 	waiting := container.State.Waiting
-	if waiting != nil && waiting.Reason != crashLoop && waiting.Message != "" {
+	if waiting != nil && waiting.Reason != podstatus.CrashLoop && waiting.Message != "" {
 		return fmt.Sprintf("sidecar %s cannot start: %s", container.Name, waiting.Message)
 	}
-	if exit := cmp.Or(container.State.Terminated, container.LastTerminationState.Terminated); exit != nil {
-		return "sidecar " + describeUserExit(pod, container.Name, exit)
+	if exit, found := podstatus.LastExit(pod, container); found {
+		return causes.OfExit(exit).Message()
 	}
 	return ""
-}
-
-// describeUserExit describes the exit of a user's container, starting with its name. It does not
-// quote what the container wrote, which may contain secrets.
-func describeUserExit(pod *corev1.Pod, name string, exit *corev1.ContainerStateTerminated) string {
-	switch {
-	case podstatus.OutOfMemory(exit):
-		return name + " ran out of memory; raise its memory limit"
-	case podstatus.NeverStarted(exit):
-		return name + " cannot start: " + exit.Message
-	}
-	return fmt.Sprintf("%s exited with code %d; read its log: kubectl logs %s -c %[1]s -n %[4]s", name, exit.ExitCode, pod.Name, pod.Namespace)
 }

@@ -95,7 +95,7 @@ var _ = Describe("A pod with the user's containers", Label("content", "sidecars"
 		By("crashing a sidecar")
 		Expect(errorOf(execInGame(ctx, server, "/bin/sh", "-c", ": > /data/crash"))).To(Succeed())
 		crashed := waitForServer(ctx, server, HaveField("Status.Conditions", ContainElement(And(
-			HaveField("Reason", v1alpha1.ReasonSidecarNotRunning), HaveField("Message", HavePrefix("sidecar crash exited with code 7"))))))
+			HaveField("Reason", v1alpha1.ReasonSidecarNotRunning), HaveField("Message", MatchRegexp(`^container crash of pod \S+ exited with code 7`))))))
 		Expect(crashed.Status.Phase).To(Equal(v1alpha1.ServerReady))
 
 		By("ending the round")

@@ -97,12 +97,12 @@ func problemOf(pod *corev1.Pod) (string, string) {
 	if container == nil || container.Ready {
 		return "", ""
 	}
-	switch exit := cmp.Or(container.State.Terminated, container.LastTerminationState.Terminated); {
+	switch exit, exited := podstatus.LastExit(pod, container); {
 	case podstatus.PullFailed(container.State.Waiting):
 		return fmt.Sprintf("cannot pull image %s (%s).", container.Image, container.State.Waiting.Reason), "Correct the image, or add a pull secret."
-	case exit == nil:
+	case !exited:
 		return "", ""
-	case podstatus.OutOfMemory(exit):
+	case exit.OutOfMemory():
 		return "ran out of memory.", "Raise the memory limit as docs/operations/sizing.md describes."
 	default:
 		return fmt.Sprintf("exited with code %d.", exit.ExitCode), fmt.Sprintf("Read its log: kubectl logs %s -n %s --previous", pod.Name, pod.Namespace)

@@ -52,7 +52,7 @@ func decideExit(container string, exit *corev1.ContainerStateTerminated) Decisio
 		return Fail(cmp.Or(reasonOfFailure[result.Failure], v1alpha1.ReasonResticFailed), cmp.Or(clean(result.Message), "the pod gave no details"))
 	case valid && exit.ExitCode == 0 && snapshotID.MatchString(result.SnapshotID):
 		return Decision{Phase: v1alpha1.RunSucceeded, Reason: v1alpha1.ReasonCompleted, Message: clean(result.Message), Result: result}
-	case podstatus.OutOfMemory(exit):
+	case podstatus.Exit{ContainerStateTerminated: exit}.OutOfMemory():
 		return Fail(v1alpha1.ReasonOutOfMemory, fmt.Sprintf(
 			"container %s ran out of memory; raise the memory limit in repository.resources", container))
 	}

@@ -204,8 +204,8 @@ var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
 		f.setProxyWaiting("CrashLoopBackOff", corev1.ContainerStatus{RestartCount: 2, LastTerminationState: killed})
 		Expect(f.proxyGroupCondition("Degraded")).To(HavePrefix("False"))
 		f.setProxyWaiting("CrashLoopBackOff", corev1.ContainerStatus{RestartCount: 3, LastTerminationState: killed})
-		Expect(f.proxyGroupCondition("Degraded")).To(Equal("True CrashLoopBackoff: a proxy has restarted 3 times " +
-			"and last exited with code 137 (OOMKilled); see kubectl logs " + f.proxyNames()[0] + " -n " + f.namespace + " --previous"))
+		Expect(f.proxyGroupCondition("Degraded")).To(Equal("True CrashLoopBackoff: container proxy of pod " + f.proxyNames()[0] +
+			" exited with code 137: OOMKilled. Raise the container's memory limit"))
 		Expect(f.proxyGroupStatus().Phase).To(Equal(v1alpha1.GroupDegraded))
 		f.runProxies()
 		Expect(f.proxyGroupStatus().Phase).To(Equal(v1alpha1.GroupReady))
@@ -215,8 +215,8 @@ var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
 		f.createProxyGroup(1, exposeClusterIP())
 		f.setProxyWaiting("ContainerCreating", corev1.ContainerStatus{})
 		Expect(f.proxyGroupStatus().Phase).To(Equal(v1alpha1.GroupPending))
-		f.setProxyWaiting("ImagePullBackOff", corev1.ContainerStatus{Image: "registry.example/porxy"})
-		Expect(f.proxyGroupCondition("Degraded")).To(HavePrefix("True ImagePullFailed: the image registry.example/porxy cannot be pulled"))
+		f.setProxyWaiting("ImagePullBackOff", corev1.ContainerStatus{})
+		Expect(f.proxyGroupCondition("Degraded")).To(HavePrefix("True ImagePullFailed: pod " + f.proxyNames()[0] + " cannot pull an image for container proxy"))
 	})
 })
 

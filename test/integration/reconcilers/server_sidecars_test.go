@@ -32,7 +32,7 @@ var _ = Describe("A server with the user's containers", Label("server", "sidecar
 		for range 4 {
 			f.stopContainers("backup")
 			Expect(f.serverCondition(server, "SidecarsRunning")).To(Equal(
-				"False SidecarNotRunning: sidecar backup exited with code 7; read its log: kubectl logs survival-0 -c backup -n " + f.namespace))
+				"False SidecarNotRunning: container backup of pod survival-0 exited with code 7. Read the log: kubectl logs survival-0 -c backup -n " + f.namespace))
 			Expect(f.serverStatus(server).Phase).To(Equal(v1alpha1.ServerReady))
 			f.stopContainers()
 			Expect(f.serverCondition(server, "SidecarsRunning")).To(HavePrefix("True"))
@@ -70,7 +70,7 @@ var _ = Describe("A server with the user's containers", Label("server", "sidecar
 		})
 		readLog := "log: kubectl logs survival-0 -c fetch -n " + f.namespace
 		Expect(f.serverCondition(server, "Ready")).To(HavePrefix(
-			"False PrepareFailed: Preparing the game failed: init container fetch exited with code 2; read its " + readLog))
+			"False PrepareFailed: Preparing the game failed: container fetch of pod survival-0 exited with code 2. Read the " + readLog))
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		Expect(f.groupCondition("survival", "StartBlocked")).To(Equal(
 			"True PrepareFailed: container fetch of pod survival-0 exited with code 2. Read the " + readLog))

@@ -187,8 +187,8 @@ var _ = Describe("A Server", Label("server"), func() {
 		result := f.reconcileUntilStable(serverKind, "survival-0")
 		Expect(f.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerFailed))
 		Expect(f.serverCondition("survival-0", "Ready")).To(And(
-			HavePrefix("False GameExited"), ContainSubstring("exit code 3")), "later reconciles keep the reason")
-		Expect(f.takeEvents()).To(MatchRegexp("^Warning GameExited [^\n]*exit code 3[^\n]*$"))
+			HavePrefix("False GameExited"), ContainSubstring("exited with code 3")), "later reconciles keep the reason")
+		Expect(f.takeEvents()).To(MatchRegexp("^Warning GameExited [^\n]*exited with code 3[^\n]*$"))
 		Expect(result.RequeueAfter).To(BeNumerically("~", 20*time.Second, time.Second))
 		Expect(get[corev1.Pod]("survival-0").DeletionTimestamp).To(BeNil(), "the pod is kept for debugging")
 		f.clock.Step(21 * time.Second)

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// The reasons in this file are those of kubernetes/kubernetes v1.37.2, in pkg/kubelet/images and
+// The reasons in this package are those of kubernetes/kubernetes v1.37.2, in pkg/kubelet/images and
 // pkg/kubelet/kuberuntime.
 
 // Container returns the status of the named container, or nil.
@@ -19,13 +19,6 @@ func Container(statuses []corev1.ContainerStatus, name string) *corev1.Container
 	}
 	return &statuses[at]
 }
-
-// OutOfMemory reports whether a container was killed because it ran out of memory.
-func OutOfMemory(exit *corev1.ContainerStateTerminated) bool { return exit.Reason == "OOMKilled" }
-
-// NeverStarted reports whether the runtime failed to start a container. Such a container has the Unix
-// epoch as its start time, and no log.
-func NeverStarted(exit *corev1.ContainerStateTerminated) bool { return exit.StartedAt.Unix() == 0 }
 
 // PullFailed reports whether a container waits because its image cannot be pulled. waiting may be
 // nil. The kubelet alternates between ImagePullBackOff and the reason of the last error.

@@ -124,7 +124,7 @@ func proxyGroupConditions() []Entry {
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionDegraded,
 		isTrue(v1alpha1.ReasonCrashLoopBackoff, "A proxy has restarted at least three times, last ran for less than ten minutes, and is not ready. "+
-			"The message shows how it exited and where to find its log."),
+			"The message shows how it exited and what to do."),
 		isTrue(v1alpha1.ReasonImagePullFailed, "A node cannot pull the proxy image. The message names the image."),
 		isFalse(v1alpha1.ReasonNoRecentFailures, "No proxy is failing to start."),
 	)...)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package causes explains why a server or a proxy does not start, for the StartBlocked condition of
-// its group. It reads only the objects that it is given.
+// Package causes explains why a server or a proxy does not start or has exited, for its conditions
+// and those of its group. It reads only the objects that it is given.
 package causes
 
 import (
@@ -33,6 +33,8 @@ type Cause struct {
 	// These are the parts of Message. problem says what is wrong with which object, quote is the
 	// text from Kubernetes, and remedy says what to do.
 	problem, quote, remedy string
+	// crashLoop is true if a proxy has exited often, and last ran only briefly.
+	crashLoop bool
 }
 
 // Found reports whether there is a cause.
@@ -46,6 +48,17 @@ func (c Cause) Or(other Cause) Cause {
 		return c
 	case other.Found(), c.Recheck.IsZero(), !other.Recheck.IsZero() && other.Recheck.Before(c.Recheck):
 		return other
+	}
+	return c
+}
+
+// Degrading returns the cause for a ProxyGroup's Degraded condition, or the zero Cause. Unlike
+// StartBlocked, that condition knows only failed pulls and crash loops, and ignores the first crashes.
+func (c Cause) Degrading() Cause {
+	if c.crashLoop {
+		c.Reason = v1alpha1.ReasonCrashLoopBackoff
+	} else if c.Reason != v1alpha1.ReasonImagePullFailed {
+		return Cause{}
 	}
 	return c
 }
@@ -97,11 +110,16 @@ func Report(conditions *status.Conditions, cause Cause) {
 		conditions.False(v1alpha1.ConditionStartBlocked, v1alpha1.ReasonNotBlocked, message)
 		return
 	}
-	message := cause.Message()
-	if previous, _ := conditions.Previous(v1alpha1.ConditionStartBlocked); cause.repeats(previous) {
+	cause.Set(conditions, v1alpha1.ConditionStartBlocked)
+}
+
+// Set makes a condition True with this cause.
+func (c Cause) Set(conditions *status.Conditions, conditionType string) {
+	message := c.Message()
+	if previous, _ := conditions.Previous(conditionType); c.repeats(previous) {
 		message = previous.Message
 	}
-	conditions.True(v1alpha1.ConditionStartBlocked, cause.Reason, message)
+	conditions.True(conditionType, c.Reason, message)
 }
 
 // repeats reports whether c is the image pull failure that the previous condition already

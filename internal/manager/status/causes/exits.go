@@ -3,7 +3,6 @@
 package causes
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -15,11 +14,12 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// EULAHint is what to check when a game exits before it was ready. It follows the word "check".
-const EULAHint = "that the EULA is accepted (spec.server.acceptEula)"
-
 // statusDelay is how long the kubelet may take to mark a pod as not ready after a container exited.
 const statusDelay = 30 * time.Second
+
+// steadyRun is how long a proxy must run for its earlier restarts to be ignored. The kubelet resets
+// its backoff after the same time, but never the restart count.
+const steadyRun = 10 * time.Minute
 
 // OfProxy returns why the pod of a proxy is not ready.
 func OfProxy(pod *corev1.Pod, now time.Time) Cause {
@@ -31,11 +31,17 @@ func OfProxy(pod *corev1.Pod, now time.Time) Cause {
 	since := podstatus.Condition(pod, corev1.PodReady).LastTransitionTime.Add(-statusDelay)
 	for i := range pod.Status.ContainerStatuses {
 		container := &pod.Status.ContainerStatuses[i]
-		if exit := lastExit(container); exit != nil && !exit.FinishedAt.Time.Before(since) {
-			return ofExit(pod, container.Name, exit)
+		if exit, found := podstatus.LastExit(pod, container); found && !exit.FinishedAt.Time.Before(since) {
+			cause = OfExit(exit)
+			cause.crashLoop = container.RestartCount >= podstatus.CrashLoopRestarts && !ranSteadily(exit)
+			break
 		}
 	}
 	return cause
+}
+
+func ranSteadily(run podstatus.Exit) bool {
+	return !run.StartedAt.IsZero() && !run.NeverStarted() && run.FinishedAt.Sub(run.StartedAt.Time) >= steadyRun
 }
 
 // ofServerExits returns the cause for the first failed container of a server's pod. It ignores
@@ -44,17 +50,16 @@ func OfProxy(pod *corev1.Pod, now time.Time) Cause {
 func ofServerExits(pod *corev1.Pod, readySince time.Time) Cause {
 	containers := slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses)
 	for i := range containers {
-		name, exit := containers[i].Name, lastExit(&containers[i])
-		isGame := name == podspec.ContainerServer
+		exit, found := podstatus.LastExit(pod, &containers[i])
 		switch {
-		case slices.Contains(podspec.Sidecars(pod), name):
+		case slices.Contains(podspec.Sidecars(pod), exit.Container):
 			// ofSidecars explains these.
-		case exit == nil, !readySince.IsZero() && exit.FinishedAt.Time.Before(readySince):
-		case isGame && readySince.IsZero():
-			return ofEarlyGameExit(pod, exit)
+		case !found, !readySince.IsZero() && exit.FinishedAt.Time.Before(readySince):
+		case exit.Role == podstatus.RoleGame && readySince.IsZero():
+			return OfEarlyGameExit(exit)
 		case exit.ExitCode != 0:
-			return ofExit(pod, name, exit)
-		case isGame:
+			return OfExit(exit)
+		case exit.Role == podstatus.RoleGame:
 			// The game was stopped on purpose, or its round has ended.
 			return Cause{}
 		}
@@ -62,11 +67,12 @@ func ofServerExits(pod *corev1.Pod, readySince time.Time) Cause {
 	return Cause{}
 }
 
-func ofEarlyGameExit(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) Cause {
-	cause := ofExit(pod, podspec.ContainerServer, exit)
+// OfEarlyGameExit is like OfExit, for a game that was never ready.
+func OfEarlyGameExit(exit podstatus.Exit) Cause {
+	cause := OfExit(exit)
 	if cause.Reason == v1alpha1.ReasonGameExited {
 		cause.problem += " before it was ready"
-		cause.remedy = "Check " + EULAHint + ". " + cause.remedy
+		cause.remedy = "Check that the EULA is accepted (spec.server.acceptEula). " + cause.remedy
 	}
 	return cause
 }
@@ -80,53 +86,35 @@ func ofSidecars(pod *corev1.Pod) Cause {
 		return Cause{}
 	}
 	for _, name := range podspec.Sidecars(pod) {
-		if sidecar := podstatus.Container(pod.Status.InitContainerStatuses, name); sidecar != nil && lastExit(sidecar) != nil {
-			return ofExit(pod, name, lastExit(sidecar))
+		if exit, found := podstatus.LastExit(pod, podstatus.Container(pod.Status.InitContainerStatuses, name)); found {
+			return OfExit(exit)
 		}
 	}
 	return Cause{}
 }
 
-// lastExit returns a container's latest exit, or nil. It gives the same answer in each state of a
-// crash loop: terminated, waiting and running again.
-func lastExit(container *corev1.ContainerStatus) *corev1.ContainerStateTerminated {
-	if container.Ready {
-		return nil
+// OfExit returns the cause for a container's exit. It does not quote the termination message of a
+// game, a proxy or a user's container. That message is the end of the log, which differs at each
+// exit and may contain secrets.
+func OfExit(exit podstatus.Exit) Cause {
+	cause := Cause{
+		Reason:  v1alpha1.ReasonCrashLoopBackoff,
+		problem: fmt.Sprintf("container %s of pod %s exited with code %d", exit.Container, exit.Pod.Name, exit.ExitCode),
+		remedy:  fmt.Sprintf("Read the log: kubectl logs %s -c %s -n %s", exit.Pod.Name, exit.Container, exit.Pod.Namespace),
 	}
-	exit := cmp.Or(container.State.Terminated, container.LastTerminationState.Terminated)
-	if exit != nil && exit.Reason == "ContainerStatusUnknown" {
-		// The kubelet reports this reason for a container that it cannot find. It is not a real
-		// exit.
-		return nil
-	}
-	return exit
-}
-
-// ofExit returns the cause for a container's exit. It does not quote the termination message of a
-// game or a proxy. That message is the end of the log, which differs at each exit and may contain
-// secrets.
-func ofExit(pod *corev1.Pod, container string, exit *corev1.ContainerStateTerminated) Cause {
-	exited := fmt.Sprintf("container %s of pod %s exited with code %d", container, pod.Name, exit.ExitCode)
-	readLog := fmt.Sprintf("Read the log: kubectl logs %s -c %s -n %s", pod.Name, container, pod.Namespace)
 	switch {
-	case podstatus.OutOfMemory(exit) && slices.Contains(podspec.PreparingContainers(), container):
-		return Cause{
-			Reason: v1alpha1.ReasonOutOfMemory, problem: exited, quote: exit.Reason, remedy: "Raise spec.agentResources.limits.memory. " + readLog,
-		}
-	case podstatus.OutOfMemory(exit):
-		return Cause{
-			Reason: v1alpha1.ReasonOutOfMemory, problem: exited, quote: exit.Reason, remedy: "Raise the container's memory limit",
-		}
-	case podstatus.NeverStarted(exit):
-		return containerNotStarted(pod, container, exit.Message)
-	case container == podspec.ContainerServer:
-		return Cause{Reason: v1alpha1.ReasonGameExited, problem: exited, remedy: readLog}
-	case slices.Contains(podspec.PreparingContainers(), container):
-		return Cause{
-			Reason: v1alpha1.ReasonPrepareFailed, problem: exited, quote: exit.Message, remedy: "Correct the file, key or layer",
-		}
-	case slices.Contains(podspec.UserInitContainers(pod), container):
-		return Cause{Reason: v1alpha1.ReasonPrepareFailed, problem: exited, remedy: readLog}
+	case exit.OutOfMemory() && exit.Role == podstatus.RolePreparation:
+		cause.Reason, cause.quote, cause.remedy = v1alpha1.ReasonOutOfMemory, exit.Reason, "Raise spec.agentResources.limits.memory. "+cause.remedy
+	case exit.OutOfMemory():
+		cause.Reason, cause.quote, cause.remedy = v1alpha1.ReasonOutOfMemory, exit.Reason, "Raise the container's memory limit"
+	case exit.NeverStarted():
+		return containerNotStarted(exit.Pod, exit.Container, exit.Message)
+	case exit.Role == podstatus.RoleGame:
+		cause.Reason = v1alpha1.ReasonGameExited
+	case exit.Role == podstatus.RolePreparation:
+		cause.Reason, cause.quote, cause.remedy = v1alpha1.ReasonPrepareFailed, exit.Message, "Correct the file, key or layer"
+	case exit.Role == podstatus.RoleUserInit:
+		cause.Reason = v1alpha1.ReasonPrepareFailed
 	}
-	return Cause{Reason: v1alpha1.ReasonCrashLoopBackoff, problem: exited, remedy: readLog}
+	return cause
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package proxygroup
+package causes
 
 import (
 	"testing"
@@ -12,6 +12,11 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
+
+func degrading(proxy corev1.ContainerStatus) Cause {
+	pod := &corev1.Pod{Spec: corev1.PodSpec{NodeName: "node1"}, Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{proxy}}}
+	return OfProxy(pod, time.Time{}).Degrading()
+}
 
 func TestRestartAfterLongRunIsNotCrashLoop(t *testing.T) {
 	finishedAt := time.Date(2026, time.March, 6, 20, 0, 0, 0, time.UTC)
@@ -27,8 +32,7 @@ func TestRestartAfterLongRunIsNotCrashLoop(t *testing.T) {
 		status.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{
 			StartedAt: metav1.NewTime(row.startedAt), FinishedAt: metav1.NewTime(finishedAt),
 		}
-		pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{status}}}
-		if got := failureOf(pod); (got != nil) != row.loops {
+		if got := degrading(status); got.Found() != row.loops {
 			t.Errorf("%s: failure = %v, want a crash loop: %v", name, got, row.loops)
 		}
 	}
@@ -38,8 +42,7 @@ func TestUnavailableRegistryIsPullFailureBetweenBackOffs(t *testing.T) {
 	for _, reason := range []string{"RegistryUnavailable", "ImagePullBackOff"} {
 		status := corev1.ContainerStatus{Name: podspec.ContainerProxy}
 		status.State.Waiting = &corev1.ContainerStateWaiting{Reason: reason}
-		pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{status}}}
-		if got := failureOf(pod); got == nil || got.reason != v1alpha1.ReasonImagePullFailed {
+		if got := degrading(status); got.Reason != v1alpha1.ReasonImagePullFailed {
 			t.Errorf("%s: failure = %v, want ImagePullFailed", reason, got)
 		}
 	}
