@@ -130,7 +130,7 @@ func createBackedUpGroup(ctx context.Context, group persistentGroup, repository 
 var (
 	createdBackup = regexp.MustCompile(`Created Backup (\S+) of`)
 	restoredClaim = regexp.MustCompile(`Restored snapshot .* to claim (\S+):`)
-	printedPatch  = regexp.MustCompile(`(?m)^kubectl patch .* -p '(.*)'$`)
+	printedPatch  = regexp.MustCompile(`(?m)^kubectl patch .* -p '(.*)' -n `)
 )
 
 // findIn returns the first group of a pattern in the plugin's output.

@@ -80,6 +80,7 @@ func TestNextStep(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			row.step.name, row.step.claim = "smp", "new"
+			row.step.command = func(arguments string) string { return "kubectl " + arguments }
 			for _, want := range row.want {
 				if got := row.step.text(); !strings.Contains(got, want) {
 					t.Errorf("the text lacks %q:\n%s", want, got)

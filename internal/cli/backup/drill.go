@@ -93,7 +93,7 @@ func (o *drillOptions) followDrills(ctx context.Context, drills []*v1alpha1.Rest
 			return errors.Join(append(failures, err)...)
 		}
 		if err := run.failure(); err != nil {
-			failures = append(failures, errors.New(cluster.HintsOf(o.cmd.Flags()).Complete(err.Error())))
+			failures = append(failures, err)
 			continue
 		}
 		status := &drill.Status

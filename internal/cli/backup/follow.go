@@ -119,9 +119,9 @@ func (f *follower) say(format string, arguments ...any) {
 	_, _ = fmt.Fprintln(f.cmd.OutOrStdout(), terminal.Clean(fmt.Sprintf(format, arguments...)))
 }
 
-// target returns the flags with which a suggested kubectl command reaches the caller's namespace.
-func (f *follower) target() string {
-	return cluster.HintsOf(f.cmd.Flags()).Target(f.client.Namespace)
+// command returns a kubectl command line for the caller's namespace.
+func (f *follower) command(arguments string) string {
+	return cluster.HintsOf(f.cmd.Flags()).Command(f.client.Namespace, arguments)
 }
 
 // follow updates a run's object until the run has ended. It returns an error only if it stops earlier.
@@ -144,7 +144,7 @@ func (f *follower) follow(ctx context.Context, r *run) error {
 		case <-f.clock.After(pollInterval):
 		}
 	}
-	hint := fmt.Sprintf("to follow it: kubectl get mc%s %s --watch%s", strings.ToLower(r.kind), r.object.GetName(), f.target())
+	hint := "to follow it: " + f.command(fmt.Sprintf("get mc%s %s --watch", strings.ToLower(r.kind), r.object.GetName()))
 	switch {
 	case ctx.Err() != nil:
 		return fmt.Errorf("stopped waiting, but %s goes on; %s", r, hint)

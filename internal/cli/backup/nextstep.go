@@ -23,8 +23,8 @@ type nextStep struct {
 	// ordinal is nil if it is unknown.
 	ordinal *int32
 	claim   string
-	// target ends a suggested kubectl command.
-	target string
+	// command turns arguments into a kubectl command line.
+	command func(arguments string) string
 }
 
 func (n nextStep) text() string {
@@ -46,9 +46,9 @@ func (n nextStep) text() string {
 	}
 	// The entries hold only strings and numbers.
 	list, _ := json.Marshal(entries)
-	text += fmt.Sprintf("If no tool applies that manifest, you can run this instead:\n\n"+
-		`kubectl patch servergroup %s%s --type merge -p '{"spec":{"storage":{"existingClaims":%s}}}'`+"\n\n",
-		n.name, n.target, strings.ReplaceAll(string(list), "'", `'\''`))
+	patch := fmt.Sprintf(`patch servergroup %s --type merge -p '{"spec":{"storage":{"existingClaims":%s}}}'`,
+		n.name, strings.ReplaceAll(string(list), "'", `'\''`))
+	text += "If no tool applies that manifest, you can run this instead:\n\n" + n.command(patch) + "\n\n"
 	if *n.ordinal >= ptr.Deref(n.group.Spec.Replicas, 0) {
 		return text + fmt.Sprintf("%s starts when replicas is at least %d.\n", server, *n.ordinal+1)
 	}

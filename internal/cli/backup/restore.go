@@ -211,7 +211,7 @@ func (o *restoreOptions) report(ctx context.Context, restore *v1alpha1.Restore) 
 	if err != nil {
 		return fmt.Errorf("the restore is complete; to use it, name the claim in storage.existingClaims. The entry cannot be shown: %w", err)
 	}
-	next := nextStep{name: restore.Spec.GroupRef.Name, group: group, ordinal: o.ordinal.value, claim: status.ClaimName, target: o.target()}
+	next := nextStep{name: restore.Spec.GroupRef.Name, group: group, ordinal: o.ordinal.value, claim: status.ClaimName, command: o.command}
 	_, err = fmt.Fprint(o.cmd.OutOrStdout(), "\n", terminal.CleanLines(next.text()))
 	return err
 }

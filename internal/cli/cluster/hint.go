@@ -54,14 +54,19 @@ func HintsOf(flags *pflag.FlagSet) Hints {
 // helmNames holds Helm's names for kubectl's flags (helm/helm v3, pkg/cli/environment.go).
 var helmNames = map[string]string{"kubeconfig": "kubeconfig", "context": "kube-context", "server": "kube-apiserver"}
 
-// Hint returns a command line of the plugin for the cluster and the namespace of the running command.
-func Hint(cmd *cobra.Command, args ...string) string {
-	h := HintsOf(cmd.Flags())
-	return terminal.Clean(plugin+" "+strings.Join(args, " ")) + h.namespace + h.flags
+// Command returns a kubectl command line for the caller's cluster. Without a namespace, it repeats
+// the caller's.
+func (h Hints) Command(namespace, arguments string) string {
+	if namespace != "" {
+		h.namespace = " -n " + namespace
+	}
+	return terminal.Clean("kubectl "+arguments) + h.namespace + h.flags
 }
 
-// Target returns the flags that end a kubectl command for a namespace of the caller's cluster.
-func (h Hints) Target(namespace string) string { return " -n " + namespace + h.flags }
+// Hint returns a command line of the plugin for the cluster and the namespace of the running command.
+func Hint(cmd *cobra.Command, args ...string) string {
+	return HintsOf(cmd.Flags()).Command("", "spawnery "+strings.Join(args, " "))
+}
 
 // Complete adds the caller's flags to each command of kubectl, the plugin or Helm in a message. The
 // message may come from the manager, which cannot know them. A command that has them stays as it is.

@@ -23,8 +23,8 @@ func hintsFor(t *testing.T, args ...string) Hints {
 
 func TestPrintedCommandsTargetSameCluster(t *testing.T) {
 	hints := hintsFor(t, "-n", "minecraft", "--context", "the old one", "--token", "hidden", "--kubeconfig", "/a/it's")
-	if got, want := hints.Target("other"), ` -n other --context='the old one' --kubeconfig='/a/it'\''s'`; got != want {
-		t.Errorf("Target() = %s, want %s", got, want)
+	if got, want := hints.Command("other", "get pods"), `kubectl get pods -n other --context='the old one' --kubeconfig='/a/it'\''s'`; got != want {
+		t.Errorf("Command() = %s, want %s", got, want)
 	}
 }
 

@@ -143,6 +143,9 @@ func (o *execOptions) exec(cmd *cobra.Command, connection *cluster.Connection, a
 		cmd.PrintErrf("Skipping %s, because its game is not running.\n", name)
 	}
 	o.askAll(cmd.Context(), found.Servers, command)
+	for i := range found.Servers {
+		found.Servers[i].Error = cluster.HintsOf(cmd.Flags()).Complete(found.Servers[i].Error)
+	}
 	return errors.Join(o.format.Print(cmd.OutOrStdout(), found, text), found.failure())
 }
 

@@ -77,24 +77,25 @@ func compareProblems(a, b Problem) int {
 func (b *builder) report(kind string, object metav1.Object, group string, problems []Problem) {
 	for _, problem := range problems {
 		problem.Kind, problem.Namespace, problem.Name, problem.Group = kind, object.GetNamespace(), object.GetName(), group
-		problem.Message, problem.Command = b.hints.Complete(problem.Message), commandFor(&problem)+b.hints.Target(problem.Namespace)
+		problem.Message, problem.Command = b.hints.Complete(problem.Message), b.hints.Command(problem.Namespace, commandFor(&problem))
 		b.problems = append(b.problems, problem)
 	}
 }
 
+// commandFor returns the arguments of the kubectl command that helps with a problem.
 func commandFor(problem *Problem) string {
 	resource := strings.ToLower(problem.Kind)
 	switch {
 	case slices.Contains([]string{ReasonNoStatus, reasonStatusOutdated, ReasonDeletionPending}, problem.Reason):
-		return "kubectl spawnery doctor"
+		return "spawnery doctor"
 	case problem.Kind == KindServerGroup && (problem.Reason == v1alpha1.ReasonBackupFailed || problem.Reason == v1alpha1.ReasonBackupOverdue):
-		return "kubectl spawnery backups " + problem.Name
+		return "spawnery backups " + problem.Name
 	case problem.Kind == KindServerGroup && (problem.Reason == v1alpha1.ReasonDrillFailed || problem.Reason == v1alpha1.ReasonDrillOverdue):
-		return "kubectl get mcrestore -l " + podspec.LabelGroup + "=" + problem.Name
+		return "get mcrestore -l " + podspec.LabelGroup + "=" + problem.Name
 	case problem.Kind == KindNetwork || problem.Kind == KindScaleBoost || problem.Kind == KindJoinRule:
-		return "kubectl describe " + resource + "." + v1alpha1.GroupName + "/" + problem.Name
+		return "describe " + resource + "." + v1alpha1.GroupName + "/" + problem.Name
 	}
-	return "kubectl spawnery why " + resource + "/" + problem.Name
+	return "spawnery why " + resource + "/" + problem.Name
 }
 
 func ofState(state State) []Problem {

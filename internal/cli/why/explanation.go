@@ -119,7 +119,7 @@ func (e *explainer) change(format string, args ...any) {
 
 // suggest adds a change that a kubectl command makes.
 func (e *explainer) suggest(text, arguments string) {
-	e.Changes = append(e.Changes, change{Text: text, Command: "kubectl " + arguments + e.hints.Target(e.Namespace)})
+	e.Changes = append(e.Changes, change{Text: text, Command: e.hints.Command(e.Namespace, arguments)})
 }
 
 // held reports whether the manager does not size a group now, and says what must happen first. The
