@@ -143,4 +143,13 @@ type ServerGroupStatus struct {
 	// +kubebuilder:validation:MaxLength=1024
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last decision",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	LastDecision string `json:"lastDecision,omitempty"`
+
+	// decision is lastDecision of an Ephemeral group as data, with the reason for each server that
+	// a scale-down keeps. It is written only when another field of the status changes. The reasons
+	// CountUnknown, Occupied, Consolidating and Stabilizing can therefore be older than the status
+	// of a Server.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Decision"
+	Decision ScalingDecision `json:"decision,omitzero"`
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
@@ -82,7 +83,10 @@ func (r *Reconciler) createAll(ctx context.Context, group *v1alpha1.ServerGroup,
 			break
 		}
 	}
-	createdEvent.RecordAll(ctx, r.Events, group, created, decided.Note)
+	if len(created) > 0 {
+		withNumbers := ctrl.LoggerInto(ctx, ctrl.LoggerFrom(ctx, "decision", decided.Note))
+		createdEvent.RecordAll(withNumbers, r.Events, group, created, decided.CreateNote)
+	}
 	return errors.Join(errs...)
 }
 

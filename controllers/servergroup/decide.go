@@ -38,13 +38,13 @@ func (r *Reconciler) decide(group *v1alpha1.ServerGroup, observed observation) p
 	switch {
 	case observed.network == nil:
 		decided.Create, decided.Remove, decided.Retire, decided.Unretire = nil, nil, nil, nil
-		decided.Note = "no servers are created or deleted without an accepted Network " + group.Spec.NetworkRef.Name
+		decided.Overrule("no servers are created or deleted without an accepted Network " + group.Spec.NetworkRef.Name)
 		if observed.unreadable != "" {
-			decided.Note = "no servers are created or deleted while a value cannot be read"
+			decided.Overrule("no servers are created or deleted while a value cannot be read")
 		}
 	case observed.invalidSpec != nil && len(decided.Create) > 0:
 		decided.Create = nil
-		decided.Note = "no servers are created: " + observed.invalidSpec.note
+		decided.Overrule("no servers are created: " + observed.invalidSpec.note)
 	}
 	return decided
 }

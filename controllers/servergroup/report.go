@@ -53,6 +53,8 @@ func (r *Reconciler) report(
 	status.Backup = reportBackups(conditions, group, observed, decided)
 	status.ScheduledRestart = restartStatus(group, observed, decided, outcome)
 	status.Conditions = conditions.List()
+	// The decision neither causes nor hastens a write. It is written together with other changes.
+	previous.Decision = status.Decision
 	if equality.Semantic.DeepEqual(previous, status) {
 		return 0, outcome.Err
 	}
@@ -89,6 +91,7 @@ func buildStatus(group *v1alpha1.ServerGroup, observed observation, decided plan
 		LastFailureAt:       observe.ToAPITime(decided.Failures.Streak.LastFailureAt),
 		FirstRegisteredAt:   previous.FirstRegisteredAt,
 		LastDecision:        status.EventNote(decided.Note),
+		Decision:            decisionOf(decided),
 		ObservedRetry:       cmp.Or(plan.RequestedRetry(group), previous.ObservedRetry),
 	}
 	if pin := observed.boosts.Pin; pin.Active() {
@@ -98,6 +101,24 @@ func buildStatus(group *v1alpha1.ServerGroup, observed observation, decided plan
 		status.FirstRegisteredAt = observe.ToAPITime(observed.now)
 	}
 	return status
+}
+
+func decisionOf(decided plan.Plan) v1alpha1.ScalingDecision {
+	s := decided.Summary
+	if s == (scaling.Summary{}) {
+		return v1alpha1.ScalingDecision{}
+	}
+	decision := v1alpha1.ScalingDecision{
+		Provisional: new(int32(s.Provisional)), Spare: new(int32(s.Spare)), Waiting: new(int32(s.Waiting)), ToMove: new(int32(s.Displaced)),
+		Wanted: new(int32(s.Wanted)), Alive: new(int32(s.Alive)), Floor: new(int32(s.Floor)), Ceiling: new(int32(s.Ceiling)),
+		Outcome: status.EventNote(s.Outcome),
+	}
+	for _, kept := range decided.Kept {
+		decision.Kept = append(decision.Kept, v1alpha1.KeptServers{
+			Reason: kept.Reason, Count: int32(kept.Count), Servers: kept.Servers, NotBefore: observe.ToAPITime(kept.NotBefore),
+		})
+	}
+	return decision
 }
 
 // totals holds the sums over a group's servers.

@@ -78,6 +78,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.JoinRuleApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("JoinRuleSpec"):
 		return &apiv1alpha1.JoinRuleSpecApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("KeptServers"):
+		return &apiv1alpha1.KeptServersApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("KeyReference"):
 		return &apiv1alpha1.KeyReferenceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("LocalReference"):
@@ -136,6 +138,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ScaleBoostSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Scaling"):
 		return &apiv1alpha1.ScalingApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ScalingDecision"):
+		return &apiv1alpha1.ScalingDecisionApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ScheduledRestart"):
 		return &apiv1alpha1.ScheduledRestartApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ScheduledRestartStatus"):

@@ -19,7 +19,7 @@ var (
 
 	// loggedKeys is the allowlist of the keys whose texts are kept after scrubbing.
 	loggedKeys = sets.New(strings.Fields(`
-		logger ts msg err error cause reason why detail while state change type source version player uuid from to
+		logger ts msg err error cause reason why decision detail while state change type source version player uuid from to
 		controller controllerGroup controllerKind namespace name object member pod proxy server group target sweep
 		Network ProxyGroup ServerGroup Server ScaleBoost Backup Restore lock atMost retryIn`)...)
 )

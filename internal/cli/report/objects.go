@@ -26,7 +26,7 @@ var (
 		conditions.type conditions.status conditions.reason status.phase status.reason
 		networkRef.name groupRef.name forwardingSecretRef.name imagePullSecrets.name secret.name secret.secretName configMap.name
 		secretKeyRef.name secretKeyRef.key configMapKeyRef.name configMapKeyRef.key secretRef.name configMapRef.name fieldRef.fieldPath
-		spec.type spec.mode spec.podHash spec.retireReason spec.networkPolicy status.podName status.podUID
+		spec.type spec.mode spec.podHash spec.retireReason spec.networkPolicy status.podName status.podUID kept.reason kept.servers
 		scaling.consolidation update.strategy update.transfer joinPermission.node joinPermission.mode
 		storage.size storage.storageClassName storage.accessModes existingClaims.name user.policy
 		backup.schedule backup.timeZone scheduledRestart.schedule scheduledRestart.timeZone repository.claimName
@@ -48,7 +48,7 @@ var (
 		involvedObject.kind involvedObject.name involvedObject.fieldPath related.kind related.name`)...)
 	// scrubbedTexts holds free text and addresses, which the scrubber cleans.
 	scrubbedTexts = sets.New(strings.Fields(`
-		.message conditions.message status.message status.lastDecision status.storageResizeError waiting.message
+		.message conditions.message status.message status.lastDecision decision.outcome status.storageResizeError waiting.message
 		spec.image repository.image template.image image.reference containers.image initContainers.image sidecars.image
 		containerStatuses.image containerStatuses.imageID initContainerStatuses.image initContainerStatuses.imageID
 		status.podIP status.hostIP spec.clusterIP ingress.ip`)...)

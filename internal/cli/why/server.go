@@ -73,6 +73,7 @@ func (s serverExplainer) explainPhase() {
 	switch s.in.Phase {
 	case v1alpha1.ServerPending, v1alpha1.ServerStarting:
 		s.explainStart()
+		s.explainKept()
 	case v1alpha1.ServerReady:
 		s.explainReady()
 	case v1alpha1.ServerRetiring:
@@ -155,11 +156,7 @@ func (s serverExplainer) explainReady() {
 	if status.EmptySince != nil {
 		s.reason("It has been empty since %s.", s.at(status.EmptySince.Time))
 	}
-	if s.group != nil && s.group.IsEphemeral() && status.EmptySince != nil {
-		stabilization := time.Duration(ptr.Deref(s.group.Spec.Scaling.ScaleDownStabilizationSeconds, 0)) * time.Second
-		s.suggest("From "+s.at(status.EmptySince.Add(stabilization))+", a scale-down may delete it, if its group can do without it.",
-			"spawnery why servergroup/"+s.group.Name)
-	}
+	s.explainKept()
 	if s.object.Spec.Ordinal == nil {
 		s.suggest("A retirement sends it no new players, and lets its players stay.", "spawnery retire "+s.Name)
 	}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
-	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
 )
 
 // groupExplainer explains a ServerGroup.
@@ -53,7 +52,7 @@ func (e *explainer) explainServerGroup(object *v1alpha1.ServerGroup) {
 
 func (g groupExplainer) explainDecision() {
 	last := g.object.Status.LastDecision
-	summary, hasNumbers := scaling.ParseSummary(last)
+	summary, hasNumbers := decisionOf(&g.object.Status)
 	switch {
 	case last == "":
 		g.reason("The manager has not made a decision yet.")
@@ -62,6 +61,7 @@ func (g groupExplainer) explainDecision() {
 		g.reason("Last decision: %s", sentence(summary.Outcome))
 		g.explainBounds()
 		g.explainDemand()
+		g.explainKept()
 	case g.object.IsEphemeral():
 		g.reason("Last decision: %s", sentence(last))
 	default:

@@ -86,6 +86,13 @@ func TestServerGroup(t *testing.T) {
 			},
 			wantNot: []string{"consolidation", "Problems"},
 		},
+		"status.decision counts, and lastDecision does not": {
+			group: `status: {decision: {provisional: 10, spare: 1, waiting: 2, toMove: 3, wanted: 4, alive: 5, floor: 6, ceiling: 7, outcome: create 2}}`,
+			want: []string{
+				"Last decision: create 2.", "floor is 6 servers", "ceiling is 7 servers", "size is 5 servers", "has 10 free seats", "4 more servers",
+				"1 for spareSlots, 2 for players who wait at the proxies, and 3 for players",
+			},
+		},
 		"players are spread thinly": {
 			group: `status: {lastDecision: "provisional 80, spare 30, waiting 0, wanted 0, alive 3, floor 2, ceiling 8: no change needed"}`,
 			want:  []string{"Set spec.scaling.consolidation to Enabled"},
@@ -148,6 +155,40 @@ func TestServerGroup(t *testing.T) {
 			want:    []string{"Last decision: create ordinals [2].", "each ordinal from 0 to 2", "Not ready: ordinal 2 is being created.", "claims are kept"},
 			wantNot: []string{"floor", boost},
 		},
+	})
+}
+
+func TestKeptServer(t *testing.T) {
+	const (
+		keeps   = "A scale-down keeps it"
+		idle    = `status: {players: 0, emptySince: "2026-10-09T17:00:00Z"}`
+		perhaps = "if its group can do without it"
+	)
+	kept := func(entries string) string {
+		return `status: {decision: {spare: 12, outcome: no change needed, kept: [` + entries + `]}}`
+	}
+	check(t, target{overview.KindServer, "mc", "hub-a"}, map[string]situation{
+		"beyond the only cut list": {
+			group: kept(`{reason: SeatsNeeded, count: 500, servers: [other]}`), server: idle, want: []string{"and 12 free seats"}, wantNot: []string{perhaps},
+		},
+		"beyond one of two cut lists": {
+			group: kept(`{reason: SeatsNeeded, count: 500}, {reason: Rollout, count: 20}`), server: idle, want: []string{perhaps}, wantNot: []string{keeps},
+		},
+		"occupied, beyond one of two cut lists": {
+			group: kept(`{reason: SeatsNeeded, count: 500}, {reason: Rollout, count: 20}`), want: []string{"a server with players is not deleted"},
+		},
+		"it waits for a consolidation": {
+			group: kept(`{reason: Consolidating, count: 1, servers: [hub-a], notBefore: "2026-10-09T18:02:00Z"}`),
+			want:  []string{"From 2026-10-09T18:02:00Z (in 2m), the emptiest such server may be retired"},
+		},
+		"its count has returned behind a closed door": {
+			group: kept(`{reason: CountUnknown, count: 1, servers: [hub-a]}`), server: `status: {joinsOpen: false}`,
+			want: []string{"a server with players is not deleted"}, wantNot: []string{"unknown"},
+		},
+		"the spec is newer than the reason": {
+			group: `metadata: {generation: 2}, ` + kept(`{reason: AtFloor, count: 1, servers: [hub-a]}`), wantNot: []string{keeps},
+		},
+		"a reason of a newer manager": {group: kept(`{reason: Party, count: 1, servers: [hub-a]}`), want: []string{"because of Party"}},
 	})
 }
 

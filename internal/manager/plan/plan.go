@@ -6,6 +6,7 @@ package plan
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -65,11 +66,13 @@ type Creation struct {
 
 // Plan lists the changes for one reconcile. It names each Server at most once.
 type Plan struct {
-	Create   []Creation
-	Remove   []model.Action
-	Retire   []model.Action
-	Unretire []model.Action
-	Failures backoff.Decision
+	Create []Creation
+	// CreateNote says in words why the servers are created.
+	CreateNote string
+	Remove     []model.Action
+	Retire     []model.Action
+	Unretire   []model.Action
+	Failures   backoff.Decision
 	// Limit describes how the ceiling limits an ephemeral group.
 	Limit scaling.Limit
 	// ConsolidationTimers must be passed back in the Input of the next reconcile.
@@ -93,6 +96,10 @@ type Plan struct {
 	Floor int
 	// Note summarizes the decision in one line.
 	Note string
+	// Summary is Note as data. It is zero if Note has no numbers, as in a persistent group. Kept
+	// explains the servers that a scale-down keeps.
+	Summary scaling.Summary
+	Kept    []scaling.Kept
 	// Recheck is the time at which the plan must be computed again, because a deadline expires. It
 	// is zero if no deadline is pending.
 	Recheck time.Time
@@ -135,22 +142,27 @@ func (p *Plan) planEphemeral(in Input) {
 		FirstRegisteredAt:   observe.FromAPITime(in.Group.Status.FirstRegisteredAt),
 		ConsolidationTimers: in.ConsolidationTimers,
 	})
-	p.Create = make([]Creation, sizePlan.Creates)
+	p.Create, p.CreateNote = make([]Creation, sizePlan.Creates), sizePlan.CreateNote
 	p.Remove = append(p.Remove, sizePlan.Removals...)
 	p.Retire = append(p.Retire, sizePlan.Retirements...)
 	p.Unretire = append(p.Unretire, sizePlan.Unretirements...)
 	if in.Channel == model.ChannelHealthy {
 		p.Remove = append(p.Remove, pruneFailed(in.Servers)...)
 	}
-	p.Limit, p.Note, p.ConsolidationTimers = sizePlan.Limit, sizePlan.LastDecision, sizePlan.ConsolidationTimers
+	p.Limit, p.ConsolidationTimers = sizePlan.Limit, sizePlan.ConsolidationTimers
+	p.Summary, p.Kept = sizePlan.Summary, sizePlan.Kept
 	if note := p.Rollout.Note; note != "" {
-		p.Note += "; rollout: " + note
+		p.Summary.Outcome += "; rollout: " + note
 	}
+	p.Note = p.Summary.String()
 	p.Recheck = model.Earliest(sizePlan.Recheck, p.Rollout.Recheck)
 	p.Floor = min(sizePlan.Floor, sizePlan.Ceiling)
 	p.planNodeDrain(in)
 	p.dropOverriddenUnretirements()
 }
+
+// Overrule replaces the explanation of a plan whose actions are dropped.
+func (p *Plan) Overrule(note string) { p.Note, p.Summary, p.Kept = note, scaling.Summary{}, nil }
 
 func sizesOf(spec *v1alpha1.ServerGroupSpec) scaling.Sizes {
 	return scaling.Sizes{
@@ -183,6 +195,7 @@ func (p *Plan) planPersistent(in Input) {
 	})
 	for _, ordinal := range sizePlan.CreateOrdinals {
 		p.Create = append(p.Create, Creation{Ordinal: new(int32(ordinal))})
+		p.CreateNote = fmt.Sprintf("replicas is %d, and each ordinal below that needs a server", replicas)
 	}
 	if removal := sizePlan.Removal; removal != nil {
 		p.Remove = append(p.Remove, *removal)

@@ -31,7 +31,7 @@ func (p *Plan) planWithStandby(in Input) {
 		// ceiling. Remove nothing until the cache shows it, because no node could replace a
 		// stranded server that is removed.
 		p.Remove, p.Retire = nil, nil
-		p.Note = "waiting for the new Server to appear"
+		p.Overrule("waiting for the new Server to appear")
 	}
 }
 
@@ -50,8 +50,9 @@ func (p *Plan) planStandby(in Input, standby []model.Server) {
 		}
 	}
 	if wanted && len(standby)+len(p.Create) == 0 && !hasNewServer(in) && backoff.MayCreate(p.Failures).State() == model.GateOpen {
-		p.Create = []Creation{{Standby: true}}
-		p.Note += "; creating a standby server, because no node can run a replacement"
+		p.Create, p.CreateNote = []Creation{{Standby: true}}, "creating a standby server, because no node can run a replacement"
+		p.Summary.Outcome += "; " + p.CreateNote
+		p.Note = p.Summary.String()
 	}
 }
 

@@ -26,7 +26,7 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 			"True RollingOut: 0 of 2 servers are up to date; creating the first server with the new spec"))
 		Expect(f.takeEvents()).To(And(
 			ContainSubstring("Normal RollingOut 0 of 2 servers"),
-			MatchRegexp("Normal ServerCreated hub-[a-z0-9]+: .*create 1 for a rollout")))
+			MatchRegexp("Normal ServerCreated hub-[a-z0-9]+: a rollout needs a server with the new spec")))
 		Expect(f.groupStatus("hub").LastDecision).To(HaveSuffix(
 			"create 1 for a rollout; rollout: creating the first server with the new spec"))
 		Expect(f.takeEvents()).To(BeEmpty(), "each event is recorded once")

@@ -575,6 +575,26 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.JoinRuleType
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.JoinRuleType
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.KeepReason
+  scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.KeptServers
+  map:
+    fields:
+    - name: count
+      type:
+        scalar: numeric
+    - name: notBefore
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: reason
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.KeepReason
+    - name: servers
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.KeyReference
   map:
     fields:
@@ -1177,6 +1197,42 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: spareSlots
       type:
         scalar: numeric
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ScalingDecision
+  map:
+    fields:
+    - name: alive
+      type:
+        scalar: numeric
+    - name: ceiling
+      type:
+        scalar: numeric
+    - name: floor
+      type:
+        scalar: numeric
+    - name: kept
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.KeptServers
+          elementRelationship: atomic
+    - name: outcome
+      type:
+        scalar: string
+    - name: provisional
+      type:
+        scalar: numeric
+    - name: spare
+      type:
+        scalar: numeric
+    - name: toMove
+      type:
+        scalar: numeric
+    - name: waiting
+      type:
+        scalar: numeric
+    - name: wanted
+      type:
+        scalar: numeric
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ScheduledRestart
   map:
     fields:
@@ -1477,6 +1533,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: consecutiveFailures
       type:
         scalar: numeric
+    - name: decision
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ScalingDecision
     - name: firstRegisteredAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time

@@ -31,34 +31,6 @@ func (g *group) candidates() []*model.Server {
 	return candidates
 }
 
-// expendable reports whether a scale-down may remove the server. A server that this plan unretires
-// must stay. During a rollout, minAvailable joinable servers must stay too. The only server with
-// the new spec must also stay, because the rollout and the players of the last old server need it.
-func (g *group) expendable(s *model.Server) bool {
-	current, joinable := 0, 0
-	for _, other := range g.alive {
-		if other == s {
-			continue
-		}
-		if other.Current() {
-			current++
-		}
-		if other.Joinable() {
-			joinable++
-		}
-	}
-	needed := g.rollingOut() && (s.Current() && current == 0 || joinable < g.MinAvailable)
-	return !needed && !slices.Contains(g.unretired, s)
-}
-
-// rollingOut reports whether a server with an old spec is alive or retired for a rollout.
-func (g *group) rollingOut() bool {
-	return slices.ContainsFunc(g.alive, func(s *model.Server) bool { return !s.Current() }) ||
-		slices.ContainsFunc(g.Servers, func(s model.Server) bool {
-			return s.Retire == v1alpha1.RetireChangeover && s.Spec == model.SpecOld
-		})
-}
-
 func servedRank(s *model.Server) int {
 	if s.ServedAt.IsZero() {
 		return 0
@@ -92,29 +64,12 @@ func (g *group) removeAboveCeiling() []model.Action {
 // whose seats are not needed. It tests every candidate, so a server that must stay does not prevent
 // the deletion of another server.
 func (g *group) removeForLowDemand() []model.Action {
-	free := g.totalAvailableSeats()
 	for _, s := range g.candidates() {
-		left := free - availableSeats(s)
-		if g.emptyLongEnough(s) && g.expendable(s) && left >= g.minFree {
-			return []model.Action{{Name: s.Name, Note: fmt.Sprintf(
-				"%s has been empty since %s, and %d free seats remain without it", s.Name, model.FormatTime(s.EmptySince), left)}}
+		reason, until := g.keep(s, nil)
+		if reason == v1alpha1.KeepStabilizing && !until.IsZero() && !g.Now.Before(until) && !slices.Contains(g.unretired, s) {
+			return []model.Action{{Name: s.Name, Note: fmt.Sprintf("%s has been empty since %s, and %d free seats remain without it",
+				s.Name, model.FormatTime(s.EmptySince), g.available-availableSeats(s))}}
 		}
 	}
 	return nil
-}
-
-// totalAvailableSeats returns the free seats of all Ready servers.
-func (g *group) totalAvailableSeats() int {
-	free := 0
-	for _, s := range g.alive {
-		free += availableSeats(s)
-	}
-	return free
-}
-
-// emptyLongEnough reports whether the server is known to be empty and has been empty for the
-// stabilization time.
-func (g *group) emptyLongEnough(s *model.Server) bool {
-	return s.Counts.KnownEmpty() && !s.EmptySince.IsZero() &&
-		!g.Now.Before(s.EmptySince.Add(g.Sizes.Stabilization))
 }

@@ -43,7 +43,7 @@ func (g *group) consolidationTimers() ConsolidationTimers {
 // players of servers that are retired for consolidation. Without this subtraction, too many servers
 // would be retired.
 func (g *group) uncommittedSeats() int {
-	free := g.totalAvailableSeats()
+	free := g.available
 	for i := range g.Servers {
 		if s := &g.Servers[i]; s.Retire == v1alpha1.RetireConsolidation {
 			free -= s.Counts.Seated()
@@ -80,7 +80,7 @@ func (g *group) consolidate(timers ConsolidationTimers) []model.Action {
 	}
 	due := slices.DeleteFunc(slices.Clone(g.alive), func(s *model.Server) bool {
 		since, ok := timers[s.Name]
-		return !ok || !g.expendable(s) || g.Now.Before(since.Add(g.Sizes.Stabilization))
+		return !ok || g.rolloutNeeds(s) || slices.Contains(g.unretired, s) || g.Now.Before(since.Add(g.Sizes.Stabilization))
 	})
 	if len(due) == 0 {
 		return nil

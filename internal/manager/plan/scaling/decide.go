@@ -14,13 +14,11 @@ import (
 // ceiling or a pin.
 func Decide(in Input) Plan {
 	g := newGroup(&in)
-	plan := Plan{
-		Alive:               g.count,
-		Floor:               g.floor,
-		Ceiling:             g.ceiling,
-		ConsolidationTimers: g.consolidationTimers(),
-	}
 	wanted := g.wanted()
+	plan := Plan{ConsolidationTimers: g.consolidationTimers(), Summary: Summary{
+		Provisional: g.provisional, Spare: g.Sizes.SpareSlots, Waiting: g.waiting, Displaced: g.Displaced,
+		Wanted: wanted, Alive: g.count, Floor: g.floor, Ceiling: g.ceiling,
+	}}
 	missing := g.floor - g.count
 	if !in.Boosts.Pin.Active() {
 		missing = max(missing, wanted)
@@ -30,9 +28,9 @@ func Decide(in Input) Plan {
 	if in.Channel == model.ChannelHealthy {
 		plan.Unretirements = g.unretirements()
 		plan.Creates = g.creates(max(missing, g.Surge))
-		g.shrink(missing, &plan)
 	}
-	plan.LastDecision = g.summary(wanted, missing, &plan)
+	g.shrink(missing, &plan)
+	plan.Outcome, plan.CreateNote = g.outcome(missing, &plan), g.createNote(missing, &plan)
 	return plan
 }
 
@@ -43,20 +41,20 @@ func (g *group) creates(wanted int) int {
 	return max(0, min(wanted, g.ceiling-g.count))
 }
 
-// shrink adds the servers to delete or retire to the plan. If the cause is low demand, it removes
-// at most one server, and only during a periodic resync.
+// shrink adds the servers to delete, retire or keep to the plan. If the cause is low demand, it
+// removes at most one server, and only during a periodic resync.
 func (g *group) shrink(missing int, plan *Plan) {
+	all := g.keepAll(missing, plan.Creates)
 	switch {
-	case g.syncState == model.Syncing:
-	case g.count > g.ceiling:
+	case all == v1alpha1.KeepAboveCeiling:
 		plan.Removals = g.removeAboveCeiling()
 		plan.Retirements = g.retireAbovePin(len(plan.Removals))
-	case missing > 0 || plan.Creates > 0 || g.Trigger == OnEvent || g.count <= g.floor || g.hasStartingServers():
-	default:
+	case all == "" && g.Trigger == OnResync:
 		if plan.Removals = g.removeForLowDemand(); len(plan.Removals) == 0 {
 			plan.Retirements = g.consolidate(plan.ConsolidationTimers)
 		}
 	}
+	plan.Kept = g.kept(all, plan)
 }
 
 // limit compares the desired size with the ceiling. Only boosts can raise the floor above the

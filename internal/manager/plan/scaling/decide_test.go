@@ -21,8 +21,8 @@ func TestDocumentedExampleCreatesOneServer(t *testing.T) {
 		t.Errorf("plan = %+v, want one create", plan)
 	}
 	want := "provisional 25, spare 30, waiting 0, wanted 1, alive 2, floor 2, ceiling 8: create 1"
-	if plan.LastDecision != want {
-		t.Errorf("LastDecision = %q, want %q", plan.LastDecision, want)
+	if plan.String() != want {
+		t.Errorf("String() = %q, want %q", plan.String(), want)
 	}
 }
 
@@ -74,7 +74,7 @@ func TestNumberOfServersToCreate(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			plan := scaling.Decide(tt.in)
 			if plan.Creates != tt.want || len(plan.Removals) != 0 {
-				t.Errorf("Creates = %d, Removals = %v, want %d and none\n%s", plan.Creates, plan.Removals, tt.want, plan.LastDecision)
+				t.Errorf("Creates = %d, Removals = %v, want %d and none\n%s", plan.Creates, plan.Removals, tt.want, plan.String())
 			}
 		})
 	}
@@ -133,7 +133,7 @@ func TestProvisionalSeatsOfServer(t *testing.T) {
 				want = 499 // a starting server contributes Sizes.Capacity, which is 1 here
 			}
 			if plan := scaling.Decide(in); plan.Creates != want {
-				t.Errorf("Creates = %d, want %d\n%s", plan.Creates, want, plan.LastDecision)
+				t.Errorf("Creates = %d, want %d\n%s", plan.Creates, want, plan.String())
 			}
 		})
 	}
@@ -209,8 +209,8 @@ func TestDecisionNoteAndRecheck(t *testing.T) {
 			if plan.Creates != tt.creates || !plan.Recheck.Equal(tt.recheck) || len(plan.Removals) > 0 {
 				t.Errorf("Creates = %d, Recheck = %v, Removals = %v, want %d, %v and none", plan.Creates, plan.Recheck, plan.Removals, tt.creates, tt.recheck)
 			}
-			if !strings.Contains(plan.LastDecision, tt.note) {
-				t.Errorf("LastDecision = %q, want it to contain %q", plan.LastDecision, tt.note)
+			if !strings.Contains(plan.String(), tt.note) {
+				t.Errorf("String() = %q, want it to contain %q", plan.String(), tt.note)
 			}
 		})
 	}

@@ -28,6 +28,10 @@ type group struct {
 	provisional  int
 	syncState    model.SyncState
 	syncDeadline time.Time
+	available    int  // free seats of the Ready servers
+	current      int  // alive servers with the new spec
+	joinable     int  // alive servers that the proxies may choose
+	rollingOut   bool // a server with an old spec is alive or retired for a rollout
 }
 
 func newGroup(in *Input) *group {
@@ -53,7 +57,24 @@ func newGroup(in *Input) *group {
 	g.minFree = g.Sizes.SpareSlots + g.waiting + g.Displaced
 	g.syncState, g.syncDeadline = model.LeaderSyncState(in.Servers, in.LeaderSince, in.Now)
 	g.reverseConsolidation()
+	g.countAlive()
 	return g
+}
+
+// countAlive computes the sums that a scale-down needs for every server.
+func (g *group) countAlive() {
+	for _, s := range g.alive {
+		g.available += availableSeats(s)
+		if s.Current() {
+			g.current++
+		}
+		if s.Joinable() {
+			g.joinable++
+		}
+	}
+	g.rollingOut = g.current < len(g.alive) || slices.ContainsFunc(g.Servers, func(s model.Server) bool {
+		return s.Retire == v1alpha1.RetireChangeover && s.Spec == model.SpecOld
+	})
 }
 
 // countedWaiting returns the number of waiting players that count as demand. The number is capped,

@@ -133,8 +133,10 @@ type Limit struct {
 // Plan lists the changes to a group's size and the numbers that they are based on. It names each
 // server at most once.
 type Plan struct {
-	// Creates is the number of servers to create.
-	Creates int
+	Summary
+	// Creates is the number of servers to create, and CreateNote says why.
+	Creates    int
+	CreateNote string
 	// Removals are the servers to delete.
 	Removals []model.Action
 	// Retirements are the servers to retire.
@@ -142,21 +144,12 @@ type Plan struct {
 	// Unretirements are the servers to unretire because a pin has ended or was raised, or to
 	// reverse a consolidation.
 	Unretirements []model.Action
-	Limit         Limit
+	// Kept explains the other alive servers. It is sorted by reason.
+	Kept  []Kept
+	Limit Limit
 	// ConsolidationTimers must be passed back in the Input of the next reconcile.
 	ConsolidationTimers ConsolidationTimers
-
-	// Alive is the size of the group. It includes created Servers that the cache does not show yet,
-	// and the servers that this plan unretires.
-	Alive int
-	// Floor is minReplicas plus the active boosts, and Ceiling is maxReplicas. While the group is
-	// pinned, both are the pinned size, capped at maxReplicas.
-	Floor   int
-	Ceiling int
-
 	// Recheck is the time at which a timer expires and the plan must be computed again. It is zero
 	// if no timer is running.
 	Recheck time.Time
-	// LastDecision summarizes the decision in one line, for status.lastDecision.
-	LastDecision string
 }

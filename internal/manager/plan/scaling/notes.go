@@ -9,15 +9,24 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 )
 
-// summary formats the decision for status.lastDecision. The text must not change unless the
-// decision changes.
-func (g *group) summary(wanted, missing int, plan *Plan) string {
-	return Summary{
-		Provisional: g.provisional, Spare: g.Sizes.SpareSlots, Waiting: g.waiting, Displaced: g.Displaced,
-		Wanted: wanted, Alive: g.count, Floor: g.floor, Ceiling: g.ceiling, Outcome: g.outcome(missing, plan),
-	}.String()
+// createNote says in words why the plan creates servers.
+func (g *group) createNote(missing int, plan *Plan) string {
+	switch {
+	case plan.Creates == 0:
+		return ""
+	case plan.Creates > missing:
+		return "a rollout needs a server with the new spec"
+	case g.Boosts.Pin.Active():
+		return fmt.Sprintf("boost %s pins the group to %s", g.Boosts.Pin.Name, formatServers(g.ceiling))
+	case plan.Wanted > g.floor-g.count:
+		return fmt.Sprintf("the group has %d of the %d free seats that it needs", g.provisional, g.minFree)
+	case g.Boosts.Added > 0:
+		return fmt.Sprintf("minReplicas and boosts require %s, and the group has %d", formatServers(g.floor), g.count)
+	}
+	return fmt.Sprintf("minReplicas requires %s, and the group has %d", formatServers(g.floor), g.count)
 }
 
+// outcome describes the decision for the status. The text must not change unless the decision changes.
 func (g *group) outcome(missing int, plan *Plan) string {
 	actions := describeActions(missing, plan)
 	switch {

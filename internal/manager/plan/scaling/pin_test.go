@@ -37,7 +37,7 @@ func checkActions(t *testing.T, in scaling.Input, want actionNames) scaling.Plan
 	t.Helper()
 	plan := scaling.Decide(in)
 	if diff := cmp.Diff(want, namesOf(plan), cmpopts.EquateEmpty()); diff != "" {
-		t.Errorf("(-want +got):\n%s\n%s", diff, plan.LastDecision)
+		t.Errorf("(-want +got):\n%s\n%s", diff, plan.String())
 	}
 	return plan
 }
@@ -141,7 +141,7 @@ func TestUnretiredServerIsNotReplaced(t *testing.T) {
 	checkActions(t, group([]model.Server{serving("a", 10, back), serving("b", 10, back, seated(11))},
 		withSizes(func(s *scaling.Sizes) { s.SpareSlots = 80 })), actionNames{Creates: 1}) // one seat is missing
 	if plan := checkActions(t, in, actionNames{}); plan.Alive != 2 {
-		t.Errorf("Alive = %d, want 2: %s", plan.Alive, plan.LastDecision)
+		t.Errorf("Alive = %d, want 2: %s", plan.Alive, plan.String())
 	}
 	in.Servers[0].Counts = model.Fresh(0, now) // a is now empty, so it will terminate and must be replaced
 	checkActions(t, in, actionNames{Creates: 1})
@@ -190,8 +190,8 @@ func TestPinNotes(t *testing.T) {
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
-			if got := scaling.Decide(tt.in).LastDecision; !strings.Contains(got, tt.want) {
-				t.Errorf("LastDecision = %q, want it to contain %q", got, tt.want)
+			if got := scaling.Decide(tt.in).String(); !strings.Contains(got, tt.want) {
+				t.Errorf("String() = %q, want it to contain %q", got, tt.want)
 			}
 		})
 	}

@@ -143,7 +143,7 @@ func TestMoreSpareSlotsNeverMeanFewerServers(t *testing.T) {
 		less := scaling.Decide(in)
 		in.Sizes.SpareSlots += rapid.IntRange(1, 100).Draw(t, "more")
 		if more := scaling.Decide(in); more.Alive+netChange(more) < less.Alive+netChange(less) {
-			t.Fatalf("more spare slots changed %q to %q", less.LastDecision, more.LastDecision)
+			t.Fatalf("more spare slots changed %q to %q", less.String(), more.String())
 		}
 	})
 }
@@ -154,13 +154,13 @@ func TestAppliedPlanIsNotRepeated(t *testing.T) {
 		first := scaling.Decide(in)
 		again := scaling.Decide(applyPlan(in, first))
 		if again.Creates > 0 {
-			t.Fatalf("%q was followed by %q", first.LastDecision, again.LastDecision)
+			t.Fatalf("%q was followed by %q", first.String(), again.String())
 		}
 		if len(again.Unretirements) > 0 {
-			t.Fatalf("%q was followed by another unretirement: %q", first.LastDecision, again.LastDecision)
+			t.Fatalf("%q was followed by another unretirement: %q", first.String(), again.String())
 		}
 		if first.Creates > 0 && len(again.Removals)+len(again.Retirements) > 0 {
-			t.Fatalf("grew by %q, then shrank by %q", first.LastDecision, again.LastDecision)
+			t.Fatalf("grew by %q, then shrank by %q", first.String(), again.String())
 		}
 	})
 }
@@ -176,7 +176,7 @@ func TestRepeatedReconcilesConverge(t *testing.T) {
 			}
 			plan = scaling.Decide(in)
 		}
-		t.Fatalf("the plan did not converge: %q", plan.LastDecision)
+		t.Fatalf("the plan did not converge: %q", plan.String())
 	})
 }
 
@@ -262,7 +262,7 @@ func TestPinnedGroupReachesItsSizeInOneReconcile(t *testing.T) {
 		plan := scaling.Decide(in)
 		want := min(n, in.Sizes.MaxReplicas)
 		if after := plan.Alive + netChange(plan); after != want || plan.Floor != want || plan.Ceiling != want {
-			t.Fatalf("pinned to %d: %d after %q", want, after, plan.LastDecision)
+			t.Fatalf("pinned to %d: %d after %q", want, after, plan.String())
 		}
 	})
 }

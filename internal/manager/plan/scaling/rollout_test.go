@@ -52,8 +52,8 @@ func TestNoteMentionsRolloutOnlyForSurge(t *testing.T) {
 		"provisional 80, spare 30, waiting 0, wanted 0, alive 2, floor 2, ceiling 8: create 1 for a rollout": group(enoughSeats, surging),
 		"provisional 0, spare 30, waiting 0, wanted 1, alive 2, floor 2, ceiling 8: create 1":                group(full(2), surging),
 	} {
-		if got := scaling.Decide(in).LastDecision; got != note {
-			t.Errorf("LastDecision = %q, want %q", got, note)
+		if got := scaling.Decide(in).String(); got != note {
+			t.Errorf("String() = %q, want %q", got, note)
 		}
 	}
 }

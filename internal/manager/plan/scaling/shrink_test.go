@@ -73,7 +73,7 @@ func TestScaleDownForLowDemand(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			plan := scaling.Decide(tt.in)
 			if diff := cmp.Diff(tt.want, removed(plan), cmpopts.EquateEmpty()); diff != "" {
-				t.Errorf("removals (-want +got):\n%s\n%s", diff, plan.LastDecision)
+				t.Errorf("removals (-want +got):\n%s\n%s", diff, plan.String())
 			}
 		})
 	}
@@ -102,7 +102,7 @@ func TestScaleDownToLoweredCeiling(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			plan := scaling.Decide(tt.in)
 			if diff := cmp.Diff(tt.want, removed(plan), cmpopts.EquateEmpty()); diff != "" {
-				t.Errorf("removals (-want +got):\n%s\n%s", diff, plan.LastDecision)
+				t.Errorf("removals (-want +got):\n%s\n%s", diff, plan.String())
 			}
 			if plan.Creates != 0 {
 				t.Errorf("Creates = %d above the ceiling, want 0", plan.Creates)
@@ -116,8 +116,8 @@ func TestRemovalNotes(t *testing.T) {
 	if len(lack.Removals) != 1 || lack.Removals[0].Note != "c has been empty since 2026-09-18T19:00:00Z, and 95 free seats remain without it" {
 		t.Errorf("removals = %+v", lack.Removals)
 	}
-	if !strings.HasSuffix(lack.LastDecision, ": remove 1, "+lack.Removals[0].Note) {
-		t.Errorf("LastDecision = %q", lack.LastDecision)
+	if !strings.HasSuffix(lack.String(), ": remove 1, "+lack.Removals[0].Note) {
+		t.Errorf("String() = %q", lack.String())
 	}
 	above := scaling.Decide(group([]model.Server{serving("a", 0), serving("b", 5), serving("c", 9)},
 		withSizes(func(s *scaling.Sizes) { s.MaxReplicas = 2 })))

@@ -7,8 +7,7 @@ import (
 	"strings"
 )
 
-// Summary is the content of status.lastDecision. The manager writes it, and the kubectl plugin reads
-// it back. Their versions may differ, so the format must not change.
+// Summary holds the numbers of a decision, as in status.decision.
 type Summary struct {
 	// Provisional is the number of free seats, including those of starting servers.
 	Provisional int `json:"provisional"`
@@ -19,8 +18,12 @@ type Summary struct {
 	// Displaced is the number of players who must move off a leaving node.
 	Displaced int `json:"toMove"`
 	// Wanted is the number of additional servers that demand requires.
-	Wanted  int `json:"wanted"`
-	Alive   int `json:"alive"`
+	Wanted int `json:"wanted"`
+	// Alive is the size of the group. It includes created Servers that the cache does not show yet,
+	// and the servers that the decision unretires.
+	Alive int `json:"alive"`
+	// Floor is minReplicas plus the active boosts, and Ceiling is maxReplicas. While the group is
+	// pinned, both are the pinned size, capped at maxReplicas.
 	Floor   int `json:"floor"`
 	Ceiling int `json:"ceiling"`
 	// Outcome says what the group does.
@@ -33,7 +36,7 @@ const (
 	sizesFormat     = "wanted %d, alive %d, floor %d, ceiling %d"
 )
 
-// String formats the summary as one line.
+// String formats the summary for status.lastDecision. Older plugins parse it, so the format must not change.
 func (s Summary) String() string {
 	if s.Displaced > 0 {
 		return fmt.Sprintf(seatsFormat+displacedFormat+sizesFormat+": %s",
@@ -42,7 +45,8 @@ func (s Summary) String() string {
 	return fmt.Sprintf(seatsFormat+sizesFormat+": %s", s.Provisional, s.Spare, s.Waiting, s.Wanted, s.Alive, s.Floor, s.Ceiling, s.Outcome)
 }
 
-// ParseSummary is the reverse of String. It reports false for a decision without numbers.
+// ParseSummary is the reverse of String, for the status of a manager that writes no status.decision.
+// It reports false for a decision without numbers.
 func ParseSummary(line string) (Summary, bool) {
 	var s Summary
 	numbers, outcome, _ := strings.Cut(line, ": ")

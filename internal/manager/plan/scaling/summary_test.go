@@ -14,9 +14,9 @@ import (
 func TestEveryDecisionCanBeReadBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		plan := scaling.Decide(anyGroup(t))
-		got, ok := scaling.ParseSummary(plan.LastDecision)
-		if !ok || got.String() != plan.LastDecision || got.Alive != plan.Alive || got.Floor != plan.Floor || got.Ceiling != plan.Ceiling {
-			t.Fatalf("ParseSummary(%q) = %#v, %t", plan.LastDecision, got, ok)
+		got, ok := scaling.ParseSummary(plan.String())
+		if !ok || got != plan.Summary {
+			t.Fatalf("ParseSummary(%q) = %#v, %t", plan.String(), got, ok)
 		}
 	})
 }
@@ -40,8 +40,8 @@ func TestGroupGrowsWhenItsHeadroomIsExceeded(t *testing.T) {
 	with := func(players int) scaling.Plan {
 		return scaling.Decide(group([]model.Server{serving("a", 20), serving("b", players)}, waiting(4)))
 	}
-	summary, _ := scaling.ParseSummary(with(0).LastDecision)
+	summary := with(0).Summary
 	if last, first := with(summary.Headroom()), with(summary.Headroom()+1); last.Creates != 0 || first.Creates != 1 {
-		t.Errorf("headroom %d: %q, and one player later %q", summary.Headroom(), last.LastDecision, first.LastDecision)
+		t.Errorf("headroom %d: %q, and one player later %q", summary.Headroom(), last.String(), first.String())
 	}
 }

@@ -63,6 +63,11 @@ type ServerGroupStatusApplyConfiguration struct {
 	// lastDecision describes the latest scaling decision, with its reason and the numbers that it
 	// is based on. It is updated when the decision changes.
 	LastDecision *string `json:"lastDecision,omitempty"`
+	// decision is lastDecision of an Ephemeral group as data, with the reason for each server that
+	// a scale-down keeps. It is written only when another field of the status changes. The reasons
+	// CountUnknown, Occupied, Consolidating and Stabilizing can therefore be older than the status
+	// of a Server.
+	Decision *ScalingDecisionApplyConfiguration `json:"decision,omitempty"`
 }
 
 // ServerGroupStatusApplyConfiguration constructs a declarative configuration of the ServerGroupStatus type for use with
@@ -217,5 +222,13 @@ func (b *ServerGroupStatusApplyConfiguration) WithScheduledRestart(value *Schedu
 // If called multiple times, the LastDecision field is set to the value of the last call.
 func (b *ServerGroupStatusApplyConfiguration) WithLastDecision(value string) *ServerGroupStatusApplyConfiguration {
 	b.LastDecision = &value
+	return b
+}
+
+// WithDecision sets the Decision field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Decision field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithDecision(value *ScalingDecisionApplyConfiguration) *ServerGroupStatusApplyConfiguration {
+	b.Decision = value
 	return b
 }
