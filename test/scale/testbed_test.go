@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -59,6 +60,7 @@ var installed = []string{
 type testbed struct {
 	env      *testenv.Env
 	kube     kubernetes.Interface
+	client   client.Client
 	size     fleet.Size
 	manager  *manager
 	calls    *callCounter
@@ -84,7 +86,7 @@ func startTestbed(ctx context.Context, t testing.TB, size fleet.Size, options ma
 
 	var err error
 	b.fleet, err = fleet.Start(ctx, fleet.Config{
-		Size: size, Kube: b.kube, Directory: t.TempDir(), Version: projectVersion(t), OnFailure: fail,
+		Size: size, Client: b.client, Directory: t.TempDir(), Version: projectVersion(t), OnFailure: fail,
 		ManagerAddress: b.manager.channelAddress, ServerName: rpc.ServiceName + "." + managerNamespace + ".svc", CA: b.waitForCA(ctx, t),
 	})
 	must(t, err)
@@ -110,6 +112,8 @@ func (b *testbed) install(ctx context.Context, t testing.TB) {
 	config.QPS, config.ContentType = -1, runtime.ContentTypeProtobuf
 	var err error
 	b.kube, err = kubernetes.NewForConfig(config)
+	must(t, err)
+	b.client, err = client.New(config, client.Options{Scheme: b.env.Scheme, Mapper: b.env.Client.RESTMapper()})
 	must(t, err)
 }
 

@@ -21,14 +21,13 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/metadata"
 	appsv1 "k8s.io/api/apps/v1"
-	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/auth"
+	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -144,12 +143,7 @@ func podToken(namespace, role string) string {
 	pods := podsIn(namespace)
 	index := slices.IndexFunc(pods, func(pod corev1.Pod) bool { return pod.Spec.ServiceAccountName == "spawnery-"+role })
 	Expect(index).NotTo(Equal(-1))
-	pod := pods[index]
-	request := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{
-		Audiences:      []string{auth.Audience},
-		BoundObjectRef: &authenticationv1.BoundObjectReference{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID},
-	}}
-	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: pod.Spec.ServiceAccountName}}
-	Expect(env.Client.SubResource("token").Create(ctx, account, request)).To(Succeed())
-	return request.Status.Token
+	token, err := kubelet.Token(ctx, env.Client, &pods[index], auth.Audience)
+	Expect(err).NotTo(HaveOccurred())
+	return token
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
+	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -140,8 +141,8 @@ type renewingProxy struct {
 
 func (c *cluster) startRenewingProxy(pod *corev1.Pod) *renewingProxy {
 	GinkgoHelper()
-	directory, err := c.kubelet.mountChannelFiles(ctx, pod)
-	Expect(err).NotTo(HaveOccurred())
+	directory := GinkgoTB().TempDir()
+	Expect(kubelet.MountChannel(ctx, c.Client, pod, managerNamespace, directory)).To(Succeed())
 	proxy := &renewingProxy{directory: directory}
 	runCtx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup

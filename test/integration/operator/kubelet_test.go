@@ -4,20 +4,18 @@ package operator
 
 import (
 	"context"
-	"os"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
 
 	. "github.com/onsi/ginkgo/v2"
-	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/rpc"
+	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
 // fakeKubelet acts as the scheduler and the kubelet for one namespace. It starts a fake agent for
@@ -61,13 +59,13 @@ func (k *fakeKubelet) syncPods(ctx context.Context) {
 		case pod.DeletionTimestamp != nil:
 			k.stopAgent(pod.UID)
 			if !k.holdTerminating.Load() {
-				_ = k.client.Delete(ctx, pod, client.GracePeriodSeconds(0))
+				_ = kubelet.Remove(ctx, k.client, pod)
 			}
 		case pod.Spec.NodeName == "":
 			k.schedule(ctx, pod)
 		case pod.Status.Phase == corev1.PodPending:
 			if !k.holdPending.Load() {
-				markRunning(pod)
+				kubelet.SetReady(pod, "127.0.0.1")
 				_ = k.client.Status().Update(ctx, pod)
 			}
 		case pod.Labels[podspec.LabelRole] == string(podspec.RoleServer):
@@ -84,24 +82,9 @@ func (k *fakeKubelet) schedule(ctx context.Context, pod *corev1.Pod) {
 	}
 	for i := range nodes.Items {
 		if !nodes.Items[i].Spec.Unschedulable {
-			target := corev1.ObjectReference{Kind: "Node", Name: nodes.Items[i].Name}
-			_ = k.client.SubResource("binding").Create(ctx, pod, &corev1.Binding{Target: target})
+			_ = kubelet.Bind(ctx, k.client, pod, nodes.Items[i].Name)
 			return
 		}
-	}
-}
-
-// markRunning sets a pod's status to Running, with all containers ready.
-func markRunning(pod *corev1.Pod) {
-	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
-	pod.Status.Phase = corev1.PodRunning
-	pod.Status.PodIP = "127.0.0.1"
-	pod.Status.PodIPs = []corev1.PodIP{{IP: "127.0.0.1"}}
-	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
-	for _, container := range pod.Spec.Containers {
-		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{
-			Name: container.Name, State: running, Ready: true,
-		})
 	}
 }
 
@@ -125,8 +108,8 @@ func (k *fakeKubelet) startAgent(ctx context.Context, pod *corev1.Pod) {
 	if k.agents[pod.UID] != nil {
 		return
 	}
-	directory, err := k.mountChannelFiles(ctx, pod)
-	if err != nil {
+	directory := filepath.Join(k.mountsDir, string(pod.UID))
+	if kubelet.MountChannel(ctx, k.client, pod, managerNamespace, directory) != nil {
 		return
 	}
 	var group v1alpha1.ServerGroup
@@ -161,39 +144,4 @@ func (k *fakeKubelet) stopAgent(uid types.UID) {
 	if agent := k.agents[uid]; agent != nil {
 		agent.stop()
 	}
-}
-
-// mountChannelFiles writes the namespace's channel ConfigMap and a token that is bound to the pod
-// into a new directory, and returns the directory.
-func (k *fakeKubelet) mountChannelFiles(ctx context.Context, pod *corev1.Pod) (string, error) {
-	var configMap corev1.ConfigMap
-	if err := k.client.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: podspec.ChannelConfigMap}, &configMap); err != nil {
-		return "", err
-	}
-	request := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{
-		Audiences:         []string{podspec.TokenAudience},
-		ExpirationSeconds: new(int64(600)),
-		BoundObjectRef:    &authenticationv1.BoundObjectReference{Kind: "Pod", APIVersion: "v1", Name: pod.Name, UID: pod.UID},
-	}}
-	account := &corev1.ServiceAccount{}
-	account.Namespace, account.Name = pod.Namespace, pod.Spec.ServiceAccountName
-	if err := k.client.SubResource("token").Create(ctx, account, request); err != nil {
-		return "", err
-	}
-	directory, err := os.MkdirTemp(k.mountsDir, pod.Name)
-	if err != nil {
-		return "", err
-	}
-	files := map[string]string{
-		podspec.ChannelEndpointKey: configMap.Data[podspec.ChannelEndpointKey],
-		podspec.ChannelCAKey:       configMap.Data[podspec.ChannelCAKey],
-		"serverName":               rpc.ServiceName + "." + managerNamespace + ".svc",
-		"token":                    request.Status.Token,
-	}
-	for name, content := range files {
-		if err := os.WriteFile(filepath.Join(directory, name), []byte(content), 0o600); err != nil {
-			return "", err
-		}
-	}
-	return directory, nil
 }

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
 // The API server runs without a scheduler, kubelets or a storage driver. These helpers do their
@@ -22,10 +23,14 @@ func (f *fixture) schedule(pod *corev1.Pod) {
 	GinkgoHelper()
 	if pod.Spec.NodeName == "" {
 		f.scheduledPods++
-		node := []string{node2, node1}[f.scheduledPods%2]
-		Expect(f.Client.SubResource("binding").Create(f.ctx, pod,
-			&corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: node}})).To(Succeed())
+		f.bind(pod.Name, []string{node2, node1}[f.scheduledPods%2])
 	}
+}
+
+// bind binds a pod to a node.
+func (f *fixture) bind(pod, node string) {
+	GinkgoHelper()
+	Expect(kubelet.Bind(f.ctx, f.Client, get[corev1.Pod](pod), node)).To(Succeed())
 }
 
 // setPodStatus simulates a kubelet that updates a pod's status. It first schedules the pod if
@@ -43,18 +48,10 @@ func (f *fixture) setPodStatus(name string, change func(*corev1.Pod)) {
 func (f *fixture) runPod(name string) {
 	GinkgoHelper()
 	f.setPodStatus(name, func(pod *corev1.Pod) {
-		pod.Status.Phase, pod.Status.PodIP, pod.Status.PodIPs = corev1.PodRunning, "10.0.0.9", []corev1.PodIP{{IP: "10.0.0.9"}}
+		kubelet.SetReady(pod, "10.0.0.9")
+		pod.Status.Conditions = append(pod.Status.Conditions, corev1.PodCondition{Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionTrue})
 		if pod.Status.StartTime == nil {
 			pod.Status.StartTime = new(metav1.NewTime(f.clock.Now()))
-		}
-		pod.Status.Conditions = []corev1.PodCondition{
-			{Type: corev1.PodReady, Status: corev1.ConditionTrue}, {Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionTrue},
-		}
-		pod.Status.ContainerStatuses = nil
-		for _, container := range pod.Spec.Containers {
-			pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{
-				Name: container.Name, Ready: true, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
-			})
 		}
 	})
 }
@@ -62,8 +59,7 @@ func (f *fixture) runPod(name string) {
 // runPodOn binds a pod to a node and marks it as running and ready.
 func (f *fixture) runPodOn(pod, node string) {
 	GinkgoHelper()
-	Expect(f.Client.SubResource("binding").Create(f.ctx, get[corev1.Pod](pod),
-		&corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: node}})).To(Succeed())
+	f.bind(pod, node)
 	f.runPod(pod)
 }
 
@@ -81,12 +77,7 @@ func (f *fixture) runProxies() {
 func (f *fixture) exitGame(name string, code int32) {
 	GinkgoHelper()
 	f.setPodStatus(name, func(pod *corev1.Pod) {
-		ended := &corev1.ContainerStateTerminated{ExitCode: code, FinishedAt: metav1.NewTime(f.clock.Now())}
-		game := corev1.ContainerStatus{Name: podspec.ContainerServer, State: corev1.ContainerState{Terminated: ended}}
-		if pod.Spec.RestartPolicy == corev1.RestartPolicyAlways {
-			game.State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
-			game.LastTerminationState, game.RestartCount = corev1.ContainerState{Terminated: ended}, 9
-		}
+		game := kubelet.Exited(pod, podspec.ContainerServer, corev1.ContainerStateTerminated{ExitCode: code, FinishedAt: metav1.NewTime(f.clock.Now())})
 		pod.Status.Phase, pod.Status.ContainerStatuses = corev1.PodRunning, []corev1.ContainerStatus{game}
 		pod.Status.Conditions = nil
 	})
@@ -100,13 +91,7 @@ func (f *fixture) terminateContainer(
 ) {
 	GinkgoHelper()
 	f.setPodStatus(name, func(pod *corev1.Pod) {
-		status := corev1.ContainerStatus{Name: container, RestartCount: 9}
-		status.State.Waiting = &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}
-		status.LastTerminationState.Terminated = &termination
-		if pod.Spec.RestartPolicy == corev1.RestartPolicyNever {
-			status = corev1.ContainerStatus{Name: container, State: corev1.ContainerState{Terminated: &termination}}
-		}
-		*statuses(&pod.Status) = []corev1.ContainerStatus{status}
+		*statuses(&pod.Status) = []corev1.ContainerStatus{kubelet.Exited(pod, container, termination)}
 		pod.Status.Conditions = nil
 	})
 	f.reconcileUntilStable(serverKind, name)
@@ -123,7 +108,7 @@ func mainContainers(status *corev1.PodStatus) *[]corev1.ContainerStatus {
 // removePod simulates a kubelet that removes a pod after all containers have stopped.
 func (f *fixture) removePod(name string) {
 	GinkgoHelper()
-	Expect(f.Client.Delete(f.ctx, get[corev1.Pod](name), client.GracePeriodSeconds(0))).To(Succeed())
+	Expect(kubelet.Remove(f.ctx, f.Client, get[corev1.Pod](name))).To(Succeed())
 }
 
 // cordonNode marks a node as unschedulable until the spec ends.

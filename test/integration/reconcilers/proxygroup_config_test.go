@@ -5,8 +5,6 @@ package reconcilers
 import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -88,7 +86,7 @@ func (f *fixture) startProxiesWithConfigMaps(replicas int32) []string {
 		g.Spec.Config.Protocols = v1alpha1.LocalReference{Name: "rows"}
 	})
 	for _, name := range f.proxyNames() {
-		Expect(f.Client.Delete(f.ctx, get[corev1.Pod](name), client.GracePeriodSeconds(0))).To(Succeed())
+		f.removePod(name)
 	}
 	f.reconcileUntilStable(proxyGroupKind, "front")
 	f.runProxies()

@@ -7,7 +7,6 @@ import (
 	. "github.com/onsi/gomega"
 	"google.golang.org/protobuf/types/known/timestamppb"
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -18,7 +17,7 @@ var _ = Describe("The LuckPermsConnected condition of a ProxyGroup", Label("prox
 		f.createProxyGroup(2, exposeClusterIP())
 		edit("production", func(n *v1alpha1.Network) { n.Spec.LuckPerms.SecretRef.Name = "permissions" })
 		for _, name := range f.proxyNames() {
-			Expect(f.Client.Delete(f.ctx, get[corev1.Pod](name), client.GracePeriodSeconds(0))).To(Succeed())
+			f.removePod(name)
 		}
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		f.runProxies()

@@ -205,8 +205,7 @@ var _ = Describe("A ServerGroup on a cordoned node", Label("servergroup", "noded
 func (f *fixture) startServerOn(name, node string, players int32) {
 	GinkgoHelper()
 	f.reconcileUntilStable(serverKind, name)
-	Expect(f.Client.SubResource("binding").Create(f.ctx, get[corev1.Pod](name),
-		&corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: node}})).To(Succeed())
+	f.bind(name, node)
 	f.startServer(name, players)
 }
 

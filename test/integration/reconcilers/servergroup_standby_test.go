@@ -81,8 +81,7 @@ var _ = Describe("A ServerGroup whose servers no other node can run", Label("ser
 
 	It("starts the startup deadline of the standby server when its pod has a node", func() {
 		f.clock.Step(time.Hour)
-		Expect(f.Client.SubResource("binding").Create(f.ctx, get[corev1.Pod](standby),
-			&corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: node2}})).To(Succeed())
+		f.bind(standby, node2)
 		f.reconcileUntilStable(serverKind, standby)
 		Expect(f.serverStatus(standby).Phase).To(Equal(v1alpha1.ServerPending))
 		f.clock.Step(time.Hour)

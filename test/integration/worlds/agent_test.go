@@ -4,13 +4,11 @@ package worlds
 
 import (
 	"context"
-	"maps"
 	"os"
 	"path/filepath"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
-	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -18,7 +16,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/rpc"
+	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
 // startAgent starts a fake agent for a running pod, with a real gRPC connection to the manager. One
@@ -40,7 +38,7 @@ func (n *fakeNode) startAgent(ctx context.Context, pod *corev1.Pod) {
 	n.mu.Unlock()
 	fake := fakeAgent{players: int32(max(0, n.randomInt(4)-2)), now: n.clock.Now}
 	n.goroutines.Go(func() {
-		for !n.mountChannelFiles(ctx, pod, directory) {
+		for kubelet.MountChannel(ctx, n.userClient, pod, n.operatorNamespace, directory) != nil {
 			if sleep(ctx, 50*time.Millisecond); ctx.Err() != nil {
 				return
 			}
@@ -62,46 +60,15 @@ func (n *fakeNode) stopAgent(uid types.UID) {
 	}
 }
 
-// mountChannelFiles writes the files that a kubelet mounts into a pod: the namespace's channel
-// ConfigMap, and a token that is bound to the pod. It reports whether it succeeded.
-func (n *fakeNode) mountChannelFiles(ctx context.Context, pod *corev1.Pod, directory string) bool {
-	config, err := n.kube.CoreV1().ConfigMaps(pod.Namespace).Get(ctx, podspec.ChannelConfigMap, metav1.GetOptions{})
-	if err != nil {
-		return false
-	}
-	request := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{
-		Audiences:         []string{podspec.TokenAudience},
-		ExpirationSeconds: new(int64(3600)),
-		BoundObjectRef:    &authenticationv1.BoundObjectReference{Kind: "Pod", APIVersion: "v1", Name: pod.Name, UID: pod.UID},
-	}}
-	issued, err := n.kube.CoreV1().ServiceAccounts(pod.Namespace).CreateToken(ctx, pod.Spec.ServiceAccountName, request, metav1.CreateOptions{})
-	if err != nil {
-		return false
-	}
-	files := maps.Clone(config.Data)
-	files["serverName"] = rpc.ServiceName + "." + n.operatorNamespace + ".svc"
-	files["token"] = issued.Status.Token
-	return writeFiles(directory, files)
-}
-
 // refreshChannelFiles keeps the mounted ConfigMap up to date, because a reinstalled operator has a
 // new certificate.
 func (n *fakeNode) refreshChannelFiles(ctx context.Context, pod *corev1.Pod, directory string) {
 	for sleep(ctx, time.Second); ctx.Err() == nil; sleep(ctx, time.Second) {
 		config, err := n.kube.CoreV1().ConfigMaps(pod.Namespace).Get(ctx, podspec.ChannelConfigMap, metav1.GetOptions{})
 		if err == nil {
-			writeFiles(directory, config.Data)
+			_ = kubelet.WriteFiles(directory, config.Data)
 		}
 	}
-}
-
-func writeFiles(directory string, files map[string]string) bool {
-	for name, content := range files {
-		if os.WriteFile(filepath.Join(directory, name), []byte(content), 0o600) != nil {
-			return false
-		}
-	}
-	return true
 }
 
 // fakeAgent reports a healthy game.

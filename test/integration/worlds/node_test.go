@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
 const (
@@ -97,10 +98,7 @@ func (n *fakeNode) handlePod(ctx context.Context, eventType watch.EventType, pod
 func (n *fakeNode) startPod(ctx context.Context, pod *corev1.Pod) {
 	n.randomSleep(ctx, 60*time.Millisecond)
 	pods := n.kube.CoreV1().Pods(pod.Namespace)
-	binding := &corev1.Binding{
-		ObjectMeta: metav1.ObjectMeta{Name: pod.Name, UID: pod.UID}, Target: corev1.ObjectReference{Kind: "Node", Name: nodeName},
-	}
-	if pods.Bind(ctx, binding, metav1.CreateOptions{FieldManager: userFieldManager}) != nil {
+	if kubelet.Bind(ctx, n.userClient, pod, nodeName) != nil {
 		return
 	}
 	for {
@@ -112,7 +110,7 @@ func (n *fakeNode) startPod(ctx context.Context, pod *corev1.Pod) {
 		if _, volumesStuck := n.currentFaults(); volumesStuck || current.Spec.NodeName == "" {
 			continue
 		}
-		markRunning(current)
+		kubelet.SetReady(current, "127.0.0.1")
 		if _, err := pods.UpdateStatus(ctx, current, metav1.UpdateOptions{FieldManager: userFieldManager}); err != nil {
 			continue
 		}
@@ -125,29 +123,13 @@ func (n *fakeNode) startPod(ctx context.Context, pod *corev1.Pod) {
 	}
 }
 
-// markRunning sets a pod's status to Running, with all containers ready.
-func markRunning(pod *corev1.Pod) {
-	pod.Status.Phase = corev1.PodRunning
-	pod.Status.PodIP = "127.0.0.1"
-	pod.Status.PodIPs = []corev1.PodIP{{IP: "127.0.0.1"}}
-	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
-	pod.Status.ContainerStatuses = nil
-	for _, container := range pod.Spec.Containers {
-		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{
-			Name: container.Name, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}, Ready: true,
-		})
-	}
-}
-
 // terminatePod removes a deleted pod after a short delay. It waits while the node is unreachable.
 func (n *fakeNode) terminatePod(ctx context.Context, pod *corev1.Pod) {
 	n.stopAgent(pod.UID)
 	n.randomSleep(ctx, 150*time.Millisecond)
 	for ctx.Err() == nil {
 		if unreachable, _ := n.currentFaults(); !unreachable {
-			_ = n.kube.CoreV1().Pods(pod.Namespace).Delete(ctx, pod.Name, metav1.DeleteOptions{
-				GracePeriodSeconds: new(int64(0)), Preconditions: &metav1.Preconditions{UID: &pod.UID},
-			})
+			_ = kubelet.Remove(ctx, n.userClient, pod)
 			return
 		}
 		sleep(ctx, 20*time.Millisecond)

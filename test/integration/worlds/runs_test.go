@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
 const (
@@ -184,13 +185,13 @@ func (t *trial) ownerIsGone(pod *corev1.Pod) bool {
 // finishRun ends the pod of a run after a while. One in eight fails, and one in eight is killed.
 func (n *fakeNode) finishRun(ctx context.Context, pod *corev1.Pod) {
 	n.randomSleep(ctx, 400*time.Millisecond)
-	phase, exit := corev1.PodFailed, &corev1.ContainerStateTerminated{ExitCode: 137}
+	exit := corev1.ContainerStateTerminated{ExitCode: 137}
 	switch n.randomInt(8) {
 	case 0:
 	case 1:
 		exit.ExitCode, exit.Message = 1, encodeResult(job.Result{Failure: job.RepositoryUnreachable})
 	default:
-		phase, exit.ExitCode, exit.Message = corev1.PodSucceeded, 0, encodeResult(job.Result{SnapshotID: "0123456789abcdef"})
+		exit.ExitCode, exit.Message = 0, encodeResult(job.Result{SnapshotID: "0123456789abcdef"})
 	}
 	pods := n.kube.CoreV1().Pods(pod.Namespace)
 	for ctx.Err() == nil {
@@ -198,8 +199,7 @@ func (n *fakeNode) finishRun(ctx context.Context, pod *corev1.Pod) {
 		if err != nil || current.DeletionTimestamp != nil || isFinished(current) {
 			return
 		}
-		current.Status.Phase, current.Status.Conditions = phase, nil
-		current.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: podspec.ContainerRestic, State: corev1.ContainerState{Terminated: exit}}}
+		kubelet.SetEnded(current, exit)
 		if _, err := pods.UpdateStatus(ctx, current, metav1.UpdateOptions{FieldManager: userFieldManager}); err == nil {
 			return
 		}

@@ -35,8 +35,8 @@ func (c *catalogServer) latest() bundle { return c.bundles[len(c.bundles)-1] }
 func (c *catalogServer) publish(b bundle) {
 	GinkgoHelper()
 	c.bundles = append(c.bundles, b)
-	kubelet.addImage(b.managerImage, image{files: map[string]string{"manager": b.managerBinary}, user: managerUID})
-	kubelet.addImage(b.image(), image{files: map[string]string{
+	node.addImage(b.managerImage, image{files: map[string]string{"manager": b.managerBinary}, user: managerUID})
+	node.addImage(b.image(), image{files: map[string]string{
 		"manifests": filepath.Join(b.dir, "manifests"), "metadata": filepath.Join(b.dir, "metadata"),
 	}})
 

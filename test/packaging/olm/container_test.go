@@ -14,8 +14,9 @@ import (
 	"strings"
 	"syscall"
 
-	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
 // image is the content of a fake container image.
@@ -111,25 +112,11 @@ func (k *fakeKubelet) createRoot(root string, pod *corev1.Pod, img image) error 
 
 // writeServiceAccount writes the files of the pod's ServiceAccount. The token is bound to the pod.
 func (k *fakeKubelet) writeServiceAccount(ctx context.Context, dir string, pod *corev1.Pod) error {
-	account := &corev1.ServiceAccount{}
-	account.Namespace, account.Name = pod.Namespace, pod.Spec.ServiceAccountName
-	request := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{
-		BoundObjectRef: &authenticationv1.BoundObjectReference{Kind: "Pod", APIVersion: "v1", Name: pod.Name, UID: pod.UID},
-	}}
-	if err := k.client.SubResource("token").Create(ctx, account, request); err != nil {
-		return fmt.Errorf("requesting a token for %s: %w", account.Name, err)
-	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	token, err := kubelet.Token(ctx, k.client, pod)
+	if err != nil {
 		return err
 	}
-	for file, content := range map[string]string{
-		"token": request.Status.Token, "ca.crt": string(k.config.CAData), "namespace": pod.Namespace,
-	} {
-		if err := os.WriteFile(filepath.Join(dir, file), []byte(content), 0o644); err != nil {
-			return err
-		}
-	}
-	return nil
+	return kubelet.WriteFiles(dir, map[string]string{"token": token, "ca.crt": string(k.config.CAData), "namespace": pod.Namespace})
 }
 
 // environment returns the container's environment variables, including those that a kubelet adds.

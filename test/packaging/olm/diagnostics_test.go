@@ -17,7 +17,7 @@ var errorLine = regexp.MustCompile(`^E\d|level=(error|fatal)|"level":"error"|^pa
 
 // printDiagnostics prints OLM's last errors and the status of its objects.
 func printDiagnostics() {
-	if kubelet == nil {
+	if node == nil {
 		// The cluster did not start.
 		return
 	}
@@ -29,7 +29,7 @@ func printDiagnostics() {
 	for _, kind := range []string{"CatalogSource", installPlanKind, csvKind, subscriptionKind} {
 		printStatuses(olmAPIVersion, kind)
 	}
-	for _, crash := range kubelet.crashedContainers() {
+	for _, crash := range node.crashedContainers() {
 		GinkgoWriter.Println("Crashed container:", crash)
 	}
 	GinkgoWriter.Println("All logs are in", logDir)

@@ -15,6 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
 const nodeName = "node1"
@@ -70,7 +72,7 @@ func (k *fakeKubelet) syncPods(ctx context.Context) {
 		pod := &pods.Items[i]
 		switch {
 		case pod.Spec.NodeName == "" && pod.DeletionTimestamp == nil:
-			_ = k.client.SubResource("binding").Create(ctx, pod, &corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: nodeName}})
+			_ = kubelet.Bind(ctx, k.client, pod, nodeName)
 		case !k.started[pod.UID]:
 			k.started[pod.UID] = true
 			k.goroutines.Go(func() {
@@ -95,7 +97,7 @@ func (k *fakeKubelet) runPod(ctx context.Context, pod *corev1.Pod) error {
 	for lastError := ""; ctx.Err() == nil; sleep(ctx, pollInterval) {
 		if k.client.Get(ctx, client.ObjectKeyFromObject(pod), pod) != nil || pod.DeletionTimestamp != nil {
 			k.stopContainer(pod, container)
-			return k.client.Delete(ctx, pod, client.GracePeriodSeconds(0), client.Preconditions{UID: &pod.UID})
+			return kubelet.Remove(ctx, k.client, pod)
 		}
 		if container == nil {
 			// Like a real kubelet, retry if the image is missing.

@@ -313,6 +313,6 @@ var _ = Describe("The operator under OLM", Ordered, Label("olm"), func() {
 				Expect(call.Forbidden).To(BeFalse(), "forbidden request: %+v", call)
 			}
 		}
-		Expect(kubelet.crashedContainers()).To(BeEmpty())
+		Expect(node.crashedContainers()).To(BeEmpty())
 	})
 })

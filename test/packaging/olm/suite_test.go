@@ -42,7 +42,7 @@ var (
 	binDir, logDir, tempDir string
 
 	env     *testenv.Env
-	kubelet *fakeKubelet
+	node    *fakeKubelet
 	catalog *catalogServer
 )
 
@@ -72,9 +72,9 @@ func startCluster() {
 	env.StartControllers(GinkgoTB(), "serviceaccount-controller", "deployment-controller", "replicaset-controller",
 		"job-controller", "garbage-collector-controller", "namespace-controller")
 
-	kubelet = startFakeKubelet(operatorNamespace)
-	kubelet.addImage(opmImage, image{files: map[string]string{"bin/opm": filepath.Join(binDir, "opm")}, user: 1001})
-	kubelet.addImage(utilImage, image{})
+	node = startFakeKubelet(operatorNamespace)
+	node.addImage(opmImage, image{files: map[string]string{"bin/opm": filepath.Join(binDir, "opm")}, user: 1001})
+	node.addImage(utilImage, image{})
 }
 
 // startOLM starts OLM's two operators, and prepares an empty catalog.

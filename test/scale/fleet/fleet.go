@@ -7,17 +7,17 @@ package fleet
 import (
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
 
-	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
 // secretDigest identifies the forwarding secret that all agents and proxies claim to have.
@@ -26,8 +26,8 @@ var secretDigest = secretdigest.Of([]byte("simulated"))
 // Config describes a fleet and the manager that it connects to.
 type Config struct {
 	Size Size
-	// Kube is an administrator's client without a rate limit.
-	Kube kubernetes.Interface
+	// Client is an administrator's client without a rate limit.
+	Client client.Client
 	// Directory is an empty folder for the files that pods would mount.
 	Directory string
 	// ManagerAddress is the host:port of the manager's channel. ServerName is the name in its
@@ -73,7 +73,9 @@ func Start(ctx context.Context, config Config) (*Fleet, error) {
 		return nil, err
 	}
 	for role, endpoint := range map[podspec.Role]string{podspec.RoleServer: config.ManagerAddress, podspec.RoleProxy: f.relay.address} {
-		if err := f.mountChannel(role, endpoint); err != nil {
+		// All pods of a role share these files.
+		files := map[string]string{podspec.ChannelEndpointKey: endpoint, podspec.ChannelCAKey: config.CA, "serverName": config.ServerName}
+		if err := kubelet.WriteFiles(filepath.Join(config.Directory, string(role)), files); err != nil {
 			return nil, fmt.Errorf("writing the channel's files: %w", err)
 		}
 	}
@@ -103,21 +105,6 @@ func (f *Fleet) Counts() Counts {
 		Agents: int(f.connectedAgents.Load()), Proxies: int(f.connectedProxies.Load()), Pods: f.pods, Moves: int(f.moves.Load()),
 		BytesFromProxies: int(f.relay.sent.Load()), BytesToProxies: int(f.relay.received.Load()),
 	}
-}
-
-// mountChannel writes the files of the channel's ConfigMap, which all pods of a role share.
-func (f *Fleet) mountChannel(role podspec.Role, endpoint string) error {
-	directory := filepath.Join(f.config.Directory, string(role))
-	if err := os.Mkdir(directory, 0o700); err != nil {
-		return err
-	}
-	files := map[string]string{podspec.ChannelEndpointKey: endpoint, podspec.ChannelCAKey: f.config.CA, "serverName": f.config.ServerName}
-	for name, content := range files {
-		if err := os.WriteFile(filepath.Join(directory, name), []byte(content), 0o600); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 func (f *Fleet) channelConfig(role podspec.Role, tokenFile string, capabilities []string) channel.Config {

@@ -10,19 +10,16 @@ import (
 	"os"
 	"path/filepath"
 
-	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
-const (
-	maxConcurrentStarts = 16
-	// tokenSeconds outlasts every run, so that tokens need no rotation.
-	tokenSeconds int64 = 24 * 60 * 60
-)
+const maxConcurrentStarts = 16
 
 func nodeName(number int) string { return fmt.Sprintf("node-%d", number) }
 
@@ -31,22 +28,21 @@ func nodeIP(number int) string { return fmt.Sprintf("127.1.%d.%d", number/250, 1
 func podIP(number int) string  { return fmt.Sprintf("127.2.%d.%d", number/250, 1+number%250) }
 
 func (f *Fleet) createNodes(ctx context.Context) error {
-	nodes := f.config.Kube.CoreV1().Nodes()
 	for number := range f.config.Size.nodes() {
 		name := nodeName(number)
-		node, err := nodes.Create(ctx, &corev1.Node{
+		node := &corev1.Node{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: name, corev1.LabelOSStable: "linux"}},
 			Status: corev1.NodeStatus{
 				Addresses:  []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: nodeIP(number)}},
 				Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}},
 			},
-		}, metav1.CreateOptions{})
-		if err != nil {
+		}
+		if err := f.config.Client.Create(ctx, node); err != nil {
 			return fmt.Errorf("creating %s: %w", name, err)
 		}
 		// The API server taints a new node as not ready, and no node controller runs here.
 		node.Spec.Taints = nil
-		if _, err := nodes.Update(ctx, node, metav1.UpdateOptions{}); err != nil {
+		if err := f.config.Client.Update(ctx, node); err != nil {
 			return fmt.Errorf("removing the taint of %s: %w", name, err)
 		}
 	}
@@ -60,7 +56,8 @@ func (f *Fleet) RunPod(ctx context.Context, pod *corev1.Pod) {
 	f.pods++
 	f.mu.Unlock()
 	f.running.Go(func() {
-		tokenFile, err := f.startPod(ctx, pod, number)
+		// The pod may belong to a cache, and the client writes its response into the object.
+		tokenFile, err := f.startPod(ctx, pod.DeepCopy(), number)
 		switch {
 		case err != nil:
 			f.config.OnFailure(fmt.Errorf("starting pod %s: %w", pod.Name, err))
@@ -76,9 +73,8 @@ func (f *Fleet) RunPod(ctx context.Context, pod *corev1.Pod) {
 func (f *Fleet) startPod(ctx context.Context, pod *corev1.Pod, number int) (string, error) {
 	f.startSlots <- struct{}{}
 	defer func() { <-f.startSlots }()
-	pods, node := f.config.Kube.CoreV1().Pods(pod.Namespace), number%f.config.Size.nodes()
-	binding := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Name: pod.Name}, Target: corev1.ObjectReference{Kind: "Node", Name: nodeName(node)}}
-	if err := pods.Bind(ctx, binding, metav1.CreateOptions{}); err != nil {
+	node := number % f.config.Size.nodes()
+	if err := kubelet.Bind(ctx, f.config.Client, pod, nodeName(node)); err != nil {
 		return "", fmt.Errorf("binding it: %w", err)
 	}
 	tokenFile, err := f.mountToken(ctx, pod)
@@ -89,24 +85,19 @@ func (f *Fleet) startPod(ctx context.Context, pod *corev1.Pod, number int) (stri
 	if err != nil {
 		return "", fmt.Errorf("encoding its status: %w", err)
 	}
-	if _, err := pods.Patch(ctx, pod.Name, types.StrategicMergePatchType, patch, metav1.PatchOptions{FieldManager: "kubelet"}, "status"); err != nil {
+	if err := f.config.Client.Status().Patch(ctx, pod, client.RawPatch(types.StrategicMergePatchType, patch), client.FieldOwner("kubelet")); err != nil {
 		return "", fmt.Errorf("writing its status: %w", err)
 	}
 	return tokenFile, nil
 }
 
 func (f *Fleet) mountToken(ctx context.Context, pod *corev1.Pod) (string, error) {
-	request := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{
-		Audiences:         []string{podspec.TokenAudience},
-		ExpirationSeconds: new(tokenSeconds),
-		BoundObjectRef:    &authenticationv1.BoundObjectReference{Kind: "Pod", APIVersion: "v1", Name: pod.Name, UID: pod.UID},
-	}}
-	granted, err := f.config.Kube.CoreV1().ServiceAccounts(pod.Namespace).CreateToken(ctx, pod.Spec.ServiceAccountName, request, metav1.CreateOptions{})
+	token, err := kubelet.Token(ctx, f.config.Client, pod, podspec.TokenAudience)
 	if err != nil {
 		return "", err
 	}
 	file := filepath.Join(f.config.Directory, string(pod.UID))
-	return file, os.WriteFile(file, []byte(granted.Status.Token), 0o600)
+	return file, os.WriteFile(file, []byte(token), 0o600)
 }
 
 // readyStatus returns the status of a ready pod. It includes conditions and image IDs, because
