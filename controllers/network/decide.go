@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 const (
@@ -94,9 +95,5 @@ func compareBool(a, b bool) int {
 // summarizeNames sorts the names and joins the first few for a message. The remaining names are
 // only counted.
 func summarizeNames(names []string) string {
-	sorted := slices.Sorted(slices.Values(names))
-	if len(sorted) <= maxListedClaims {
-		return strings.Join(sorted, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(sorted[:maxListedClaims], ", "), len(sorted)-maxListedClaims)
+	return shorten.Join(slices.Sorted(slices.Values(names)), maxListedClaims)
 }

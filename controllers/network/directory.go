@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // buildDirectory builds the list of groups and servers that is sent to the proxies. It is derived
@@ -73,8 +74,8 @@ func buildGroupEntry(group *v1alpha1.ServerGroup) *agentv1alpha1.DirectoryGroup 
 const maxProblemLength = 300
 
 func truncate(message string) string {
-	if characters := []rune(message); len(characters) > maxProblemLength {
-		return string(characters[:maxProblemLength]) + "…"
+	if short := shorten.Runes(message, maxProblemLength); short != message {
+		return short + "…"
 	}
 	return message
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 const (
@@ -111,6 +112,5 @@ func (n configMapRef) describe(problem *agentv1alpha1.ConfigProblem) string {
 	if key := problem.GetKey(); key != "" {
 		where += ", key " + key
 	}
-	line := fmt.Sprintf("%s (%s): %s", where, n.field, problem.GetReason())
-	return strings.ToValidUTF8(line[:min(len(line), maxProblemLength)], "")
+	return shorten.Bytes(fmt.Sprintf("%s (%s): %s", where, n.field, problem.GetReason()), maxProblemLength)
 }

@@ -6,13 +6,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // reportLuckPerms sets the LuckPermsConnected condition from the worst report of an up-to-date
@@ -40,7 +40,7 @@ func reportLuckPerms(conditions *status.Conditions, group *v1alpha1.ProxyGroup, 
 	worst := slices.MaxFunc(reports, func(a, b *agentv1alpha1.LuckPermsStatus) int {
 		return cmp.Or(cmp.Compare(a.GetState(), b.GetState()), cmp.Compare(a.GetCause(), b.GetCause()))
 	})
-	cause := strings.ToValidUTF8(worst.GetCause()[:min(len(worst.GetCause()), maxProblemLength)], "")
+	cause := shorten.Bytes(worst.GetCause(), maxProblemLength)
 	switch worst.GetState() {
 	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_CONNECTED:
 		conditions.True(condition, v1alpha1.ReasonLuckPermsConnected, "the proxies get permissions and events from LuckPerms")

@@ -25,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxSchedulerMessage is the maximum number of bytes that is quoted from the scheduler's message.
@@ -253,5 +254,5 @@ func unschedulable(pod *corev1.Pod) (time.Time, string) {
 	if condition.Reason != corev1.PodReasonUnschedulable {
 		return time.Time{}, ""
 	}
-	return condition.LastTransitionTime.Time, strings.ToValidUTF8(condition.Message[:min(len(condition.Message), maxSchedulerMessage)], "")
+	return condition.LastTransitionTime.Time, shorten.Bytes(condition.Message, maxSchedulerMessage)
 }

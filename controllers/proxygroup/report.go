@@ -25,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxListedGroups is the maximum number of missing groups that a message lists.
@@ -127,12 +128,8 @@ func missingRoutes(routing *v1alpha1.Routing, groups map[string]bool) string {
 	if len(missing) == 0 {
 		return ""
 	}
-	named := strings.Join(missing[:min(len(missing), maxListedGroups)], ", ")
-	if more := len(missing) - maxListedGroups; more > 0 {
-		named += fmt.Sprintf(" and %d more", more)
-	}
-	return "; spec.routing references ServerGroups that are not in this Network, and the proxies skip them: " + named +
-		". Create them, or correct the names"
+	return "; spec.routing references ServerGroups that are not in this Network, and the proxies skip them: " +
+		shorten.Join(missing, maxListedGroups) + ". Create them, or correct the names"
 }
 
 func reportProgress(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation, decided plan) {

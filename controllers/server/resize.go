@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 const (
@@ -107,7 +108,7 @@ func resizeRejectedMessage(err error, claim *corev1.PersistentVolumeClaim) strin
 // truncateWithSuffix joins a message and a suffix. It truncates the message so that the result fits into
 // status.storageResizeError.
 func truncateWithSuffix(message, suffix string) string {
-	return strings.ToValidUTF8(message[:min(len(message), maxResizeErrorLength-len(suffix))], "") + suffix
+	return shorten.Bytes(message, maxResizeErrorLength-len(suffix)) + suffix
 }
 
 // storageResizeError returns the storage driver's error for a failed resize, or "" if there is none.

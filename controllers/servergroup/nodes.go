@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxListedServers is the maximum number of servers that a message lists by name.
@@ -127,13 +128,5 @@ func (o observation) listLeaving(matches func(model.NodeState) bool) (string, st
 		}
 	}
 	slices.Sort(nodes)
-	return summarizeNames(servers), summarizeNames(slices.Compact(nodes))
-}
-
-// summarizeNames joins the first few names for a message. The remaining names are only counted.
-func summarizeNames(names []string) string {
-	if more := len(names) - maxListedServers; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListedServers], ", "), more)
-	}
-	return strings.Join(names, ", ")
+	return shorten.Join(servers, maxListedServers), shorten.Join(slices.Compact(nodes), maxListedServers)
 }

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -25,6 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/rollout"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // report writes the group's status and records events for changed conditions. If it postpones the
@@ -205,11 +205,7 @@ func rolloutMessage(rolloutPlan rollout.Plan) string {
 
 // withUnready appends to message the ordinals that are not ready, each with its cause.
 func withUnready(message string, decided plan.Plan) string {
-	unready := decided.Unready
-	if more := len(unready) - maxListedServers; more > 0 {
-		unready = append(slices.Clone(unready[:maxListedServers]), fmt.Sprintf("and %d more", more))
-	}
-	return strings.Join(append([]string{message}, unready...), "; ")
+	return strings.Join(append([]string{message}, shorten.List(decided.Unready, maxListedServers)...), "; ")
 }
 
 func reportFailures(conditions *status.Conditions, decided plan.Plan) {

@@ -9,6 +9,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // reportResize sets the StorageResize condition. It names a server whose claim could not be
@@ -29,7 +30,7 @@ func reportResize(conditions *status.Conditions, observed observation) {
 		}
 	}
 	if len(pending) > 0 {
-		messages = append(messages, summarizeNames(pending)+": the volume was resized, and the file system is resized when the server restarts; servers restart one at a time")
+		messages = append(messages, shorten.Join(pending, maxListedServers)+": the volume was resized, and the file system is resized when the server restarts; servers restart one at a time")
 	}
 	conditions.True(v1alpha1.ConditionStorageResize, v1alpha1.ReasonStorageResized, strings.Join(messages, ". "))
 }

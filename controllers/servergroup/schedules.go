@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // observeSchedules reads what the backups and the scheduled restarts depend on. An invalid schedule is
@@ -65,7 +66,7 @@ func reportRestarts(conditions *status.Conditions, observed observation, decided
 		conditions.False(v1alpha1.ConditionRestartScheduled, v1alpha1.ReasonRestartMissed, fmt.Sprintf(
 			"%s: the restart for %s was skipped, because it could not start within an hour. The manager was not running, "+
 				"another server was not Ready, or a backup had not ended. The next restart is due at %s",
-			summarizeNames(restarts.Missed), model.FormatTime(times.Last), model.FormatTime(times.Next)))
+			shorten.Join(restarts.Missed, maxListedServers), model.FormatTime(times.Last), model.FormatTime(times.Next)))
 	default:
 		conditions.True(v1alpha1.ConditionRestartScheduled, v1alpha1.ReasonScheduled, "the next restart is due at "+model.FormatTime(times.Next))
 	}

@@ -75,8 +75,8 @@ func (r *run) remedy(err restic.Error) string {
 		"that the pod has enough memory, and the repository with restic check."
 }
 
-// shorten makes a message one line of printable text that fits into a result.
-func shorten(message string) string {
+// fitMessage makes a message one line of printable text that fits into a result.
+func fitMessage(message string) string {
 	runes := []rune(strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) {
 			return ' '

@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
 	"github.com/spawnery/spawnery-operator/internal/backup/volume"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxListedWorlds limits the worlds in the message about a missing snapshot.
@@ -135,10 +136,8 @@ func (c catalog) overview() string {
 	if len(lines) == 0 {
 		return "The repository has no good snapshots."
 	}
-	if more := len(lines) - maxListedWorlds; more > 0 {
-		lines = append(lines[:maxListedWorlds], fmt.Sprintf("and %d more", more))
-	}
-	return "The repository has these worlds, as namespace/group/ordinal with the newest snapshot: " + strings.Join(lines, ", ") + "."
+	return "The repository has these worlds, as namespace/group/ordinal with the newest snapshot: " +
+		strings.Join(shorten.List(lines, maxListedWorlds), ", ") + "."
 }
 
 // checkSize returns the size of a snapshot's files, if they fit on the claim.

@@ -144,7 +144,7 @@ func TestBackupBeforeAnImageChangeRemovesNothingAndStays(t *testing.T) {
 }
 
 func TestResultFitsIntoTerminationMessage(t *testing.T) {
-	message := shorten("line\n\x1b[2K" + strings.Repeat("<ä", 5000))
+	message := fitMessage("line\n\x1b[2K" + strings.Repeat("<ä", 5000))
 	document, err := json.Marshal(job.Result{
 		Message: message, SnapshotID: strings.Repeat("a", 64), SnapshotTime: time.Now(), SizeBytes: 1 << 50, AddedBytes: 1 << 50, Files: 1 << 30,
 		Removed: slices.Repeat([]string{"01234567"}, maxRemovedCopies),

@@ -99,7 +99,7 @@ func execute(ctx context.Context, cfg Config, work func(*run, context.Context) (
 		defer cancel()
 		_, _ = r.command(unlockCtx, "unlock")
 	}
-	result.Message = shorten(result.Message)
+	result.Message = fitMessage(result.Message)
 	r.progress.finish(result)
 	return result
 }

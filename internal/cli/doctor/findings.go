@@ -11,6 +11,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // Result is the outcome of a check.
@@ -77,13 +78,7 @@ func named(kind, namespace, name string) string {
 func sentence(text string) string { return strings.TrimRight(text, ". \n") + "." }
 
 // some joins the first few items.
-func some(items []string) string {
-	const limit = 4
-	if len(items) > limit {
-		return fmt.Sprintf("%s and %d more", strings.Join(items[:limit], ", "), len(items)-limit)
-	}
-	return strings.Join(items, ", ")
-}
+func some(items []string) string { return shorten.Join(items, 4) }
 
 func (d Diagnosis) count(result Result) int {
 	count := 0

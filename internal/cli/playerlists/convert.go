@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // gameTime is the layout of BanListEntry.DATE_FORMAT.
@@ -71,8 +72,7 @@ func isInternal(address string) bool {
 }
 
 func truncate(text string) string {
-	characters := []rune(strings.TrimSpace(text))
-	return string(characters[:min(len(characters), joinrules.MaxReasonLength)])
+	return shorten.Runes(strings.TrimSpace(text), joinrules.MaxReasonLength)
 }
 
 // specOf returns a spec without the network and the reason.

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -25,6 +26,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 const (
@@ -88,7 +90,7 @@ func (o *options) run(cmd *cobra.Command, connection *cluster.Connection, paths 
 		}
 	}
 	if len(lists.problems) > 0 {
-		return fmt.Errorf("nothing was imported, because of these entries:\n  %s", strings.Join(firstOf(lists.problems), "\n  "))
+		return fmt.Errorf("nothing was imported, because of these entries:\n  %s", strings.Join(shorten.List(lists.problems, maxShown), "\n  "))
 	}
 	for _, note := range lists.allNotes() {
 		_, _ = fmt.Fprintln(cmd.ErrOrStderr(), "note: "+terminal.Clean(note))
@@ -132,29 +134,15 @@ func (o *options) read(stdin io.Reader, path string, lists *converter) error {
 	return err
 }
 
-func firstOf(lines []string) []string {
-	if len(lines) <= maxShown {
-		return lines
-	}
-	return append(lines[:maxShown:maxShown], fmt.Sprintf("and %d more", len(lines)-maxShown))
-}
-
 func (c *converter) allNotes() []string {
-	notes := firstOf(c.notes)
+	notes := shorten.List(c.notes, maxShown)
 	if c.expired > 0 {
-		notes = append(notes, "skipped "+count(c.expired, "expired ban", "expired bans"))
+		notes = append(notes, "skipped "+english.Plural(c.expired, "expired ban", ""))
 	}
 	if c.namesBesideUUIDs {
 		notes = append(notes, "the rules match names as well as UUIDs, so they also apply to a player who has taken over a name; --uuid-only leaves the names out")
 	}
 	return notes
-}
-
-func count(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
 }
 
 func (o *options) printManifests(cmd *cobra.Command, wanted []v1alpha1.JoinRule) error {
@@ -195,9 +183,9 @@ func (o *options) apply(cmd *cobra.Command, c *cluster.Client, lists *converter)
 		}
 		verb = "Created"
 	}
-	text := fmt.Sprintf("%s %s for network %s.\n", verb, count(len(missing), "JoinRule", "JoinRules"), network)
+	text := fmt.Sprintf("%s %s for network %s.\n", verb, english.Plural(len(missing), "JoinRule", ""), network)
 	if covered := len(lists.rules) - len(missing); covered > 0 {
-		text += "Skipped " + count(covered, "entry", "entries") + " that another rule covers for at least as long.\n"
+		text += "Skipped " + english.Plural(covered, "entry", "") + " that another rule covers for at least as long.\n"
 	}
 	if hasKind(lists.rules, v1alpha1.JoinRuleAllow) && !hasKind(existing, v1alpha1.JoinRuleAllowlistOnly) {
 		text += "The allowlist is off, so everybody can join. Run /cloud allowlist on in the game, or apply a JoinRule of the type AllowlistOnly.\n"

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/fields"
@@ -19,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 const pollInterval = 500 * time.Millisecond
@@ -181,11 +181,7 @@ func waitingFor(objects []object, why string) string {
 	if len(objects) == 0 {
 		return ""
 	}
-	names := strings.Join(describeAll(objects[:min(shown, len(objects))]), ", ")
-	if len(objects) > shown {
-		names += fmt.Sprintf(" and %d more", len(objects)-shown)
-	}
-	return "Waiting for " + names + ". " + why
+	return "Waiting for " + shorten.Join(describeAll(objects), shown) + ". " + why
 }
 
 // waitFor polls until pending returns "", and prints each new text that it returns.

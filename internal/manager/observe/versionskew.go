@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 const (
@@ -50,8 +52,6 @@ func OutdatedPeers(manager string, peers []Peer) string {
 	if len(outdated) == 0 {
 		return ""
 	}
-	if more := len(outdated) - maxListedPeers; more > 0 {
-		outdated = append(outdated[:maxListedPeers], fmt.Sprintf("and %d more", more))
-	}
+	outdated = shorten.List(outdated, maxListedPeers)
 	return fmt.Sprintf("operator %s supports agents and proxies of version %s or later, but older versions run in %s", manager, oldest, strings.Join(outdated, ", "))
 }

@@ -9,6 +9,8 @@ import (
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxMessage is the API's limit for a condition message, in bytes.
@@ -51,11 +53,8 @@ func (s *Conditions) Keep(conditionType string) {
 }
 
 func (s *Conditions) set(conditionType string, status metav1.ConditionStatus, reason, message string) {
-	if len(message) > maxMessage {
-		message = strings.ToValidUTF8(message[:maxMessage], "")
-	}
 	condition := metav1.Condition{
-		Type: conditionType, Status: status, Reason: reason, Message: message,
+		Type: conditionType, Status: status, Reason: reason, Message: shorten.Bytes(message, maxMessage),
 		ObservedGeneration: s.generation, LastTransitionTime: metav1.NewTime(s.now),
 	}
 	if previous, ok := s.Previous(conditionType); ok && previous.Status == status {

@@ -4,7 +4,6 @@ package status
 
 import (
 	"slices"
-	"unicode/utf8"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -12,6 +11,7 @@ import (
 	"k8s.io/client-go/tools/events"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxNote is the events API's limit for a note, in bytes.
@@ -36,16 +36,7 @@ func (s *Conditions) RecordEvents(recorder events.EventRecorder, object runtime.
 }
 
 // EventNote truncates a message to the size limit of an event note, without splitting a character.
-func EventNote(message string) string {
-	if len(message) <= maxNote {
-		return message
-	}
-	end := maxNote
-	for !utf8.RuneStart(message[end]) {
-		end--
-	}
-	return message[:end]
-}
+func EventNote(message string) string { return shorten.Bytes(message, maxNote) }
 
 // failureReasons are the reasons of the Ready condition that need a user's attention. The other reasons
 // are part of a server's normal lifecycle.

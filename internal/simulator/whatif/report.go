@@ -9,6 +9,8 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/simulator"
@@ -34,7 +36,7 @@ func (r *Report) String() string {
 	writeLine("held          %s", r.heldSummary())
 	writeLine("refused       %s", r.refusedSummary())
 	if result.Lost > 0 {
-		writeLine("lost          %s lost their server", pluralize(result.Lost, "player"))
+		writeLine("lost          %s lost their server", english.Plural(result.Lost, "player", ""))
 	}
 	writeLine("spare seats   %s", r.spareSummary())
 	out.WriteString("\nother settings, with the same players\n\n")
@@ -47,7 +49,7 @@ func (r *Report) heldSummary() string {
 	if result.Held == 0 {
 		return "none"
 	}
-	text := pluralize(result.Held, "player") + " waited for a seat"
+	text := english.Plural(result.Held, "player", "") + " waited for a seat"
 	if result.LongestHold > 0 {
 		text += "; the longest successful wait was " + formatDuration(result.LongestHold.Round(time.Second))
 	}
@@ -62,7 +64,7 @@ func (r *Report) refusedSummary() string {
 	if result.Refused == 0 {
 		return "none"
 	}
-	text := pluralize(result.Refused, "player") + " found no seat"
+	text := english.Plural(result.Refused, "player", "") + " found no seat"
 	if r.request.Hold > 0 {
 		text += " within " + formatDuration(r.request.Hold)
 	}
@@ -132,13 +134,6 @@ func formatLongestHold(result *simulator.Result) string {
 		return "-"
 	}
 	return formatDuration(result.LongestHold.Round(time.Second))
-}
-
-func pluralize(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprint(n, " ", noun, "s")
 }
 
 // formatDuration formats a duration without trailing zero units.

@@ -8,6 +8,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 const (
@@ -216,7 +218,7 @@ func (r *traceReader) addCounts(parsed []parsedRow) error {
 		r.trace.Counts = append(r.trace.Counts, Count{current.at, int(math.Round(sum))})
 	}
 	if len(gaps) > 0 {
-		r.note(gaps[0], "skipped %s without a number, beginning here; write 0 where the network was empty", pluralize(len(gaps), "row"))
+		r.note(gaps[0], "skipped %s without a number, beginning here; write 0 where the network was empty", english.Plural(len(gaps), "row", ""))
 	}
 	if len(r.trace.Counts) < 2 {
 		return errTooShort
