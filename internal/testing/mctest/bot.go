@@ -100,6 +100,8 @@ type BotStats struct {
 // Bot simulates a Minecraft client. It responds to keep-alives and other requests, and follows
 // server switches. It fails on the same protocol errors as a real client.
 type Bot struct {
+	clientState
+
 	settings BotSettings
 	conn     *protocol.Conn
 	version  *protocol.Version
@@ -115,23 +117,20 @@ type Bot struct {
 	inBundle       bool
 	upstream       upstreamState
 
-	mu             sync.Mutex
-	changed        chan struct{} // closed and replaced at every change
-	state          protocol.State
-	profile        protocol.Profile
-	cookies        map[string][]byte
-	server         string // the name after WelcomePrefix in chat; empty while not on a server
-	onlineMode     bool
-	dialog         dialogState
-	ignorePack     bool
-	lines          []string
-	pluginMessages []protocol.PluginMessage
-	suggestions    map[int32]protocol.Suggestions
-	commands       []string
-	lastRequestID  int32
-	switchStarted  time.Time // start of the current server switch
-	stats          BotStats
-	err            error
+	mu            sync.Mutex
+	changed       chan struct{} // closed and replaced at every change
+	state         protocol.State
+	profile       protocol.Profile
+	cookies       map[string][]byte
+	server        string // the name after WelcomePrefix in chat; empty while not on a server
+	onlineMode    bool
+	ignorePack    bool
+	lines         []string
+	suggestions   map[int32]protocol.Suggestions
+	lastRequestID int32
+	switchStarted time.Time // start of the current server switch
+	stats         BotStats
+	err           error
 }
 
 const (
@@ -391,13 +390,6 @@ func (b *Bot) ClearLines() {
 // Command runs a command, given without its slash.
 func (b *Bot) Command(line string) error {
 	return b.send(protocol.StatePlay, b.version.PlayServer.ChatCommand, protocol.NewWriter().String(line).Bytes())
-}
-
-// Commands returns the command names in the last command tree from the server.
-func (b *Bot) Commands() []string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return slices.Clone(b.commands)
 }
 
 // Suggest requests tab completions for a command line, given with its slash.

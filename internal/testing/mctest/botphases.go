@@ -58,7 +58,10 @@ func (b *Bot) handleEncryptionRequest(ctx context.Context, payload []byte) error
 	secret := make([]byte, 16)
 	_, _ = rand.Read(secret)
 	if request.Authenticate {
-		if err := b.joinSession(ctx, protocol.ServerHash(request.ServerID, secret, request.PublicKey)); err != nil {
+		if b.settings.Account == nil {
+			return fmt.Errorf("bot %s has no account, and the server is in online mode", b.profile.Name)
+		}
+		if err := b.settings.Account.joinSession(ctx, protocol.ServerHash(request.ServerID, secret, request.PublicKey)); err != nil {
 			return err
 		}
 	}
@@ -72,20 +75,16 @@ func (b *Bot) handleEncryptionRequest(ctx context.Context, payload []byte) error
 	return b.conn.EnableEncryption(secret)
 }
 
-func (b *Bot) joinSession(ctx context.Context, hash string) error {
-	account := b.settings.Account
-	if account == nil {
-		return fmt.Errorf("bot %s has no account, and the server is in online mode", b.profile.Name)
-	}
+func (a *Account) joinSession(ctx context.Context, hash string) error {
 	body, err := json.Marshal(map[string]string{
-		"accessToken": account.Token, "selectedProfile": undashed(account.Profile.ID), "serverId": hash,
+		"accessToken": a.Token, "selectedProfile": undashed(a.Profile.ID), "serverId": hash,
 	})
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, clientTimeout)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, account.SessionServer+joinPath, bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, a.SessionServer+joinPath, bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
@@ -166,7 +165,7 @@ func (b *Bot) handleCommonPacket(state protocol.State, q clientboundIDs, id int3
 
 func (b *Bot) handleConfiguration(id int32, payload []byte) error {
 	ids, answers := b.version.ConfigClient, b.version.ConfigServer
-	b.trackDialog(id)
+	b.trackDialog(b.version, id)
 	handled, err := b.handleCommonPacket(protocol.StateConfiguration, clientboundIDs{
 		cookie: ids.CookieRequest, cookieResponse: answers.CookieResponse,
 		keepAlive: ids.KeepAlive, keepAliveResponse: answers.KeepAlive,
@@ -341,18 +340,6 @@ func (b *Bot) handleSuggestions(payload []byte) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.suggestions[s.ID] = s
-	b.notifyWaiters()
-	return nil
-}
-
-func (b *Bot) handleCommandTree(payload []byte) error {
-	names, err := parseCommandTree(payload)
-	if err != nil && !errors.Is(err, errUnknownArgument) {
-		return err
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.commands = names
 	b.notifyWaiters()
 	return nil
 }

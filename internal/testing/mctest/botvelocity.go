@@ -65,13 +65,13 @@ func (b *Bot) actAsVelocity(state protocol.State, id int32) error {
 
 // nextEntry selects the entry for a failover (ConnectedPlayer.getNextServerToTry). It skips the
 // current entry, and starts from the top only after the player has entered a world.
-func (b *Bot) nextEntry() bool {
-	next := b.upstream.tryFrom
-	if next == b.upstream.entry {
+func (u *upstreamState) nextEntry(entries int) bool {
+	next := u.tryFrom
+	if next == u.entry {
 		next++
 	}
-	b.upstream = upstreamState{entry: next, tryFrom: next}
-	return next < b.settings.Velocity.Entries
+	*u = upstreamState{entry: next, tryFrom: next}
+	return next < entries
 }
 
 // failOver connects again after a connection has ended with cause. It returns false if Velocity
@@ -81,7 +81,7 @@ func (b *Bot) failOver(ctx context.Context, cause error) bool {
 	if b.settings.Velocity == nil || transferred || errors.Is(cause, errProtocol) {
 		return false
 	}
-	for b.Err() == nil && b.nextEntry() {
+	for b.Err() == nil && b.upstream.nextEntry(b.settings.Velocity.Entries) {
 		if nc, err := (&net.Dialer{Timeout: clientTimeout}).DialContext(ctx, "tcp", b.settings.Address); err == nil {
 			return b.useConnection(nc, cause)
 		}

@@ -2,7 +2,11 @@
 
 package mctest
 
-import "github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+import (
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+)
 
 const (
 	maxChatChars       = 256
@@ -16,15 +20,14 @@ const (
 
 // Chat sends an unsigned chat message.
 func (b *Bot) Chat(line string) error {
-	w := protocol.NewWriter().String(line)
-	w.Int64(b.settings.Clock.Now().UnixMilli()).Int64(0).Bool(false)
+	w := timestamped(line, b.settings.Clock.Now()).Bool(false)
 	return b.send(protocol.StatePlay, b.version.PlayServer.ChatMessage, b.withSeenMessages(w, 0))
 }
 
 // CommandSigned runs a command with a signed message argument, like a real client. The signature is
 // all zeros.
 func (b *Bot) CommandSigned(line string) error {
-	w := b.signedCommand(line).VarInt(1).String("message").Raw(make([]byte, chatSignatureBytes)...)
+	w := timestamped(line, b.settings.Clock.Now()).VarInt(1).String("message").Raw(make([]byte, chatSignatureBytes)...)
 	return b.send(protocol.StatePlay, b.version.PlayServer.ChatCommandSigned, b.withSeenMessages(w, 0))
 }
 
@@ -32,13 +35,13 @@ func (b *Bot) CommandSigned(line string) error {
 // 6e70ba2 sends every command in this form. acknowledged is the number of chat messages that the
 // player has seen.
 func (b *Bot) CommandWithoutSignatures(line string, acknowledged int32) error {
-	w := b.signedCommand(line).VarInt(0)
+	w := timestamped(line, b.settings.Clock.Now()).VarInt(0)
 	return b.send(protocol.StatePlay, b.version.PlayServer.ChatCommandSigned, b.withSeenMessages(w, acknowledged))
 }
 
-// signedCommand encodes the fields that precede the signatures in a signed command packet.
-func (b *Bot) signedCommand(line string) *protocol.Writer {
-	return protocol.NewWriter().String(line).Int64(b.settings.Clock.Now().UnixMilli()).Int64(0)
+// timestamped encodes the fields that precede the signatures of a chat message or a signed command.
+func timestamped(line string, now time.Time) *protocol.Writer {
+	return protocol.NewWriter().String(line).Int64(now.UnixMilli()).Int64(0)
 }
 
 // withSeenMessages appends the acknowledgement of seen messages and returns the payload.

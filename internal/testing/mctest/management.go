@@ -320,13 +320,5 @@ func (s *Server) notify(event management.Event, params ...any) {
 	}
 }
 
-func (s *Server) notifyJoined(profile protocol.Profile) {
-	s.notify(management.EventJoined, management.Player{ID: profile.ID, Name: profile.Name})
-}
-
-func (s *Server) notifyLeft(profile protocol.Profile) {
-	s.notify(management.EventLeft, management.Player{ID: profile.ID, Name: profile.Name})
-}
-
 // discardLogger discards the log of jsonrpc2, which reports disconnected clients.
 var discardLogger = log.New(io.Discard, "", 0)

@@ -5,11 +5,8 @@ package mctest
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-
-	"github.com/google/uuid"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
@@ -186,108 +183,9 @@ func (p *session) reconfigure() error {
 // Broadcast sends a chat line to all players.
 func (s *Server) Broadcast(line string) {
 	s.logf("%s", line)
-	s.mu.Lock()
-	players := slices.Collect(maps.Values(s.players))
-	s.mu.Unlock()
-	for _, player := range players {
+	for _, player := range s.online() {
 		_ = player.sendChat(line)
 	}
-}
-
-// Kick disconnects an online player.
-func (s *Server) Kick(name string, reason protocol.Text) error {
-	player, err := s.player(name)
-	if err != nil {
-		return err
-	}
-	player.kick(reason)
-	return nil
-}
-
-// OpenBundle sends a player one Bundle Delimiter packet, which starts a packet bundle that never
-// ends.
-func (s *Server) OpenBundle(name string) error {
-	player, err := s.player(name)
-	if err != nil {
-		return err
-	}
-	return player.send(protocol.StatePlay, player.version.PlayClient.Bundle, nil)
-}
-
-// DropConnection closes a player's connection without a Disconnect packet, like a crash.
-func (s *Server) DropConnection(name string) error {
-	player, err := s.player(name)
-	if err != nil {
-		return err
-	}
-	return player.conn.Close()
-}
-
-// Reconfigure sends an online player back through the configuration phase. Plugins can do this with
-// Paper's API.
-func (s *Server) Reconfigure(name string) error {
-	player, err := s.player(name)
-	if err != nil {
-		return err
-	}
-	return player.sendLast(protocol.StatePlay, player.version.PlayClient.StartConfiguration)
-}
-
-// PushPackTo pushes a resource pack to an online player.
-func (s *Server) PushPackTo(name string, pack protocol.ResourcePackPush) error {
-	player, err := s.player(name)
-	if err != nil {
-		return err
-	}
-	return player.sendRequest(protocol.StatePlay, player.version.PlayClient.ResourcePackPush, pack.Payload(), func() {
-		player.packs[pack.ID] = struct{}{}
-	})
-}
-
-// PackPending reports whether the server is still waiting for the player's final status of a pack.
-func (s *Server) PackPending(name string, pack uuid.UUID) (bool, error) {
-	player, err := s.player(name)
-	if err != nil {
-		return false, err
-	}
-	player.mu.Lock()
-	defer player.mu.Unlock()
-	_, pending := player.packs[pack]
-	return pending, nil
-}
-
-// RequestCookie requests a cookie from an online player.
-func (s *Server) RequestCookie(name, key string) error {
-	player, err := s.player(name)
-	if err != nil {
-		return err
-	}
-	request := protocol.NewWriter().String(key).Bytes()
-	return player.sendRequest(protocol.StatePlay, player.version.PlayClient.CookieRequest, request, func() {
-		player.requestedCookies[key] = struct{}{}
-	})
-}
-
-// PingPlayer pings an online player.
-func (s *Server) PingPlayer(name string, id int32) error {
-	player, err := s.player(name)
-	if err != nil {
-		return err
-	}
-	ping := protocol.NewWriter().Int32(id).Bytes()
-	return player.sendRequest(protocol.StatePlay, player.version.PlayClient.Ping, ping, func() {
-		player.pings[id] = struct{}{}
-	})
-}
-
-// SendPluginMessage sends a plugin message and reports whether it was sent. Like Bukkit, it
-// silently drops the message if the client has not registered the channel.
-func (s *Server) SendPluginMessage(name string, message protocol.PluginMessage) (bool, error) {
-	player, err := s.player(name)
-	if err != nil {
-		return false, err
-	}
-	return player.sendPluginMessage(message)
 }
 
 func (p *session) sendPluginMessage(message protocol.PluginMessage) (bool, error) {
@@ -299,31 +197,4 @@ func (p *session) sendPluginMessage(message protocol.PluginMessage) (bool, error
 	}
 	err := p.send(protocol.StatePlay, p.version.PlayClient.PluginMessage, message.Payload())
 	return err == nil, err
-}
-
-// Client contains the information that a server has about a player's client.
-type Client struct {
-	Handshake protocol.Handshake // as this server received it
-	Address   string             // forwarded address, or the connection's remote address
-	Brand     string
-	Locale    string
-	Channels  []string                 // registered, sorted
-	Messages  []protocol.PluginMessage // all received messages, oldest first
-	Cookies   map[string][]byte        // responses since the login; a nil value means no cookie
-	ChatAcks  []int32                  // the count of each Chat Acknowledgement packet
-}
-
-// ClientInfo returns information about the client of an online player.
-func (s *Server) ClientInfo(name string) (Client, error) {
-	player, err := s.player(name)
-	if err != nil {
-		return Client{}, err
-	}
-	player.mu.Lock()
-	defer player.mu.Unlock()
-	return Client{
-		Handshake: player.handshake, Address: player.address, Brand: player.brand, Locale: player.locale,
-		Channels: slices.Sorted(maps.Keys(player.channels)), Messages: slices.Clone(player.received),
-		Cookies: maps.Clone(player.cookieResponses), ChatAcks: slices.Clone(player.chatAcks),
-	}, nil
 }

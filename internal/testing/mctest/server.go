@@ -22,6 +22,8 @@ import (
 
 // Server is a test double of a Minecraft server. It checks the protocol as strictly as Paper.
 type Server struct {
+	playerList
+
 	settings         Settings
 	protocols        *protocol.Table
 	listener         net.Listener
@@ -48,14 +50,11 @@ type Server struct {
 	throttle throttle
 	moves    atomic.Int64
 
-	mu           sync.Mutex
-	players      map[string]*session // by lower-case name
-	conns        map[net.Conn]struct{}
-	refusals     map[Stage]protocol.Text
-	violations   []Violation
-	peakPlayers  int // highest number of concurrent players
-	lastEntityID int32
-	failure      error
+	mu         sync.Mutex
+	conns      map[net.Conn]struct{}
+	refusals   map[Stage]protocol.Text
+	violations []Violation
+	failure    error
 
 	requiredChannel string // see RequireChannel
 }
@@ -70,13 +69,13 @@ type Violation struct {
 // Start loads the world and serves until ctx ends or Stop is called.
 func Start(ctx context.Context, settings Settings) (*Server, error) {
 	s := &Server{
-		settings: settings.withDefaults(),
-		stopping: make(chan struct{}),
-		started:  make(chan struct{}),
-		done:     make(chan struct{}),
-		players:  make(map[string]*session),
-		conns:    make(map[net.Conn]struct{}),
-		refusals: make(map[Stage]protocol.Text),
+		settings:   settings.withDefaults(),
+		stopping:   make(chan struct{}),
+		started:    make(chan struct{}),
+		done:       make(chan struct{}),
+		playerList: playerList{players: make(map[string]*session)},
+		conns:      make(map[net.Conn]struct{}),
+		refusals:   make(map[Stage]protocol.Text),
 	}
 	if err := s.open(ctx); err != nil {
 		if s.listener != nil {
@@ -202,26 +201,8 @@ func (s *Server) Err() error {
 	return s.failure
 }
 
-// Players returns the online players, sorted by name.
-func (s *Server) Players() []protocol.Profile {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	var profiles []protocol.Profile
-	for _, name := range slices.Sorted(maps.Keys(s.players)) {
-		profiles = append(profiles, s.players[name].profile)
-	}
-	return profiles
-}
-
 // Joins returns the total number of joins in this world.
 func (s *Server) Joins() int { return s.world.joins() }
-
-// PeakPlayers returns the highest number of concurrent players.
-func (s *Server) PeakPlayers() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.peakPlayers
-}
 
 // Violations returns the recorded violations, oldest first.
 func (s *Server) Violations() []Violation {
@@ -275,10 +256,9 @@ func (s *Server) accept(ctx context.Context) {
 // disconnectAll kicks all players with the reason and closes all other connections.
 func (s *Server) disconnectAll(reason protocol.Text) {
 	s.mu.Lock()
-	players := slices.Collect(maps.Values(s.players))
 	others := maps.Clone(s.conns)
 	s.mu.Unlock()
-	for _, player := range players {
+	for _, player := range s.online() {
 		delete(others, player.conn.NetConn())
 		player.kick(reason)
 	}
@@ -314,26 +294,18 @@ func (s *Server) save() error {
 // addPlayer adds a player and returns the world's join count. It refuses a player who is already
 // online, so the caller must evict that session first.
 func (s *Server) addPlayer(player *session) (int, error) {
-	key := strings.ToLower(player.profile.Name)
-	s.mu.Lock()
-	if s.players[key] != nil {
-		s.mu.Unlock()
+	if !s.add(player) {
 		return 0, &refusalError{reason: duplicateLogin()}
 	}
-	s.players[key] = player
-	s.peakPlayers = max(s.peakPlayers, len(s.players))
-	s.mu.Unlock()
 	s.logf("%s joined the game", player.profile.Name)
-	s.notifyJoined(player.profile)
+	s.notify(management.EventJoined, management.Player{ID: player.profile.ID, Name: player.profile.Name})
 	return s.world.recordJoin(), nil
 }
 
 // evictDuplicate kicks the player's older session and waits until it has ended. This ensures that the
 // leave event precedes the new join event.
 func (s *Server) evictDuplicate(name string) error {
-	s.mu.Lock()
-	older := s.players[strings.ToLower(name)]
-	s.mu.Unlock()
+	older := s.online()[strings.ToLower(name)]
 	if older == nil {
 		return nil
 	}
@@ -351,38 +323,20 @@ func duplicateLogin() protocol.Text {
 }
 
 func (s *Server) removePlayer(player *session) {
-	s.mu.Lock()
-	delete(s.players, strings.ToLower(player.profile.Name))
-	s.mu.Unlock()
+	s.remove(player)
 	s.logf("%s left the game", player.profile.Name)
-	s.notifyLeft(player.profile)
+	s.notify(management.EventLeft, management.Player{ID: player.profile.ID, Name: player.profile.Name})
 	close(player.left)
-}
-
-func (s *Server) playerCount() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return len(s.players)
 }
 
 // checkCapacity refuses a new player if the server is full. As on a real server, this check runs
 // during the login and again before the play phase.
 func (s *Server) checkCapacity(profile protocol.Profile) error {
-	s.mu.Lock()
-	_, present := s.players[strings.ToLower(profile.Name)]
-	full := len(s.players) >= s.settings.MaxPlayers
-	s.mu.Unlock()
-	if full && !present {
+	online := s.online()
+	if len(online) >= s.settings.MaxPlayers && online[strings.ToLower(profile.Name)] == nil {
 		return &refusalError{reason: protocol.Text{Translate: "multiplayer.disconnect.server_full", Fallback: "The server is full!"}}
 	}
 	return nil
-}
-
-func (s *Server) nextEntityID() int32 {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.lastEntityID++
-	return s.lastEntityID
 }
 
 func (s *Server) recordViolation(v Violation) {
@@ -390,15 +344,6 @@ func (s *Server) recordViolation(v Violation) {
 	s.violations = append(s.violations, v)
 	s.mu.Unlock()
 	s.logf("%s broke a rule: %s", v.Player, v.Detail)
-}
-
-func (s *Server) player(name string) (*session, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if player := s.players[strings.ToLower(name)]; player != nil {
-		return player, nil
-	}
-	return nil, fmt.Errorf("player %s is not online", name)
 }
 
 // logf writes one line in the log format of a real server.

@@ -34,8 +34,7 @@ type SessionServer struct {
 	joined            map[string]protocol.Profile // by server hash
 	status            int                         // if not 0, the status of every response
 	hasJoinedRequests int
-	limiter           *rate.Limiter // limits hasJoined requests; nil if unlimited
-	rateLimited       int
+	limiter           *rate.Limiter    // limits hasJoined requests; nil if unlimited
 	override          http.HandlerFunc // if set, handles hasJoined requests
 }
 
@@ -92,9 +91,6 @@ func StartSessionServerAt(ctx context.Context, address string) (*SessionServer, 
 // URL returns the base URL without a trailing slash.
 func (s *SessionServer) URL() string { return "http://" + s.listener.Addr().String() }
 
-// HasJoinedURL returns the URL of the hasJoined endpoint without a query.
-func (s *SessionServer) HasJoinedURL() string { return s.URL() + hasJoinedPath }
-
 // Register creates an account and returns its access token.
 func (s *SessionServer) Register(profile protocol.Profile) string {
 	token := uuid.NewString()
@@ -127,13 +123,6 @@ func (s *SessionServer) SetRateLimit(n int) {
 	s.limiter = rate.NewLimiter(rate.Limit(float64(n)/time.Minute.Seconds()), n)
 }
 
-// RateLimitedRequests returns the number of requests that the rate limit rejected.
-func (s *SessionServer) RateLimitedRequests() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.rateLimited
-}
-
 // HasJoinedRequests returns the number of hasJoined requests.
 func (s *SessionServer) HasJoinedRequests() int {
 	s.mu.Lock()
@@ -154,7 +143,6 @@ func (s *SessionServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case s.status != 0:
 		w.WriteHeader(s.status)
 	case isHasJoined && s.limiter != nil && !s.limiter.Allow():
-		s.rateLimited++
 		w.WriteHeader(http.StatusTooManyRequests)
 	case isHasJoined && r.Method == http.MethodGet:
 		s.handleHasJoined(w, r)

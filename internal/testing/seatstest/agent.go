@@ -95,13 +95,6 @@ func (a *Agent) SetRefusal(refusal *seatrequest.Refusal) {
 	a.refusal = refusal
 }
 
-// SetPlayable sets the number of playable seats.
-func (a *Agent) SetPlayable(playable int) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.playable = playable
-}
-
 // Requests returns the number of seat requests received.
 func (a *Agent) Requests() int { return a.read(&a.requests) }
 
