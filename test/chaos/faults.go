@@ -108,12 +108,12 @@ func podTargets(pods []corev1.Pod) []target {
 // onNode runs a command of test/cluster with the node's number as its last argument.
 func onNode(args ...string) action {
 	return func(ctx context.Context, bed *testbed, t target) error {
-		return bed.control(ctx, slices.Concat(args, []string{strings.TrimPrefix(t.name, "node")})...)
+		return bed.Control(ctx, slices.Concat(args, []string{strings.TrimPrefix(t.name, "node")})...)
 	}
 }
 
 func links(verb string) action {
-	return func(ctx context.Context, bed *testbed, _ target) error { return bed.control(ctx, "links", verb) }
+	return func(ctx context.Context, bed *testbed, _ target) error { return bed.Control(ctx, "links", verb) }
 }
 
 func kill(program string) action {

@@ -18,6 +18,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
 const botCount = 100
@@ -48,7 +50,7 @@ func run(ctx context.Context, bin string, minutes int, seed uint64) (err error) 
 		return err
 	}
 	log.Printf("make chaos MINUTES=%d SEED=%d", minutes, seed)
-	bed := &testbed{bin: bin, folder: filepath.Join(bin, "chaos")}
+	bed := &testbed{TestCluster: framework.TestCluster{Bin: bin, Folder: filepath.Join(bin, "chaos")}}
 	defer func() { err = errors.Join(err, bed.stop(context.WithoutCancel(ctx))) }()
 	if err := bed.start(ctx); err != nil {
 		return err

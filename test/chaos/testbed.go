@@ -4,10 +4,8 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"log"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
@@ -28,20 +26,20 @@ const nodeGrace = 20 * time.Second
 
 // testbed is the test cluster with the operator and the network.
 type testbed struct {
-	bin, folder string
-	cluster     *framework.Cluster
+	framework.TestCluster
+	cluster *framework.Cluster
 }
 
 // start starts a new cluster, and installs the operator and the network.
 func (b *testbed) start(ctx context.Context) error {
-	images := []string{filepath.Join(b.bin, "image", "operator.tar"), filepath.Join(b.bin, "image", "double-dev.tar")}
+	images := []string{filepath.Join(b.Bin, "image", "operator.tar"), filepath.Join(b.Bin, "image", "double-dev.tar")}
 	for _, args := range [][]string{{"down"}, {"-nodes", "2", "-grace", nodeGrace.String(), "up"}, append([]string{"load"}, images...)} {
-		if err := b.control(ctx, args...); err != nil {
+		if err := b.Control(ctx, args...); err != nil {
 			return err
 		}
 	}
 	var err error
-	if b.cluster, err = framework.Open(filepath.Join(b.folder, "kubeconfig"), filepath.Join(b.bin, "kubectl")); err != nil {
+	if b.cluster, err = framework.Open(filepath.Join(b.Folder, "kubeconfig"), filepath.Join(b.Bin, "kubectl")); err != nil {
 		return err
 	}
 	for _, args := range [][]string{
@@ -56,19 +54,10 @@ func (b *testbed) start(ctx context.Context) error {
 	return nil
 }
 
-func (b *testbed) stop(ctx context.Context) error { return b.control(ctx, "down") }
-
-// control runs a command of test/cluster.
-func (b *testbed) control(ctx context.Context, args ...string) error {
-	command := exec.CommandContext(ctx, filepath.Join(b.bin, "testcluster"), append([]string{"-bin", b.bin, "-folder", b.folder}, args...)...)
-	if out, err := command.CombinedOutput(); err != nil {
-		return fmt.Errorf("testcluster %s: %w: %s", strings.Join(args, " "), err, strings.TrimSpace(string(out)))
-	}
-	return nil
-}
+func (b *testbed) stop(ctx context.Context) error { return b.Control(ctx, "down") }
 
 // evidenceFolder has the logs of all pods and the state after a failed round.
-func (b *testbed) evidenceFolder() string { return b.folder + "-logs" }
+func (b *testbed) evidenceFolder() string { return b.Folder + "-logs" }
 
 // keepPodLogs links each container's log into the evidence folder, because the kubelet deletes the
 // logs of deleted pods. It runs until ctx ends.
@@ -77,9 +66,9 @@ func (b *testbed) keepPodLogs(ctx context.Context) {
 		log.Printf("cannot remove the logs of the last run: %v", err)
 	}
 	wait.UntilWithContext(ctx, func(context.Context) {
-		logs, _ := filepath.Glob(filepath.Join(b.folder, "node*", "pods", "*", "*", "*.log"))
+		logs, _ := filepath.Glob(filepath.Join(b.Folder, "node*", "pods", "*", "*", "*.log"))
 		for _, source := range logs {
-			_, name, _ := strings.Cut(source[len(b.folder):], "/pods/")
+			_, name, _ := strings.Cut(source[len(b.Folder):], "/pods/")
 			target := filepath.Join(b.evidenceFolder(), name)
 			// Link fails if the log is already linked or has just been deleted.
 			_ = os.MkdirAll(filepath.Dir(target), 0o755)

@@ -5,7 +5,6 @@ package e2e
 import (
 	"context"
 	"fmt"
-	"os/exec"
 	"path/filepath"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
 var _ = Describe("A world on a stopped node", Label("persistent", slowLabel), orderNodes, func() {
@@ -95,8 +95,6 @@ func moveSystemPodsOff(ctx context.Context, node string) {
 // kubectl, and the cluster's folder is the one that holds the kubeconfig.
 func controlCluster(ctx context.Context, args ...string) {
 	GinkgoHelper()
-	bin := filepath.Dir(*kubectlPath)
-	out, err := exec.CommandContext(ctx, filepath.Join(bin, "testcluster"),
-		append([]string{"-bin", bin, "-folder", filepath.Dir(*kubeconfig)}, args...)...).CombinedOutput()
-	Expect(err).NotTo(HaveOccurred(), "%s", out)
+	testCluster := framework.TestCluster{Bin: filepath.Dir(*kubectlPath), Folder: filepath.Dir(*kubeconfig)}
+	Expect(testCluster.Control(ctx, args...)).To(Succeed())
 }

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 
@@ -105,4 +106,19 @@ func (c *Cluster) kubectlOnce(ctx context.Context, input string, args ...string)
 		return out.String(), fmt.Errorf("kubectl %s: %w: %s", strings.Join(args, " "), err, strings.TrimSpace(stderr.String()))
 	}
 	return out.String(), nil
+}
+
+// TestCluster is a cluster of test/cluster, which need not be running.
+type TestCluster struct {
+	// Bin holds the program testcluster and the binaries of Kubernetes. Folder is the cluster's folder.
+	Bin, Folder string
+}
+
+// Control runs a command of test/cluster, such as "up" or "node stop 2".
+func (c TestCluster) Control(ctx context.Context, args ...string) error {
+	command := exec.CommandContext(ctx, filepath.Join(c.Bin, "testcluster"), append([]string{"-bin", c.Bin, "-folder", c.Folder}, args...)...)
+	if out, err := command.CombinedOutput(); err != nil {
+		return fmt.Errorf("testcluster %s: %w: %s", strings.Join(args, " "), err, strings.TrimSpace(string(out)))
+	}
+	return nil
 }

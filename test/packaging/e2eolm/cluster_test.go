@@ -4,7 +4,6 @@ package e2eolm
 
 import (
 	"context"
-	"os/exec"
 	"path/filepath"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -44,9 +43,10 @@ func startCluster(ctx context.Context) {
 	GinkgoHelper()
 	By("starting a cluster")
 	cluster = nil
-	controlCluster(ctx, "down")
-	DeferCleanup(controlCluster, "down")
-	controlCluster(ctx, "up")
+	testCluster := framework.TestCluster{Bin: *binDir, Folder: inCluster()}
+	Expect(testCluster.Control(ctx, "down")).To(Succeed())
+	DeferCleanup(testCluster.Control, "down")
+	Expect(testCluster.Control(ctx, "up")).To(Succeed())
 
 	var err error
 	cluster, err = framework.Open(inCluster("kubeconfig"), inBin("kubectl"))
@@ -69,11 +69,6 @@ func startCluster(ctx context.Context) {
 	kubectl(ctx, "wait", "--for=condition=Established", "crd", "--all", timeoutArg)
 	kubectl(ctx, "apply", "-f", "testdata/olm.yaml")
 	kubectl(ctx, "wait", "--for=condition=Available", "deployment", "--all", "--namespace=olm", timeoutArg)
-}
-
-func controlCluster(ctx context.Context, action string) {
-	GinkgoHelper()
-	run(exec.CommandContext(ctx, inBin("testcluster"), "-bin", *binDir, "-folder", inCluster(), action))
 }
 
 // kubectl runs kubectl, expects it to succeed and returns its output.
