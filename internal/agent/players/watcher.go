@@ -130,7 +130,7 @@ func (w *Watcher) Save(ctx context.Context) error {
 	}
 	w.addSaving(1)
 	defer w.addSaving(-1)
-	return client.Save(ctx, management.SaveFlush)
+	return client.Save(ctx)
 }
 
 // Stop requests a graceful shutdown of the game.

@@ -61,19 +61,11 @@ func (c *Client) Players(ctx context.Context) ([]Player, error) {
 	return players, err
 }
 
-// SaveMode selects when the server responds to a save request.
-type SaveMode int
-
-// Save modes.
-const (
-	SaveAsync SaveMode = iota // respond when the writes are queued
-	SaveFlush                 // respond when the world is on disk
-)
-
-// Save saves the world and waits for the server's response. With SaveFlush this can take minutes,
-// so ctx should have a deadline.
-func (c *Client) Save(ctx context.Context, mode SaveMode) error {
-	return c.call(ctx, MethodSave, []bool{mode == SaveFlush}, nil)
+// Save saves the world, and waits until it is on disk. This can take minutes, so ctx should have a
+// deadline.
+func (c *Client) Save(ctx context.Context) error {
+	const flush = true
+	return c.call(ctx, MethodSave, []bool{flush}, nil)
 }
 
 // Stop starts a graceful shutdown of the server. It does not wait for the shutdown.

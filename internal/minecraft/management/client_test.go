@@ -91,7 +91,7 @@ func TestStatusParsesServerResponses(t *testing.T) {
 
 func TestErrorResponseNamesTheMethod(t *testing.T) {
 	client := dial(t, startFakeServer(t, `"error":{"code":-32601,"message":"Method not found"}`), nil)
-	err := client.Save(t.Context(), SaveFlush)
+	err := client.Save(t.Context())
 	if err == nil || !strings.Contains(err.Error(), "minecraft:server/save") || !strings.Contains(err.Error(), "Method not found") {
 		t.Fatalf("Save() = %v, want an error with the method and the server's message", err)
 	}
@@ -173,7 +173,7 @@ func TestCallReturnsWhenContextIsDone(t *testing.T) {
 	defer func() { _ = client.Close() }()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer cancel()
-	if err := client.Save(ctx, SaveAsync); !errors.Is(err, context.DeadlineExceeded) {
+	if err := client.Save(ctx); !errors.Is(err, context.DeadlineExceeded) {
 		t.Fatalf("Save() = %v, want DeadlineExceeded", err)
 	}
 }

@@ -358,7 +358,7 @@ func TestManagementSavesAndStops(t *testing.T) {
 	s := startServer(t, Settings{Management: &ManagementSettings{Secret: strings.Repeat("a1B2", 10)}})
 	client, events := dialManagement(t, s)
 	<-s.Started()
-	if err := client.Save(testContext(t), management.SaveFlush); err != nil {
+	if err := client.Save(testContext(t)); err != nil {
 		t.Fatal(err)
 	}
 	for event := range events {
@@ -382,6 +382,10 @@ func expectEvent(t *testing.T, events <-chan management.Notification, want manag
 	t.Helper()
 	select {
 	case got := <-events:
+		// The server answers requests a moment before it has sent this notification.
+		if got.Event == management.EventStarted && want != got.Event {
+			return expectEvent(t, events, want)
+		}
 		if got.Event != want {
 			t.Fatalf("notification = %+v, want %s", got, want)
 		}

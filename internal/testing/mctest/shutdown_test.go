@@ -8,8 +8,6 @@ import (
 	"time"
 
 	clocktesting "k8s.io/utils/clock/testing"
-
-	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
 )
 
 func TestStopRequiresOperatorAndOperatorsPersist(t *testing.T) {
@@ -57,7 +55,7 @@ func startSavingServer(t *testing.T) (*Server, *clocktesting.FakeClock, <-chan e
 	<-s.Started()
 	client, _ := dialManagement(t, s)
 	saved := make(chan error, 1)
-	go func() { saved <- client.Save(testContext(t), management.SaveFlush) }()
+	go func() { saved <- client.Save(testContext(t)) }()
 	eventually(t, "the save to start", clk.HasWaiters)
 	return s, clk, saved
 }
