@@ -3,16 +3,15 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
 	mathrand "math/rand/v2"
-	"sync"
 	"time"
 
 	"github.com/google/uuid"
-	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
@@ -43,9 +42,11 @@ type setup struct {
 	store      *sessions.Store
 	authority  *certs.Authority
 	wakeups    *wakeSources
-	leadership *leadership
 	recorder   metrics.Recorder
 	claimLocks claims.Locks
+	// leaderSince returns the time at which this manager became the leader. The first call sets that
+	// time, so only code that runs in the leader may call it.
+	leaderSince func() time.Time
 	// channelChanges signals a new CA bundle to the Network controller.
 	channelChanges network.ChannelChanges
 }
@@ -60,7 +61,7 @@ func (s *setup) addNetwork() error {
 		Clock:    s.Clock,
 		Random:   rand.Read,
 
-		LeaderSince:    s.leadership.since,
+		LeaderSince:    s.leaderSince,
 		ChannelChanges: s.channelChanges,
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.Network))
 }
@@ -73,7 +74,7 @@ func (s *setup) addServerGroup() error {
 		Events:            s.mgr.GetEventRecorder("spawnery-servergroup"),
 		Version:           s.Version,
 		Clock:             s.Clock,
-		LeaderSince:       s.leadership.since,
+		LeaderSince:       s.leaderSince,
 		DrainTaints:       s.DrainTaints,
 		Manager:           s.managerAddress(),
 		ResyncInterval:    s.ResyncInterval,
@@ -94,7 +95,7 @@ func (s *setup) addServer(ctx context.Context) error {
 		Image:           s.Image,
 		StartupDeadline: s.StartupDeadline,
 		CountInterval:   s.CountInterval,
-		LeaderSince:     s.leadership.since,
+		LeaderSince:     s.leaderSince,
 		DrainTaints:     s.DrainTaints,
 		NewStopToken:    uuid.NewString,
 		ClaimLocks:      &s.claimLocks,
@@ -191,9 +192,14 @@ func (s *setup) addChannel() error {
 		Certificate: s.authority.Certificate,
 		Clock:       s.Clock,
 	})
+	// A RunnableFunc starts when the manager is elected.
+	onElection := manager.RunnableFunc(func(context.Context) error {
+		s.leaderSince()
+		return nil
+	})
 	for name, runnable := range map[string]manager.Runnable{
 		"the certificate authority": s.authority, "the channel server": channel,
-		"the channel's event sources": s.wakeups, "the leadership tracker": s.leadership,
+		"the channel's event sources": s.wakeups, "the leadership tracker": onElection,
 	} {
 		if err := s.mgr.Add(runnable); err != nil {
 			return fmt.Errorf("add %s: %w", name, err)
@@ -204,37 +210,5 @@ func (s *setup) addChannel() error {
 
 // channel returns the current endpoint and CA bundle with which pods connect to the manager.
 func (s *setup) channel() podspec.Channel {
-	endpoint := s.ChannelEndpoint
-	if endpoint == "" {
-		endpoint = rpc.Endpoint(s.Namespace)
-	}
-	return podspec.Channel{Endpoint: endpoint, CA: s.authority.Bundle()}
-}
-
-// leadership records when this manager became the leader.
-type leadership struct {
-	clock     clock.PassiveClock
-	mu        sync.Mutex
-	electedAt time.Time
-}
-
-// NeedLeaderElection returns true, so that Start runs when the manager is elected.
-func (*leadership) NeedLeaderElection() bool { return true }
-
-// Start records the time of the election.
-func (l *leadership) Start(context.Context) error {
-	l.since()
-	return nil
-}
-
-// since returns the time at which this manager became the leader. The first call sets that time. A
-// reconciler may call since before Start runs. The time is still correct, because only the leader
-// reconciles.
-func (l *leadership) since() time.Time {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.electedAt.IsZero() {
-		l.electedAt = l.clock.Now()
-	}
-	return l.electedAt
+	return podspec.Channel{Endpoint: cmp.Or(s.ChannelEndpoint, rpc.Endpoint(s.Namespace)), CA: s.authority.Bundle()}
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -70,7 +71,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	store := sessions.New(sessions.Config{Version: o.Version, Clock: o.Clock})
 	channelChanges := network.NewChannelChanges()
 	s := &setup{
-		Options: o, mgr: mgr, store: store, wakeups: newWakeSources(store), leadership: &leadership{clock: o.Clock},
+		Options: o, mgr: mgr, store: store, wakeups: newWakeSources(store), leaderSince: sync.OnceValue(o.Clock.Now),
 		channelChanges: channelChanges,
 		authority: certs.New(certs.Config{
 			Secrets:   o.Kube.CoreV1().Secrets(o.Namespace),

@@ -37,12 +37,7 @@ func decide(o *observation) backuprun.Decision {
 	if o.Started() {
 		return decideStarted(o)
 	}
-	for _, rule := range []func() backuprun.Decision{o.checkRequest, o.CheckRepository, o.checkClaim, o.awaitServer, o.awaitRestart, o.yieldToServer} {
-		if decision := rule(); decision.Made() {
-			return decision
-		}
-	}
-	return o.TakeTurn()
+	return backuprun.FirstDecision(o.checkRequest, o.CheckRepository, o.checkClaim, o.awaitServer, o.awaitRestart, o.yieldToServer, o.TakeTurn)
 }
 
 // checkRequest fails a copy of a Backup. A tool that restores a namespace creates all its Backups

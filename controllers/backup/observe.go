@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -109,15 +110,9 @@ func observeServer(ctx context.Context, reader client.Reader, observed *observat
 	default:
 		return nil
 	}
-	var server v1alpha1.Server
-	err := reader.Get(ctx, client.ObjectKey{Namespace: observed.backup.Namespace, Name: name}, &server)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("read Server %s: %w", name, err)
-	}
-	if err == nil {
-		observed.server = &server
-	}
-	return nil
+	var err error
+	observed.server, err = observe.Get[v1alpha1.Server](ctx, reader, "Server", client.ObjectKey{Namespace: observed.backup.Namespace, Name: name})
+	return err
 }
 
 // serverWaits reports whether a Server has no pod because a backup is reading its claim.

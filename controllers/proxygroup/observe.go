@@ -11,7 +11,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -176,16 +175,12 @@ func (r *Reconciler) observeReplacements(ctx context.Context, group *v1alpha1.Pr
 }
 
 func (r *Reconciler) observeService(ctx context.Context, group *v1alpha1.ProxyGroup, observed *observation) error {
-	var service corev1.Service
 	key := client.ObjectKey{Namespace: group.Namespace, Name: podspec.ProxyServiceName(group.Name)}
-	err := r.Client.Get(ctx, key, &service)
-	switch {
-	case err == nil && kube.OwnedBy(&service, group.UID):
-		observed.service = &service
-	case err != nil && !apierrors.IsNotFound(err):
-		return fmt.Errorf("read service %s: %w", key.Name, err)
+	service, err := observe.Get[corev1.Service](ctx, r.Client, "service", key)
+	if service != nil && kube.OwnedBy(service, group.UID) {
+		observed.service = service
 	}
-	return nil
+	return err
 }
 
 // groupState converts the observation into the input of decide.

@@ -120,9 +120,7 @@ func boostName(group *v1alpha1.ServerGroup, podUID, requestID string) string {
 }
 
 func buildBoost(group *v1alpha1.ServerGroup, name string, replicas int32, mode v1alpha1.BoostMode, until time.Time) *v1alpha1.ScaleBoost {
-	labels := podspec.ManagedLabels()
-	labels[podspec.LabelNetwork] = group.Spec.NetworkRef.Name
-	labels[podspec.LabelGroup] = group.Name
+	labels := podspec.LabelsForGroup(group)
 	return &v1alpha1.ScaleBoost{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: group.Namespace, Name: name, Labels: labels,

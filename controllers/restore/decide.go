@@ -44,12 +44,7 @@ func decide(o *observation) backuprun.Decision {
 	if o.Started() {
 		return decideStarted(o)
 	}
-	for _, rule := range []func() backuprun.Decision{o.checkClaim, o.awaitGroup, o.CheckRepository, o.checkOtherUses} {
-		if decision := rule(); decision.Made() {
-			return decision
-		}
-	}
-	return o.TakeTurn()
+	return backuprun.FirstDecision(o.checkClaim, o.awaitGroup, o.CheckRepository, o.checkOtherUses, o.TakeTurn)
 }
 
 // checkClaim allows only a claim that this Restore has created for a pod that was then refused.

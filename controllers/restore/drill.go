@@ -17,12 +17,7 @@ import (
 // decideDrill returns the next state of a drill that has not ended.
 func decideDrill(o *observation) backuprun.Decision {
 	if !o.Started() {
-		for _, rule := range []func() backuprun.Decision{o.awaitGroup, o.CheckRepository} {
-			if decision := rule(); decision.Made() {
-				return decision
-			}
-		}
-		return o.TakeTurn()
+		return backuprun.FirstDecision(o.awaitGroup, o.CheckRepository, o.TakeTurn)
 	}
 	decision := o.FollowPod(startTimeout)
 	if decision.Phase == v1alpha1.RunSucceeded {

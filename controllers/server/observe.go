@@ -216,15 +216,7 @@ func nameConflictState(holder *corev1.Pod) phase.Pod {
 
 // readPod returns the pod with the Server's name, or nil if there is none.
 func (r *Reconciler) readPod(ctx context.Context, reader client.Reader, server *v1alpha1.Server) (*corev1.Pod, error) {
-	var pod corev1.Pod
-	err := reader.Get(ctx, client.ObjectKeyFromObject(server), &pod, client.UnsafeDisableDeepCopy)
-	if apierrors.IsNotFound(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read pod %s: %w", server.Name, err)
-	}
-	return &pod, nil
+	return observe.Get[corev1.Pod](ctx, reader, "pod", client.ObjectKeyFromObject(server), client.UnsafeDisableDeepCopy)
 }
 
 // ownsPod reports whether the pod belongs to the Server. The Server must own it, and status.podUID

@@ -124,9 +124,7 @@ func buildServer(group *v1alpha1.ServerGroup, observed observation, creation pla
 	if creation.Ordinal != nil {
 		name = podspec.PersistentServerName(group.Name, *creation.Ordinal)
 	}
-	labels := podspec.ManagedLabels()
-	labels[podspec.LabelNetwork] = group.Spec.NetworkRef.Name
-	labels[podspec.LabelGroup] = group.Name
+	labels := podspec.LabelsForGroup(group)
 	var annotations map[string]string
 	if creation.Standby {
 		annotations = map[string]string{podspec.AnnotationStandby: "true"}

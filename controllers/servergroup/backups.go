@@ -60,9 +60,7 @@ var backupNotes = map[v1alpha1.BackupTrigger]string{
 // buildBackup builds a Backup without an owner, so that it still names its snapshot after the group
 // was deleted by mistake.
 func buildBackup(group *v1alpha1.ServerGroup, creation backups.Creation) *v1alpha1.Backup {
-	labels := podspec.ManagedLabels()
-	labels[podspec.LabelNetwork] = group.Spec.NetworkRef.Name
-	labels[podspec.LabelGroup] = group.Name
+	labels := podspec.LabelsForGroup(group)
 	labels[v1alpha1.LabelBackupTrigger] = string(creation.Trigger)
 	return &v1alpha1.Backup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: group.Namespace, Name: creation.Name, Labels: labels},

@@ -9,13 +9,13 @@ import (
 
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -31,7 +31,8 @@ func (r *Reconciler) reconcilePolicy(ctx context.Context, group *v1alpha1.Server
 
 // syncPolicy creates, updates or deletes the policy. A nil policy means that none should exist.
 func (r *Reconciler) syncPolicy(ctx context.Context, group *v1alpha1.ServerGroup, desired *networkingv1.NetworkPolicy) error {
-	existing, err := r.readPolicy(ctx, group)
+	key := client.ObjectKey{Namespace: group.Namespace, Name: podspec.PolicyName(group.Name)}
+	existing, err := observe.Get[networkingv1.NetworkPolicy](ctx, r.Client, "network policy", key, client.UnsafeDisableDeepCopy)
 	owned := existing != nil && kube.OwnedBy(existing, group.UID)
 	switch {
 	case err != nil:
@@ -48,20 +49,6 @@ func (r *Reconciler) syncPolicy(ctx context.Context, group *v1alpha1.ServerGroup
 		return nil
 	}
 	return r.updatePolicy(ctx, existing, desired)
-}
-
-// readPolicy returns the group's policy, or nil if it is not in the cache.
-func (r *Reconciler) readPolicy(ctx context.Context, group *v1alpha1.ServerGroup) (*networkingv1.NetworkPolicy, error) {
-	var policy networkingv1.NetworkPolicy
-	name := podspec.PolicyName(group.Name)
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: name}, &policy, client.UnsafeDisableDeepCopy)
-	if apierrors.IsNotFound(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read network policy %s: %w", name, err)
-	}
-	return &policy, nil
 }
 
 func (r *Reconciler) createPolicy(ctx context.Context, desired *networkingv1.NetworkPolicy) error {

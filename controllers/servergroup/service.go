@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -31,20 +32,18 @@ func (r *Reconciler) reconcileService(ctx context.Context, group *v1alpha1.Serve
 
 // syncService creates, updates or deletes the Service. A nil Service means that none should exist.
 func (r *Reconciler) syncService(ctx context.Context, group *v1alpha1.ServerGroup, desired *corev1.Service) error {
-	var existing corev1.Service
-	name := podspec.ServerServiceName(group.Name)
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: name}, &existing, client.UnsafeDisableDeepCopy)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("read service %s: %w", name, err)
-	}
-	owned := err == nil && kube.OwnedBy(&existing, group.UID)
+	key := client.ObjectKey{Namespace: group.Namespace, Name: podspec.ServerServiceName(group.Name)}
+	existing, err := observe.Get[corev1.Service](ctx, r.Client, "service", key, client.UnsafeDisableDeepCopy)
+	owned := existing != nil && kube.OwnedBy(existing, group.UID)
 	switch {
+	case err != nil:
+		return err
 	case owned && existing.DeletionTimestamp != nil, !owned && desired == nil:
 		return nil
 	case desired == nil:
-		return kube.DeleteChild(ctx, r.Client, &existing)
+		return kube.DeleteChild(ctx, r.Client, existing)
 	case owned:
-		return r.updateService(ctx, &existing, desired)
+		return r.updateService(ctx, existing, desired)
 	}
 	return r.createService(ctx, desired)
 }
@@ -52,15 +51,14 @@ func (r *Reconciler) syncService(ctx context.Context, group *v1alpha1.ServerGrou
 func (r *Reconciler) createService(ctx context.Context, desired *corev1.Service) error {
 	// The API server allocates node ports before it checks the name. If the cache lags, a second
 	// create would therefore be refused because of the Service's own node port.
-	var live corev1.Service
-	err := r.Live.Get(ctx, client.ObjectKeyFromObject(desired), &live)
+	live, err := observe.Get[corev1.Service](ctx, r.Live, "service", client.ObjectKeyFromObject(desired))
 	switch {
-	case apierrors.IsNotFound(err):
+	case err != nil:
+		return err
+	case live == nil:
 		_, err = kube.CreateChild(ctx, r.Client, r.Live, desired)
 		return err
-	case err != nil:
-		return fmt.Errorf("read service %s: %w", desired.Name, err)
-	case !kube.OwnedBy(&live, desired.OwnerReferences[0].UID):
+	case !kube.OwnedBy(live, desired.OwnerReferences[0].UID):
 		return fmt.Errorf("service %s exists and does not belong to this group; delete it: %w", desired.Name, kube.ErrNameTaken)
 	}
 	return nil

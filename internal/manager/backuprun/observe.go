@@ -10,7 +10,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/selection"
@@ -20,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -86,15 +86,11 @@ func list(ctx context.Context, reader client.Reader, run *Run, into client.Objec
 
 // readPod returns the run's pod, or nil. A pod with that name and another owner is not the run's.
 func readPod(ctx context.Context, reader client.Reader, run *Run) (*corev1.Pod, error) {
-	var pod corev1.Pod
-	err := reader.Get(ctx, client.ObjectKey{Namespace: run.GetNamespace(), Name: run.PodName()}, &pod)
-	switch {
-	case apierrors.IsNotFound(err), err == nil && !kube.OwnedBy(&pod, run.GetUID()):
-		return nil, nil
-	case err != nil:
-		return nil, fmt.Errorf("read pod %s: %w", run.PodName(), err)
+	pod, err := observe.Get[corev1.Pod](ctx, reader, "pod", client.ObjectKey{Namespace: run.GetNamespace(), Name: run.PodName()})
+	if pod == nil || !kube.OwnedBy(pod, run.GetUID()) {
+		return nil, err
 	}
-	return &pod, nil
+	return pod, nil
 }
 
 func (o *Observation) findGroup(name string) *v1alpha1.ServerGroup {

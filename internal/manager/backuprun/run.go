@@ -108,3 +108,13 @@ func Start() Decision {
 }
 
 func timeOf(at time.Time) *metav1.Time { return new(metav1.NewTime(at.Truncate(time.Second))) }
+
+// FirstDecision returns the decision of the first rule that makes one.
+func FirstDecision(rules ...func() Decision) Decision {
+	for _, rule := range rules {
+		if decision := rule(); decision.Made() {
+			return decision
+		}
+	}
+	return Decision{}
+}

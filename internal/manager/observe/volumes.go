@@ -4,10 +4,8 @@ package observe
 
 import (
 	"context"
-	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -18,13 +16,5 @@ func Volume(ctx context.Context, reader client.Reader, claim *corev1.PersistentV
 	if claim.Spec.VolumeName == "" {
 		return nil, nil
 	}
-	var volume corev1.PersistentVolume
-	err := reader.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, &volume)
-	if apierrors.IsNotFound(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read volume %s: %w", claim.Spec.VolumeName, err)
-	}
-	return &volume, nil
+	return Get[corev1.PersistentVolume](ctx, reader, "volume", client.ObjectKey{Name: claim.Spec.VolumeName})
 }

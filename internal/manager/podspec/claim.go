@@ -17,9 +17,7 @@ import (
 // The other labels help users find a world.
 func BuildDataClaim(group *v1alpha1.ServerGroup, ordinal int32) *corev1.PersistentVolumeClaim {
 	server := PersistentServerName(group.Name, ordinal)
-	labels := ManagedLabels()
-	labels[LabelNetwork] = group.Spec.NetworkRef.Name
-	labels[LabelGroup] = group.Name
+	labels := LabelsForGroup(group)
 	labels[LabelServer] = server
 	meta := unownedMeta(group.Namespace, DataClaimName(server), labels)
 	meta.Annotations = maps.Clone(group.Spec.Storage.Annotations)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
@@ -192,10 +193,7 @@ func normalizeScheduling(scheduling v1alpha1.Scheduling) v1alpha1.Scheduling {
 }
 
 func defaultsOf(network *v1alpha1.Network) v1alpha1.NetworkDefaults {
-	if network.Spec.Defaults == nil {
-		return v1alpha1.NetworkDefaults{}
-	}
-	return *network.Spec.Defaults
+	return ptr.Deref(network.Spec.Defaults, v1alpha1.NetworkDefaults{})
 }
 
 // firstSet returns the first non-nil value. A group's setting therefore replaces the Network's

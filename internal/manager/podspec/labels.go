@@ -157,3 +157,8 @@ func replaceKeys(original, updates map[string]string, keys ...string) map[string
 	maps.Copy(result, updates)
 	return result
 }
+
+// LabelsForGroup returns the labels of an object that the operator creates for a ServerGroup.
+func LabelsForGroup(group *v1alpha1.ServerGroup) map[string]string {
+	return map[string]string{LabelManagedBy: ManagedBy, LabelNetwork: group.Spec.NetworkRef.Name, LabelGroup: group.Name}
+}

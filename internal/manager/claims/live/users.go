@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -25,15 +26,7 @@ const pageSize = 200
 
 // Claim returns a claim, or nil if it does not exist.
 func Claim(ctx context.Context, reader client.Reader, namespace, name string) (*corev1.PersistentVolumeClaim, error) {
-	var claim corev1.PersistentVolumeClaim
-	err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &claim)
-	if apierrors.IsNotFound(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read claim %s: %w", name, err)
-	}
-	return &claim, nil
+	return observe.Get[corev1.PersistentVolumeClaim](ctx, reader, "claim", client.ObjectKey{Namespace: namespace, Name: name})
 }
 
 // WorldPods returns the pods that may be servers, backups or restores on a mount's claim, except the
@@ -117,12 +110,7 @@ func ForeignPods(ctx context.Context, reader client.Reader, namespace string) ([
 }
 
 func mountsClaim(pod *corev1.Pod) bool {
-	for i := range pod.Spec.Volumes {
-		if pod.Spec.Volumes[i].PersistentVolumeClaim != nil {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(pod.Spec.Volumes, func(volume corev1.Volume) bool { return volume.PersistentVolumeClaim != nil })
 }
 
 // FindMounter returns a pod that has not finished and has a claim in its volumes, or nil. It misses
