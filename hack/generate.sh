@@ -42,7 +42,6 @@ docs() {
 		--output-path=docs/reference/api.md >"$log" 2>&1 || { cat "$log" >&2; return 1; }
 	rm -f "$log"
 	go run ./hack/reference-docs docs/reference
-	go run ./hack/lifecycle-docs docs/reference/server-lifecycle.md
 }
 
 java() {

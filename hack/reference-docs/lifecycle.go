@@ -11,8 +11,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 )
 
-// sections lists the phases in lifecycle order, each with a description for users.
-var sections = []struct {
+// phases lists the phases in lifecycle order, each with a description for users.
+var phases = []struct {
 	phase   v1alpha1.ServerPhase
 	meaning string
 }{
@@ -26,7 +26,7 @@ var sections = []struct {
 	{v1alpha1.ServerTerminating, "The pod is being deleted. The Server is deleted afterwards."},
 }
 
-const header = `<!-- Generated from the rules of internal/manager/phase by "make docs". Do not edit. -->
+const lifecycleHead = `<!-- Generated from the rules of internal/manager/phase by "make docs". Do not edit. -->
 
 # Server lifecycle
 
@@ -37,7 +37,7 @@ Ready condition.
 
 `
 
-const footer = `
+const lifecycleFoot = `
 ## Rules for all phases
 
 * A server is in the proxies' directory only while it is Ready. It is removed
@@ -68,24 +68,24 @@ while a persistent server *waits for a node that is down*, because that node has
 its pod or its volume. It starts again when the wait ends.
 `
 
-// page returns the reference as Markdown.
-func page() string {
+// lifecyclePage returns the reference as Markdown.
+func lifecyclePage() string {
 	var b strings.Builder
-	b.WriteString(header)
+	b.WriteString(lifecycleHead)
 	writeDiagram(&b)
-	for _, c := range sections {
+	for _, c := range phases {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n\n", c.phase, c.meaning)
 		writeTable(&b, c.phase)
 	}
-	b.WriteString(footer)
+	b.WriteString(lifecycleFoot)
 	return b.String()
 }
 
 // writeDiagram writes a Mermaid diagram with one arrow for each possible transition.
 func writeDiagram(b *strings.Builder) {
 	b.WriteString("```mermaid\nstateDiagram-v2\n    [*] --> Pending\n")
-	for _, from := range sections {
-		for _, to := range sections {
+	for _, from := range phases {
+		for _, to := range phases {
 			if from.phase != to.phase && connected(from.phase, to.phase) {
 				fmt.Fprintf(b, "    %s --> %s\n", from.phase, to.phase)
 			}

@@ -12,18 +12,18 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 )
 
-func TestReferenceIsUpToDate(t *testing.T) {
+func TestLifecycleReferenceIsUpToDate(t *testing.T) {
 	written, err := os.ReadFile("../../docs/reference/server-lifecycle.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(page(), string(written)); diff != "" {
-		t.Errorf("run go generate ./internal/manager/phase (-rules +file):\n%s", diff)
+	if diff := cmp.Diff(lifecyclePage(), string(written)); diff != "" {
+		t.Errorf("run make docs (-rules +file):\n%s", diff)
 	}
 }
 
-func TestReferenceListsEveryRule(t *testing.T) {
-	text := page()
+func TestLifecycleReferenceListsEveryRule(t *testing.T) {
+	text := lifecyclePage()
 	for _, r := range phase.Rules() {
 		for _, from := range r.From {
 			_, section, found := strings.Cut(text, "\n## "+string(from)+"\n")

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // Breaks returns the changes in the newer CRD that could break objects or clients of the older CRD,
@@ -60,7 +61,7 @@ func (f *findings) compareVersion(path string, older, newer apiextensionsv1.Cust
 	if older.Served && !newer.Served {
 		f.add(path, "the version is no longer served")
 	}
-	if before, after := subresources(older), subresources(newer); !containsAll(after, before) {
+	if before, after := subresources(older), subresources(newer); !sets.New(after...).HasAll(before...) {
 		f.add(path, "subresources changed from %q to %q", before, after)
 	}
 	f.removed(path, "field selector", selectors(older), selectors(newer))
@@ -88,9 +89,4 @@ func selectors(v apiextensionsv1.CustomResourceDefinitionVersion) []string {
 		paths = append(paths, field.JSONPath)
 	}
 	return paths
-}
-
-// containsAll reports whether all elements of wanted are in list.
-func containsAll(list, wanted []string) bool {
-	return !slices.ContainsFunc(wanted, func(w string) bool { return !slices.Contains(list, w) })
 }

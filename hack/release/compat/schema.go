@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/utils/ptr"
 )
 
 type schema = apiextensionsv1.JSONSchemaProps
@@ -183,8 +184,7 @@ func (f *findings) compareFields(path string, older, newer *schema) {
 
 // compareExtraKeys compares the unknown fields and additional properties that an object allows.
 func (f *findings) compareExtraKeys(path string, older, newer *schema) {
-	preservesUnknown := func(s *schema) bool { return s.XPreserveUnknownFields != nil && *s.XPreserveUnknownFields }
-	if preservesUnknown(older) && !preservesUnknown(newer) {
+	if ptr.Deref(older.XPreserveUnknownFields, false) && !ptr.Deref(newer.XPreserveUnknownFields, false) {
 		f.add(path, "unknown fields are no longer preserved")
 	}
 	switch {
@@ -198,14 +198,8 @@ func (f *findings) compareExtraKeys(path string, older, newer *schema) {
 
 // compareElements compares the elements of a list.
 func (f *findings) compareElements(path string, older, newer *schema) {
-	text := func(s *string) string {
-		if s == nil {
-			return ""
-		}
-		return *s
-	}
-	f.changed(path, "list type", text(older.XListType), text(newer.XListType))
-	f.changed(path, "map type", text(older.XMapType), text(newer.XMapType))
+	f.changed(path, "list type", ptr.Deref(older.XListType, ""), ptr.Deref(newer.XListType, ""))
+	f.changed(path, "map type", ptr.Deref(older.XMapType, ""), ptr.Deref(newer.XMapType, ""))
 	if !slices.Equal(older.XListMapKeys, newer.XListMapKeys) {
 		f.add(path, "list map keys changed from %q to %q", older.XListMapKeys, newer.XListMapKeys)
 	}

@@ -6,7 +6,6 @@ package store
 
 import (
 	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -67,20 +66,14 @@ func Add(folder string, record Record, bundle string) error {
 // Checksums returns the SHA-256 of each file in a folder, by relative path.
 func Checksums(folder string) (map[string]string, error) {
 	sums := map[string]string{}
-	err := filepath.WalkDir(folder, func(file string, d fs.DirEntry, err error) error {
+	files := os.DirFS(folder)
+	err := fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
-		name, err := filepath.Rel(folder, file)
-		if err != nil {
-			return err
-		}
-		content, err := os.ReadFile(file)
-		if err != nil {
-			return err
-		}
-		sums[filepath.ToSlash(name)] = checksum(content)
-		return nil
+		content, err := fs.ReadFile(files, name)
+		sums[name] = checksum(content)
+		return err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("computing the checksums of %s: %w", folder, err)
@@ -88,7 +81,4 @@ func Checksums(folder string) (map[string]string, error) {
 	return sums, nil
 }
 
-func checksum(content []byte) string {
-	hash := sha256.Sum256(content)
-	return hex.EncodeToString(hash[:])
-}
+func checksum(content []byte) string { return fmt.Sprintf("%x", sha256.Sum256(content)) }

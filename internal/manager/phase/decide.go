@@ -2,8 +2,6 @@
 
 package phase
 
-//go:generate go run ../../../hack/lifecycle-docs ../../../docs/reference/server-lifecycle.md
-
 import (
 	"slices"
 	"strings"
