@@ -3,7 +3,6 @@
 package main
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -42,11 +41,7 @@ func saveHost() error {
 	if err != nil {
 		return err
 	}
-	content, err := json.Marshal(b)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(baselineFile, content, 0o644)
+	return writeJSON(baselineFile, b)
 }
 
 // restoreHost restores the settings in baselineFile if no cluster is left. The caller must hold the
@@ -57,15 +52,11 @@ func restoreHost() error {
 			return err
 		}
 	}
-	content, err := os.ReadFile(baselineFile)
-	if errors.Is(err, fs.ErrNotExist) {
+	var before baseline
+	if err := readJSON(baselineFile, &before); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	} else if err != nil {
-		return err
-	}
-	var before baseline
-	if err := json.Unmarshal(content, &before); err != nil {
-		return fmt.Errorf("reading %s: %w; delete that file", baselineFile, err)
+		return fmt.Errorf("%w; delete that file", err)
 	}
 	if err := before.restore(); err != nil {
 		return err

@@ -26,24 +26,17 @@ const (
 	thaw   freezerState = "thaw"
 )
 
-func cgroupV2() bool {
-	_, err := os.Stat(filepath.Join(cgroupRoot, "cgroup.controllers"))
-	return err == nil
-}
+func cgroupV2() bool { return exists(filepath.Join(cgroupRoot, "cgroup.controllers")) }
 
 // hierarchies returns the cgroup hierarchies. A node has a cgroup in each of them.
 func hierarchies() []string {
 	if cgroupV2() {
 		return []string{cgroupRoot}
 	}
-	found, err := os.ReadDir(cgroupRoot)
-	if err != nil {
-		return nil
-	}
+	found, _ := os.ReadDir(cgroupRoot)
 	var dirs []string
 	for _, e := range found {
-		dir := filepath.Join(cgroupRoot, e.Name())
-		if _, err := os.Stat(filepath.Join(dir, "cgroup.procs")); err == nil && e.IsDir() {
+		if dir := filepath.Join(cgroupRoot, e.Name()); e.IsDir() && exists(filepath.Join(dir, "cgroup.procs")) {
 			dirs = append(dirs, dir)
 		}
 	}

@@ -538,3 +538,7 @@ func echoServer(t *testing.T, n network) string {
 	}
 	return host + " " + port
 }
+
+func kubectl(ctx context.Context, o options, args ...string) (string, error) {
+	return runCommand(ctx, filepath.Join(o.bin, "kubectl"), append([]string{"--kubeconfig", o.kubeconfig()}, args...)...)
+}

@@ -145,7 +145,7 @@ func bootNode(ctx context.Context, o options, r *record, number int) error {
 		return err
 	}
 	var n node
-	if err := n.read(filepath.Join(o.folder, nodeName(number))); err != nil {
+	if err := readJSON(filepath.Join(o.folder, nodeName(number), nodeFile), &n); err != nil {
 		return err
 	}
 	o.bin = n.Bin

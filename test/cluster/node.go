@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"os"
@@ -24,6 +23,9 @@ const (
 // initCommand is the subcommand that runs the init process of a node. Its argument is the node's
 // folder. The process waits for a byte on file descriptor 3 before it starts.
 const initCommand = "init"
+
+// nodeFile is the file in a node's folder that holds its configuration.
+const nodeFile = "node.json"
 
 // node is the configuration of a node's init process.
 type node struct {
@@ -50,30 +52,10 @@ func (n node) runsControlPlane() bool { return n.Number == 1 }
 // folder returns the path of the node's folder inside the node.
 func (n node) folder() string { return filepath.Join(nodeCluster, n.Name) }
 
-// read loads the configuration from node.json in the node's folder.
-func (n *node) read(folder string) error {
-	content, err := os.ReadFile(filepath.Join(folder, "node.json"))
-	if err != nil {
-		return err
-	}
-	if err := json.Unmarshal(content, n); err != nil {
-		return fmt.Errorf("reading node.json: %w", err)
-	}
-	return nil
-}
-
-func (n *node) write(folder string) error {
-	content, err := json.MarshalIndent(n, "", "  ")
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(filepath.Join(folder, "node.json"), append(content, '\n'), 0o644)
-}
-
 // runNode runs the init process of a node. The node stops when runNode returns.
 func runNode(ctx context.Context, folder string) error {
 	var n node
-	if err := n.read(folder); err != nil {
+	if err := readJSON(filepath.Join(folder, nodeFile), &n); err != nil {
 		return err
 	}
 	// Wait until the parent has written this PID to the cluster's record file. Otherwise the down

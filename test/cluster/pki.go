@@ -12,7 +12,6 @@ import (
 	"encoding/base64"
 	"encoding/pem"
 	"fmt"
-	"math/big"
 	"net"
 	"os"
 	"path/filepath"
@@ -112,11 +111,6 @@ func newAuthority(folder, server string) (*authority, error) {
 }
 
 func (a *authority) sign(c *x509.Certificate, key crypto.PublicKey) ([]byte, error) {
-	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
-	if err != nil {
-		return nil, err
-	}
-	c.SerialNumber = serial
 	// Backdate the certificate, so that it stays valid if the clock is set back slightly.
 	c.NotBefore, c.NotAfter = time.Now().Add(-time.Hour), time.Now().Add(certificateLifetime)
 	return x509.CreateCertificate(rand.Reader, c, a.cert, key, a.key)

@@ -9,8 +9,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/prometheus/procfs"
 )
 
 // recordFolder holds one JSON file for each test cluster on the host, from any checkout of the
@@ -47,33 +50,39 @@ func recordFile(n network) string {
 
 // readRecord returns the record of a network, or nil if there is none.
 func readRecord(n network) (*record, error) {
-	content, err := os.ReadFile(recordFile(n))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
+	var r *record
+	if err := readJSON(recordFile(n), &r); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	var r record
-	if err := json.Unmarshal(content, &r); err != nil {
-		return nil, fmt.Errorf("reading %s: %w", recordFile(n), err)
-	}
-	return &r, nil
+	return r, nil
 }
 
-func (r *record) write() error {
-	content, err := json.MarshalIndent(r, "", "  ")
+func (r *record) write() error { return writeJSON(recordFile(r.Network), r) }
+
+func readJSON(file string, into any) error {
+	content, err := os.ReadFile(file)
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(recordFolder, 0o755); err != nil {
+	if err := json.Unmarshal(content, into); err != nil {
+		return fmt.Errorf("reading %s: %w", file, err)
+	}
+	return nil
+}
+
+// writeJSON replaces a file atomically, and creates its folder if necessary.
+func writeJSON(file string, value any) error {
+	content, err := json.MarshalIndent(value, "", "  ")
+	if err != nil {
 		return err
 	}
-	part := recordFile(r.Network) + ".part"
-	if err := os.WriteFile(part, append(content, '\n'), 0o644); err != nil {
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return err
 	}
-	return os.Rename(part, recordFile(r.Network))
+	if err := os.WriteFile(file+".part", append(content, '\n'), 0o644); err != nil {
+		return err
+	}
+	return os.Rename(file+".part", file)
 }
 
 // alive returns the PIDs of the recorded processes that are still running.
@@ -94,31 +103,18 @@ func identify(pid int) (process, error) {
 	if err != nil {
 		return process{}, err
 	}
-	state, started, err := readStat(pid)
+	proc, err := procfs.NewProc(pid)
 	if err != nil {
 		return process{}, err
 	}
-	if state == "Z" || state == "X" {
+	stat, err := proc.Stat()
+	if err != nil {
+		return process{}, err
+	}
+	if stat.State == "Z" || stat.State == "X" {
 		return process{}, fmt.Errorf("process %d has exited", pid)
 	}
-	return process{PID: pid, Boot: strings.TrimSpace(string(boot)), Started: started}, nil
-}
-
-// readStat returns a process's state letter and start time.
-func readStat(pid int) (string, string, error) {
-	content, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return "", "", err
-	}
-	// Split after the last ")", because the second field is the command name in parentheses, which
-	// may contain any character.
-	_, rest, ok := strings.Cut(string(content[strings.LastIndexByte(string(content), ')'):]), " ")
-	fields := strings.Fields(rest)
-	const state, started = 0, 19
-	if !ok || len(fields) <= started {
-		return "", "", fmt.Errorf("cannot read /proc/%d/stat", pid)
-	}
-	return fields[state], fields[started], nil
+	return process{PID: pid, Boot: strings.TrimSpace(string(boot)), Started: strconv.FormatUint(stat.Starttime, 10)}, nil
 }
 
 // alive reports whether this exact process is running. It returns false for a zombie.

@@ -144,10 +144,7 @@ func claimNetwork(ctx context.Context, o options, p progress) (network, error) {
 func startNode(o options, r *record, number int) error {
 	n := node{Name: nodeName(number), Number: number, Network: r.Network, Cluster: o.folder, Bin: o.bin, GraceSeconds: r.GraceSeconds}
 	folder := filepath.Join(o.folder, n.Name)
-	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return err
-	}
-	if err := n.write(folder); err != nil {
+	if err := writeJSON(filepath.Join(folder, nodeFile), n); err != nil {
 		return err
 	}
 	if err := createCgroups(r.Network.node(number)); err != nil {
@@ -197,10 +194,6 @@ func (r *record) launch(number int, folder string) error {
 		return err
 	}
 	return initProcess.Process.Release()
-}
-
-func kubectl(ctx context.Context, o options, args ...string) (string, error) {
-	return runCommand(ctx, filepath.Join(o.bin, "kubectl"), append([]string{"--kubeconfig", o.kubeconfig()}, args...)...)
 }
 
 // lock creates a folder if needed, waits for an exclusive lock on it and returns the unlock

@@ -3,6 +3,7 @@
 package layers
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -48,12 +50,7 @@ func openLayer(layer serverspec.Layer) (*os.Root, error) {
 }
 
 func isRuntimeMount(resolved string) bool {
-	for _, mount := range runtimeMounts {
-		if resolved == mount || strings.HasPrefix(resolved, mount+"/") {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(runtimeMounts, func(mount string) bool { return strings.HasPrefix(resolved+"/", mount+"/") })
 }
 
 // dataDir is the data directory of a server. os.Root prevents access outside of it, even through
@@ -65,10 +62,7 @@ type dataDir struct {
 
 // volumeError adds the volume's name and a suggested fix to a write error.
 func (d dataDir) volumeError(err error) error {
-	volume := d.spec.DataVolume
-	if volume == "" {
-		volume = "the volume of the data directory"
-	}
+	volume := cmp.Or(d.spec.DataVolume, "the volume of the data directory")
 	switch {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
 		return fmt.Errorf("%s is full: raise spec.storage.size or the node's ephemeral storage: %w", volume, err)

@@ -82,10 +82,7 @@ func describeJSONError(err error) error {
 	if !found {
 		return err
 	}
-	name := "the body"
-	if typeErr.Field != "" {
-		name = typeErr.Field
-	}
+	name := cmp.Or(typeErr.Field, "the body")
 	return fmt.Errorf("%s is %s and has to be %s", name, describeValue(typeErr.Value), describeKind(typeErr.Type.Kind()))
 }
 

@@ -6,6 +6,7 @@ package prepare
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -127,10 +128,7 @@ func (d dataDir) tryWrite(directory string) error {
 
 // volumeError adds the volume's name and a suggested fix to a write error.
 func (d dataDir) volumeError(err error) error {
-	volume := d.spec.DataVolume
-	if volume == "" {
-		volume = "its volume"
-	}
+	volume := cmp.Or(d.spec.DataVolume, "its volume")
 	if !errors.Is(err, fs.ErrPermission) {
 		return fmt.Errorf("the data directory %s cannot be written; check %s: %w", d.spec.DataDir, volume, err)
 	}
@@ -248,9 +246,6 @@ func (d dataDir) read(name string) ([]byte, fs.FileMode, error) {
 	content, err := io.ReadAll(io.LimitReader(file, maxFileSize+1))
 	if err == nil && len(content) > maxFileSize {
 		err = fmt.Errorf("the file is larger than %d MiB", maxFileSize>>20)
-	}
-	if content == nil {
-		content = []byte{}
 	}
 	return content, info.Mode().Perm() | defaultMode, err
 }

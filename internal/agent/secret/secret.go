@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math/big"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -59,21 +60,12 @@ func ReadManagement(runDir string) (string, error) {
 
 // generate returns a random secret. All characters are equally likely.
 func generate() string {
-	secret := make([]byte, 0, gameconfig.ManagementSecretLength)
-	var random [64]byte
-	for {
-		_, _ = rand.Read(random[:]) // documented to never fail
-		for _, b := range random {
-			// Discard bytes from 248 (4 * 62) upwards, which would bias the result.
-			if b >= 248 {
-				continue
-			}
-			secret = append(secret, alphabet[b%62])
-			if len(secret) == cap(secret) {
-				return string(secret)
-			}
-		}
+	secret := make([]byte, gameconfig.ManagementSecretLength)
+	for i := range secret {
+		index, _ := rand.Int(rand.Reader, big.NewInt(int64(len(alphabet)))) // rand.Reader never fails
+		secret[i] = alphabet[index.Int64()]
 	}
+	return string(secret)
 }
 
 // EnsureForwarding returns the forwarding secret with which the pod started. The first call copies

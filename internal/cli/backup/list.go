@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -108,20 +107,12 @@ func (o *listOptions) table(backups []v1alpha1.Backup, now time.Time) string {
 		age := duration.HumanDuration(now.Sub(ptr.Deref(status.SnapshotTime, backup.CreationTimestamp).Time))
 		rows = append(rows, []string{backup.Namespace, backup.Name, worldOf(&backup.Spec), age, phase, size, id, cause})
 	}
-	var text strings.Builder
-	table := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
-	for _, row := range rows {
-		if !o.allNamespaces {
-			row = row[1:]
+	if !o.allNamespaces {
+		for i := range rows {
+			rows[i] = rows[i][1:]
 		}
-		for i, cell := range row {
-			row[i] = terminal.Clean(cmp.Or(cell, "-"))
-		}
-		// A strings.Builder does not fail.
-		_, _ = fmt.Fprintln(table, strings.Join(row, "\t"))
 	}
-	_ = table.Flush()
-	return text.String()
+	return terminal.Table(rows)
 }
 
 // isRemoved reports whether a later backup has removed the snapshot.

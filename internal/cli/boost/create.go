@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -99,7 +98,7 @@ func (o *createOptions) run(cmd *cobra.Command, connection *cluster.Connection, 
 	if err != nil {
 		return err
 	}
-	if err := c.Create(ctx, boost, &client.CreateOptions{DryRun: o.dryRunValue()}); err != nil {
+	if err := writerOf(c, o.dryRun).Create(ctx, boost); err != nil {
 		return fmt.Errorf("creating the boost: %w", cluster.NameRole(err, "spawnery-booster"))
 	}
 	boost.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(string(cluster.ScaleBoost)))
@@ -112,11 +111,12 @@ func (o *createOptions) run(cmd *cobra.Command, connection *cluster.Connection, 
 	})
 }
 
-func (o *createOptions) dryRunValue() []string {
-	if o.dryRun {
-		return []string{metav1.DryRunAll}
+// writerOf returns a client that changes nothing in a dry run.
+func writerOf(c *cluster.Client, dryRun bool) client.Writer {
+	if dryRun {
+		return client.NewDryRunClient(c)
 	}
-	return nil
+	return c
 }
 
 // listActive returns the boosts of a group that have not expired, starting with the oldest.

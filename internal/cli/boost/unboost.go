@@ -89,17 +89,13 @@ func (o *unboostOptions) run(cmd *cobra.Command, connection *cluster.Connection,
 
 // end deletes the selected boosts and records them in the result.
 func (o *unboostOptions) end(ctx context.Context, c *cluster.Client, selected []v1alpha1.ScaleBoost, result *unboosted) error {
-	var writer client.Writer = c
-	if o.dryRun {
-		writer = client.NewDryRunClient(c)
-	}
 	for i := range selected {
 		boost := &selected[i]
 		if gitops.Tracks(boost) && !o.force {
 			result.Kept = append(result.Kept, boost.Name)
 			continue
 		}
-		if err := writer.Delete(ctx, boost, client.Preconditions{UID: &boost.UID}); client.IgnoreNotFound(err) != nil {
+		if err := writerOf(c, o.dryRun).Delete(ctx, boost, client.Preconditions{UID: &boost.UID}); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("deleting boost %s: %w", boost.Name, cluster.NameRole(err, "spawnery-booster"))
 		}
 		result.Ended = append(result.Ended, boost.Name)

@@ -5,7 +5,6 @@ package lifecycle
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -19,6 +18,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -184,10 +184,7 @@ func (o *operation) readProxies(ctx context.Context, name string) (groupState, e
 	state := groupState{object: group, noun: "proxies", minimum: int(group.Spec.Replicas), conditions: group.Status.Conditions}
 	for i := range pods.Items {
 		pod := &pods.Items[i]
-		ready := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-		})
-		state.members = append(state.members, member{pod.Annotations[podspec.AnnotationPodHash], ready})
+		state.members = append(state.members, member{pod.Annotations[podspec.AnnotationPodHash], podstatus.IsTrue(pod, corev1.PodReady)})
 	}
 	return state, nil
 }

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"golang.org/x/sync/errgroup"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -142,21 +141,12 @@ func (l *list) table() string {
 	for _, p := range l.Players {
 		rows = append(rows, []string{p.Name, p.Server, p.Group, p.Proxy, p.state(), p.Address})
 	}
-	columns := len(rows[0])
 	if !slices.ContainsFunc(l.Players, func(p player) bool { return p.Address != "" }) {
-		columns--
-	}
-	var text strings.Builder
-	table := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
-	for _, row := range rows {
-		for i, cell := range row {
-			row[i] = terminal.Clean(cmp.Or(cell, "-"))
+		for i, row := range rows {
+			rows[i] = row[:len(row)-1]
 		}
-		// A strings.Builder does not fail.
-		_, _ = fmt.Fprintln(table, strings.Join(row[:columns], "\t"))
 	}
-	_ = table.Flush()
-	return text.String()
+	return terminal.Table(rows)
 }
 
 func (p player) state() string {

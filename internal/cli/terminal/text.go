@@ -4,7 +4,10 @@
 package terminal
 
 import (
+	"cmp"
+	"fmt"
 	"strings"
+	"text/tabwriter"
 	"unicode"
 )
 
@@ -30,4 +33,20 @@ func CleanLines(text string) string {
 		lines[i] = Clean(strings.TrimSuffix(line, "\r"))
 	}
 	return strings.Join(lines, "\n")
+}
+
+// Table aligns the cells of rows in columns. It cleans each cell, and shows an empty one as a dash.
+func Table(rows [][]string) string {
+	var text strings.Builder
+	table := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
+	for _, row := range rows {
+		cells := make([]string, len(row))
+		for i, cell := range row {
+			cells[i] = Clean(cmp.Or(cell, "-"))
+		}
+		// A strings.Builder does not fail.
+		_, _ = fmt.Fprintln(table, strings.Join(cells, "\t"))
+	}
+	_ = table.Flush()
+	return text.String()
 }

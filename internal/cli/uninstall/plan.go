@@ -3,6 +3,7 @@
 package uninstall
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -127,9 +128,7 @@ func (p *plan) summary() Summary {
 
 func (s Summary) text() string {
 	text := section("Drains and deletes, which disconnects all players:", s.Networks) + section("Stops the manager and deletes:", s.Operator)
-	if text == "" {
-		text = "There is nothing to delete.\n"
-	}
+	text = cmp.Or(text, "There is nothing to delete.\n")
 	return text + section("Stays:", s.Stays) + section("Left for you to do afterwards:", s.Next)
 }
 

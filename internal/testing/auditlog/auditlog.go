@@ -12,6 +12,11 @@ import (
 	"os"
 	"strings"
 	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
+	"k8s.io/utils/ptr"
 )
 
 // podNameKey is the key of a user attribute. Its value is the name of the pod to which the user's
@@ -70,7 +75,7 @@ func (t *Tail) Next() ([]Call, error) {
 		if errors.Is(err, io.EOF) {
 			return calls, nil
 		}
-		var e event
+		var e auditv1.Event
 		if err == nil {
 			err = json.Unmarshal(line, &e)
 		}
@@ -78,47 +83,31 @@ func (t *Tail) Next() ([]Call, error) {
 			return nil, fmt.Errorf("reading line %d of %s: %w", t.lines+1, t.Path, err)
 		}
 		t.offset, t.lines = t.offset+int64(len(line)), t.lines+1
-		calls = append(calls, e.call())
+		calls = append(calls, callOf(&e))
 	}
 }
 
-// event has the fields of an audit event that Call needs.
-type event struct {
-	Verb, RequestURI         string
-	User                     user
-	ImpersonatedUser         *user
-	Annotations              map[string]string
-	RequestReceivedTimestamp time.Time
-	RequestObject            json.RawMessage
-	ResponseStatus           struct{ Code int }
-	ObjectRef                struct{ APIGroup, Resource, Subresource, Namespace, Name string }
-}
-
-type user struct {
-	Username string
-	Extra    map[string][]string
-}
-
-func (e event) call() Call {
+func callOf(e *auditv1.Event) Call {
 	caller := e.User
 	if e.ImpersonatedUser != nil {
 		caller = *e.ImpersonatedUser
 	}
+	object := ptr.Deref(e.ObjectRef, auditv1.ObjectReference{})
 	return Call{
 		User:          caller.Username,
 		Pod:           strings.Join(caller.Extra[podNameKey], ""),
 		Verb:          e.Verb,
 		URI:           e.RequestURI,
-		Group:         e.ObjectRef.APIGroup,
-		Resource:      e.ObjectRef.Resource,
-		Subresource:   e.ObjectRef.Subresource,
-		Namespace:     e.ObjectRef.Namespace,
-		Name:          e.ObjectRef.Name,
-		Code:          e.ResponseStatus.Code,
+		Group:         object.APIGroup,
+		Resource:      object.Resource,
+		Subresource:   object.Subresource,
+		Namespace:     object.Namespace,
+		Name:          object.Name,
+		Code:          int(ptr.Deref(e.ResponseStatus, metav1.Status{}).Code),
 		Forbidden:     e.Annotations["authorization.k8s.io/decision"] == "forbid",
 		Reason:        e.Annotations["authorization.k8s.io/reason"],
 		PolicyFailure: e.Annotations["validation.policy.admission.k8s.io/validation_failure"],
-		Body:          string(e.RequestObject),
-		At:            e.RequestReceivedTimestamp,
+		Body:          string(ptr.Deref(e.RequestObject, runtime.Unknown{}).Raw),
+		At:            e.RequestReceivedTimestamp.Time,
 	}
 }

@@ -184,15 +184,7 @@ func (p *serverProperties) management() (*ManagementSettings, error) {
 	return &ManagementSettings{Address: net.JoinHostPort(host, strconv.Itoa(port)), Secret: secret}, nil
 }
 
-func newSecret() string {
-	const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
-	random := make([]byte, management.SecretLength)
-	_, _ = rand.Read(random)
-	for i, b := range random {
-		random[i] = letters[int(b)%len(letters)]
-	}
-	return string(random)
-}
+func newSecret() string { return (rand.Text() + rand.Text())[:management.SecretLength] }
 
 // store rewrites server.properties. The real game also rewrites it at every start.
 func (p *serverProperties) store() error {
