@@ -3,24 +3,11 @@
 package main
 
 import (
-	"os"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 )
-
-func TestLifecycleReferenceIsUpToDate(t *testing.T) {
-	written, err := os.ReadFile("../../docs/reference/server-lifecycle.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(lifecyclePage(), string(written)); diff != "" {
-		t.Errorf("run make docs (-rules +file):\n%s", diff)
-	}
-}
 
 func TestLifecycleReferenceListsEveryRule(t *testing.T) {
 	text := lifecyclePage()

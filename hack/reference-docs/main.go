@@ -7,18 +7,30 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 )
 
 func main() {
-	metricsText, err := metricsPage()
+	all, err := pages()
+	for name, page := range all {
+		err = errors.Join(err, os.WriteFile(filepath.Join(os.Args[1], name), []byte(page), 0o644))
+	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "reference-docs:", err)
 		os.Exit(1)
 	}
-	for name, page := range map[string]string{
+}
+
+// pages returns the content of each page by its file name.
+func pages() (map[string]string, error) {
+	metricsText, err := metricsPage()
+	if err != nil {
+		return nil, err
+	}
+	return map[string]string{
 		"permissions.md":      permissionsPage(),
 		"user-roles.md":       userRolesPage(),
 		"conditions.md":       conditionsPage(),
@@ -27,10 +39,5 @@ func main() {
 		"events.md":           eventsPage(),
 		"messages.md":         messagesPage(),
 		"server-lifecycle.md": lifecyclePage(),
-	} {
-		if err := os.WriteFile(filepath.Join(os.Args[1], name), []byte(page), 0o644); err != nil {
-			fmt.Fprintln(os.Stderr, "reference-docs:", err)
-			os.Exit(1)
-		}
-	}
+	}, nil
 }

@@ -6,6 +6,9 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -28,11 +31,29 @@ func TestAPIDefaultingKeepsPodAndDigest(t *testing.T) {
 			if filled.Spec.Server.DataDir == "" || filled.Spec.TerminationGracePeriodSeconds == 0 {
 				t.Fatal("no defaults were applied")
 			}
-			compare(t,
-				podspec.Digest(podspec.ResolveServer(network, written)),
-				podspec.Digest(podspec.ResolveServer(network, filled)))
+			if podspec.Digest(podspec.ResolveServer(network, written)) != podspec.Digest(podspec.ResolveServer(network, filled)) {
+				t.Error("a default of the CRD changes the digest, so an upgrade would replace all pods; " +
+					"apply the same default in ResolveServer (inputs.go), and leave it out with omitDefault in Digest (digest.go)")
+			}
 			compare(t, encode(t, serverPod(t, network, written)), encode(t, serverPod(t, network, filled)))
 		})
+	}
+}
+
+// The API server drops a field that the CRD lacks.
+func TestCRDHasEveryField(t *testing.T) {
+	spec := specSchema(t, "servergroups")
+	for _, path := range slices.Concat(fieldsOf[v1alpha1.ServerGroupSpec]("server"), keys(leaves(reflect.TypeFor[v1alpha1.ServerGroupSpec](), ""))) {
+		schema := spec
+		for name := range strings.SplitSeq(path, ".") {
+			if schema.Items != nil {
+				schema = *schema.Items.Schema
+			}
+			var found bool
+			if schema, found = schema.Properties[name]; !found {
+				t.Fatalf("the CRD lacks spec.%s; run make generate manifests docs bundle", path)
+			}
+		}
 	}
 }
 

@@ -36,7 +36,7 @@ func TestEveryNestedPodFieldChangesDigest(t *testing.T) {
 		changed := before != podspec.Digest(podspec.ResolveServer(network, group))
 		// ports.from only affects the NetworkPolicy.
 		if wanted := path != "ports.from"; changed != wanted {
-			t.Errorf("a change of %s changes the digest: %t, want %t", path, changed, wanted)
+			t.Errorf("a change of %s changes the digest: %t, want %t; see ResolveServer (inputs.go) and Digest (digest.go)", path, changed, wanted)
 		}
 	}
 	if found < 20 {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"pgregory.net/rapid"
@@ -38,7 +39,10 @@ func TestDigestsMatchReleases(t *testing.T) {
 			if len(fields) != 4 {
 				t.Fatalf("%s: got %q, want kind, network, group and digest", file, line)
 			}
-			compare(t, strings.Join(fields, " "), strings.Join(append(fields[:3:3], digestOf(t, fields)), " "))
+			if got := digestOf(t, fields); got != fields[3] {
+				t.Errorf("%s: the digest of %s %s is now %s, not %s, so an upgrade would replace its pods; "+
+					"in digest.go, leave out an unset field with omitempty, and a default value with omitDefault", file, fields[0], fields[2], got, fields[3])
+			}
 		}
 	}
 }
@@ -72,6 +76,14 @@ func runtimeChange(change func(*v1alpha1.ServerGroupSpec)) fieldChange {
 	return fieldChange{false, func(_ *v1alpha1.Network, group *v1alpha1.ServerGroup) { change(&group.Spec) }}
 }
 
+// another returns a valid value that differs from the current one.
+func another[T comparable](current, first, second T) T {
+	if current == first {
+		return second
+	}
+	return first
+}
+
 // serverFieldChanges returns a change for every field of a ServerGroup, by its path in the manifest.
 func serverFieldChanges() map[string]fieldChange {
 	return map[string]fieldChange{
@@ -94,10 +106,14 @@ func serverFieldChanges() map[string]fieldChange {
 		"slowRetrySeconds":              runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.SlowRetrySeconds = 600 }),
 		"failedRetentionSeconds":        runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.FailedRetentionSeconds = new(int32(0)) }),
 		"terminationGracePeriodSeconds": podChange(func(s *v1alpha1.ServerGroupSpec) { s.TerminationGracePeriodSeconds = 4321 }),
-		"server.flavor":                 podChange(func(s *v1alpha1.ServerGroupSpec) { s.Server.Flavor = "Changed" }),
-		"server.dataDir":                podChange(func(s *v1alpha1.ServerGroupSpec) { s.Server.DataDir = "/changed" }),
-		"server.port":                   podChange(func(s *v1alpha1.ServerGroupSpec) { s.Server.Port = 4321 }),
-		"server.forwarding":             podChange(func(s *v1alpha1.ServerGroupSpec) { s.Server.Forwarding = "Changed" }),
+		"server.flavor": podChange(func(s *v1alpha1.ServerGroupSpec) {
+			s.Server.Flavor = another(s.Server.Flavor, v1alpha1.FlavorFabric, v1alpha1.FlavorCustom)
+		}),
+		"server.dataDir": podChange(func(s *v1alpha1.ServerGroupSpec) { s.Server.DataDir = "/changed" }),
+		"server.port":    podChange(func(s *v1alpha1.ServerGroupSpec) { s.Server.Port = 4321 }),
+		"server.forwarding": podChange(func(s *v1alpha1.ServerGroupSpec) {
+			s.Server.Forwarding = another(s.Server.Forwarding, v1alpha1.ForwardingNone, v1alpha1.ForwardingVelocity)
+		}),
 		"server.managementServer": podChange(func(s *v1alpha1.ServerGroupSpec) {
 			s.Server.ManagementServer = v1alpha1.ManagementServerDisabled
 		}),
@@ -195,8 +211,30 @@ func defaults(network *v1alpha1.Network) *v1alpha1.NetworkDefaults {
 }
 
 func TestEveryFieldIsEitherInTheDigestOrReadAtRuntime(t *testing.T) {
-	compare(t, fieldsOf[v1alpha1.ServerGroupSpec]("server"), keys(serverFieldChanges()))
-	compare(t, fieldsOf[v1alpha1.NetworkSpec]("defaults"), keys(networkFieldChanges()))
+	if diff := cmp.Diff(keys(serverFieldChanges()), fieldsOf[v1alpha1.ServerGroupSpec]("server")); diff != "" {
+		t.Errorf("add each field of a ServerGroup to serverFieldChanges: as podChange if it reaches the pod, or else as runtimeChange (-listed +API):\n%s", diff)
+	}
+	if diff := cmp.Diff(keys(networkFieldChanges()), fieldsOf[v1alpha1.NetworkSpec]("defaults")); diff != "" {
+		t.Errorf("add each field of a Network to networkFieldChanges (-listed +API):\n%s", diff)
+	}
+}
+
+// A field that changes only the digest would replace the pods with identical ones.
+func TestEveryPodFieldChangesThePod(t *testing.T) {
+	network := load[v1alpha1.Network](t, "network")
+	for path, choice := range serverFieldChanges() {
+		if !choice.affectsPod {
+			continue
+		}
+		t.Run(path, func(t *testing.T) {
+			group := load[v1alpha1.ServerGroup](t, "lobby")
+			before := encode(t, serverPod(t, network, group))
+			choice.change(network, group)
+			if encode(t, serverPod(t, network, group)) == before {
+				t.Errorf("%s does not reach the pod; set it in ResolveServer (inputs.go), and render it in BuildServerPod (server.go)", path)
+			}
+		})
+	}
 }
 
 func TestDigestChangesOnlyWithPodFields(t *testing.T) {
@@ -216,8 +254,12 @@ func checkFieldChange(t *testing.T, choice fieldChange, group string) {
 	before := podspec.Digest(podspec.ResolveServer(network, servers))
 	choice.change(network, servers)
 	after := podspec.Digest(podspec.ResolveServer(network, servers))
-	if changed := before != after; changed != choice.affectsPod {
-		t.Errorf("the digest changed: %t, want %t", changed, choice.affectsPod)
+	switch changed := before != after; {
+	case choice.affectsPod && !changed:
+		t.Error("the field does not change the digest, so running servers would keep its old value; " +
+			"set it in ResolveServer (inputs.go), and add it to serverDigest and Digest (digest.go)")
+	case changed && !choice.affectsPod:
+		t.Error("the field changes the digest, but is not listed as a change of the pod")
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -80,5 +81,7 @@ func golden(t *testing.T, name string, objects ...any) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	compare(t, string(want), string(got))
+	if diff := cmp.Diff(string(want), string(got)); diff != "" {
+		t.Errorf("%s differs. A field that is unset must not change a pod. If the change is intended, run the test with -update (-file +built):\n%s", file, diff)
+	}
 }

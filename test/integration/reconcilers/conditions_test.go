@@ -28,10 +28,10 @@ var _ = Describe("The conditions catalogue", Label("conditions"), SpecPriority(-
 		}
 		var problems []string
 		for _, key := range sets.List(documented.Difference(observedConditions)) {
-			problems = append(problems, "no spec reaches: "+key)
+			problems = append(problems, key+": no spec reaches it; add one to test/integration/reconcilers")
 		}
 		for _, key := range sets.List(observedConditions.Difference(documented)) {
-			problems = append(problems, "not in the catalogue: "+key)
+			problems = append(problems, key+": it is not in the catalogue; add it to internal/manager/status/catalogue")
 		}
 		Expect(problems).To(BeEmpty())
 	})

@@ -29,7 +29,7 @@ func TestConditionsMatchAPIConstants(t *testing.T) {
 	constants := constantsOf(t, "../../../../api/v1alpha1/conditions.go")
 	for prefix, listed := range map[string]map[string]bool{"Condition": types, "Reason": reasons} {
 		if diff := cmp.Diff(slices.Sorted(maps.Keys(constants[prefix])), slices.Sorted(maps.Keys(listed))); diff != "" {
-			t.Errorf("%s… (-API +catalogue):\n%s", prefix, diff)
+			t.Errorf("each constant %s… in api/v1alpha1/conditions.go needs an entry in Conditions, and the reverse (-API +catalogue):\n%s", prefix, diff)
 		}
 	}
 }
@@ -45,7 +45,7 @@ func TestEventsMatchAPIConstants(t *testing.T) {
 	constants := constantsOf(t, "../../../../api/v1alpha1/events.go")
 	for prefix, listed := range map[string]map[string]bool{"EventAction": actions, "Event": reasons} {
 		if diff := cmp.Diff(slices.Sorted(maps.Keys(constants[prefix])), slices.Sorted(maps.Keys(listed))); diff != "" {
-			t.Errorf("%s… (-API +catalogue):\n%s", prefix, diff)
+			t.Errorf("each constant %s… in api/v1alpha1/events.go needs an entry in Events, and the reverse (-API +catalogue):\n%s", prefix, diff)
 		}
 	}
 }
@@ -123,7 +123,7 @@ func TestEveryAPIConstantIsUsed(t *testing.T) {
 		for prefix, values := range constantsOf(t, "../../../../api/v1alpha1/"+file) {
 			for value := range values {
 				if !regexp.MustCompile(`v1alpha1\.` + prefix + value + `\b`).MatchString(code.String()) {
-					t.Errorf("%s%s is never used", prefix, value)
+					t.Errorf("%s%s is never used; report it in a controller, under that name", prefix, value)
 				}
 			}
 		}
