@@ -11,7 +11,7 @@ import (
 
 	"github.com/go-logr/logr"
 
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 var (
@@ -53,7 +53,7 @@ func (c *connector[Send, Receive]) run(ctx context.Context) error {
 		last := c.serve(ctx, current, &retry)
 		c.notify(Disconnected)
 		if ctx.Err() == nil {
-			c.failures.record(log, "running the session", last.cause())
+			c.failures.record(log, "running the session", context.Cause(last.ctx))
 			c.waitForRetry(ctx, retry.next(), c.resolve(ctx))
 		}
 	}
@@ -81,12 +81,8 @@ func (c *connector[Send, Receive]) renew(ctx context.Context, current *session[S
 	retry := retryBackoff{minDelay: c.cfg.Timing.RetryMin, maxDelay: c.cfg.Timing.RetryMax}
 	wait := withJitter(c.cfg.Timing.RenewAfter)
 	for {
-		timer := c.cfg.Clock.NewTimer(wait)
-		select {
-		case <-current.ctx.Done():
-			timer.Stop()
+		if waiting.Sleep(current.ctx, c.cfg.Clock, wait) != nil { //nolint:contextcheck // The wait ends with the session.
 			return nil, false
-		case <-timer.C():
 		}
 		next, err := c.establish(ctx, nil)
 		if err == nil {
@@ -149,15 +145,8 @@ func (c *connector[Send, Receive]) waitForRetry(ctx context.Context, wait time.D
 	deadline := c.cfg.Clock.Now().Add(wait)
 	for {
 		remaining := deadline.Sub(c.cfg.Clock.Now())
-		if remaining <= 0 {
+		if remaining <= 0 || waiting.Sleep(ctx, c.cfg.Clock, min(remaining, c.cfg.Timing.ResolveInterval)) != nil {
 			return
-		}
-		timer := c.cfg.Clock.NewTimer(min(remaining, c.cfg.Timing.ResolveInterval))
-		select {
-		case <-ctx.Done():
-			timer.Stop()
-			return
-		case <-timer.C():
 		}
 		if addresses := c.resolve(ctx); len(addresses) > 0 && !slices.Equal(tried, addresses) {
 			return
@@ -170,8 +159,4 @@ func (c *connector[Send, Receive]) resolve(ctx context.Context) []string {
 	ctx, cancel := withTimeout(ctx, c.cfg.Clock, c.cfg.Timing.ResolveInterval)
 	defer cancel(nil)
 	return resolveAddresses(ctx, c.cfg.Directory)
-}
-
-func (c *connector[Send, Receive]) hello() *Send {
-	return c.kind.hello(&agentv1alpha1.Hello{Version: c.cfg.Version, Capabilities: c.cfg.Capabilities})
 }

@@ -9,6 +9,7 @@ import (
 	"io"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -16,6 +17,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/roster"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // session is one stream on its own connection.
@@ -28,8 +30,9 @@ type session[Send, Receive any] struct {
 	welcome   *Receive
 	interval  time.Duration
 	openedAt  time.Time
-	activity  activity
 	running   sync.WaitGroup
+	// receivedAt is the time of the last order. sendingSince is nil unless a message is being sent.
+	receivedAt, sendingSince atomic.Pointer[time.Time]
 	// roster is nil unless this side can send roster deltas. Only write uses its methods.
 	roster *roster.Encoder
 	// resend tells write that the manager needs the whole roster.
@@ -78,7 +81,8 @@ func (s *session[Send, Receive]) handshake() error {
 		return fmt.Errorf("opening a session: %w", err)
 	}
 	s.stream = opened
-	if err := opened.Send(s.connector.hello()); err != nil && !errors.Is(err, io.EOF) {
+	hello := &agentv1alpha1.Hello{Version: s.connector.cfg.Version, Capabilities: s.connector.cfg.Capabilities}
+	if err := opened.Send(s.connector.kind.hello(hello)); err != nil && !errors.Is(err, io.EOF) {
 		return fmt.Errorf("sending Hello to the manager: %w", err)
 	}
 	first, err := opened.Recv()
@@ -102,14 +106,11 @@ func (s *session[Send, Receive]) handshake() error {
 // start begins to send reports and read orders. ctx outlives the session, so renewing the session
 // does not cancel work that an order started.
 func (s *session[Send, Receive]) start(ctx context.Context) {
-	s.activity.received(s.connector.cfg.Clock.Now())
+	s.receivedAt.Store(new(s.connector.cfg.Clock.Now()))
 	s.running.Go(func() { s.read(ctx) })
 	s.running.Go(s.write)
 	s.running.Go(s.enforceTimeouts)
 }
-
-// cause returns the reason why the session ended.
-func (s *session[Send, Receive]) cause() error { return context.Cause(s.ctx) }
 
 // end closes the session and waits for its goroutines.
 func (s *session[Send, Receive]) end(cause error) {
@@ -126,12 +127,9 @@ func (s *session[Send, Receive]) read(ctx context.Context) {
 			s.cancel(fmt.Errorf("%w: %w", errLost, err))
 			return
 		}
-		s.activity.received(s.connector.cfg.Clock.Now())
+		s.receivedAt.Store(new(s.connector.cfg.Clock.Now()))
 		if s.roster != nil && s.connector.kind.resendRoster(order) != nil {
-			select {
-			case s.resend <- struct{}{}:
-			default:
-			}
+			waiting.Wake(s.resend)
 			continue
 		}
 		s.connector.handleOrder(ctx, s, order)
@@ -188,8 +186,8 @@ func (s *session[Send, Receive]) report() {
 }
 
 func (s *session[Send, Receive]) send(message *Send) error {
-	s.activity.sending(s.connector.cfg.Clock.Now())
-	defer s.activity.sent()
+	s.sendingSince.Store(new(s.connector.cfg.Clock.Now()))
+	defer s.sendingSince.Store(nil)
 	return s.stream.Send(message)
 }
 
@@ -197,56 +195,16 @@ func (s *session[Send, Receive]) send(message *Send) error {
 // takes too long.
 func (s *session[Send, Receive]) enforceTimeouts() {
 	clk, timing := s.connector.cfg.Clock, s.connector.cfg.Timing
-	ticker := clk.NewTicker(time.Second)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-s.ctx.Done():
-			return
-		case <-ticker.C():
-		}
-		now := clk.Now()
-		if now.Sub(s.openedAt) >= timing.MaxAge {
+	for range waiting.Ticks(s.ctx.Done(), clk, time.Second) {
+		switch now, sending := clk.Now(), s.sendingSince.Load(); {
+		case now.Sub(s.openedAt) >= timing.MaxAge:
 			s.cancel(errMaxAge)
+		case sending != nil && now.Sub(*sending) >= timing.SendTimeout:
+			s.cancel(fmt.Errorf("sending a message: %w", errTimedOut))
+		case now.Sub(*s.receivedAt.Load()) >= timing.IdleTimeout:
+			s.cancel(fmt.Errorf("waiting for an order: %w", errTimedOut))
 		}
-		if err := s.activity.checkTimeouts(now, timing); err != nil {
-			s.cancel(err)
-		}
 	}
-}
-
-// activity records when a session last received an order, and when it began to send the current
-// message.
-type activity struct {
-	mu         sync.Mutex
-	receivedAt time.Time
-	sendingAt  time.Time
-}
-
-func (a *activity) received(now time.Time) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.receivedAt = now
-}
-
-func (a *activity) sending(now time.Time) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.sendingAt = now
-}
-
-func (a *activity) sent() { a.sending(time.Time{}) }
-
-func (a *activity) checkTimeouts(now time.Time, timing Timing) error {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if !a.sendingAt.IsZero() && now.Sub(a.sendingAt) >= timing.SendTimeout {
-		return fmt.Errorf("sending a message: %w", errTimedOut)
-	}
-	if now.Sub(a.receivedAt) >= timing.IdleTimeout {
-		return fmt.Errorf("waiting for an order: %w", errTimedOut)
-	}
-	return nil
 }
 
 // withTimeout is context.WithTimeout with a clock that tests can replace.

@@ -11,6 +11,8 @@ import (
 
 	"google.golang.org/grpc"
 	"k8s.io/utils/clock"
+
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // hasStandby reports whether a result of resolveAddresses has more than one IP address. Its last
@@ -26,15 +28,8 @@ func redialWhileRefused(clk clock.Clock, interval time.Duration) grpc.DialOption
 		var dialer net.Dialer
 		for {
 			conn, err := dialer.DialContext(ctx, "tcp", address)
-			if !errors.Is(err, syscall.ECONNREFUSED) {
+			if !errors.Is(err, syscall.ECONNREFUSED) || waiting.Sleep(ctx, clk, interval) != nil {
 				return conn, err
-			}
-			timer := clk.NewTimer(interval)
-			select {
-			case <-ctx.Done():
-				timer.Stop()
-				return nil, err
-			case <-timer.C():
 			}
 		}
 	})

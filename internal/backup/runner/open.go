@@ -11,6 +11,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (
@@ -65,7 +66,7 @@ func (r *run) connect(ctx context.Context, client restic.Client) error {
 		case err == nil || ctx.Err() == nil || details.FromStorage:
 			return err
 		}
-		if r.sleep(ctx, r.Limits.Interval) != nil {
+		if waiting.Sleep(ctx, r.Clock, r.Limits.Interval) != nil {
 			return last
 		}
 	}
@@ -91,7 +92,7 @@ func (r *run) openOrCreate(ctx context.Context) error {
 	} else if empty, err := r.isEmpty(ctx); !empty {
 		return err
 	}
-	if err := r.sleep(ctx, r.Limits.Settle); err != nil {
+	if err := waiting.Sleep(ctx, r.Clock, r.Limits.Settle); err != nil {
 		return err
 	}
 	r.restic = unhinted

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (
@@ -82,7 +83,7 @@ func (p pause) begin(ctx context.Context) error {
 		case !got.temporary() || p.Clock.Since(failingSince) >= p.Limits.Agent:
 			return got.refusal()
 		}
-		if err := p.sleep(ctx, p.Limits.Interval); err != nil {
+		if err := waiting.Sleep(ctx, p.Clock, p.Limits.Interval); err != nil {
 			// The agent may have granted the pause just before the request was cancelled.
 			p.send(context.WithoutCancel(ctx), http.MethodDelete, pauseRequestTimeout)
 			return err

@@ -11,6 +11,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // progress prints each step when it begins, and again at every interval.
@@ -26,15 +27,8 @@ type progress struct {
 func startProgress(cfg Config) *progress {
 	p := &progress{output: cfg.Output, stop: make(chan struct{})}
 	p.ticking.Go(func() {
-		ticker := cfg.Clock.NewTicker(cfg.Limits.Interval)
-		defer ticker.Stop()
-		for {
-			select {
-			case <-p.stop:
-				return
-			case <-ticker.C():
-				p.print()
-			}
+		for range waiting.Ticks(p.stop, cfg.Clock, cfg.Limits.Interval) {
+			p.print()
 		}
 	})
 	return p

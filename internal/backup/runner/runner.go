@@ -18,6 +18,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // Config describes one run.
@@ -129,22 +130,11 @@ func (r *run) awaitLock(ctx context.Context, limit time.Duration, attempt func()
 		r.progress.step("Waiting for a lock on the repository. The lock of a killed pod expires after 30 minutes")
 		// The random part keeps runs that block each other from retrying at the same time.
 		delay := time.Duration(min(round, 10))*r.Limits.Interval + rand.N(r.Limits.Interval)
-		if err := r.sleep(ctx, delay); err != nil {
+		if err := waiting.Sleep(ctx, r.Clock, delay); err != nil {
 			return err
 		}
 		// Another run may remove the same lock. If this fails, the next attempt reports the lock.
 		_, _ = r.command(ctx, "unlock")
-	}
-}
-
-func (r *run) sleep(ctx context.Context, delay time.Duration) error {
-	timer := r.Clock.NewTimer(delay)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-timer.C():
-		return nil
 	}
 }
 

@@ -91,8 +91,7 @@ func (c *Client) Renew(ctx context.Context, address, id string, request Request)
 // Release frees a seat. It returns nil if the seat no longer exists.
 func (c *Client) Release(ctx context.Context, address, id string) error {
 	_, _, err := c.do(ctx, endpoint{http.MethodDelete, address, Path + "/" + url.PathEscape(id)}, nil)
-	var refusal *Refusal
-	if errors.As(err, &refusal) && refusal.Reason == UnknownSeat {
+	if refusal, refused := errors.AsType[*Refusal](err); refused && refusal.Reason == UnknownSeat {
 		return nil
 	}
 	if err != nil {

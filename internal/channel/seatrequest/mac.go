@@ -7,6 +7,7 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -31,12 +32,19 @@ type nonce [nonceSize]byte
 // key signs and verifies requests.
 type key []byte
 
-func deriveKey(secret []byte) (key, error) {
-	derived, err := hkdf.Key(sha256.New, secret, nil, keyInfo, sha256.Size)
-	if err != nil {
-		return nil, fmt.Errorf("deriving the seat key: %w", err)
+func deriveKeys(secrets [][]byte) ([]key, error) {
+	if len(secrets) == 0 {
+		return nil, errors.New("no forwarding secret to derive the seat key from")
 	}
-	return derived, nil
+	keys := make([]key, 0, len(secrets))
+	for _, secret := range secrets {
+		derived, err := hkdf.Key(sha256.New, secret, nil, keyInfo, sha256.Size)
+		if err != nil {
+			return nil, fmt.Errorf("deriving the seat key: %w", err)
+		}
+		keys = append(keys, derived)
+	}
+	return keys, nil
 }
 
 // signedFields are the parts of a request that the signature covers.

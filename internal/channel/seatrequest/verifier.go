@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -47,21 +48,6 @@ func NewVerifier(clk clock.PassiveClock, secrets ...[]byte) (*Verifier, error) {
 		return nil, err
 	}
 	return &Verifier{clock: clk, keys: keys, current: map[nonce]struct{}{}, rotatedAt: clk.Now()}, nil
-}
-
-func deriveKeys(secrets [][]byte) ([]key, error) {
-	if len(secrets) == 0 {
-		return nil, errors.New("no forwarding secret to derive the seat key from")
-	}
-	keys := make([]key, 0, len(secrets))
-	for _, secret := range secrets {
-		k, err := deriveKey(secret)
-		if err != nil {
-			return nil, err
-		}
-		keys = append(keys, k)
-	}
-	return keys, nil
 }
 
 // Protect passes signed requests to next. It responds with a Refusal and status 400 if the body is
@@ -113,19 +99,10 @@ func (v *Verifier) Verify(r *http.Request, body []byte) error {
 		return fmt.Errorf("the request's time differs from the agent's clock by %s, more than the allowed %s", skew.Round(time.Second), replayWindow)
 	}
 	signed := signedFields{method: r.Method, path: r.URL.EscapedPath(), at: at, nonce: n, body: body}
-	if !v.validSignature(signed, signature) {
+	if !slices.ContainsFunc(v.keys, func(k key) bool { return hmac.Equal(k.mac(signed), signature) }) {
 		return errors.New("the signature does not match: check that the proxy and the server use the same forwarding secret")
 	}
 	return v.recordNonce(n, now)
-}
-
-func (v *Verifier) validSignature(r signedFields, signature []byte) bool {
-	for _, k := range v.keys {
-		if hmac.Equal(k.mac(r), signature) {
-			return true
-		}
-	}
-	return false
 }
 
 // recordNonce records a nonce. It fails if the nonce is known or maxNonces is reached.

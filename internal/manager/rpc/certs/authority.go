@@ -19,6 +19,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // SecretName is the name of the Secret that stores the certificates, in the manager's namespace.
@@ -85,12 +87,8 @@ func (a *Authority) Start(ctx context.Context) error {
 			log.Error(err, "Failed to ensure the serving certificate")
 			wait = retryInterval
 		}
-		timer := a.cfg.Clock.NewTimer(wait)
-		select {
-		case <-ctx.Done():
-			timer.Stop()
-			return nil
-		case <-timer.C():
+		if waiting.Sleep(ctx, a.cfg.Clock, wait) != nil {
+			return nil //nolint:nilerr // The manager is stopping.
 		}
 	}
 }
