@@ -5,7 +5,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -22,17 +21,12 @@ import (
 // runJob runs a backup, a restore or a drill, and writes its job.Result. It returns the exit code.
 func runJob(command string, args []string) int {
 	cfg := runner.Config{Environment: os.Environ(), Output: os.Stdout, Clock: clock.RealClock{}, Limits: runner.DefaultLimits()}
-	flags := flag.NewFlagSet("agent "+command, flag.ContinueOnError)
+	flags := flag.NewFlagSet("agent "+command, flag.ExitOnError)
 	flags.StringVar(&cfg.WorldDir, "world-dir", job.WorldDir, "directory of the world")
 	flags.StringVar(&cfg.RepositoryDir, "repository-dir", job.RepositoryDir, "directory of a repository on a claim")
 	flags.StringVar(&cfg.ScratchDir, "scratch-dir", job.ScratchDir, "directory for restic's cache and temporary files")
 	terminationLog := flags.String("termination-log", serverspec.TerminationLog, "file that receives the result")
-	switch err := flags.Parse(args); {
-	case errors.Is(err, flag.ErrHelp):
-		return 0
-	case err != nil:
-		return 2
-	}
+	_ = flags.Parse(args) // exits on error
 	if json.Unmarshal([]byte(os.Getenv(job.Variable)), &cfg.Spec) != nil {
 		fmt.Fprintf(os.Stderr, "agent %s: the environment variable %s must hold the job as JSON\n", command, job.Variable)
 		return 2

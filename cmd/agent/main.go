@@ -79,10 +79,8 @@ func main() {
 	switch command {
 	case "install":
 		err = recordFailure(opts, layers.Install(opts.programDir))
-	case "template":
-		err = copyLayers(ctx, opts)
-	case "prepare":
-		err = prepareData(ctx, opts)
+	case "template", "prepare":
+		err = recordFailure(opts, writeData(ctx, command, opts))
 	case "run":
 		err = run(ctx, opts)
 	default:
@@ -114,31 +112,24 @@ func parseFlags(command string, args []string) options {
 	return opts
 }
 
-func prepareData(ctx context.Context, opts options) error {
+// writeData runs the command template or prepare.
+func writeData(ctx context.Context, command string, opts options) error {
 	// Make new files group-writable, because the game and the agent may run as different users in
 	// the same group.
 	syscall.Umask(0o002)
 	spec, err := readSpec(opts.specFile)
-	if err == nil {
-		// Merging a large file makes much garbage. The rest of the limit is for the pages of the binary.
-		debug.SetMemoryLimit(spec.MemoryLimit() - 32<<20)
-		err = prepare.Run(ctx, prepare.Config{
-			Spec: spec, RunDir: opts.runDir, ForwardingDir: opts.forwardingDir,
-			OverlayDir: opts.overlayDir, LookupEnv: os.LookupEnv, Environment: os.Environ(),
-		})
+	if err != nil {
+		return err
 	}
-	return recordFailure(opts, err)
-}
-
-func copyLayers(ctx context.Context, opts options) error {
-	// Make the copied files group-writable, because the game may run as another user of the same
-	// group.
-	syscall.Umask(0o002)
-	spec, err := readSpec(opts.specFile)
-	if err == nil {
-		err = layers.Run(ctx, layers.Config{Spec: spec, DataDir: opts.layersDataDir})
+	if command == "template" {
+		return layers.Run(ctx, layers.Config{Spec: spec, DataDir: opts.layersDataDir})
 	}
-	return recordFailure(opts, err)
+	// Merging a large file makes much garbage. The rest of the limit is for the pages of the binary.
+	debug.SetMemoryLimit(spec.MemoryLimit() - 32<<20)
+	return prepare.Run(ctx, prepare.Config{
+		Spec: spec, RunDir: opts.runDir, ForwardingDir: opts.forwardingDir,
+		OverlayDir: opts.overlayDir, LookupEnv: os.LookupEnv, Environment: os.Environ(),
+	})
 }
 
 // recordFailure writes err, if any, to the termination log and returns it. The manager shows the

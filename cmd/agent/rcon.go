@@ -5,7 +5,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -18,14 +17,10 @@ import (
 // runGameCommand runs one command in the game, and prints an admin.Response. The kubectl plugin
 // starts it in the agent's container. It returns the exit code.
 func runGameCommand(args []string) int {
-	flags := flag.NewFlagSet("agent "+admin.AgentCommand, flag.ContinueOnError)
+	flags := flag.NewFlagSet("agent "+admin.AgentCommand, flag.ExitOnError)
 	timeout := flags.Duration("timeout", 30*time.Second, "how long to wait for the game's answer")
-	switch err := flags.Parse(args); {
-	case errors.Is(err, flag.ErrHelp):
-		return 0
-	case err != nil:
-		return 2
-	case flags.NArg() != 1:
+	_ = flags.Parse(args) // exits on error
+	if flags.NArg() != 1 {
 		fmt.Fprintln(os.Stderr, "agent rcon: pass the game command as one argument")
 		return 2
 	}

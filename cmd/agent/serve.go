@@ -25,19 +25,15 @@ import (
 // serve runs the plugin API for a fake server until it receives a signal, and prints the changes
 // that plugins make. It returns the exit code.
 func serve(args []string) int {
-	flags := flag.NewFlagSet("agent serve", flag.ContinueOnError)
+	flags := flag.NewFlagSet("agent serve", flag.ExitOnError)
 	local := flags.Bool("local", false, "serve a fake server (required)")
 	listen := flags.String("listen-local", pluginapi.Address(), "loopback address of the plugin API")
 	server := flags.String("server", "lobby-ab2c", "name of the fake Server")
 	group := flags.String("group", "lobby", "name of its ServerGroup")
 	slots := flags.Int("slots", 50, "maximum number of players")
 	playable := flags.Int("playable-slots", 0, "the group's playable slots; 0 means all slots")
-	switch err := flags.Parse(args); {
-	case errors.Is(err, flag.ErrHelp):
-		return 0
-	case err != nil:
-		return 2
-	case !*local || flags.NArg() > 0 || *slots < 1 || *playable < 0:
+	_ = flags.Parse(args) // exits on error
+	if !*local || flags.NArg() > 0 || *slots < 1 || *playable < 0 {
 		fmt.Fprintln(os.Stderr, "agent serve: --local is required, arguments are not allowed, --slots must be at least 1, and --playable-slots must not be negative")
 		return 2
 	}

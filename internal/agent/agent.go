@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
 	"k8s.io/utils/clock"
 
@@ -28,6 +29,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // capabilities are the optional features that the agent announces to the manager.
@@ -129,42 +131,39 @@ func New(cfg Config) (*Agent, error) {
 // Run runs the agent until ctx is cancelled, and then returns within two seconds. It returns an
 // error if one of the HTTP servers fails.
 func (a *Agent) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+	servers, ctx := errgroup.WithContext(ctx)
 	a.log = logr.FromContextOrDiscard(ctx)
 	endpoints := []*endpoint{
 		{a.newHTTPServer(ctx), a.cfg.Listener},
-		{pluginapi.NewServer(ctx, &pluginBackend{a}, a.clock), a.cfg.LocalListener},
+		{pluginapi.NewServer(ctx, &pluginBackend{a.manager, a}, a.clock), a.cfg.LocalListener},
 	}
-	errs := make(chan error, len(endpoints))
-	var running sync.WaitGroup
-	running.Go(func() { a.watcher.Run(ctx) })
-	running.Go(func() { a.pauser.Run(ctx) })
-	running.Go(func() { a.runForwardingProbes(ctx) })
-	running.Go(func() { a.watchMountedSecret(ctx) })
-	running.Go(func() { _ = channel.RunServer(ctx, a.cfg.Channel, a.peer()) })
+	var loops sync.WaitGroup
+	loops.Go(func() { a.watcher.Run(ctx) })
+	loops.Go(func() { a.pauser.Run(ctx) })
+	loops.Go(func() { a.runForwardingProbes(ctx) })
+	loops.Go(func() { a.watchMountedSecret(ctx) })
+	loops.Go(func() { _ = channel.RunServer(ctx, a.cfg.Channel, a.peer()) })
 	for _, e := range endpoints {
-		running.Go(func() {
-			if err := e.server.Serve(e.listener); !errors.Is(err, http.ErrServerClosed) {
-				errs <- fmt.Errorf("serving %s: %w", e.listener.Addr(), err)
-			}
-		})
+		servers.Go(e.serve)
 	}
-	var err error
-	select {
-	case <-ctx.Done():
-	case err = <-errs:
-	}
-	cancel()
+
+	<-ctx.Done()
 	shutdown(context.WithoutCancel(ctx), endpoints)
-	running.Wait()
-	return err
+	loops.Wait()
+	return servers.Wait()
 }
 
 // endpoint is an HTTP server with its listener.
 type endpoint struct {
 	server   *http.Server
 	listener net.Listener
+}
+
+func (e *endpoint) serve() error {
+	if err := e.server.Serve(e.listener); !errors.Is(err, http.ErrServerClosed) {
+		return fmt.Errorf("serving %s: %w", e.listener.Addr(), err)
+	}
+	return nil
 }
 
 // shutdown stops the servers gracefully. They share one timeout, after which the remaining
@@ -202,7 +201,7 @@ func (a *Agent) updateState(mutate func(*state)) {
 	a.occupancy.SetLimits(a.state.limits())
 	a.occupancy.SetDoor(a.state.door())
 	if a.state.probeDue() {
-		trigger(a.probeTrigger)
+		waiting.Wake(a.probeTrigger)
 	}
 	a.triggerReportIfChanged()
 	close(a.updated)
@@ -217,7 +216,7 @@ func (a *Agent) triggerReportIfChanged() {
 		return
 	}
 	a.lastReport = report
-	trigger(a.reportTrigger)
+	waiting.Wake(a.reportTrigger)
 }
 
 // buildReport builds the current report. The caller must hold the lock, so that a joining player is
@@ -237,10 +236,20 @@ func (a *Agent) snapshot() (state, <-chan struct{}) {
 	return a.state, a.updated
 }
 
-// trigger sends a signal on a buffered channel without blocking.
-func trigger(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
+// waitForState waits until the state is as wanted. It returns false if ctx ends or timeout, which may
+// be nil, fires first.
+func (a *Agent) waitForState(ctx context.Context, timeout <-chan time.Time, wanted func(state) bool) bool {
+	for {
+		s, updated := a.snapshot()
+		if wanted(s) {
+			return true
+		}
+		select {
+		case <-ctx.Done():
+			return false
+		case <-timeout:
+			return false
+		case <-updated:
+		}
 	}
 }

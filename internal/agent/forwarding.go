@@ -69,18 +69,6 @@ func (a *Agent) sleepUnlessGameExits(ctx context.Context, d time.Duration) {
 	}
 	timer := a.clock.NewTimer(d)
 	defer timer.Stop()
-	before, updated := a.snapshot()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-timer.C():
-			return
-		case <-updated:
-		}
-		var current state
-		if current, updated = a.snapshot(); current.game.Run != before.game.Run {
-			return
-		}
-	}
+	before, _ := a.snapshot()
+	a.waitForState(ctx, timer.C(), func(s state) bool { return s.game.Run != before.game.Run })
 }

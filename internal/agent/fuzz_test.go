@@ -24,15 +24,19 @@ func FuzzReadAsk(f *testing.F) {
 		f.Add(seed, "seat-1")
 	}
 	f.Fuzz(func(t *testing.T, body, id string) {
-		r := httptest.NewRequestWithContext(t.Context(), http.MethodPut, seatrequest.Path, strings.NewReader(body))
-		r.SetPathValue("id", id)
-		w := httptest.NewRecorder()
-		request, ok := readSeatRequest(w, r)
-		switch {
-		case ok && (!protocol.ValidName(request.Player.Name) || request.Way != seatrequest.ByChoice && request.Way != seatrequest.ByName || len(id) > maxSeatIDLength):
+		newRequest := func() *http.Request {
+			r := httptest.NewRequestWithContext(t.Context(), http.MethodPut, seatrequest.Path, strings.NewReader(body))
+			r.SetPathValue("id", id)
+			return r
+		}
+		request, err := readSeatRequest(newRequest())
+		if err != nil {
+			w := httptest.NewRecorder()
+			if new(Agent).serveSeat(w, newRequest()); w.Code != http.StatusBadRequest {
+				t.Fatalf("status = %d, want 400", w.Code)
+			}
+		} else if !protocol.ValidName(request.Player.Name) || request.Way != seatrequest.ByChoice && request.Way != seatrequest.ByName || len(id) > maxSeatIDLength {
 			t.Fatalf("accepted the invalid request %+v", request)
-		case !ok && w.Code != http.StatusBadRequest:
-			t.Fatalf("status = %d, want 400", w.Code)
 		}
 	})
 }

@@ -31,8 +31,8 @@ func (a *Agent) newHTTPServer(ctx context.Context) *http.Server {
 	mux.HandleFunc("GET "+serverspec.LivePath, func(w http.ResponseWriter, _ *http.Request) { writeText(w, http.StatusOK, "alive") })
 	mux.HandleFunc("GET "+serverspec.ReadyPath, a.serveReady)
 	mux.HandleFunc("GET "+serverspec.StopPath, a.serveStop(ctx))
-	mux.Handle("POST "+seatrequest.Path, a.verifier.Protect(http.HandlerFunc(a.serveReserve)))
-	mux.Handle("PUT "+seatrequest.Path+"/{id}", a.verifier.Protect(http.HandlerFunc(a.serveRenew)))
+	mux.Handle("POST "+seatrequest.Path, a.verifier.Protect(http.HandlerFunc(a.serveSeat)))
+	mux.Handle("PUT "+seatrequest.Path+"/{id}", a.verifier.Protect(http.HandlerFunc(a.serveSeat)))
 	mux.Handle("DELETE "+seatrequest.Path+"/{id}", a.verifier.Protect(http.HandlerFunc(a.serveRelease)))
 	a.pauser.Register(mux)
 	return &http.Server{
@@ -60,24 +60,6 @@ func (a *Agent) serveReady(w http.ResponseWriter, _ *http.Request) {
 	writeText(w, http.StatusOK, "the game accepts players")
 }
 
-func (a *Agent) serveReserve(w http.ResponseWriter, r *http.Request) {
-	request, ok := readSeatRequest(w, r)
-	if !ok {
-		return
-	}
-	seat, refusal := a.occupancy.Reserve(a.clock.Now(), request)
-	a.writeSeatResponse(w, seat, refusal)
-}
-
-func (a *Agent) serveRenew(w http.ResponseWriter, r *http.Request) {
-	request, ok := readSeatRequest(w, r)
-	if !ok {
-		return
-	}
-	seat, refusal := a.occupancy.Renew(a.clock.Now(), r.PathValue("id"), request)
-	a.writeSeatResponse(w, seat, refusal)
-}
-
 func (a *Agent) serveRelease(w http.ResponseWriter, r *http.Request) {
 	if !a.occupancy.Release(r.PathValue("id")) {
 		seatrequest.Refuse(w, http.StatusNotFound, seatrequest.Refusal{Reason: seatrequest.UnknownSeat, Message: "there is no such seat"})
@@ -87,7 +69,20 @@ func (a *Agent) serveRelease(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusNoContent)
 }
 
-func (a *Agent) writeSeatResponse(w http.ResponseWriter, seat seatrequest.Seat, refusal *seatrequest.Refusal) {
+// serveSeat grants a seat, or renews the seat that the path names.
+func (a *Agent) serveSeat(w http.ResponseWriter, r *http.Request) {
+	request, err := readSeatRequest(r)
+	if err != nil {
+		seatrequest.Refuse(w, http.StatusBadRequest, seatrequest.Refusal{Reason: seatrequest.Malformed, Message: err.Error()})
+		return
+	}
+	var seat seatrequest.Seat
+	var refusal *seatrequest.Refusal
+	if r.Method == http.MethodPut {
+		seat, refusal = a.occupancy.Renew(a.clock.Now(), r.PathValue("id"), request)
+	} else {
+		seat, refusal = a.occupancy.Reserve(a.clock.Now(), request)
+	}
 	if refusal != nil {
 		seatrequest.Refuse(w, http.StatusConflict, *refusal)
 		return
@@ -98,9 +93,8 @@ func (a *Agent) writeSeatResponse(w http.ResponseWriter, seat seatrequest.Seat, 
 	_ = json.NewEncoder(w).Encode(seat)
 }
 
-// readSeatRequest decodes and validates a seat request. On failure it writes the error response and
-// returns false.
-func readSeatRequest(w http.ResponseWriter, r *http.Request) (seatrequest.Request, bool) {
+// readSeatRequest decodes and validates a seat request.
+func readSeatRequest(r *http.Request) (seatrequest.Request, error) {
 	var request seatrequest.Request
 	err := json.NewDecoder(r.Body).Decode(&request)
 	switch {
@@ -113,9 +107,5 @@ func readSeatRequest(w http.ResponseWriter, r *http.Request) (seatrequest.Reques
 	case len(r.PathValue("id")) > maxSeatIDLength:
 		err = fmt.Errorf("the seat ID is longer than %d characters", maxSeatIDLength)
 	}
-	if err != nil {
-		seatrequest.Refuse(w, http.StatusBadRequest, seatrequest.Refusal{Reason: seatrequest.Malformed, Message: err.Error()})
-		return seatrequest.Request{}, false
-	}
-	return request, true
+	return request, err
 }

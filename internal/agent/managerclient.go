@@ -15,6 +15,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
 	"github.com/spawnery/spawnery-operator/internal/channel"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (
@@ -113,10 +114,10 @@ func (m *managerClient) checkCapability(capability, operation string) error {
 	return nil
 }
 
-// waitForNetwork returns the network's state, and a channel that is closed on the next update. If
+// Network returns the network's state, and a channel that is closed on the next update. If
 // necessary, it waits until the manager has sent the first full directory (the list of all
 // servers).
-func (m *managerClient) waitForNetwork(ctx context.Context) (pluginapi.Network, <-chan struct{}, error) {
+func (m *managerClient) Network(ctx context.Context) (pluginapi.Network, <-chan struct{}, error) {
 	timeout := m.clock.NewTimer(managerTimeout)
 	defer timeout.Stop()
 	for {
@@ -144,7 +145,7 @@ func (m *managerClient) subscribe() (pluginapi.Network, bool, <-chan struct{}, e
 		return pluginapi.Network{}, false, nil, err
 	}
 	if m.subscribedUntil.IsZero() {
-		trigger(m.reportTrigger)
+		waiting.Wake(m.reportTrigger)
 	}
 	m.subscribedUntil = m.clock.Now().Add(subscriptionTTL)
 	network, known := m.network.Network()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/agent/secret"
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // secretPollInterval is the time between two reads of the mounted forwarding secret.
@@ -19,14 +20,7 @@ func (a *Agent) watchMountedSecret(ctx context.Context) {
 	if a.cfg.ForwardingDir == "" {
 		return
 	}
-	ticker := a.clock.NewTicker(secretPollInterval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C():
-		}
+	for range waiting.Ticks(ctx.Done(), a.clock, secretPollInterval) {
 		digest := a.readMountedDigest()
 		if s, _ := a.snapshot(); s.mountedDigest != digest {
 			a.log.Info("the mounted forwarding secret has changed", "usable", digest != "", "usedByGame", digest == s.secretDigest)

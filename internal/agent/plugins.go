@@ -4,7 +4,6 @@ package agent
 
 import (
 	"cmp"
-	"context"
 	"net/http"
 
 	"github.com/google/uuid"
@@ -16,16 +15,9 @@ import (
 )
 
 // pluginBackend implements pluginapi.Agent.
-type pluginBackend struct{ agent *Agent }
-
-// Network returns the network, and a channel that is closed when it may have changed.
-func (p *pluginBackend) Network(ctx context.Context) (pluginapi.Network, <-chan struct{}, error) {
-	return p.agent.manager.waitForNetwork(ctx)
-}
-
-// Ask sends a request to the manager and waits for the response.
-func (p *pluginBackend) Ask(ctx context.Context, ask *agentv1alpha1.Ask) (*agentv1alpha1.Answer, error) {
-	return p.agent.manager.send(ctx, ask)
+type pluginBackend struct {
+	*managerClient
+	agent *Agent
 }
 
 // Self returns the server's state, and a channel that is closed when it may have changed.

@@ -35,9 +35,9 @@ func requiredCapability(ask *agentv1alpha1.Ask) (string, string) {
 	return agentv1alpha1.CapabilityBoosts, "managing boosts"
 }
 
-// send sends a request to the manager and waits for the response, which may arrive after a
+// Ask sends a request to the manager and waits for the response, which may arrive after a
 // reconnect.
-func (m *managerClient) send(ctx context.Context, ask *agentv1alpha1.Ask) (*agentv1alpha1.Answer, error) {
+func (m *managerClient) Ask(ctx context.Context, ask *agentv1alpha1.Ask) (*agentv1alpha1.Answer, error) {
 	call, err := m.startRequest(ask)
 	if err != nil {
 		return nil, err

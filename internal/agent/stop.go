@@ -88,7 +88,7 @@ func (a *Agent) stopGame(ctx context.Context) {
 		log.Info("leaving the game to be stopped by a signal", "cause", err.Error())
 		return
 	}
-	if a.waitForExit(ctx) {
+	if a.waitForState(ctx, nil, func(s state) bool { return s.game.Presence == players.Absent }) {
 		log.Info("the game has stopped")
 	} else {
 		log.Info("the game did not stop in time and will be stopped by a signal", "seconds", timeout.Seconds())
@@ -113,21 +113,6 @@ func (a *Agent) requestStop(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return err
-		case <-updated:
-		}
-	}
-}
-
-// waitForExit waits for the game to exit. It returns false if ctx is cancelled first.
-func (a *Agent) waitForExit(ctx context.Context) bool {
-	for {
-		s, updated := a.snapshot()
-		if s.game.Presence == players.Absent {
-			return true
-		}
-		select {
-		case <-ctx.Done():
-			return false
 		case <-updated:
 		}
 	}

@@ -54,11 +54,9 @@ func (c *layerCopier) visit(ctx context.Context, name string, entry fs.DirEntry,
 		return c.copyDirectory(name)
 	case c.overriddenLater(name):
 		return nil
-	}
-	if entry.Type().IsRegular() {
+	case entry.Type().IsRegular():
 		return c.copyFile(name)
-	}
-	if entry.Type() == fs.ModeSymlink {
+	case entry.Type() == fs.ModeSymlink:
 		return c.copyLink(name)
 	}
 	c.log.Info("skipped a file that is not a regular file, directory or link", "path", name, "mode", entry.Type().String())

@@ -20,9 +20,9 @@ import (
 func (t *Tracker) SetReportedSpectators(spectators []seatrequest.Player) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.reportedSpectators = make(map[string]struct{}, len(spectators))
+	t.reportedSpectators = make(map[string]bool, len(spectators))
 	for _, player := range spectators {
-		t.reportedSpectators[nameKey(player)] = struct{}{}
+		t.reportedSpectators[nameKey(player)] = true
 	}
 	t.adoptReportedSpectators()
 }
@@ -32,16 +32,11 @@ func (t *Tracker) SetReportedSpectators(spectators []seatrequest.Player) {
 func (t *Tracker) trackUnadmitted(previous playerSet) {
 	seated := t.seatHolders(func(*seat) bool { return true })
 	for name := range t.online.names {
-		_, wasOnline := previous.names[name]
-		_, admitted := seated[name]
-		if !wasOnline && !admitted {
-			t.unadmitted[name] = struct{}{}
+		if !previous.names[name] && !seated[name] {
+			t.unadmitted[name] = true
 		}
 	}
-	maps.DeleteFunc(t.unadmitted, func(name string, _ struct{}) bool {
-		_, online := t.online.names[name]
-		return !online
-	})
+	maps.DeleteFunc(t.unadmitted, func(name string, _ bool) bool { return !t.online.names[name] })
 	t.adoptReportedSpectators()
 }
 
@@ -49,8 +44,8 @@ func (t *Tracker) trackUnadmitted(previous playerSet) {
 // t.spectators.
 func (t *Tracker) adoptReportedSpectators() {
 	for name := range t.unadmitted {
-		if _, reported := t.reportedSpectators[name]; reported {
-			t.spectators[name] = struct{}{}
+		if t.reportedSpectators[name] {
+			t.spectators[name] = true
 			delete(t.unadmitted, name)
 		}
 	}
@@ -61,7 +56,7 @@ func (t *Tracker) spectatorCount() int {
 	waiting := t.seatHolders((*seat).isWaiting)
 	count := 0
 	for name := range t.spectators {
-		if t.isOnlineOrIn(name, waiting) {
+		if t.online.names[name] || waiting[name] {
 			count++
 		}
 	}
@@ -71,29 +66,18 @@ func (t *Tracker) spectatorCount() int {
 // pruneSpectators removes the spectators who have left. It needs a sample that names all players.
 func (t *Tracker) pruneSpectators() {
 	seated := t.seatHolders(func(*seat) bool { return true })
-	for name := range t.spectators {
-		if !t.isOnlineOrIn(name, seated) {
-			delete(t.spectators, name)
-		}
-	}
+	maps.DeleteFunc(t.spectators, func(name string, _ bool) bool { return !t.online.names[name] && !seated[name] })
 }
 
 // seatHolders returns the names of the players who have a seat for which matches returns true.
-func (t *Tracker) seatHolders(matches func(*seat) bool) map[string]struct{} {
-	names := map[string]struct{}{}
+func (t *Tracker) seatHolders(matches func(*seat) bool) map[string]bool {
+	names := map[string]bool{}
 	for _, s := range t.seats {
 		if matches(s) {
-			names[nameKey(s.player)] = struct{}{}
+			names[nameKey(s.player)] = true
 		}
 	}
 	return names
-}
-
-// isOnlineOrIn reports whether the player is online or is in the given set.
-func (t *Tracker) isOnlineOrIn(name string, names map[string]struct{}) bool {
-	_, online := t.online.names[name]
-	_, listed := names[name]
-	return online || listed
 }
 
 func nameKey(player seatrequest.Player) string { return strings.ToLower(player.Name) }

@@ -84,12 +84,12 @@ type Tracker struct {
 	seats       map[string]*seat
 	// spectators holds the lower-case names of the players whose seat request had Bypass set. A
 	// name stays while the player has a seat or is online.
-	spectators map[string]struct{}
+	spectators map[string]bool
 	// unadmitted holds the names of online players who got no seat from this
 	// Tracker. They joined before the agent started, or without a request.
-	unadmitted map[string]struct{}
+	unadmitted map[string]bool
 	// reportedSpectators holds the names that the proxies report as spectators.
-	reportedSpectators map[string]struct{}
+	reportedSpectators map[string]bool
 }
 
 // countState describes whether the player count is known.
@@ -133,7 +133,7 @@ func New(server string, limits Limits) *Tracker {
 	return &Tracker{
 		server: server, newID: uuid.NewString, limits: limits,
 		doorMessage: "the game has not been queried yet",
-		seats:       map[string]*seat{}, spectators: map[string]struct{}{}, unadmitted: map[string]struct{}{},
+		seats:       map[string]*seat{}, spectators: map[string]bool{}, unadmitted: map[string]bool{},
 	}
 }
 
@@ -353,7 +353,7 @@ func (t *Tracker) grant(now time.Time, id string, request seatrequest.Request) s
 	t.seats[id] = granted
 	delete(t.unadmitted, nameKey(request.Player))
 	if request.Bypass {
-		t.spectators[nameKey(request.Player)] = struct{}{}
+		t.spectators[nameKey(request.Player)] = true
 	} else {
 		delete(t.spectators, nameKey(request.Player))
 	}
@@ -388,29 +388,25 @@ func (t *Tracker) response(id string) seatrequest.Seat {
 // playerSet matches players by UUID or by case-insensitive name. Names are needed because a game
 // without forwarding assigns different UUIDs.
 type playerSet struct {
-	ids   map[uuid.UUID]struct{}
-	names map[string]struct{}
+	ids   map[uuid.UUID]bool
+	names map[string]bool
 }
 
 func newPlayerSet(list []seatrequest.Player) playerSet {
-	p := playerSet{ids: make(map[uuid.UUID]struct{}, len(list)), names: make(map[string]struct{}, len(list))}
+	p := playerSet{ids: make(map[uuid.UUID]bool, len(list)), names: make(map[string]bool, len(list))}
 	for _, player := range list {
 		if player.UUID != uuid.Nil {
-			p.ids[player.UUID] = struct{}{}
+			p.ids[player.UUID] = true
 		}
 		if player.Name != "" {
-			p.names[nameKey(player)] = struct{}{}
+			p.names[nameKey(player)] = true
 		}
 	}
 	return p
 }
 
 func (p playerSet) has(player seatrequest.Player) bool {
-	if _, found := p.ids[player.UUID]; found {
-		return true
-	}
-	_, found := p.names[nameKey(player)]
-	return found
+	return p.ids[player.UUID] || p.names[nameKey(player)]
 }
 
 func samePlayer(a, b seatrequest.Player) bool {

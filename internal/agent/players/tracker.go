@@ -4,6 +4,7 @@ package players
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -282,10 +283,7 @@ func (r *roster) apply(n management.Notification) {
 // sample returns the roster as a Sample. It sorts the players, so that equal rosters give equal
 // reports.
 func (r *roster) sample(at time.Time) occupancy.Sample {
-	list := make([]seatrequest.Player, 0, len(r.online))
-	for _, p := range r.online {
-		list = append(list, p)
-	}
+	list := slices.AppendSeq(make([]seatrequest.Player, 0, len(r.online)), maps.Values(r.online))
 	slices.SortFunc(list, func(a, b seatrequest.Player) int { return strings.Compare(a.Name, b.Name) })
 	return occupancy.Sample{At: at, Online: len(list), Players: list}
 }

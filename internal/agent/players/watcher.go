@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (
@@ -202,12 +203,12 @@ func (w *Watcher) maintainConnection(ctx context.Context) {
 			w.update(func(t *tracker) { t.managementRefused(managementUnreachable) })
 			wait = redialAfterUnreachable
 		}
-		wake(w.pingNow)
+		waiting.Wake(w.pingNow)
 		if ctx.Err() == nil && err.Error() != lastLogged {
 			lastLogged = err.Error()
 			log.Info("the game's management protocol is not connected, retrying", "cause", lastLogged)
 		}
-		w.wait(ctx, wait)
+		_ = waiting.Sleep(ctx, w.cfg.Clock, wait) // The loop checks ctx.
 	}
 }
 
@@ -284,7 +285,7 @@ func (w *Watcher) fallBackToPing(state managementState) {
 		w.managed = false
 		t.statusRefused(state)
 	})
-	wake(w.pingNow)
+	waiting.Wake(w.pingNow)
 }
 
 // awaitNextStatus waits until the next status request is due. That is the first tick that is not
@@ -331,7 +332,7 @@ func (c *connection) notify(n management.Notification) {
 	w.tracker.handleNotification(now, n)
 	w.cfg.OnObservation(w.tracker.observe(now))
 	if n.Event == management.EventStarted {
-		wake(w.statusNow)
+		waiting.Wake(w.statusNow)
 	}
 }
 
@@ -375,21 +376,4 @@ func (w *Watcher) pingOnce(ctx context.Context) {
 			t.pingFailed()
 		}
 	})
-}
-
-func (w *Watcher) wait(ctx context.Context, d time.Duration) {
-	timer := w.cfg.Clock.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-	case <-timer.C():
-	}
-}
-
-// wake sends a signal on a channel with a buffer size of 1, without blocking.
-func wake(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
 }

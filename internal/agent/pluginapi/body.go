@@ -30,30 +30,23 @@ func (*Roster) example() string {
 	return `{"players": [{"name": "Ada"}]}, or {"players": []} for an empty server`
 }
 
-// readBody decodes the body of a request. On failure it writes the error response and returns
-// false.
-func readBody(w http.ResponseWriter, r *http.Request, into requestBody) bool {
-	return readBodyWithLimit(maxBodyBytes, w, r, into)
-}
-
-func readBodyWithLimit(limit int64, w http.ResponseWriter, r *http.Request, into requestBody) bool {
-	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
+// readBody decodes the body of the request, which may have at most limit bytes.
+func (c call) readBody(into requestBody, limit int64) error {
+	kind, _, err := mime.ParseMediaType(c.r.Header.Get("Content-Type"))
 	if err != nil || kind != "application/json" {
-		writeError(w, http.StatusUnsupportedMediaType, errors.New("send the body as Content-Type: application/json"))
-		return false
+		return &StatusError{Status: http.StatusUnsupportedMediaType, Message: "send the body as Content-Type: application/json"}
 	}
-	content, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
+	content, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, limit))
 	if err == nil {
 		err = decode(content, into)
 	}
 	if err == nil {
-		return true
+		return nil
 	}
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
 		err = fmt.Errorf("the body is larger than %d bytes", limit)
 	}
-	writeError(w, http.StatusBadRequest, fmt.Errorf("%w; send a body such as %s", err, into.example()))
-	return false
+	return badRequest("%v; send a body such as %s", err, into.example())
 }
 
 // decode parses one JSON object. It is stricter than encoding/json, which ignores the case of field

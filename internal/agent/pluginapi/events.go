@@ -18,32 +18,33 @@ const keepaliveInterval = 15 * time.Second
 // writeTimeout limits a write to a client that has stopped reading.
 const writeTimeout = 10 * time.Second
 
-func serveEvents(a *api, w http.ResponseWriter, r *http.Request) {
-	stream(a, w, r, "self", func(context.Context) (Self, <-chan struct{}, error) {
-		self, changed := a.agent.Self()
+func serveEvents(c call) (any, error) {
+	stream(c, "self", func(context.Context) (Self, <-chan struct{}, error) {
+		self, changed := c.agent.Self()
 		return self, changed, nil
 	})
+	return nil, nil
 }
 
 // stream sends the result of get as server-sent events, first immediately and then after each
 // change. A slow client may miss intermediate values, but it always gets the latest. The stream
 // ends when get returns an error.
-func stream[T any](a *api, w http.ResponseWriter, r *http.Request, event string, get func(context.Context) (T, <-chan struct{}, error)) {
-	control := http.NewResponseController(w)
-	w.Header().Set("Content-Type", "text/event-stream")
-	w.Header().Set("Cache-Control", "no-store")
+func stream[T any](c call, event string, get func(context.Context) (T, <-chan struct{}, error)) {
+	control := http.NewResponseController(c.w)
+	c.w.Header().Set("Content-Type", "text/event-stream")
+	c.w.Header().Set("Cache-Control", "no-store")
 	send := func(text string) bool {
 		// The error is ignored. If the deadline cannot be set, the only effect is that the write
 		// may block for longer.
-		_ = control.SetWriteDeadline(a.clock.Now().Add(writeTimeout))
-		_, err := fmt.Fprint(w, text)
+		_ = control.SetWriteDeadline(c.clock.Now().Add(writeTimeout))
+		_, err := fmt.Fprint(c.w, text)
 		return err == nil && control.Flush() == nil
 	}
-	keepalive := a.clock.NewTicker(keepaliveInterval)
+	keepalive := c.clock.NewTicker(keepaliveInterval)
 	defer keepalive.Stop()
 	var lastSent T
 	for first := true; ; first = false {
-		current, changed, err := get(r.Context())
+		current, changed, err := get(c.r.Context())
 		if err != nil {
 			return
 		}
@@ -60,7 +61,7 @@ func stream[T any](a *api, w http.ResponseWriter, r *http.Request, event string,
 			if !send(": alive\n\n") {
 				return
 			}
-		case <-r.Context().Done():
+		case <-c.r.Context().Done():
 			return
 		}
 	}

@@ -5,7 +5,6 @@ package pluginapi
 import (
 	"context"
 	"maps"
-	"net/http"
 	"slices"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -138,21 +137,17 @@ type Manager interface {
 	Ask(ctx context.Context, ask *agentv1alpha1.Ask) (*agentv1alpha1.Answer, error)
 }
 
-func serveNetwork(a *api, w http.ResponseWriter, r *http.Request) {
-	network, _, err := a.agent.Network(r.Context())
-	if err != nil {
-		writeFailure(w, err)
-		return
-	}
-	writeJSON(w, http.StatusOK, network)
+func serveNetwork(c call) (any, error) {
+	network, _, err := c.agent.Network(c.r.Context())
+	return network, err
 }
 
 // serveNetworkEvents streams the network's state as server-sent events. The stream ends when the
 // manager disconnects. A client that reconnects then gets an error response.
-func serveNetworkEvents(a *api, w http.ResponseWriter, r *http.Request) {
-	if _, _, err := a.agent.Network(r.Context()); err != nil {
-		writeFailure(w, err)
-		return
+func serveNetworkEvents(c call) (any, error) {
+	if _, _, err := c.agent.Network(c.r.Context()); err != nil {
+		return nil, err
 	}
-	stream(a, w, r, "network", a.agent.Network)
+	stream(c, "network", c.agent.Network)
+	return nil, nil
 }

@@ -2,12 +2,7 @@
 
 package pluginapi
 
-import (
-	"fmt"
-	"net/http"
-
-	"github.com/google/uuid"
-)
+import "github.com/google/uuid"
 
 const (
 	// maxRosterBytes limits the size of the body of PUT /v1/players.
@@ -29,32 +24,30 @@ type Player struct {
 	UUID string `json:"uuid,omitempty"`
 }
 
-func servePlayers(a *api, w http.ResponseWriter, r *http.Request) {
+func servePlayers(c call) (any, error) {
 	var body Roster
-	if !readBodyWithLimit(maxRosterBytes, w, r, &body) {
-		return
+	if err := c.readBody(&body, maxRosterBytes); err != nil {
+		return nil, err
 	}
 	if err := body.validate(); err != nil {
-		writeError(w, http.StatusBadRequest, err)
-		return
+		return nil, err
 	}
-	if err := a.agent.ReportPlayers(body.Players); err != nil {
-		writeFailure(w, err)
-		return
+	if err := c.agent.ReportPlayers(body.Players); err != nil {
+		return nil, err
 	}
-	serveSelf(a, w, r)
+	return serveSelf(c)
 }
 
 func (r *Roster) validate() error {
 	for _, player := range r.Players {
 		if player.Name == "" || len(player.Name) > maxNameLength {
-			return fmt.Errorf("invalid player name %q: a name must have 1 to %d characters", player.Name, maxNameLength)
+			return badRequest("invalid player name %q: a name must have 1 to %d characters", player.Name, maxNameLength)
 		}
 		if player.UUID == "" {
 			continue
 		}
 		if _, err := uuid.Parse(player.UUID); err != nil {
-			return fmt.Errorf("player %s has the invalid uuid %q: omit the field if the UUID is unknown", player.Name, player.UUID)
+			return badRequest("player %s has the invalid uuid %q: omit the field if the UUID is unknown", player.Name, player.UUID)
 		}
 	}
 	return nil

@@ -34,32 +34,24 @@ var httpStatuses = map[agentv1alpha1.Verdict]int{
 	agentv1alpha1.Verdict_VERDICT_FAILED:    http.StatusServiceUnavailable,
 }
 
-// callManager sends a request to the manager. On failure it writes the error response and returns
-// false.
-func (a *api) callManager(w http.ResponseWriter, r *http.Request, request *agentv1alpha1.Ask) (*agentv1alpha1.Answer, bool) {
+// callManager sends a request to the manager. It returns an error unless the manager has granted it.
+func (c call) callManager(request *agentv1alpha1.Ask) (*agentv1alpha1.Answer, error) {
 	request.Id = uuid.NewString()
 	// GET requests ignore the idempotency key, so that they always return current data.
-	if r.Method != http.MethodGet {
-		request.Id = cmp.Or(r.Header.Get(KeyHeader), request.GetId())
+	if c.r.Method != http.MethodGet {
+		request.Id = cmp.Or(c.r.Header.Get(KeyHeader), request.GetId())
 	}
 	if !validKey.MatchString(request.GetId()) {
-		writeError(w, http.StatusBadRequest, fmt.Errorf("%s must consist of 1 to 64 letters, digits, dots, dashes and underscores", KeyHeader))
-		return nil, false
+		return nil, badRequest("%s must consist of 1 to 64 letters, digits, dots, dashes and underscores", KeyHeader)
 	}
-	response, err := a.agent.Ask(r.Context(), request)
+	response, err := c.agent.Ask(c.r.Context(), request)
 	if err != nil {
-		writeFailure(w, err)
-		return nil, false
+		return nil, err
 	}
-	status, known := httpStatuses[response.GetVerdict()]
-	if !known {
-		status = http.StatusBadGateway
+	if status := cmp.Or(httpStatuses[response.GetVerdict()], http.StatusBadGateway); status != http.StatusOK {
+		return nil, &StatusError{Status: status, Message: cmp.Or(response.GetDetail(), "the manager gave no reason")}
 	}
-	if status != http.StatusOK {
-		writeError(w, status, errors.New(cmp.Or(response.GetDetail(), "the manager gave no reason")))
-		return nil, false
-	}
-	return response, true
+	return response, nil
 }
 
 // Boost is a ScaleBoost that this server has created.
@@ -127,47 +119,42 @@ func toBoosts(response *agentv1alpha1.Answer) Boosts {
 	return list
 }
 
-func serveAddBoost(a *api, w http.ResponseWriter, r *http.Request) {
+func serveAddBoost(c call) (any, error) {
 	var body NewBoost
-	if !readBody(w, r, &body) {
-		return
+	if err := c.readBody(&body, maxBodyBytes); err != nil {
+		return nil, err
 	}
 	const maxBoostReplicas = 1000
 	if body.Replicas < 1 || body.Replicas > maxBoostReplicas {
-		writeError(w, http.StatusBadRequest, fmt.Errorf("replicas is %d and has to be 1 to %d", body.Replicas, maxBoostReplicas))
-		return
+		return nil, badRequest("replicas is %d and has to be 1 to %d", body.Replicas, maxBoostReplicas)
 	}
-	response, ok := a.callManager(w, r, &agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_AddBoost{AddBoost: &agentv1alpha1.AddBoost{
+	response, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_AddBoost{AddBoost: &agentv1alpha1.AddBoost{
 		Replicas: int32(body.Replicas), Seconds: int64(time.Duration(body.For) / time.Second),
 	}}})
-	switch {
-	case !ok:
-	case len(response.GetBoosts()) != 1:
-		writeError(w, http.StatusBadGateway, fmt.Errorf("the manager returned %d boosts instead of the created boost", len(response.GetBoosts())))
-	default:
-		writeJSON(w, http.StatusOK, toBoost(response.GetBoosts()[0]))
+	if err != nil {
+		return nil, err
 	}
+	if count := len(response.GetBoosts()); count != 1 {
+		return nil, &StatusError{Status: http.StatusBadGateway, Message: fmt.Sprintf("the manager returned %d boosts instead of the created boost", count)}
+	}
+	return toBoost(response.GetBoosts()[0]), nil
 }
 
-func serveBoosts(a *api, w http.ResponseWriter, r *http.Request) {
-	list := &agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_ListBoosts{ListBoosts: &agentv1alpha1.ListBoosts{}}}
-	if response, ok := a.callManager(w, r, list); ok {
-		writeJSON(w, http.StatusOK, toBoosts(response))
-	}
+func serveBoosts(c call) (any, error) {
+	response, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_ListBoosts{ListBoosts: &agentv1alpha1.ListBoosts{}}})
+	return toBoosts(response), err
 }
 
-func serveEndBoost(a *api, w http.ResponseWriter, r *http.Request) {
-	end := &agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_EndBoost{EndBoost: &agentv1alpha1.EndBoost{Name: r.PathValue("name")}}}
-	if response, ok := a.callManager(w, r, end); ok {
-		writeJSON(w, http.StatusOK, toBoosts(response))
-	}
+func serveEndBoost(c call) (any, error) {
+	response, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_EndBoost{EndBoost: &agentv1alpha1.EndBoost{Name: c.r.PathValue("name")}}})
+	return toBoosts(response), err
 }
 
-func serveRetire(a *api, w http.ResponseWriter, r *http.Request) {
-	if _, ok := a.callManager(w, r, &agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_Retire{Retire: &agentv1alpha1.Retire{}}}); ok {
-		self, _ := a.agent.Self()
-		writeJSON(w, http.StatusOK, self)
+func serveRetire(c call) (any, error) {
+	if _, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_Retire{Retire: &agentv1alpha1.Retire{}}}); err != nil {
+		return nil, err
 	}
+	return serveSelf(c)
 }
 
 // Move is the request and response body of POST /v1/connect.
@@ -186,17 +173,14 @@ func (m Move) player() *agentv1alpha1.Player {
 	return &agentv1alpha1.Player{Name: m.Player}
 }
 
-func serveConnect(a *api, w http.ResponseWriter, r *http.Request) {
+func serveConnect(c call) (any, error) {
 	var body Move
-	if !readBody(w, r, &body) {
-		return
+	if err := c.readBody(&body, maxBodyBytes); err != nil {
+		return nil, err
 	}
 	if body.Player == "" || body.To == "" {
-		writeError(w, http.StatusBadRequest, errors.New(`set "player" to the name or UUID of a player on this server, and "to" to the name of a server or group`))
-		return
+		return nil, badRequest(`set "player" to the name or UUID of a player on this server, and "to" to the name of a server or group`)
 	}
-	connect := &agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_Connect{Connect: &agentv1alpha1.Connect{Player: body.player(), To: body.To}}}
-	if _, ok := a.callManager(w, r, connect); ok {
-		writeJSON(w, http.StatusOK, body)
-	}
+	_, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_Connect{Connect: &agentv1alpha1.Connect{Player: body.player(), To: body.To}}})
+	return body, err
 }

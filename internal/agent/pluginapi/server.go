@@ -157,10 +157,11 @@ type Agent interface {
 	Manager
 }
 
-// route maps a method and a path to a handler.
+// route maps a method and a path to a handler. The handler returns the body of the response, or nil
+// if it has written the response itself.
 type route struct {
 	method, path string
-	serve        func(*api, http.ResponseWriter, *http.Request)
+	serve        func(call) (any, error)
 }
 
 func routes() []route {
@@ -190,27 +191,28 @@ const (
 	maxBodyBytes = 4 << 10
 )
 
-// api holds the dependencies of the handlers.
-type api struct {
+// call is one request to the API, with the dependencies of its handler.
+type call struct {
 	agent Agent
 	clock clock.WithTicker
+	w     http.ResponseWriter
+	r     *http.Request
 }
 
 // NewServer returns the HTTP server of the API. Requests are canceled when ctx ends.
 func NewServer(ctx context.Context, agent Agent, clk clock.WithTicker) *http.Server {
-	a := &api{agent: agent, clock: clk}
 	return &http.Server{
-		Handler:     a.handler(),
+		Handler:     newHandler(agent, clk),
 		ReadTimeout: readTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
 		BaseContext: func(net.Listener) context.Context { return ctx },
 	}
 }
 
-func (a *api) handler() http.Handler {
+func newHandler(agent Agent, clk clock.WithTicker) http.Handler {
 	mux := http.NewServeMux()
 	methods := map[string][]string{}
 	for _, route := range routes() {
-		mux.HandleFunc(route.method+" "+route.path, func(w http.ResponseWriter, r *http.Request) { route.serve(a, w, r) })
+		mux.HandleFunc(route.method+" "+route.path, func(w http.ResponseWriter, r *http.Request) { call{agent, clk, w, r}.respond(route.serve) })
 		methods[route.path] = append(methods[route.path], route.method)
 	}
 	for path, allowed := range methods {
@@ -270,12 +272,21 @@ type StatusError struct {
 // Error implements error.
 func (f *StatusError) Error() string { return f.Message }
 
-func writeFailure(w http.ResponseWriter, err error) {
-	if statusErr, ok := errors.AsType[*StatusError](err); ok {
-		writeError(w, statusErr.Status, statusErr)
-		return
+func badRequest(format string, args ...any) error {
+	return &StatusError{Status: http.StatusBadRequest, Message: fmt.Sprintf(format, args...)}
+}
+
+// respond runs a handler and writes its result.
+func (c call) respond(serve func(call) (any, error)) {
+	body, err := serve(c)
+	switch statusErr, hasStatus := errors.AsType[*StatusError](err); {
+	case hasStatus:
+		writeError(c.w, statusErr.Status, statusErr)
+	case err != nil:
+		writeError(c.w, http.StatusInternalServerError, err)
+	case body != nil:
+		writeJSON(c.w, http.StatusOK, body)
 	}
-	writeError(w, http.StatusInternalServerError, err)
 }
 
 func writeError(w http.ResponseWriter, status int, err error) {
@@ -289,9 +300,9 @@ func writeJSON(w http.ResponseWriter, status int, body any) {
 	_ = json.NewEncoder(w).Encode(body)
 }
 
-func serveSelf(a *api, w http.ResponseWriter, _ *http.Request) {
-	self, _ := a.agent.Self()
-	writeJSON(w, http.StatusOK, self)
+func serveSelf(c call) (any, error) {
+	self, _ := c.agent.Self()
+	return self, nil
 }
 
 // PlayableSlots is the body of PUT /v1/playable-slots.
@@ -301,22 +312,20 @@ type PlayableSlots struct {
 	PlayableSlots int `json:"playableSlots"`
 }
 
-func servePlayableSlots(a *api, w http.ResponseWriter, r *http.Request) {
+func servePlayableSlots(c call) (any, error) {
 	var body PlayableSlots
-	if !readBody(w, r, &body) {
-		return
+	if err := c.readBody(&body, maxBodyBytes); err != nil {
+		return nil, err
 	}
 	if body.PlayableSlots < 1 || body.PlayableSlots > math.MaxInt32 {
-		writeError(w, http.StatusBadRequest, fmt.Errorf(
-			"playableSlots is %d and has to be at least 1 and at most %d; to stop accepting players, PUT %s with joins Closed",
-			body.PlayableSlots, math.MaxInt32, JoinsPath))
-		return
+		return nil, badRequest("playableSlots is %d and has to be at least 1 and at most %d; to stop accepting players, PUT %s with joins Closed",
+			body.PlayableSlots, math.MaxInt32, JoinsPath)
 	}
-	a.updateOverrides(w, func(overrides *Overrides) { overrides.PlayableSlots = &body.PlayableSlots })
+	return c.updateOverrides(func(overrides *Overrides) { overrides.PlayableSlots = &body.PlayableSlots })
 }
 
-func serveResetPlayableSlots(a *api, w http.ResponseWriter, _ *http.Request) {
-	a.updateOverrides(w, func(overrides *Overrides) { overrides.PlayableSlots = nil })
+func serveResetPlayableSlots(c call) (any, error) {
+	return c.updateOverrides(func(overrides *Overrides) { overrides.PlayableSlots = nil })
 }
 
 // JoinsBody is the body of PUT /v1/joins.
@@ -325,37 +334,33 @@ type JoinsBody struct {
 	Joins Joins `json:"joins"`
 }
 
-func serveJoins(a *api, w http.ResponseWriter, r *http.Request) {
+func serveJoins(c call) (any, error) {
 	var body JoinsBody
-	if !readBody(w, r, &body) {
-		return
+	if err := c.readBody(&body, maxBodyBytes); err != nil {
+		return nil, err
 	}
 	if body.Joins != Open && body.Joins != Closed {
-		writeError(w, http.StatusBadRequest, fmt.Errorf("joins is %q and has to be %s or %s", body.Joins, Open, Closed))
-		return
+		return nil, badRequest("joins is %q and has to be %s or %s", body.Joins, Open, Closed)
 	}
-	a.updateOverrides(w, func(overrides *Overrides) { overrides.SetDoor(body.Joins) })
+	return c.updateOverrides(func(overrides *Overrides) { overrides.SetDoor(body.Joins) })
 }
 
-func serveRoundEnd(a *api, w http.ResponseWriter, _ *http.Request) {
-	if self, _ := a.agent.Self(); self.Ordinal != nil {
-		writeError(w, http.StatusConflict, fmt.Errorf(
+func serveRoundEnd(c call) (any, error) {
+	if self, _ := c.agent.Self(); self.Ordinal != nil {
+		return nil, &StatusError{Status: http.StatusConflict, Message: fmt.Sprintf(
 			"cannot end a round on %s: it belongs to a persistent group, whose games restart in place; to stop "+
 				"accepting players, PUT %s with joins Closed",
-			self.Server, JoinsPath))
-		return
+			self.Server, JoinsPath)}
 	}
-	a.updateOverrides(w, (*Overrides).EndRound)
+	return c.updateOverrides((*Overrides).EndRound)
 }
 
-// updateOverrides applies a change and responds with the server's new state.
-func (a *api) updateOverrides(w http.ResponseWriter, change func(*Overrides)) {
-	if err := a.agent.UpdateOverrides(change); err != nil {
-		writeError(w, http.StatusInternalServerError, err)
-		return
+// updateOverrides applies a change and returns the server's new state.
+func (c call) updateOverrides(change func(*Overrides)) (any, error) {
+	if err := c.agent.UpdateOverrides(change); err != nil {
+		return nil, err
 	}
-	self, _ := a.agent.Self()
-	writeJSON(w, http.StatusOK, self)
+	return serveSelf(c)
 }
 
 // Address returns the address of the API in a pod.

@@ -68,8 +68,8 @@ func Run(ctx context.Context, cfg Config) error {
 	// An os.Root buffers no writes, so the error from Close can be ignored.
 	defer func() { _ = root.Close() }()
 	dir := dataDir{root: root, spec: cfg.Spec}
-	if err := dir.checkWritable(); err != nil {
-		return err
+	if err := dir.tryWrite("."); err != nil {
+		return dir.volumeError(err)
 	}
 	changes, err := dir.plan(log, files)
 	if err != nil {
@@ -108,16 +108,9 @@ type dataDir struct {
 	spec serverspec.Spec
 }
 
-// checkWritable checks that the directory is writable by creating and removing a file. Checking
+// tryWrite checks that a directory is writable by creating and removing a file. Checking
 // permissions is not enough, because a volume may be full, read-only, or on a file server that
 // remaps users.
-func (d dataDir) checkWritable() error {
-	if err := d.tryWrite("."); err != nil {
-		return d.volumeError(err)
-	}
-	return nil
-}
-
 func (d dataDir) tryWrite(directory string) error {
 	name := path.Join(directory, serverspec.InternalFileMarker+"write-test")
 	if err := d.write(name, []byte("x"), 0o664); err != nil {

@@ -35,7 +35,7 @@ var managementPattern = regexp.MustCompile(fmt.Sprintf("^[A-Za-z0-9]{%d}$", game
 // existing secret is kept, because the prepare container may run more than once in a pod.
 func EnsureManagement(runDir string) (string, error) {
 	value, err := ReadManagement(runDir)
-	if err == nil || !errors.Is(err, fs.ErrNotExist) {
+	if !errors.Is(err, fs.ErrNotExist) {
 		return value, err
 	}
 	value = generate()
