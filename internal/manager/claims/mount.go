@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -152,8 +153,7 @@ func (m Mount) FindUser(pods []corev1.Pod) *corev1.Pod {
 	var first *corev1.Pod
 	for i := range pods {
 		pod := &pods[i]
-		finished := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
-		if pod.Name != m.Server && !finished && m.conflictsWith(pod) && (first == nil || pod.Name < first.Name) {
+		if pod.Name != m.Server && !podstatus.Finished(pod) && m.conflictsWith(pod) && (first == nil || pod.Name < first.Name) {
 			first = pod
 		}
 	}

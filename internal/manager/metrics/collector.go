@@ -124,7 +124,7 @@ func (c *Collector) collectProxyGroups(ctx context.Context, out output) error {
 		for i := range pods {
 			if pod := &pods[i]; pod.Status.Phase == corev1.PodRunning && pod.DeletionTimestamp == nil {
 				proxy := c.Sessions.Proxy(pod.UID)
-				peers[peerState(peer{proxy.Connected, proxy.Freshness})]++
+				peers[peerState(proxy.Connected, proxy.Freshness)]++
 			}
 		}
 		name := client.ObjectKeyFromObject(group)
@@ -153,17 +153,12 @@ func (c *Collector) collectNetworks(ctx context.Context, out output) error {
 	return nil
 }
 
-// peer is the state of an agent's or a proxy's session.
-type peer struct {
-	connected bool
-	freshness sessions.Freshness
-}
-
-func peerState(p peer) string {
+// peerState returns the state of an agent's or a proxy's session.
+func peerState(connected bool, freshness sessions.Freshness) string {
 	switch {
-	case !p.connected:
+	case !connected:
 		return stateDisconnected
-	case p.freshness != sessions.Fresh:
+	case freshness != sessions.Fresh:
 		return stateSilent
 	}
 	return stateReporting

@@ -41,7 +41,7 @@ func (t *serverTotals) add(object *v1alpha1.Server, reports Sessions, now time.T
 	case v1alpha1.ServerRetiring:
 	}
 	agent := reports.Server(types.UID(object.Status.PodUID))
-	t.peers[peerState(peer{agent.Connected, agent.Freshness})]++
+	t.peers[peerState(agent.Connected, agent.Freshness)]++
 }
 
 // collect sends the series of a ServerGroup.

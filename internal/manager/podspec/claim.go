@@ -21,14 +21,15 @@ func BuildDataClaim(group *v1alpha1.ServerGroup, ordinal int32) *corev1.Persiste
 	labels[LabelServer] = server
 	meta := unownedMeta(group.Namespace, DataClaimName(server), labels)
 	meta.Annotations = maps.Clone(group.Spec.Storage.Annotations)
-	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: meta,
-		Spec: corev1.PersistentVolumeClaimSpec{
-			AccessModes:      accessModes(group.Spec.Storage.AccessModes),
-			StorageClassName: group.Spec.Storage.StorageClassName,
-			Resources:        requestedStorage(group.Spec.Storage),
-		},
+	return buildClaim(meta, group.Spec.Storage)
+}
+
+func buildClaim(meta metav1.ObjectMeta, storage v1alpha1.Storage) *corev1.PersistentVolumeClaim {
+	spec := corev1.PersistentVolumeClaimSpec{AccessModes: accessModes(storage.AccessModes), StorageClassName: storage.StorageClassName}
+	if storage.Size != nil {
+		spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: storage.Size.DeepCopy()}
 	}
+	return &corev1.PersistentVolumeClaim{ObjectMeta: meta, Spec: spec}
 }
 
 // accessModes converts spec.storage.accessModes. An empty list becomes ReadWriteOnce, the API's
@@ -44,15 +45,6 @@ func accessModes(configured []v1alpha1.AccessMode) []corev1.PersistentVolumeAcce
 	return modes
 }
 
-func requestedStorage(storage v1alpha1.Storage) corev1.VolumeResourceRequirements {
-	if storage.Size == nil {
-		return corev1.VolumeResourceRequirements{}
-	}
-	return corev1.VolumeResourceRequirements{
-		Requests: corev1.ResourceList{corev1.ResourceStorage: storage.Size.DeepCopy()},
-	}
-}
-
 // RestoredClaimName returns the name of the claim that a Restore creates, or "" for a drill.
 func RestoredClaimName(restore *v1alpha1.Restore) string {
 	if restore.IsDrill() {
@@ -66,17 +58,11 @@ func RestoredClaimName(restore *v1alpha1.Restore) string {
 func BuildRestoredClaim(restore *v1alpha1.Restore, group *v1alpha1.ServerGroup) *corev1.PersistentVolumeClaim {
 	storage := *cmp.Or(group, &v1alpha1.ServerGroup{}).Spec.Storage.DeepCopy()
 	storage.Size = cmp.Or(restore.Spec.Size, storage.Size)
+	storage.StorageClassName = cmp.Or(restore.Spec.StorageClassName, storage.StorageClassName)
 	labels := ManagedLabels()
 	labels[v1alpha1.LabelWorldOf], labels[v1alpha1.LabelRestoring] = restore.Spec.GroupRef.Name, restore.Name
 	meta := unownedMeta(restore.Namespace, RestoredClaimName(restore), labels)
 	meta.Annotations = storage.Annotations
 	metav1.SetMetaDataAnnotation(&meta, v1alpha1.AnnotationRestoreUID, string(restore.UID))
-	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: meta,
-		Spec: corev1.PersistentVolumeClaimSpec{
-			AccessModes:      accessModes(storage.AccessModes),
-			StorageClassName: cmp.Or(restore.Spec.StorageClassName, storage.StorageClassName),
-			Resources:        requestedStorage(storage),
-		},
-	}
+	return buildClaim(meta, storage)
 }

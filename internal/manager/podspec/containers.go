@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
 // podSecurityContext returns the pod-level settings of the restricted Pod Security Standard. It does not
@@ -32,6 +33,20 @@ func operatorSecurityContext() *corev1.SecurityContext {
 	security := containerSecurityContext()
 	security.ReadOnlyRootFilesystem = new(true)
 	return security
+}
+
+// agentCommand returns a container that runs a subcommand of the agent's program.
+func agentCommand(name, image, command string, resources corev1.ResourceRequirements) corev1.Container {
+	return corev1.Container{
+		Name:                     name,
+		Image:                    image,
+		Command:                  []string{agentProgram},
+		Args:                     []string{command},
+		Resources:                resources,
+		SecurityContext:          operatorSecurityContext(),
+		TerminationMessagePath:   serverspec.TerminationLog,
+		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
+	}
 }
 
 // applyUser runs the game and the agent as the same user, so that both can write the same files.

@@ -3,8 +3,6 @@
 package podspec
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 
 	corev1 "k8s.io/api/core/v1"
@@ -139,8 +137,7 @@ func (d digestDocument) sum() string {
 		// This cannot happen, because all values were decoded from JSON.
 		panic("podspec: a digest cannot be encoded: " + err.Error())
 	}
-	sum := sha256.Sum256(document)
-	return hex.EncodeToString(sum[:])[:digestLength]
+	return shortHash(string(document))
 }
 
 // normalizeQuantities normalizes resource quantities, so that 1Gi and 1024Mi have the same digest.

@@ -69,9 +69,7 @@ func resolveVolumes(configured []v1alpha1.Volume) []corev1.Volume {
 		volume := emptyVolume(source.Name)
 		switch claim := source.PersistentVolumeClaim; {
 		case claim.ClaimName != "":
-			volume.VolumeSource = corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{
-				ClaimName: claim.ClaimName, ReadOnly: isTrue(claim.ReadOnly),
-			}}
+			volume = claimVolume(source.Name, claimSource{ClaimName: claim.ClaimName, ReadOnly: isTrue(claim.ReadOnly)})
 		case source.Secret.SecretName != "":
 			volume = secretVolume(source.Name, source.Secret.SecretName)
 			volume.Secret.Optional = omitFalse(source.Secret.Optional)

@@ -96,6 +96,7 @@ type shared struct {
 }
 
 // ResolveServer returns the inputs for the servers of a group. network must be the group's Network.
+// A group's setting replaces the Network's default as a whole, without merging.
 func ResolveServer(network *v1alpha1.Network, group *v1alpha1.ServerGroup) Inputs {
 	defaults, spec, server := defaultsOf(network), group.Spec, group.Spec.Server
 	return Inputs{
@@ -106,10 +107,10 @@ func ResolveServer(network *v1alpha1.Network, group *v1alpha1.ServerGroup) Input
 		dataDir:      cmp.Or(server.DataDir, defaultDataDir),
 		port:         cmp.Or(server.Port, defaultGamePort),
 		forwarding:   cmp.Or(server.Forwarding, v1alpha1.ForwardingVelocity),
-		acceptEULA:   server.AcceptEULA != nil && *server.AcceptEULA,
+		acceptEULA:   isTrue(server.AcceptEULA),
 		properties:   maps.Clone(server.Properties),
 		template:     resolveTemplate(group),
-		user:         resolveUser(firstSet(server.User, defaults.User)),
+		user:         resolveUser(cmp.Or(server.User, defaults.User)),
 		env:          resolveEnv(spec.Env),
 		mounts:       sortMounts(spec.Mounts),
 		overlay:      resolveOverlays(spec.ConfigOverlay),
@@ -120,8 +121,8 @@ func ResolveServer(network *v1alpha1.Network, group *v1alpha1.ServerGroup) Input
 		restartedAt:  group.Annotations[v1alpha1.AnnotationRestartedAt],
 
 		managementServer: cmp.Or(server.ManagementServer, v1alpha1.ManagementServerEnabled),
-		agentOverrides:   resolveAgentOverrides(firstSet(spec.AgentResources, defaults.AgentResources)),
-		userConfigured:   firstSet(server.User, defaults.User) != nil,
+		agentOverrides:   *cmp.Or(spec.AgentResources, defaults.AgentResources, &corev1.ResourceRequirements{}).DeepCopy(),
+		userConfigured:   cmp.Or(server.User, defaults.User) != nil,
 	}
 }
 
@@ -156,20 +157,16 @@ func resolveShared(
 		secret = ""
 	}
 	result := shared{
+		resources:        *cmp.Or(resources, defaults.Resources, &corev1.ResourceRequirements{}).DeepCopy(),
+		scheduling:       normalizeScheduling(*cmp.Or(scheduling, defaults.Scheduling, &v1alpha1.Scheduling{}).DeepCopy()),
 		forwardingSecret: secret,
 		metadata:         resolveMetadata(metadata),
-		onlineMode:       *firstSet(network.Status.OnlineMode, network.Spec.OnlineMode, new(true)),
+		onlineMode:       *cmp.Or(network.Status.OnlineMode, network.Spec.OnlineMode, new(true)),
 	}
 	for _, reference := range defaults.ImagePullSecrets {
 		result.imagePullSecrets = append(result.imagePullSecrets, corev1.LocalObjectReference{Name: reference.Name})
 	}
-	if configured := firstSet(resources, defaults.Resources); configured != nil {
-		result.resources = *configured.DeepCopy()
-	}
 	slices.SortFunc(result.imagePullSecrets, func(a, b corev1.LocalObjectReference) int { return strings.Compare(a.Name, b.Name) })
-	if configured := firstSet(scheduling, defaults.Scheduling); configured != nil {
-		result.scheduling = normalizeScheduling(*configured.DeepCopy())
-	}
 	return result
 }
 
@@ -196,17 +193,9 @@ func defaultsOf(network *v1alpha1.Network) v1alpha1.NetworkDefaults {
 	return ptr.Deref(network.Spec.Defaults, v1alpha1.NetworkDefaults{})
 }
 
-// firstSet returns the first non-nil value. A group's setting therefore replaces the Network's
-// default as a whole, without merging.
-func firstSet[T any](values ...*T) *T {
-	return cmp.Or(values...)
-}
-
 // resolveUser applies the defaults to a user, which may be nil.
 func resolveUser(configured *v1alpha1.ServerUser) v1alpha1.ServerUser {
-	if configured == nil {
-		configured = &v1alpha1.ServerUser{}
-	}
+	configured = cmp.Or(configured, &v1alpha1.ServerUser{})
 	switch cmp.Or(configured.Policy, v1alpha1.UserFixed) {
 	case v1alpha1.UserNamespace:
 		return v1alpha1.ServerUser{Policy: v1alpha1.UserNamespace}
@@ -239,11 +228,7 @@ func resolveTemplate(group *v1alpha1.ServerGroup) []v1alpha1.TemplateLayer {
 func resolveEnv(configured []v1alpha1.EnvVar) []corev1.EnvVar {
 	result := make([]corev1.EnvVar, 0, len(configured))
 	for _, variable := range configured {
-		rendered := corev1.EnvVar{Name: variable.Name, ValueFrom: valueSource(variable.ValueFrom)}
-		if variable.Value != nil {
-			rendered.Value = *variable.Value
-		}
-		result = append(result, rendered)
+		result = append(result, corev1.EnvVar{Name: variable.Name, Value: ptr.Deref(variable.Value, ""), ValueFrom: valueSource(variable.ValueFrom)})
 	}
 	return result
 }

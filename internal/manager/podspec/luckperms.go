@@ -20,7 +20,5 @@ func mountLuckPerms(pod *corev1.PodSpec, secret string) {
 	volume := secretVolume(volumeLuckPerms, secret)
 	volume.Secret.Optional = new(true)
 	volume.Secret.Items = []corev1.KeyToPath{{Key: "url", Path: "url"}, {Key: "key", Path: "key"}}
-	pod.Volumes = append(pod.Volumes, volume)
-	proxy := &pod.Containers[0]
-	proxy.VolumeMounts = append(proxy.VolumeMounts, readOnly(volumeLuckPerms, path.Join(proxyConfigDir, "luckperms")))
+	mountInProxy(pod, volume, path.Join(proxyConfigDir, "luckperms"))
 }

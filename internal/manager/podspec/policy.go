@@ -58,7 +58,10 @@ func ingressRules(network string, group *v1alpha1.ServerGroup) []networkingv1.Ne
 		},
 	}}
 	for _, access := range []v1alpha1.PortAccess{v1alpha1.FromCluster, v1alpha1.FromAnywhere} {
-		rule := networkingv1.NetworkPolicyIngressRule{From: ingressPeers(access)}
+		var rule networkingv1.NetworkPolicyIngressRule
+		if access == v1alpha1.FromCluster {
+			rule.From = []networkingv1.NetworkPolicyPeer{{NamespaceSelector: &metav1.LabelSelector{}}}
+		}
 		for _, port := range group.Spec.Ports {
 			if cmp.Or(port.From, v1alpha1.FromCluster) == access {
 				protocol := corev1.Protocol(cmp.Or(port.Protocol, v1alpha1.ProtocolTCP))
@@ -77,15 +80,6 @@ func ingressRules(network string, group *v1alpha1.ServerGroup) []networkingv1.Ne
 		From:  []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: runLabels(RunRoleBackup, group.Name)}}},
 		Ports: []networkingv1.NetworkPolicyPort{policyPort(corev1.ProtocolTCP, intstr.FromInt32(serverspec.Port))},
 	})
-}
-
-func ingressPeers(access v1alpha1.PortAccess) []networkingv1.NetworkPolicyPeer {
-	switch access {
-	case v1alpha1.FromCluster:
-		return []networkingv1.NetworkPolicyPeer{{NamespaceSelector: &metav1.LabelSelector{}}}
-	case v1alpha1.FromAnywhere:
-	}
-	return nil
 }
 
 // dnsPorts are the ports for DNS queries. Servers may reach them on any destination, because a

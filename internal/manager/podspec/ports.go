@@ -26,14 +26,9 @@ func (p serverPod) gamePorts() []corev1.ContainerPort {
 
 // GamePort returns the game port in an existing server pod's spec.
 func GamePort(pod *corev1.Pod) int32 {
-	for _, container := range pod.Spec.Containers {
-		if container.Name != ContainerServer {
-			continue
-		}
-		for _, port := range container.Ports {
-			if port.Name == gamePortName {
-				return port.ContainerPort
-			}
+	for _, port := range containerNamed(pod.Spec.Containers, ContainerServer).Ports {
+		if port.Name == gamePortName {
+			return port.ContainerPort
 		}
 	}
 	return defaultGamePort

@@ -95,11 +95,7 @@ func BuildProxyPod(in ProxyInputs, runtime ProxyRuntime) *corev1.Pod {
 			tokenVolume(),
 		},
 	}}
-	for _, source := range in.configMaps.mounts() {
-		pod.Spec.Volumes = append(pod.Spec.Volumes, optionalConfigVolume(source.volume, source.configMap))
-		mounts := &pod.Spec.Containers[0].VolumeMounts
-		*mounts = append(*mounts, readOnly(source.volume, path.Join(proxyConfigDir, source.directory)))
-	}
+	in.configMaps.mount(&pod.Spec)
 	mountTicketKey(&pod.Spec, network)
 	mountLuckPerms(&pod.Spec, in.luckPermsSecret)
 	addUpstream(&pod.Spec, in.upstreamSecret)
@@ -112,22 +108,24 @@ func BuildProxyPod(in ProxyInputs, runtime ProxyRuntime) *corev1.Pod {
 // flag.
 const proxyConfigDir = "/etc/spawnery/config"
 
-// configMapMount is a ConfigMap that a proxy mounts.
-type configMapMount struct{ configMap, directory, volume string }
-
-// mounts returns the ConfigMaps whose names are set.
-func (c proxyConfigMaps) mounts() []configMapMount {
-	var named []configMapMount
-	for _, mount := range []configMapMount{
+// mount mounts the ConfigMaps whose names are set.
+func (c proxyConfigMaps) mount(pod *corev1.PodSpec) {
+	for _, source := range []struct{ configMap, directory, volume string }{
 		{c.Favicon, "favicon", "spawnery-favicon"},
 		{c.Protocols, "protocols", "spawnery-protocols"},
 		{c.Messages, "messages", "spawnery-messages"},
 	} {
-		if mount.configMap != "" {
-			named = append(named, mount)
+		if source.configMap != "" {
+			mountInProxy(pod, optionalConfigVolume(source.volume, source.configMap), path.Join(proxyConfigDir, source.directory))
 		}
 	}
-	return named
+}
+
+// mountInProxy adds a volume to a proxy pod, and mounts it read-only.
+func mountInProxy(pod *corev1.PodSpec, volume corev1.Volume, target string) {
+	pod.Volumes = append(pod.Volumes, volume)
+	proxy := &pod.Containers[0]
+	proxy.VolumeMounts = append(proxy.VolumeMounts, readOnly(volume.Name, target))
 }
 
 // proxyContainer builds the proxy container. It has no liveness probe, because a restart would

@@ -11,8 +11,8 @@ import (
 )
 
 // agentResources returns the resources of the install, prepare and agent containers.
-func (p serverPod) agentResources() corev1.ResourceRequirements {
-	return overrideResources(defaultAgentResources(), p.agentOverrides)
+func (in Inputs) agentResources() corev1.ResourceRequirements {
+	return overrideResources(defaultAgentResources(), in.agentOverrides)
 }
 
 // templateResources returns the resources of the template container. Its default memory limit is
@@ -26,7 +26,7 @@ func (p serverPod) templateResources() corev1.ResourceRequirements {
 
 // agentMemoryLimit returns the memory limit of agentResources in bytes, or the largest number if there is none.
 func agentMemoryLimit(in Inputs) int64 {
-	limits := overrideResources(defaultAgentResources(), in.agentOverrides).Limits
+	limits := in.agentResources().Limits
 	if limit := limits.Memory().Value(); limit > 0 {
 		return limit
 	}
@@ -58,12 +58,4 @@ func overrideResources(resources, overrides corev1.ResourceRequirements) corev1.
 	maps.Copy(resources.Requests, overrides.Requests.DeepCopy())
 	maps.Copy(resources.Limits, overrides.Limits.DeepCopy())
 	return resources
-}
-
-// resolveAgentOverrides returns a copy of configured, or empty requirements if it is nil.
-func resolveAgentOverrides(configured *corev1.ResourceRequirements) corev1.ResourceRequirements {
-	if configured == nil {
-		return corev1.ResourceRequirements{}
-	}
-	return *configured.DeepCopy()
 }

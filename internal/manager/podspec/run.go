@@ -118,12 +118,10 @@ func IsDrillPod(pod *corev1.Pod) bool {
 
 // RunClaim returns the claim that a pod backs up or restores, or "".
 func RunClaim(pod *corev1.Pod) string {
-	for i := range pod.Spec.Volumes {
-		if volume := &pod.Spec.Volumes[i]; IsRunPod(pod) && volume.Name == volumeWorld && volume.PersistentVolumeClaim != nil {
-			return volume.PersistentVolumeClaim.ClaimName
-		}
+	if !IsRunPod(pod) {
+		return ""
 	}
-	return ""
+	return claimOfVolume(pod, volumeWorld)
 }
 
 func runLabels(role, group string) map[string]string {
@@ -156,7 +154,7 @@ func BuildRunPod(run Run, group string) (*corev1.Pod, error) {
 		ActiveDeadlineSeconds:        new(int64(RunDeadline.Seconds())),
 		SecurityContext:              podSecurityContext(),
 		ImagePullSecrets:             in.imagePullSecrets,
-		InitContainers:               []corev1.Container{installContainer(run.OperatorImage, overrideResources(defaultAgentResources(), in.agentOverrides))},
+		InitContainers:               []corev1.Container{installContainer(run.OperatorImage, in)},
 		Containers:                   []corev1.Container{run.container(string(document))},
 		Volumes:                      run.volumes(),
 		NodeSelector:                 in.scheduling.NodeSelector,
@@ -216,39 +214,29 @@ func (r Run) container(document string) corev1.Container {
 	if r.Repository.ClaimName != "" {
 		mounts = append(mounts, corev1.VolumeMount{Name: volumeRepository, MountPath: job.RepositoryDir, ReadOnly: r.Drill})
 	}
-	return corev1.Container{
-		Name:       ContainerRestic,
-		Image:      cmp.Or(r.Repository.Image, r.ResticImage, DefaultResticImage),
-		Command:    []string{path.Join(serverspec.ProgramDir, path.Base(agentProgram))},
-		Args:       []string{command},
-		WorkingDir: job.ScratchDir,
-		Env: []corev1.EnvVar{
-			{Name: job.Variable, Value: escapeEnvValue(document)}, {Name: "HOME", Value: job.ScratchDir}, {Name: "TMPDIR", Value: job.ScratchDir},
-		},
-		EnvFrom: []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{
-			LocalObjectReference: corev1.LocalObjectReference{Name: r.Repository.SecretRef.Name},
-		}}},
-		Resources:                *resources.DeepCopy(),
-		SecurityContext:          operatorSecurityContext(),
-		TerminationMessagePath:   serverspec.TerminationLog,
-		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
-		VolumeMounts:             mounts,
+	container := agentCommand(ContainerRestic, cmp.Or(r.Repository.Image, r.ResticImage, DefaultResticImage), command, *resources.DeepCopy())
+	container.Command = []string{path.Join(serverspec.ProgramDir, path.Base(agentProgram))}
+	container.WorkingDir = job.ScratchDir
+	container.Env = []corev1.EnvVar{
+		{Name: job.Variable, Value: escapeEnvValue(document)}, {Name: "HOME", Value: job.ScratchDir}, {Name: "TMPDIR", Value: job.ScratchDir},
 	}
+	container.EnvFrom = []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{
+		LocalObjectReference: corev1.LocalObjectReference{Name: r.Repository.SecretRef.Name},
+	}}}
+	container.VolumeMounts = mounts
+	return container
 }
 
 // volumes marks the world of a backup as read-only in the volume too, so that the kubelet does not
 // change the group of its files.
 func (r Run) volumes() []corev1.Volume {
-	ofClaim := func(name string, source corev1.PersistentVolumeClaimVolumeSource) corev1.Volume {
-		return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &source}}
-	}
 	var volumes []corev1.Volume
 	if !r.Drill {
-		volumes = append(volumes, ofClaim(volumeWorld, corev1.PersistentVolumeClaimVolumeSource{ClaimName: r.Claim, ReadOnly: r.Kind == KindBackup}))
+		volumes = append(volumes, claimVolume(volumeWorld, claimSource{ClaimName: r.Claim, ReadOnly: r.Kind == KindBackup}))
 	}
 	volumes = append(volumes, emptyVolume(volumeProgram), emptyVolume(volumeScratch))
 	if r.Repository.ClaimName != "" {
-		volumes = append(volumes, ofClaim(volumeRepository, corev1.PersistentVolumeClaimVolumeSource{ClaimName: r.Repository.ClaimName}))
+		volumes = append(volumes, claimVolume(volumeRepository, claimSource{ClaimName: r.Repository.ClaimName}))
 	}
 	return volumes
 }

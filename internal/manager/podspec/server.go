@@ -162,7 +162,7 @@ func (p serverPod) restartPolicy() corev1.RestartPolicy {
 func (p serverPod) volumes() []corev1.Volume {
 	data := emptyVolume(volumeData)
 	if p.Server.Spec.Ordinal != nil {
-		data = claimVolume(p.claimName())
+		data = claimVolume(volumeData, claimSource{ClaimName: p.claimName()})
 	}
 	secret := cmp.Or(p.forwardingSecret, ForwardingSecretName(p.Server.Spec.NetworkRef.Name))
 	return []corev1.Volume{
@@ -179,23 +179,15 @@ func (p serverPod) volumes() []corev1.Volume {
 // ServiceAccount token. It mounts the data volume at the same path as the game container, so that
 // its errors show the paths that users expect.
 func (p serverPod) prepareContainer() corev1.Container {
-	return corev1.Container{
-		Name:                     ContainerPrepare,
-		Image:                    p.OperatorImage,
-		Command:                  []string{agentProgram},
-		Args:                     []string{"prepare"},
-		Env:                      append([]corev1.EnvVar{{Name: serverspec.Variable, Value: p.document}}, p.overlayEnvironment()...),
-		EnvFrom:                  p.envFromToCheck(),
-		Resources:                p.agentResources(),
-		SecurityContext:          operatorSecurityContext(),
-		TerminationMessagePath:   serverspec.TerminationLog,
-		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
-		VolumeMounts: append([]corev1.VolumeMount{
-			writable(volumeData, p.dataDir),
-			writable(volumeRun, serverspec.RunDir),
-			readOnly(volumeForwarding, serverspec.ForwardingDir),
-		}, overlayMounts(p.overlay)...),
-	}
+	container := agentCommand(ContainerPrepare, p.OperatorImage, "prepare", p.agentResources())
+	container.Env = append([]corev1.EnvVar{{Name: serverspec.Variable, Value: p.document}}, p.overlayEnvironment()...)
+	container.EnvFrom = p.envFromToCheck()
+	container.VolumeMounts = append([]corev1.VolumeMount{
+		writable(volumeData, p.dataDir),
+		writable(volumeRun, serverspec.RunDir),
+		readOnly(volumeForwarding, serverspec.ForwardingDir),
+	}, overlayMounts(p.overlay)...)
+	return container
 }
 
 // agentContainer builds the agent sidecar. The sidecar must not have a startup probe. The kubelet

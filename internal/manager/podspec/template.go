@@ -66,18 +66,9 @@ func (p serverPod) templateContainers() []corev1.Container {
 	if len(p.template) == 0 {
 		return nil
 	}
-	copier := corev1.Container{
-		Name:                     ContainerTemplate,
-		Image:                    p.OperatorImage,
-		Command:                  []string{agentProgram},
-		Args:                     []string{"template"},
-		Env:                      []corev1.EnvVar{{Name: serverspec.Variable, Value: p.document}},
-		Resources:                p.templateResources(),
-		SecurityContext:          operatorSecurityContext(),
-		TerminationMessagePath:   serverspec.TerminationLog,
-		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
-		VolumeMounts:             p.layerMounts(),
-	}
+	copier := agentCommand(ContainerTemplate, p.OperatorImage, "template", p.templateResources())
+	copier.Env = []corev1.EnvVar{{Name: serverspec.Variable, Value: p.document}}
+	copier.VolumeMounts = p.layerMounts()
 	if !p.copiesFromGame() {
 		return []corev1.Container{copier}
 	}
@@ -86,21 +77,13 @@ func (p serverPod) templateContainers() []corev1.Container {
 	copier.Image, copier.WorkingDir = p.image, "/"
 	copier.Command = []string{path.Join(serverspec.ProgramDir, path.Base(agentProgram))}
 	copier.VolumeMounts = append(copier.VolumeMounts, readOnly(volumeProgram, serverspec.ProgramDir))
-	return []corev1.Container{installContainer(p.OperatorImage, p.agentResources()), copier}
+	return []corev1.Container{installContainer(p.OperatorImage, p.Inputs), copier}
 }
 
-func installContainer(operatorImage string, resources corev1.ResourceRequirements) corev1.Container {
-	return corev1.Container{
-		Name:                     ContainerInstall,
-		Image:                    operatorImage,
-		Command:                  []string{agentProgram},
-		Args:                     []string{"install"},
-		Resources:                resources,
-		SecurityContext:          operatorSecurityContext(),
-		TerminationMessagePath:   serverspec.TerminationLog,
-		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
-		VolumeMounts:             []corev1.VolumeMount{writable(volumeProgram, serverspec.ProgramDir)},
-	}
+func installContainer(operatorImage string, in Inputs) corev1.Container {
+	container := agentCommand(ContainerInstall, operatorImage, "install", in.agentResources())
+	container.VolumeMounts = []corev1.VolumeMount{writable(volumeProgram, serverspec.ProgramDir)}
+	return container
 }
 
 func (p serverPod) copiesFromGame() bool {
@@ -129,11 +112,7 @@ func (p serverPod) layerVolumes() []corev1.Volume {
 				Image: &corev1.ImageVolumeSource{Reference: layer.Image, PullPolicy: corev1.PullIfNotPresent},
 			}})
 		case layer.PersistentVolumeClaim.Name != "":
-			volumes = append(volumes, corev1.Volume{Name: layerVolume(i), VolumeSource: corev1.VolumeSource{
-				PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{
-					ClaimName: layer.PersistentVolumeClaim.Name, ReadOnly: true,
-				},
-			}})
+			volumes = append(volumes, claimVolume(layerVolume(i), claimSource{ClaimName: layer.PersistentVolumeClaim.Name, ReadOnly: true}))
 		}
 	}
 	if p.copiesFromGame() {

@@ -30,9 +30,7 @@ func BuildTicketSecret(namespace, network string, key []byte) *corev1.Secret {
 // would not know it, and it is not part of the digest, so that an upgrade replaces no pod. The volume
 // is required, because a proxy without the key makes all proxies accept the forwarding secret.
 func mountTicketKey(pod *corev1.PodSpec, network string) {
-	pod.Volumes = append(pod.Volumes, secretVolume(volumeTickets, TicketSecretName(network)))
-	proxy := &pod.Containers[0]
-	proxy.VolumeMounts = append(proxy.VolumeMounts, readOnly(volumeTickets, path.Join(proxyConfigDir, "tickets")))
+	mountInProxy(pod, secretVolume(volumeTickets, TicketSecretName(network)), path.Join(proxyConfigDir, "tickets"))
 }
 
 // MountsTicketKey reports whether a proxy pod mounts the ticket key. Pods from earlier releases do not.

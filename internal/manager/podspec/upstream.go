@@ -19,8 +19,7 @@ func addUpstream(pod *corev1.PodSpec, secret string) {
 	if secret == "" {
 		return
 	}
-	pod.Volumes = append(pod.Volumes, secretVolume(volumeUpstream, secret))
+	mountInProxy(pod, secretVolume(volumeUpstream, secret), upstreamDir)
 	proxy := &pod.Containers[0]
-	proxy.VolumeMounts = append(proxy.VolumeMounts, readOnly(volumeUpstream, upstreamDir))
 	proxy.Args = append(proxy.Args, "--upstream-secret-file="+path.Join(upstreamDir, ForwardingSecretKey))
 }

@@ -55,10 +55,20 @@ func runVolume() corev1.Volume {
 }
 
 // claimVolume returns the data volume of a persistent server.
-func claimVolume(claim string) corev1.Volume {
-	return corev1.Volume{Name: volumeData, VolumeSource: corev1.VolumeSource{
-		PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
-	}}
+type claimSource = corev1.PersistentVolumeClaimVolumeSource
+
+func claimVolume(name string, source claimSource) corev1.Volume {
+	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &source}}
+}
+
+// claimOfVolume returns the claim behind a volume of a pod, or "".
+func claimOfVolume(pod *corev1.Pod, name string) string {
+	for i := range pod.Spec.Volumes {
+		if volume := &pod.Spec.Volumes[i]; volume.Name == name && volume.PersistentVolumeClaim != nil {
+			return volume.PersistentVolumeClaim.ClaimName
+		}
+	}
+	return ""
 }
 
 func secretVolume(name, secret string) corev1.Volume {

@@ -66,12 +66,7 @@ func WorldClaim(pod *corev1.Pod) string {
 	if pod == nil {
 		return ""
 	}
-	for i := range pod.Spec.Volumes {
-		if volume := &pod.Spec.Volumes[i]; volume.Name == volumeData && volume.PersistentVolumeClaim != nil {
-			return volume.PersistentVolumeClaim.ClaimName
-		}
-	}
-	return ""
+	return claimOfVolume(pod, volumeData)
 }
 
 // GroupOfClaim returns the name of the only group whose servers may keep a world on a claim, or "".
