@@ -105,9 +105,9 @@ func mergeFlavorFile(existing []byte, merge merger, memory memoryNeed) ([]byte, 
 func applyOverlays(content []byte, overlays []Overlay, values Values, rules fileRules) ([]byte, error) {
 	var problems []error
 	for _, overlay := range overlays {
-		merged, err := overlay.apply(content, values, rules)
+		merged, err := overlay.merge(content, values, rules)
 		if err != nil {
-			problems = append(problems, err)
+			problems = append(problems, fmt.Errorf("%s: %w", overlay.describe(), err))
 			continue
 		}
 		content = merged

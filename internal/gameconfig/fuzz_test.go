@@ -30,11 +30,11 @@ func FuzzOverlay(f *testing.F) {
 			return
 		}
 		values := Values{"SPAWNERY_SERVER": "lobby-a"}
-		merged, err := o.apply(under, values, fileRules{})
+		merged, err := o.merge(under, values, fileRules{})
 		if err != nil {
 			return
 		}
-		if _, err := o.apply(merged, values, fileRules{}); err != nil {
+		if _, err := o.merge(merged, values, fileRules{}); err != nil {
 			t.Fatalf("%q over %q is %q, which cannot be read: %v", over, under, merged, err)
 		}
 	})

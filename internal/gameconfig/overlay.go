@@ -43,16 +43,8 @@ func (o Overlay) validatePath() error {
 	return nil
 }
 
-// apply merges the overlay into an existing file. Properties, YAML, TOML and JSON are merged key by
+// merge merges the overlay into an existing file. Properties, YAML, TOML and JSON are merged key by
 // key, and a list is replaced as a whole. Any other file is replaced.
-func (o Overlay) apply(existing []byte, values Values, rules fileRules) ([]byte, error) {
-	merged, err := o.merge(existing, values, rules)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", o.describe(), err)
-	}
-	return merged, nil
-}
-
 func (o Overlay) merge(existing []byte, values Values, rules fileRules) ([]byte, error) {
 	var merge func(Overlay, []byte, Values, fileRules) ([]byte, error)
 	switch path.Ext(o.Path) {

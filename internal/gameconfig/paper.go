@@ -3,6 +3,7 @@
 package gameconfig
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -101,19 +102,13 @@ func addKey(document *yaml.Node, path []string) error {
 			replaceValue(node, &yaml.Node{Kind: yaml.MappingNode})
 		}
 		if node.Kind != yaml.MappingNode {
-			return fmt.Errorf("%s must be a map of settings, but line %d has a list or a single value", keyName(path[:depth]), node.Line)
+			section := cmp.Or(strings.Join(path[:depth], "."), "the file")
+			return fmt.Errorf("%s must be a map of settings, but line %d has a list or a single value", section, node.Line)
 		}
 		node = child(node, key)
 	}
 	node.Content = nil
 	return nil
-}
-
-func keyName(keys []string) string {
-	if len(keys) == 0 {
-		return "the file"
-	}
-	return strings.Join(keys, ".")
 }
 
 // child returns the value of a key in a mapping. If the key is missing, it is added with an empty

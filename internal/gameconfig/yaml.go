@@ -41,7 +41,7 @@ func parseYAML(content []byte) (*yaml.Node, error) {
 		return nil, syntaxError(err, text)
 	}
 	if hidden != text {
-		restorePairs(document)
+		walkYAML(document, restorePairs)
 	}
 	if len(document.Content) > 0 && isNull(document.Content[0]) {
 		document.Content = nil
@@ -122,9 +122,6 @@ func restorePairs(node *yaml.Node) {
 			char, _, _ := cutUnicodeEscape(pair)
 			return string(char)
 		})
-	}
-	for _, inner := range node.Content {
-		restorePairs(inner)
 	}
 }
 

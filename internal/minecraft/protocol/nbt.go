@@ -116,15 +116,8 @@ func appendSurrogate(b []byte, c rune) []byte {
 }
 
 func decodeModifiedUTF8(b []byte) string {
-	plain := true
-	for _, c := range b {
-		// 0xc0 starts an encoded NUL, and 0xed starts a surrogate.
-		if c == 0xc0 || c == 0xed {
-			plain = false
-			break
-		}
-	}
-	if plain && utf8.Valid(b) {
+	// 0xc0 starts an encoded NUL, and 0xed starts a surrogate.
+	if !slices.Contains(b, 0xc0) && !slices.Contains(b, 0xed) && utf8.Valid(b) {
 		return string(b)
 	}
 	return string(utf16.Decode(decodeUTF16Units(b)))
@@ -169,7 +162,7 @@ func (p *nbtParser) value(tag byte, depth int) any {
 	}
 	switch tag {
 	case tagString:
-		return p.str()
+		return p.r.JavaString()
 	case tagList:
 		return p.elements(p.r.Byte(), depth)
 	case tagCompound:
@@ -203,8 +196,6 @@ func (p *nbtParser) number(tag byte) any {
 	return nil
 }
 
-func (p *nbtParser) str() string { return decodeModifiedUTF8(p.r.Bytes(int(p.r.Uint16()))) }
-
 func (p *nbtParser) elements(tag byte, depth int) any {
 	n := int(p.r.Int32())
 	if n > 0 && (tag == tagEnd || n > p.r.Len()) {
@@ -231,10 +222,7 @@ func (p *nbtParser) compound(depth int) any {
 		if tag == tagEnd {
 			return m
 		}
-		key := p.str()
+		key := p.r.JavaString()
 		m[key] = p.value(tag, depth-1)
-		if p.r.Err() != nil {
-			return nil
-		}
 	}
 }

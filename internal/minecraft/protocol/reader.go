@@ -5,7 +5,7 @@ package protocol
 import (
 	"encoding/binary"
 	"fmt"
-	"math"
+	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/google/uuid"
@@ -99,13 +99,8 @@ func (r *Reader) String(maxChars int) string {
 
 func utf16Len(b []byte) int {
 	n := 0
-	for len(b) > 0 {
-		c, size := utf8.DecodeRune(b)
-		b = b[size:]
-		n++
-		if c > math.MaxUint16 {
-			n++
-		}
+	for _, c := range string(b) {
+		n += utf16.RuneLen(c)
 	}
 	return n
 }

@@ -3,6 +3,7 @@
 package protocol
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 )
@@ -141,7 +142,6 @@ func clickValueKey(action ClickAction, protocol int32) string {
 	case OpenURL:
 		return "url"
 	case CopyToClipboard:
-		return "value"
 	}
 	return "value"
 }
@@ -211,7 +211,7 @@ func (p *textParser) object(m map[string]any, depth int) (Text, error) {
 	t := Text{Color: stringField(m, "color"), Translate: stringField(m, "translate"), Fallback: stringField(m, "fallback")}
 	if t.Translate == "" {
 		t.Fallback = ""
-		t.Text = firstString(m, "text", "keybind", "selector")
+		t.Text = cmp.Or(stringField(m, "text"), stringField(m, "keybind"), stringField(m, "selector"))
 	}
 	for _, f := range formatNames {
 		if isTrue(m[f.name]) {
@@ -234,8 +234,8 @@ func (p *textParser) object(m map[string]any, depth int) (Text, error) {
 }
 
 func (p *textParser) hover(m map[string]any, depth int) (*Text, error) {
-	event, ok := firstMap(m, "hover_event", "hoverEvent")
-	if !ok || stringField(event, "action") != "show_text" {
+	event := firstMap(m, "hover_event", "hoverEvent")
+	if stringField(event, "action") != "show_text" {
 		return nil, nil
 	}
 	tooltip, ok := event["value"]
@@ -250,14 +250,11 @@ func (p *textParser) hover(m map[string]any, depth int) (*Text, error) {
 }
 
 func parseClick(m map[string]any) Click {
-	event, ok := firstMap(m, "click_event", "clickEvent")
-	if !ok {
-		return Click{}
-	}
+	event := firstMap(m, "click_event", "clickEvent")
 	action := ClickAction(stringField(event, "action"))
 	switch action {
 	case RunCommand, SuggestCommand, OpenURL, CopyToClipboard:
-		return Click{Action: action, Value: firstString(event, "value", "command", "url")}
+		return Click{Action: action, Value: cmp.Or(stringField(event, "value"), stringField(event, "command"), stringField(event, "url"))}
 	}
 	return Click{}
 }
@@ -267,22 +264,13 @@ func stringField(m map[string]any, key string) string {
 	return s
 }
 
-func firstString(m map[string]any, keys ...string) string {
-	for _, key := range keys {
-		if s := stringField(m, key); s != "" {
-			return s
-		}
-	}
-	return ""
-}
-
-func firstMap(m map[string]any, keys ...string) (map[string]any, bool) {
+func firstMap(m map[string]any, keys ...string) map[string]any {
 	for _, key := range keys {
 		if inner, ok := m[key].(map[string]any); ok {
-			return inner, true
+			return inner
 		}
 	}
-	return nil, false
+	return nil
 }
 
 func isTrue(v any) bool {

@@ -270,12 +270,9 @@ func fillIDs(into any, ids map[string]string) error {
 		namesByID[int32(id)] = name
 		value.SetInt(int64(id))
 	}
-	known := make(map[string]bool)
-	for _, name := range namesByID {
-		known[name] = true
-	}
+	known := slices.Collect(maps.Values(namesByID))
 	for _, name := range slices.Sorted(maps.Keys(ids)) {
-		if !known[name] {
+		if !slices.Contains(known, name) {
 			return fmt.Errorf("packet %s is unknown", name)
 		}
 	}
