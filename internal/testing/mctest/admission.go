@@ -4,6 +4,7 @@ package mctest
 
 import (
 	"net/netip"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -71,10 +72,8 @@ func (s *Server) checkWhitelist(profile protocol.Profile) error {
 	if err != nil {
 		return err
 	}
-	for _, entry := range listed.list {
-		if entry.UUID == profile.ID {
-			return nil
-		}
+	if slices.ContainsFunc(listed.list, func(entry operator) bool { return entry.UUID == profile.ID }) {
+		return nil
 	}
 	return &refusalError{reason: protocol.Text{Translate: "multiplayer.disconnect.not_whitelisted", Fallback: "You are not whitelisted on this server!"}}
 }

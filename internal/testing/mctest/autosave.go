@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 
 	"github.com/sourcegraph/jsonrpc2"
+
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // RegionFile is the file below the world's directory that autosave writes. It holds the number of
@@ -76,14 +78,7 @@ func (m *managementServer) setAutosave(params *json.RawMessage) (any, error) {
 
 // runAutosave lets the players change the region, and writes it while autosave is on.
 func (s *Server) runAutosave() {
-	ticker := s.settings.Clock.NewTicker(s.settings.AutosaveInterval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-s.done:
-			return
-		case <-ticker.C():
-		}
+	for range waiting.Ticks(s.done, s.settings.Clock, s.settings.AutosaveInterval) {
 		s.mainThread.Lock()
 		if s.playerCount() > 0 {
 			s.world.played++

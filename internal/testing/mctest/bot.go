@@ -167,15 +167,13 @@ func Join(ctx context.Context, settings BotSettings) (*Bot, error) {
 		changed:     make(chan struct{}),
 		state:       protocol.StateLogin,
 		profile:     protocol.Profile{Name: settings.Name, ID: protocol.OfflineUUID(settings.Name)},
-		cookies:     maps.Clone(settings.Cookies),
+		cookies:     map[string][]byte{},
 		suggestions: make(map[int32]protocol.Suggestions),
 	}
 	if settings.Account != nil {
 		b.profile = settings.Account.Profile
 	}
-	if b.cookies == nil {
-		b.cookies = make(map[string][]byte)
-	}
+	maps.Copy(b.cookies, settings.Cookies)
 	nc, err := new(net.Dialer).DialContext(ctx, "tcp", settings.Address)
 	if err != nil {
 		return nil, fmt.Errorf("bot %s: %w", b.profile.Name, err)
@@ -208,9 +206,7 @@ func (b *Bot) run(ctx context.Context) {
 		err = b.serveConnection(ctx)
 	}
 	b.mu.Lock()
-	if b.err == nil {
-		b.err = err
-	}
+	b.err = cmp.Or(b.err, err)
 	b.server = ""
 	b.notifyWaiters()
 	b.mu.Unlock()
@@ -439,9 +435,7 @@ func (b *Bot) Err() error {
 // bot.
 func (b *Bot) Leave() {
 	b.mu.Lock()
-	if b.err == nil {
-		b.err = ErrLeft
-	}
+	b.err = cmp.Or(b.err, ErrLeft)
 	conn := b.conn
 	b.mu.Unlock()
 	_ = conn.Close()

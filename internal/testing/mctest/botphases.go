@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 func (b *Bot) handleLogin(ctx context.Context, id int32, payload []byte) error {
@@ -361,15 +362,8 @@ func (b *Bot) Move() error {
 
 // sendMovement calls Move at the configured rate.
 func (b *Bot) sendMovement() {
-	ticker := b.settings.Clock.NewTicker(time.Second / time.Duration(b.settings.Moves))
-	defer ticker.Stop()
-	for {
-		select {
-		case <-b.done:
-			return
-		case <-ticker.C():
-			// Sending fails during a server switch, which is expected.
-			_ = b.Move()
-		}
+	for range waiting.Ticks(b.done, b.settings.Clock, time.Second/time.Duration(b.settings.Moves)) {
+		// Sending fails during a server switch, which is expected.
+		_ = b.Move()
 	}
 }

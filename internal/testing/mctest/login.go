@@ -28,11 +28,7 @@ const (
 
 // login runs the login phase, up to the client's Login Acknowledged packet.
 func (p *session) login(ctx context.Context) error {
-	payload, err := p.expect(protocol.LoginStart)
-	if err != nil {
-		return err
-	}
-	claimed, err := protocol.ParseLoginStart(payload)
+	claimed, err := receive(p, protocol.LoginStart, protocol.ParseLoginStart)
 	if err != nil {
 		return err
 	}
@@ -87,11 +83,7 @@ func (p *session) requestForwarding() error {
 	if err := p.send(protocol.StateLogin, protocol.LoginPluginRequest, request.Payload()); err != nil {
 		return err
 	}
-	payload, err := p.expect(protocol.LoginPluginResponse)
-	if err != nil {
-		return err
-	}
-	response, err := protocol.ParsePluginResponse(payload)
+	response, err := receive(p, protocol.LoginPluginResponse, protocol.ParsePluginResponse)
 	if err != nil {
 		return err
 	}
@@ -131,11 +123,7 @@ func (p *session) authenticate(ctx context.Context) error {
 	if err := p.send(protocol.StateLogin, protocol.LoginEncryptionRequest, request.Payload()); err != nil {
 		return err
 	}
-	payload, err := p.expect(protocol.LoginEncryptionResponse)
-	if err != nil {
-		return err
-	}
-	response, err := protocol.ParseEncryptionResponse(payload)
+	response, err := receive(p, protocol.LoginEncryptionResponse, protocol.ParseEncryptionResponse)
 	if err != nil {
 		return err
 	}
@@ -180,7 +168,8 @@ func (s *Server) hasJoined(ctx context.Context, name, hash string) (protocol.Pro
 	if err := json.NewDecoder(resp.Body).Decode(&response); err != nil {
 		return protocol.Profile{}, err
 	}
-	return protocol.Profile(response), nil
+	id, err := uuid.Parse(response.ID)
+	return protocol.Profile{ID: id, Name: response.Name, Properties: response.Properties}, err
 }
 
 func (p *session) requestLoginCookie() error {
@@ -191,11 +180,7 @@ func (p *session) requestLoginCookie() error {
 	if err := p.send(protocol.StateLogin, protocol.LoginCookieRequest, request); err != nil {
 		return err
 	}
-	payload, err := p.expect(protocol.LoginCookieResponse)
-	if err != nil {
-		return err
-	}
-	cookie, err := protocol.ParseCookieResponse(payload)
+	cookie, err := receive(p, protocol.LoginCookieResponse, protocol.ParseCookieResponse)
 	if err == nil && cookie.Key != loginCookie && p.server.settings.enabled(UnrequestedCookie) {
 		err = &violationError{UnrequestedCookie, fmt.Sprintf("cookie %q was not requested", cookie.Key)}
 	}

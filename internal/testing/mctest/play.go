@@ -3,7 +3,6 @@
 package mctest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,7 +24,7 @@ func (p *session) play() error {
 		return err
 	}
 	for _, message := range p.server.settings.JoinMessages {
-		if _, err := p.sendPluginMessage(message); err != nil && !errors.Is(err, errPacketDropped) {
+		if _, err := p.sendPluginMessage(message); ignoreDropped(err) != nil {
 			return err
 		}
 	}
@@ -56,13 +55,9 @@ func (p *session) spawn(joins int) error {
 		{ids.Commands, commandTree(p.commands()...)},
 		{ids.PlayerPosition, p.game.Position},
 	} {
-		err := p.send(protocol.StatePlay, packet.id, packet.payload)
-		if errors.Is(err, errPacketDropped) {
-			// The player was kicked or reconfigured in the meantime.
-			return nil
-		}
-		if err != nil {
-			return err
+		if err := p.send(protocol.StatePlay, packet.id, packet.payload); err != nil {
+			// The player may have been kicked or reconfigured in the meantime.
+			return ignoreDropped(err)
 		}
 	}
 	if err := p.sendWorld(); err != nil {
@@ -82,10 +77,6 @@ func (p *session) spawn(joins int) error {
 // WelcomePrefix is the start of the chat line that Server sends to a joining player. The server's
 // name follows it.
 const WelcomePrefix = "Welcome to "
-
-func (p *session) chatPayload(text string) []byte {
-	return protocol.SystemChatPayload(p.version.Number, protocol.Plain(text), protocol.InChat)
-}
 
 func (p *session) handlePlayPacket(id int32, payload []byte) error {
 	ids := p.version.PlayServer
@@ -150,11 +141,8 @@ func (p *session) commands() []string {
 
 // sendChat sends a chat line to the player. The line is dropped if the player is being reconfigured.
 func (p *session) sendChat(line string) error {
-	err := p.send(protocol.StatePlay, p.version.PlayClient.SystemChat, p.chatPayload(line))
-	if errors.Is(err, errPacketDropped) {
-		return nil
-	}
-	return err
+	payload := protocol.SystemChatPayload(p.version.Number, protocol.Plain(line), protocol.InChat)
+	return ignoreDropped(p.send(protocol.StatePlay, p.version.PlayClient.SystemChat, payload))
 }
 
 func (s *Server) formatPlayerList() string {

@@ -366,3 +366,11 @@ type violationError struct {
 func (b *violationError) Error() string { return b.detail }
 
 var errPacketDropped = errors.New("the session has ended")
+
+// ignoreDropped returns nil for errPacketDropped, and any other error unchanged.
+func ignoreDropped(err error) error {
+	if errors.Is(err, errPacketDropped) {
+		return nil
+	}
+	return err
+}

@@ -75,11 +75,8 @@ func (s *Server) serve(ctx context.Context, nc net.Conn) {
 
 func (p *session) run(ctx context.Context) error {
 	p.renewDeadline()
-	payload, err := p.expect(protocol.HandshakeIntention)
-	if err != nil {
-		return err
-	}
-	if p.handshake, err = protocol.ParseHandshake(payload); err != nil {
+	var err error
+	if p.handshake, err = receive(p, protocol.HandshakeIntention, protocol.ParseHandshake); err != nil {
 		return err
 	}
 	if p.handshake.Intent == protocol.IntentStatus {
@@ -161,6 +158,16 @@ func (p *session) expect(id int32) ([]byte, error) {
 	return payload, err
 }
 
+// receive is like expect, and parses the packet.
+func receive[T any](p *session, id int32, parse func([]byte) (T, error)) (T, error) {
+	payload, err := p.expect(id)
+	if err != nil {
+		var none T
+		return none, err
+	}
+	return parse(payload)
+}
+
 // renewDeadline renews the read and write deadlines. It keeps the deadline that a kick has set.
 func (p *session) renewDeadline() {
 	p.mu.Lock()
@@ -168,9 +175,7 @@ func (p *session) renewDeadline() {
 	if p.kicked {
 		return
 	}
-	now := p.server.settings.Clock.Now()
-	_ = p.conn.NetConn().SetReadDeadline(now.Add(p.server.settings.Timeout))
-	_ = p.conn.NetConn().SetWriteDeadline(now.Add(p.server.settings.Timeout))
+	_ = p.conn.NetConn().SetDeadline(p.server.settings.Clock.Now().Add(p.server.settings.Timeout))
 }
 
 // send writes a packet of the given state. If the session is in another state, is changing state or

@@ -39,29 +39,10 @@ type SessionServer struct {
 }
 
 // sessionProfile is a profile in the session server's JSON format.
-type sessionProfile protocol.Profile
-
-// MarshalJSON implements json.Marshaler.
-func (p sessionProfile) MarshalJSON() ([]byte, error) {
-	return json.Marshal(struct {
-		ID         string              `json:"id"`
-		Name       string              `json:"name"`
-		Properties []protocol.Property `json:"properties"`
-	}{undashed(p.ID), p.Name, p.Properties})
-}
-
-// UnmarshalJSON implements json.Unmarshaler.
-func (p *sessionProfile) UnmarshalJSON(data []byte) error {
-	var wire struct {
-		ID         uuid.UUID           `json:"id"`
-		Name       string              `json:"name"`
-		Properties []protocol.Property `json:"properties"`
-	}
-	if err := json.Unmarshal(data, &wire); err != nil {
-		return err
-	}
-	*p = sessionProfile{ID: wire.ID, Name: wire.Name, Properties: wire.Properties}
-	return nil
+type sessionProfile struct {
+	ID         string              `json:"id"` // without dashes
+	Name       string              `json:"name"`
+	Properties []protocol.Property `json:"properties"`
 }
 
 func undashed(id uuid.UUID) string { return strings.ReplaceAll(id.String(), "-", "") }
@@ -194,5 +175,5 @@ func (s *SessionServer) handleHasJoined(w http.ResponseWriter, r *http.Request) 
 	}
 	delete(s.joined, hash)
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(sessionProfile(profile))
+	_ = json.NewEncoder(w).Encode(sessionProfile{undashed(profile.ID), profile.Name, profile.Properties})
 }

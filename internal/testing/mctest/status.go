@@ -25,12 +25,8 @@ func (p *session) serveStatus() error {
 		}
 		switch id {
 		case protocol.StatusRequest:
-			response, err := p.server.statusJSON(p.handshake.Protocol)
-			if err != nil {
-				return err
-			}
-			err = p.conn.WritePacket(protocol.StatusResponse, protocol.NewWriter().String(response).Bytes())
-			if err != nil {
+			response := p.server.statusJSON(p.handshake.Protocol)
+			if err := p.conn.WritePacket(protocol.StatusResponse, protocol.NewWriter().String(response).Bytes()); err != nil {
 				return err
 			}
 		case protocol.StatusPing:
@@ -43,7 +39,7 @@ func (p *session) serveStatus() error {
 
 // statusJSON builds the status response. It reports the client's version if that is supported, and
 // the newest version otherwise.
-func (s *Server) statusJSON(version int32) (string, error) {
+func (s *Server) statusJSON(version int32) string {
 	row, ok := s.protocols.Lookup(version)
 	if !ok {
 		row = s.protocols.Newest()
@@ -54,13 +50,11 @@ func (s *Server) statusJSON(version int32) (string, error) {
 			sample = append(sample, map[string]string{"name": profile.Name, "id": profile.ID.String()})
 		}
 	}
-	response, err := json.Marshal(map[string]any{
+	// Strings and numbers can always be encoded.
+	response, _ := json.Marshal(map[string]any{
 		"version":     map[string]any{"name": "Double " + row.Releases[len(row.Releases)-1], "protocol": row.Number},
 		"players":     map[string]any{"max": s.settings.MaxPlayers, "online": s.playerCount(), "sample": sample},
 		"description": map[string]any{"text": s.settings.Name},
 	})
-	if err != nil {
-		return "", fmt.Errorf("encoding the status: %w", err)
-	}
-	return string(response), nil
+	return string(response)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // startKeepAlives sends keep-alives until the returned function is called.
@@ -31,11 +32,8 @@ func (p *session) startKeepAlives() func() {
 			packet = p.version.PlayClient.KeepAlive
 		}
 		err := p.sendRequest(state, packet, protocol.KeepAlivePayload(id), func() { p.keepAlives[id] = now })
-		if errors.Is(err, errPacketDropped) {
-			// The session is changing state. The next tick sends a keep-alive.
-			return nil
-		}
-		return err
+		// If the session is changing state, the next tick sends a keep-alive.
+		return ignoreDropped(err)
 	})
 }
 
@@ -114,11 +112,8 @@ func (p *session) sendWorld() error {
 		// Renew the deadline for each chunk, because the connection may be slow.
 		p.renewDeadline()
 		err := p.send(protocol.StatePlay, FillerID(p.version), data[:min(len(data), world.Bytes-sent)])
-		if errors.Is(err, errPacketDropped) {
-			return nil
-		}
 		if err != nil {
-			return err
+			return ignoreDropped(err)
 		}
 	}
 	return nil
@@ -147,19 +142,12 @@ func (s *Server) Moves() int { return int(s.moves.Load()) }
 // every starts a goroutine that calls the function do at each interval, until do fails or the
 // returned function is called. The returned function waits for the goroutine to exit.
 func (p *session) every(interval time.Duration, do func() error) func() {
-	ticker := p.server.settings.Clock.NewTicker(interval)
 	stop, ended := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(ended)
-		defer ticker.Stop()
-		for {
-			select {
-			case <-stop:
+		for range waiting.Ticks(stop, p.server.settings.Clock, interval) {
+			if do() != nil {
 				return
-			case <-ticker.C():
-				if do() != nil {
-					return
-				}
 			}
 		}
 	}()

@@ -4,7 +4,6 @@ package proxytest
 
 import (
 	"fmt"
-	"sync"
 
 	"google.golang.org/grpc"
 
@@ -42,30 +41,22 @@ func (l *Leader) ProxySession(stream stream) error {
 	session := l.store.OpenProxy(l.pod, first.GetHello())
 	defer session.Close()
 	ended := make(chan error, 2)
-	var running sync.WaitGroup
-	running.Go(func() {
-		for {
-			message, err := stream.Recv()
-			if err == nil {
-				err = session.Receive(message)
-			}
-			if err != nil {
-				ended <- err
-				return
-			}
-		}
-	})
-	running.Go(func() {
-		for {
-			order, err := session.Next(stream.Context())
-			if err == nil {
-				err = stream.Send(order)
-			}
-			if err != nil {
-				ended <- err
-				return
-			}
-		}
-	})
+	go func() { ended <- forward(stream.Recv, session.Receive) }()
+	go func() {
+		ended <- forward(func() (*agentv1alpha1.ProxyOrder, error) { return session.Next(stream.Context()) }, stream.Send)
+	}()
 	return <-ended
+}
+
+// forward passes messages from receive to send, until one of them fails.
+func forward[T any](receive func() (T, error), send func(T) error) error {
+	for {
+		message, err := receive()
+		if err == nil {
+			err = send(message)
+		}
+		if err != nil {
+			return err
+		}
+	}
 }

@@ -153,20 +153,17 @@ func (m *Manager) sendUpdates(session stream) error {
 		m.mu.Lock()
 		nextSettings, nextDirectory, changed, orders := m.settings, m.directory, m.changed, m.orders[sent:]
 		m.mu.Unlock()
+		var updates []*agentv1alpha1.ProxyOrder
 		if nextSettings != settings {
 			settings = nextSettings
-			if err := session.Send(&agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Settings{Settings: settings}}); err != nil {
-				return err
-			}
+			updates = append(updates, &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Settings{Settings: settings}})
 		}
 		if nextDirectory != directory {
 			directory = nextDirectory
-			if err := session.Send(&agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Directory{Directory: directory}}); err != nil {
-				return err
-			}
+			updates = append(updates, &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Directory{Directory: directory}})
 		}
 		sent += len(orders)
-		for _, order := range orders {
+		for _, order := range append(updates, orders...) {
 			if err := session.Send(order); err != nil {
 				return err
 			}

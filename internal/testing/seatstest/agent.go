@@ -17,6 +17,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // Agent is the fake agent of one server.
@@ -66,15 +67,8 @@ func Start(c Config) (*Agent, error) {
 // pollArrivals periodically ends the reservations of players who have joined. Otherwise the agent
 // would miss a player who joins and leaves between two requests.
 func (a *Agent) pollArrivals() {
-	ticker := clock.RealClock{}.NewTicker(5 * time.Millisecond)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-a.closed:
-			return
-		case <-ticker.C():
-			_ = a.Pending()
-		}
+	for range waiting.Ticks(a.closed, clock.RealClock{}, 5*time.Millisecond) {
+		_ = a.Pending()
 	}
 }
 
