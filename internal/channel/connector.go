@@ -53,7 +53,7 @@ func (c *connector[Send, Receive]) run(ctx context.Context) error {
 		last := c.serve(ctx, current, &retry)
 		c.notify(Disconnected)
 		if ctx.Err() == nil {
-			c.failures.record(log, "running the session", context.Cause(last.ctx))
+			c.failures.record(log, "running the session", last.cause())
 			c.waitForRetry(ctx, retry.next(), c.resolve(ctx))
 		}
 	}

@@ -112,6 +112,9 @@ func (s *session[Send, Receive]) start(ctx context.Context) {
 	s.running.Go(s.enforceTimeouts)
 }
 
+// cause returns the reason why the session ended.
+func (s *session[Send, Receive]) cause() error { return context.Cause(s.ctx) }
+
 // end closes the session and waits for its goroutines.
 func (s *session[Send, Receive]) end(cause error) {
 	s.cancel(cause)
