@@ -226,3 +226,11 @@ func (s Server) AdmitStaffRetire() *Denial {
 	}
 	return nil
 }
+
+// ValidateID checks the ID that an agent or a proxy has chosen for a request of some kind.
+func ValidateID(kind, id string, maxLength int) error {
+	if id == "" || len(id) > maxLength {
+		return fmt.Errorf("invalid %s ID: it has %d bytes, but must have 1 to %d", kind, len(id), maxLength)
+	}
+	return nil
+}

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/time/rate"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 )
 
 const (
@@ -29,30 +30,26 @@ type cloudRequests struct {
 	limiter *rate.Limiter
 }
 
-// handleCloudRequest queues a /cloud request. A repeated request gets the same response again.
-func (s *Store) handleCloudRequest(from *proxy, request *agentv1alpha1.CloudAsk, now time.Time) error {
-	id := request.GetId()
-	if err := validateID("request", id, maxRequestIDLength); err != nil {
+// handle queues a /cloud request. A repeated request gets the same response again.
+func (r *cloudRequests) handle(request Request, queue *requestQueue, players *index, now time.Time) error {
+	id := request.Cloud.GetId()
+	if err := requestrules.ValidateID("request", id, maxRequestIDLength); err != nil {
 		return err
 	}
-	defer from.notify()
-	if i := from.cloud.log.index(id); i >= 0 {
-		from.cloud.log[i].sent = false
+	if i := r.log.index(id); i >= 0 {
+		r.log[i].sent = false
 		return nil
 	}
-	if from.cloud.limiter == nil {
-		from.cloud.limiter = rate.NewLimiter(rate.Every(cloudInterval), cloudBurst)
-	}
-	response := validateCloudRequest(request)
+	response := validateCloudRequest(request.Cloud)
 	switch {
 	case response != nil:
-	case from.cloud.log.pending() >= maxPendingRequests || !from.cloud.limiter.AllowN(now, 1):
-		response = cloudResponse(request, agentv1alpha1.Verdict_VERDICT_TOO_OFTEN, "this proxy has sent too many requests; try again in a moment")
+	case r.log.pending() >= maxPendingRequests || !r.limiter.AllowN(now, 1):
+		response = cloudResponse(request.Cloud, agentv1alpha1.Verdict_VERDICT_TOO_OFTEN, "this proxy has sent too many requests; try again in a moment")
 	default:
-		s.queue.waiting = append(s.queue.waiting, Request{Proxy: from.pod, Cloud: request, Rule: s.ruleContext(from, request.GetAddRule())})
-		notify(s.queue.signal)
+		request.Rule = players.ruleContext(request.Proxy.network(), request.Cloud.GetAddRule())
+		queue.add(request)
 	}
-	from.cloud.log.add(id, response)
+	r.log.add(id, response)
 	return nil
 }
 
@@ -81,7 +78,7 @@ func validateCloudRequest(request *agentv1alpha1.CloudAsk) *agentv1alpha1.CloudA
 func (s *Store) RespondCloud(request Request, response *agentv1alpha1.CloudAnswer) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.release(request)
+	s.requests.release(request)
 	if from, ok := s.proxies[request.Proxy.UID]; ok && from.cloud.log.respond(request.Cloud.GetId(), response) {
 		response.Id = request.Cloud.GetId()
 		from.notify()
@@ -114,7 +111,7 @@ func cloudTarget(request *agentv1alpha1.CloudAsk) string {
 func (s *Store) ListPlayers(request Request) *agentv1alpha1.CloudAnswer {
 	response := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
 	s.mu.RLock()
-	proxies := slices.Collect(s.connectedProxies(request.Proxy))
+	proxies := slices.Collect(s.index.connectedProxies(request.Proxy.network()))
 	s.mu.RUnlock()
 	for _, p := range proxies {
 		for _, entry := range p.roster.list(maxListedPlayers + 1 - len(response.Players)) {

@@ -124,6 +124,10 @@ type peer struct {
 
 func (p *peer) connected() bool { return len(p.connections) > 0 }
 
+func (p *peer) supports(capability string) bool { return slices.Contains(p.capabilities, capability) }
+
+func (p *peer) isFresh(now time.Time) bool { return freshness(p.sampledAt, now) == Fresh }
+
 // newest returns the pod's newest session, which is the only session that receives orders. The
 // previous session stays open until the peer closes it.
 func (p *peer) newest() *connection {
@@ -196,7 +200,7 @@ func (p *peer) recordSample(sampled, sent *timestamppb.Timestamp, now time.Time)
 // healthySince returns the time since which the peer's samples have been fresh without a gap. It
 // returns false if the peer is disconnected or its sample is not fresh.
 func (p *peer) healthySince(now time.Time) (time.Time, bool) {
-	return p.freshSince, p.connected() && freshness(p.sampledAt, now) == Fresh
+	return p.freshSince, p.connected() && p.isFresh(now)
 }
 
 // updateFreshness reports whether the freshness has changed since the previous call.

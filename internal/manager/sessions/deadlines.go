@@ -35,14 +35,16 @@ func (h *deadlines) cancel(d *deadline) {
 	}
 }
 
-// takeDue removes and returns the deadlines that have passed.
-func (h *deadlines) takeDue(now time.Time) []*deadline {
+// runDue removes and runs the deadlines that have passed. Those that they set wait for the next call.
+func (h *deadlines) runDue(now time.Time) {
 	var due []*deadline
 	for len(*h) > 0 && !(*h)[0].at.After(now) {
 		due = append(due, (*h)[0])
 		heap.Pop(h)
 	}
-	return due
+	for _, d := range due {
+		d.run(now)
+	}
 }
 
 // Len implements heap.Interface.

@@ -50,36 +50,44 @@ type directoryChange struct {
 // changeRetention is longer than any session can be behind, because each resync is complete.
 const changeRetention = 2 * ResyncInterval
 
+// published is what the pods of a network are sent. The zero value means that there is nothing yet.
+type published struct {
+	directory *directory
+	// view is the directory in the form that is sent to game servers.
+	view  *directory
+	rules *agentv1alpha1.JoinRules
+}
+
+// revise returns the next revision. The fields that have not changed keep their pointers.
+func (p published) revise(wanted Directory, proxies []*agentv1alpha1.DirectoryProxies, now time.Time) published {
+	servers, changed := p.directory.merge(wanted.Servers)
+	view := &directory{servers: p.view.withoutAddresses(servers, changed), groups: wanted.Groups, players: wanted.Players, proxies: proxies}
+	return published{
+		directory: p.directory.revise(&directory{servers: servers, groups: wanted.Groups, players: wanted.Players}, changed, now),
+		view:      p.view.revise(view, changed, now),
+		rules:     reviseRules(p.rules, wanted.Rules),
+	}
+}
+
 // SetDirectory sets the directory of a network and sends the changes to its proxies. An unchanged
 // directory sends nothing. The caller must not modify the messages afterwards.
 func (s *Store) SetDirectory(network types.NamespacedName, wanted Directory) {
 	s.publishing.Lock()
 	defer s.publishing.Unlock()
 	s.mu.RLock()
-	before, previousView, proxies := s.directories[network], s.views[network], s.countProxies(network)
-	previousRules := s.rules[network]
+	before, proxies := s.networks[network], s.index.countProxies(network)
 	s.mu.RUnlock()
 
-	rules := reviseRules(previousRules, wanted.Rules)
-	now := s.clock.Now()
-	servers, changed := before.merge(wanted.Servers)
-	after := before.revise(&directory{servers: servers, groups: wanted.Groups, players: wanted.Players}, changed, now)
-	view := previousView.revise(&directory{
-		servers: previousView.withoutAddresses(servers, changed), groups: wanted.Groups, players: wanted.Players, proxies: proxies,
-	}, changed, now)
+	after := before.revise(wanted, proxies, s.clock.Now())
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.directories[network], s.views[network], s.rules[network] = after, view, rules
-	ns, ok := s.namespaces[network.Namespace]
-	if !ok {
-		return
-	}
-	if view != previousView {
+	s.networks[network] = after
+	if ns, ok := s.index.namespaces[network.Namespace]; ok && after.view != before.view {
 		ns.notifyViewers(network)
 	}
-	for _, p := range ns.proxies {
-		if (after != before || rules != previousRules) && p.pod.Network == network.Name {
+	if after.directory != before.directory || after.rules != before.rules {
+		for p := range s.index.connectedProxies(network) {
 			p.notify()
 		}
 	}
@@ -91,9 +99,7 @@ func (s *Store) DropDirectory(network types.NamespacedName) {
 	defer s.publishing.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.directories, network)
-	delete(s.views, network)
-	delete(s.rules, network)
+	delete(s.networks, network)
 }
 
 // merge returns the wanted servers in order, with d's own entries for those that are unchanged. It
@@ -163,6 +169,18 @@ func (d *directory) entry(name string) *agentv1alpha1.DirectoryServer {
 		return nil
 	}
 	return d.servers[i]
+}
+
+// hasTarget reports whether the directory contains a server or group with the given name.
+func (d *directory) hasTarget(target string) bool {
+	return d.entry(target) != nil || d != nil && slices.ContainsFunc(d.groups, func(group *agentv1alpha1.DirectoryGroup) bool {
+		return group.GetName() == target
+	})
+}
+
+// matchesTarget reports whether server is the target, or belongs to the target group.
+func (d *directory) matchesTarget(server, target string) bool {
+	return server != "" && (server == target || d.entry(server).GetGroup() == target)
 }
 
 func (d *directory) full() *agentv1alpha1.Directory {

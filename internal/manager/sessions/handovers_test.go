@@ -7,6 +7,7 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions/tickets"
 )
 
 var handedOver = []byte("0123456789abcdef")
@@ -82,7 +83,7 @@ func TestInvalidHandoverEndsSession(t *testing.T) {
 		"no ID":          putMessage("", handedOver, valid),
 		"a short UUID":   putMessage("1", handedOver[1:], valid),
 		"no ticket":      putMessage("1", handedOver, nil),
-		"a large ticket": putMessage("1", handedOver, &agentv1alpha1.Handover{Ticket: make([]byte, maxHandoverBytes+1)}),
+		"a large ticket": putMessage("1", handedOver, &agentv1alpha1.Handover{Ticket: make([]byte, tickets.MaxHandoverBytes+1)}),
 	} {
 		if err := newProxyFixture(t, "a").proxies["a"].Receive(message); err == nil {
 			t.Errorf("%s: Receive() = nil, want an error", name)

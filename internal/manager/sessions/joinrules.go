@@ -33,8 +33,8 @@ func reviseRules(previous, wanted *agentv1alpha1.JoinRules) *agentv1alpha1.JoinR
 // pickRules returns the network's JoinRules if this session has not sent them yet. It must be called
 // before pickDirectory, because a new proxy admits players as soon as it has a directory.
 func (s *ProxySession) pickRules() *agentv1alpha1.ProxyOrder {
-	wanted := s.store.rules[s.proxy.network()]
-	if wanted == nil || wanted == s.rules || !slices.Contains(s.proxy.capabilities, agentv1alpha1.CapabilityJoinRules) {
+	wanted := s.store.networks[s.proxy.pod.network()].rules
+	if wanted == nil || wanted == s.rules || !s.proxy.supports(agentv1alpha1.CapabilityJoinRules) {
 		return nil
 	}
 	s.rules = wanted
@@ -46,22 +46,18 @@ func (s *ProxySession) pickRules() *agentv1alpha1.ProxyOrder {
 func (s *Store) ProxiesWithoutRules(network types.NamespacedName, addresses bool) []string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.proxiesWithoutRules(network, addresses)
+	return s.index.proxiesWithoutRules(network, addresses)
 }
 
-func (s *Store) proxiesWithoutRules(network types.NamespacedName, addresses bool) []string {
+func (x *index) proxiesWithoutRules(network types.NamespacedName, addresses bool) []string {
 	needed := agentv1alpha1.CapabilityJoinRules
 	if addresses {
 		needed = agentv1alpha1.CapabilityAddressBans
 	}
-	ns, ok := s.namespaces[network.Namespace]
-	if !ok {
-		return nil
-	}
 	// A proxy counts before its first report, because its Hello already triggers the Network.
 	var names []string
-	for _, p := range ns.proxies {
-		if p.connected() && p.pod.Network == network.Name && !slices.Contains(p.capabilities, needed) {
+	for p := range x.connectedProxies(network) {
+		if !p.supports(needed) {
 			names = append(names, p.pod.Pod.Name)
 		}
 	}
@@ -69,14 +65,14 @@ func (s *Store) proxiesWithoutRules(network types.NamespacedName, addresses bool
 	return names
 }
 
-// ruleContext returns the zero value if change is nil. The caller holds the lock.
-func (s *Store) ruleContext(from *proxy, change *agentv1alpha1.RuleChange) RuleContext {
+// ruleContext returns the zero value if change is nil.
+func (x *index) ruleContext(network types.NamespacedName, change *agentv1alpha1.RuleChange) RuleContext {
 	if change == nil {
 		return RuleContext{}
 	}
 	addresses := change.GetType() == agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN_ADDRESS
-	found := RuleContext{OutdatedProxies: s.proxiesWithoutRules(from.network(), addresses)}
-	for p := range s.connectedProxies(from.pod) {
+	found := RuleContext{OutdatedProxies: x.proxiesWithoutRules(network, addresses)}
+	for p := range x.connectedProxies(network) {
 		if entry := p.roster.findByName(change.GetPlayer()); entry != nil {
 			found.Online = entry.identity()
 		}

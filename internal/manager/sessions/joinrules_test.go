@@ -22,7 +22,7 @@ func banOfEve() *agentv1alpha1.JoinRules {
 func TestRulesAreSentBeforeTheDirectoryAndOnlyOnChange(t *testing.T) {
 	f := newFixture(t)
 	session := f.OpenProxy(proxyPod("p"), rulesHello())
-	network := session.proxy.network()
+	network := session.proxy.pod.network()
 	f.proxyOrder(session)
 	// A new manager must not clear a proxy's saved rules before it has read the Network.
 	f.wantIdle(anyOrder(session.pick))
@@ -41,7 +41,7 @@ func TestRulesAreSentBeforeTheDirectoryAndOnlyOnChange(t *testing.T) {
 func TestOldProxyGetsNoRulesAndIsNamed(t *testing.T) {
 	f := newFixture(t)
 	old, current := f.OpenProxy(proxyPod("old"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("new"), rulesHello())
-	f.SetDirectory(old.proxy.network(), Directory{Rules: banOfEve()})
+	f.SetDirectory(old.proxy.pod.network(), Directory{Rules: banOfEve()})
 	f.proxyOrder(old)
 	if got := f.proxyOrder(old); got.GetDirectory() == nil {
 		t.Errorf("order = %v, want the directory", got)

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 )
 
 const (
@@ -52,18 +53,20 @@ type eviction struct {
 // loginClaims holds the login claims of one proxy. Its operations must stay fast during a flood of
 // logins, because the store's lock is held.
 type loginClaims struct {
-	byID map[string]*loginClaim
+	proxy *proxy
+	byID  map[string]*loginClaim
 	// pending holds the unresolved claims by ID. pendingByPlayer holds them by player.
 	pending, pendingByPlayer map[string]*loginClaim
 	// inOrder holds all claims, including replaced claims, oldest first.
 	inOrder []*loginClaim
 }
 
+func newLoginClaims(p *proxy) loginClaims {
+	return loginClaims{proxy: p, byID: map[string]*loginClaim{}, pending: map[string]*loginClaim{}, pendingByPlayer: map[string]*loginClaim{}}
+}
+
 // add stores a claim. It replaces any unresolved claim for the same player.
 func (c *loginClaims) add(claim *loginClaim) {
-	if c.byID == nil {
-		c.byID, c.pending, c.pendingByPlayer = map[string]*loginClaim{}, map[string]*loginClaim{}, map[string]*loginClaim{}
-	}
 	for old := c.pendingFor(claim.player); old != nil; old = c.pendingFor(claim.player) {
 		c.removePending(old)
 		delete(c.byID, old.id)
@@ -117,30 +120,30 @@ func identityKeys(player *agentv1alpha1.Player) []string {
 	return keys
 }
 
-// handleLoginClaim responds to a login claim immediately if the player cannot be on any other
-// proxy. Otherwise it responds after all other proxies have confirmed the eviction.
-func (s *Store) handleLoginClaim(from *proxy, request *agentv1alpha1.Newcomer, now time.Time) error {
-	id := request.GetId()
-	if err := validateID("login claim", id, maxClaimIDLength); err != nil {
+// handle responds to a login claim immediately if the player cannot be on any other proxy.
+// Otherwise it responds after all other proxies have confirmed the eviction.
+func (c *loginClaims) handle(request *agentv1alpha1.Newcomer, now time.Time) error {
+	from, id := c.proxy, request.GetId()
+	if err := requestrules.ValidateID("login claim", id, maxClaimIDLength); err != nil {
 		return err
 	}
-	from.claims.expire(now)
-	if existing := from.claims.byID[id]; existing != nil {
+	c.expire(now)
+	if existing := c.byID[id]; existing != nil {
 		if existing.response != nil {
 			existing.sendResponse(now)
 		}
 		return nil
 	}
 	claim := &loginClaim{id: id, player: request.GetPlayer(), precedence: request.GetPrecedence(), proxy: from, at: now}
-	from.claims.add(claim)
+	c.add(claim)
 	for other := range from.peers {
-		if blocker := other.blockingPlayer(claim, now); blocker != "" {
+		if blocker := other.claims.blockingPlayer(claim, now); blocker != "" {
 			claim.resolve(agentv1alpha1.Way_WAY_TAKEN, blocker, now)
 			return nil
 		}
 	}
 	for other := range from.peers {
-		if !slices.Contains(other.capabilities, agentv1alpha1.CapabilityNewcomers) {
+		if !other.supports(agentv1alpha1.CapabilityNewcomers) {
 			continue
 		}
 		claim.evictions = append(claim.evictions, &eviction{proxy: other, deadline: now.Add(other.responseTimeoutFor(claim, now))})
@@ -153,33 +156,19 @@ func (s *Store) handleLoginClaim(from *proxy, request *agentv1alpha1.Newcomer, n
 	return nil
 }
 
-// peers yields the other connected proxies of the same network.
-func (p *proxy) peers(yield func(*proxy) bool) {
-	for _, other := range p.namespace.proxies {
-		if other.isPeerOf(p) && !yield(other) {
-			return
-		}
-	}
-}
-
-// isPeerOf reports whether p is another connected proxy of the same network.
-func (p *proxy) isPeerOf(other *proxy) bool {
-	return p != other && p.connected() && p.pod.Network == other.pod.Network && p.pod.Pod.Namespace == other.pod.Pod.Namespace
-}
-
-// blockingPlayer returns the name of a player on p who prevents this login, or "". It finds only
-// the conflicts that need no eviction order: an unresolved claim for the same player, or a roster
+// blockingPlayer returns the name of a player on this proxy who prevents a login, or "". It finds
+// only the conflicts that need no eviction order: an unresolved claim for the same player, or a roster
 // entry of a proxy that lacks CapabilityNewcomers. With precedence NEWEST_WINS, nothing prevents
-// the login, and p's older claims for the player are resolved as OVERTAKEN.
-func (p *proxy) blockingPlayer(claim *loginClaim, now time.Time) string {
-	newest := claim.precedence == agentv1alpha1.Precedence_PRECEDENCE_NEWEST_WINS
-	for other := p.claims.pendingFor(claim.player); other != nil; other = p.claims.pendingFor(claim.player) {
+// the login, and the older claims for the player are resolved as OVERTAKEN.
+func (c *loginClaims) blockingPlayer(claim *loginClaim, now time.Time) string {
+	p, newest := c.proxy, claim.precedence == agentv1alpha1.Precedence_PRECEDENCE_NEWEST_WINS
+	for other := c.pendingFor(claim.player); other != nil; other = c.pendingFor(claim.player) {
 		if !newest {
 			return other.player.GetName()
 		}
 		other.resolve(agentv1alpha1.Way_WAY_OVERTAKEN, "", now)
 	}
-	if newest || slices.Contains(p.capabilities, agentv1alpha1.CapabilityNewcomers) || freshness(p.sampledAt, now) != Fresh {
+	if newest || p.supports(agentv1alpha1.CapabilityNewcomers) || !p.isFresh(now) {
 		return ""
 	}
 	// A game server does not allow two players with the same UUID or the same name.
@@ -191,7 +180,7 @@ func (p *proxy) blockingPlayer(claim *loginClaim, now time.Time) string {
 
 // responseTimeoutFor returns how long the proxy has for its first response to an eviction order.
 func (p *proxy) responseTimeoutFor(claim *loginClaim, now time.Time) time.Duration {
-	if p.roster.findByName(claim.player.GetName()) != nil && freshness(p.sampledAt, now) == Fresh {
+	if p.roster.findByName(claim.player.GetName()) != nil && p.isFresh(now) {
 		return busyResponseTimeout
 	}
 	return firstResponseTimeout
@@ -218,10 +207,10 @@ func (c *loginClaim) sendResponse(now time.Time) {
 	c.proxy.send(&agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_NewcomerAnswer{NewcomerAnswer: c.response}}, nil, now)
 }
 
-// handleEvictionResult handles a proxy's response to an eviction order.
-func (s *Store) handleEvictionResult(from *proxy, result *agentv1alpha1.MakeWayResult, now time.Time) {
+// handleEvictionResult handles this proxy's response to an eviction order.
+func (c *loginClaims) handleEvictionResult(result *agentv1alpha1.MakeWayResult, proxies map[types.UID]*proxy, now time.Time) {
 	pod, id, _ := strings.Cut(result.GetId(), "/")
-	claimant := s.proxies[types.UID(pod)]
+	from, claimant := c.proxy, proxies[types.UID(pod)]
 	if claimant == nil || !claimant.isPeerOf(from) {
 		return
 	}
@@ -250,23 +239,23 @@ func (c *loginClaim) removeEviction(p *proxy, now time.Time) {
 	c.grantIfReady(now)
 }
 
-// dropEvictions stops all claims from waiting for a disconnected proxy. Waiting is useless: either
+// handleDisconnect stops all claims from waiting for this proxy. Waiting is useless: either
 // the proxy's players have lost their connections, or the proxy runs without a manager and cannot
 // receive orders.
-func (s *Store) dropEvictions(disconnected *proxy, now time.Time) {
-	disconnected.outbox.cancelEvictions()
-	for _, p := range disconnected.namespace.proxies {
+func (c *loginClaims) handleDisconnect(now time.Time) {
+	c.proxy.outbox.cancelEvictions()
+	for _, p := range c.proxy.namespace.proxies {
 		for _, claim := range p.claims.pending {
-			claim.removeEviction(disconnected, now)
+			claim.removeEviction(c.proxy, now)
 		}
 	}
 }
 
 // expireEvictions removes the timed-out evictions from this proxy's claims. It returns the time
 // until the next deadline.
-func (p *proxy) expireEvictions(now time.Time) time.Duration {
+func (c *loginClaims) expireEvictions(now time.Time) time.Duration {
 	wait := ResyncInterval
-	for _, claim := range p.claims.pending {
+	for _, claim := range c.pending {
 		claim.evictions = slices.DeleteFunc(claim.evictions, func(e *eviction) bool { return !now.Before(e.deadline) })
 		claim.grantIfReady(now)
 		for _, e := range claim.evictions {

@@ -13,11 +13,6 @@ import (
 // between two reports.
 const ComparisonPeriod = 6 * ReportInterval
 
-// maxAgreementsPerSweep limits how many Servers a sweep triggers because their counts agree for the
-// first time. All servers get there in the same second when the proxies connect. Their status
-// writes are not urgent, and must not delay other reconciles.
-const maxAgreementsPerSweep = 20
-
 // Agreement is the result of comparing the game's player count with the proxies' count.
 type Agreement int
 
@@ -46,15 +41,15 @@ func (s *Store) CompareCounts(pod types.UID, proxies []types.UID) CountCompariso
 	defer s.mu.Unlock()
 	now := s.clock.Now()
 	for _, uid := range proxies {
-		if state, ok := s.proxies[uid]; !ok || freshness(state.sampledAt, now) != Fresh {
+		if state, ok := s.proxies[uid]; !ok || !state.isFresh(now) {
 			return CountComparison{}
 		}
 	}
 	if state, ok := s.servers[pod]; ok && len(proxies) > 0 {
 		before := state.comparison
-		counts := s.compare(state, now)
+		counts := state.compareCounts(now)
 		if state.comparison != before {
-			s.checkSoon(state)
+			s.checks.soon(state)
 		}
 		return counts
 	}
@@ -70,26 +65,26 @@ type comparison struct {
 	reported Agreement
 }
 
-// compare updates a server's comparison and returns the result if it is stable.
-func (s *Store) compare(srv *server, now time.Time) CountComparison {
-	presence := srv.place.presence()
-	if !srv.connected() || freshness(srv.sampledAt, now) != Fresh || !s.proxiesAreFresh(srv.network(), now) {
-		srv.comparison = comparison{reported: srv.comparison.reported}
+// compareCounts updates a server's comparison and returns the result if it is stable.
+func (s *server) compareCounts(now time.Time) CountComparison {
+	presence := s.place.presence()
+	if !s.connected() || !s.isFresh(now) || !s.namespace.proxiesAreFresh(s.pod.Network, now) {
+		s.comparison = comparison{reported: s.comparison.reported}
 		return CountComparison{}
 	}
-	counts := CountComparison{Game: int(srv.report.GetOnline()), Proxies: presence.Online}
-	current := comparison{agreement: CountsAgree, since: now, reported: srv.comparison.reported}
+	counts := CountComparison{Game: int(s.report.GetOnline()), Proxies: presence.Online}
+	current := comparison{agreement: CountsAgree, since: now, reported: s.comparison.reported}
 	switch {
 	case counts.Game > presence.Online+presence.Incoming:
 		current.agreement, current.sign = CountsDiffer, 1
-	case presence.Online > counts.Game+int(srv.report.GetSeatsPending()):
+	case presence.Online > counts.Game+int(s.report.GetSeatsPending()):
 		// A player who is still loading the world is counted by the proxy, but not by the game.
 		current.agreement, current.sign = CountsDiffer, -1
 	}
-	if current.agreement == srv.comparison.agreement && current.sign == srv.comparison.sign {
-		current.since = srv.comparison.since
+	if current.agreement == s.comparison.agreement && current.sign == s.comparison.sign {
+		current.since = s.comparison.since
 	}
-	srv.comparison = current
+	s.comparison = current
 	if now.Sub(current.since) < ComparisonPeriod {
 		return CountComparison{}
 	}
@@ -98,39 +93,16 @@ func (s *Store) compare(srv *server, now time.Time) CountComparison {
 }
 
 // proxiesAreFresh reports whether a network has a proxy, and all its proxies' reports are fresh.
-func (s *Store) proxiesAreFresh(network types.NamespacedName, now time.Time) bool {
+func (ns *namespace) proxiesAreFresh(network string, now time.Time) bool {
 	found := false
-	for p := range s.proxiesIn(network.Namespace) {
-		if p.pod.Network != network.Name {
+	for _, p := range ns.proxies {
+		if p.report == nil || p.pod.Network != network {
 			continue
 		}
-		if freshness(p.sampledAt, now) != Fresh {
+		if !p.isFresh(now) {
 			return false
 		}
 		found = true
 	}
 	return found
-}
-
-// recordAgreement compares the counts of a server and triggers a reconcile if the result has changed.
-func (s *Store) recordAgreement(srv *server, now time.Time) {
-	agreement, reported := s.compare(srv, now).Agreement, srv.comparison.reported
-	if agreement == AgreementUnknown || agreement == reported {
-		return
-	}
-	srv.comparison.reported = agreement
-	if agreement == CountsAgree && reported == AgreementUnknown {
-		s.agreed = append(s.agreed, srv.pod.Server)
-		return
-	}
-	s.triggers.add(Server, srv.pod.Server.Namespace, srv.pod.Server.Name)
-}
-
-// triggerForAgreements triggers the next servers whose counts have agreed for the first time.
-func (s *Store) triggerForAgreements() {
-	n := min(len(s.agreed), maxAgreementsPerSweep)
-	for _, server := range s.agreed[:n] {
-		s.triggers.add(Server, server.Namespace, server.Name)
-	}
-	s.agreed = s.agreed[n:]
 }

@@ -5,7 +5,6 @@ package sessions
 import (
 	"context"
 	"fmt"
-	"iter"
 	"maps"
 	"slices"
 	"sync"
@@ -17,23 +16,6 @@ import (
 
 // maxConcurrentMoves limits the concurrent moves of one request.
 const maxConcurrentMoves = 32
-
-// connectedProxies yields the connected proxies of the pod's network that have sent a report.
-func (s *Store) connectedProxies(pod ProxyPod) iter.Seq[*proxy] {
-	return func(yield func(*proxy) bool) {
-		for p := range s.proxiesIn(pod.Pod.Namespace) {
-			if p.connected() && p.pod.Network == pod.Network && !yield(p) {
-				return
-			}
-		}
-	}
-}
-
-// plannedMove is a connect order together with the proxy that must execute it.
-type plannedMove struct {
-	proxy   *proxy
-	connect *pendingConnect
-}
 
 // MovePlayers orders proxies to move players and waits for the results. It returns the response and
 // the players that were moved.
@@ -53,11 +35,14 @@ func (s *Store) MovePlayers(ctx context.Context, request Request) (*agentv1alpha
 		slots <- struct{}{} // This cannot block forever, because every move returns when ctx is done.
 		running.Go(func() {
 			defer func() { <-slots }()
-			result := s.executeMove(ctx, move)
+			result := &agentv1alpha1.ConnectResult{Verdict: agentv1alpha1.Verdict_VERDICT_FAILED, Detail: "timed out before all players were moved"}
+			if ctx.Err() == nil {
+				result = s.executeConnect(ctx, move)
+			}
 			mu.Lock()
 			defer mu.Unlock()
 			if result.GetVerdict() == agentv1alpha1.Verdict_VERDICT_DONE {
-				moved = append(moved, move.connect.order.GetPlayer())
+				moved = append(moved, move.order.GetPlayer())
 				return
 			}
 			response.Stayed++
@@ -72,57 +57,29 @@ func (s *Store) MovePlayers(ctx context.Context, request Request) (*agentv1alpha
 	return response, moved
 }
 
-// executeMove sends one order and waits for its result.
-func (s *Store) executeMove(ctx context.Context, move plannedMove) *agentv1alpha1.ConnectResult {
-	timeout := &agentv1alpha1.ConnectResult{
-		Verdict: agentv1alpha1.Verdict_VERDICT_FAILED,
-		Detail:  fmt.Sprintf("proxy %s did not confirm the move in time; the player may still be moved", move.proxy.pod.Pod.Name),
-	}
-	if ctx.Err() != nil {
-		timeout.Detail = "timed out before all players were moved"
-		return timeout
-	}
-	s.mu.Lock()
-	move.proxy.connects = append(move.proxy.connects, move.connect)
-	move.proxy.notify()
-	s.mu.Unlock()
-	defer s.removeConnect(move.proxy, move.connect)
-	select {
-	case result := <-move.connect.result:
-		return result
-	case <-ctx.Done():
-		return timeout
-	}
-}
-
 // planMoves returns the moves for a request. If there are none, it returns a response that explains
 // why.
-func (s *Store) planMoves(request Request) ([]plannedMove, *agentv1alpha1.CloudAnswer) {
+func (s *Store) planMoves(request Request) ([]*pendingConnect, *agentv1alpha1.CloudAnswer) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	spec := request.Cloud.GetMovePlayers()
-	dir := s.directories[types.NamespacedName{Namespace: request.Proxy.Pod.Namespace, Name: request.Proxy.Network}]
+	dir := s.networks[request.Proxy.network()].directory
 	if !dir.hasTarget(spec.GetTo()) {
 		return nil, noMoveResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("there is no server and no group %q in this network", spec.GetTo()))
 	}
-	var moves []plannedMove
+	var moves []*pendingConnect
 	var alreadyThere bool
 	var outdated *proxy
-	for _, entry := range s.selectPlayers(request.Proxy, spec) {
+	for _, entry := range s.index.selectPlayers(request.Proxy.network(), spec) {
 		switch {
 		case dir.matchesTarget(entry.serverName(), spec.GetTo()):
 			alreadyThere = true
 		case entry.server == nil:
-		case !slices.Contains(entry.proxy.capabilities, agentv1alpha1.CapabilityConnect):
+		case !entry.proxy.supports(agentv1alpha1.CapabilityConnect):
 			outdated = entry.proxy
 		default:
-			moves = append(moves, plannedMove{entry.proxy, &pendingConnect{
-				order: &agentv1alpha1.ConnectOrder{
-					Id:     fmt.Sprintf("%s/%s/%d", request.Proxy.UID, request.Cloud.GetId(), len(moves)),
-					Player: entry.identity(), From: entry.server.name, To: spec.GetTo(), SkipQueue: true,
-				},
-				result: make(chan *agentv1alpha1.ConnectResult, 1),
-			}})
+			id := fmt.Sprintf("%s/%s/%d", request.Proxy.UID, request.Cloud.GetId(), len(moves))
+			moves = append(moves, newConnect(entry, &agentv1alpha1.ConnectOrder{Id: id, To: spec.GetTo(), SkipQueue: true}))
 		}
 	}
 	switch {
@@ -142,12 +99,11 @@ func noMoveResponse(verdict agentv1alpha1.Verdict, detail string) *agentv1alpha1
 	return &agentv1alpha1.CloudAnswer{Verdict: verdict, Detail: detail}
 }
 
-// selectPlayers returns the players that a request selects, on the connected proxies of the
-// requester's network.
-func (s *Store) selectPlayers(requester ProxyPod, spec *agentv1alpha1.MovePlayers) []*rosterEntry {
+// selectPlayers returns the players that a request selects, on the connected proxies of a network.
+func (x *index) selectPlayers(network types.NamespacedName, spec *agentv1alpha1.MovePlayers) []*rosterEntry {
 	var selected []*rosterEntry
-	at := s.findPlace(types.NamespacedName{Namespace: requester.Pod.Namespace, Name: spec.GetServer()})
-	for p := range s.connectedProxies(requester) {
+	at := x.findPlace(types.NamespacedName{Namespace: network.Namespace, Name: spec.GetServer()})
+	for p := range x.connectedProxies(network) {
 		switch entry := p.roster.find(spec.GetPlayer()); {
 		case entry != nil:
 			selected = append(selected, entry)

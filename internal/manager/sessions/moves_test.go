@@ -116,7 +116,7 @@ func TestMovePlayersIgnoresOtherNetworks(t *testing.T) {
 		{Player: &agentv1alpha1.Player{Name: "Eve"}, Server: "lobby-a"},
 	}})
 	moves, _ := f.planMoves(moveRequest("duels", wholeNetwork()))
-	if len(moves) != 1 || slices.ContainsFunc(moves, func(m plannedMove) bool { return m.connect.order.GetPlayer().GetName() != "Ada" }) {
+	if len(moves) != 1 || slices.ContainsFunc(moves, func(m *pendingConnect) bool { return m.order.GetPlayer().GetName() != "Ada" }) {
 		t.Errorf("moves = %v, want only Ada", moves)
 	}
 }

@@ -36,10 +36,10 @@ func (d *directory) withoutAddresses(servers []*agentv1alpha1.DirectoryServer, c
 }
 
 // countProxies counts the connected proxies of a network and their players, by group.
-func (s *Store) countProxies(network types.NamespacedName) []*agentv1alpha1.DirectoryProxies {
+func (x *index) countProxies(network types.NamespacedName) []*agentv1alpha1.DirectoryProxies {
 	groups := map[string]*agentv1alpha1.DirectoryProxies{}
-	for p := range s.proxiesIn(network.Namespace) {
-		if !p.connected() || p.pod.Network != network.Name {
+	for p := range x.connectedProxies(network) {
+		if p.report == nil {
 			continue
 		}
 		group := groups[p.pod.Group]
@@ -61,15 +61,11 @@ func (s *Store) countProxies(network types.NamespacedName) []*agentv1alpha1.Dire
 // wait for the end of minViewInterval.
 func (ns *namespace) notifyViewers(network types.NamespacedName) {
 	for srv := range ns.viewers {
-		if srv.network() == network {
+		if srv.pod.network() == network {
 			srv.notify()
 			ns.viewers.Delete(srv)
 		}
 	}
-}
-
-func (s *server) network() types.NamespacedName {
-	return types.NamespacedName{Namespace: s.pod.Server.Namespace, Name: s.pod.Network}
 }
 
 // pickView returns the full network view after each new subscription, and the changes after
@@ -81,7 +77,7 @@ func (s *ServerSession) pickView(now time.Time) (*agentv1alpha1.Directory, time.
 	if s.subscription != s.server.subscriptions {
 		s.subscription, s.view = s.server.subscriptions, directoryCursor{}
 	}
-	wanted := s.store.views[s.server.network()]
+	wanted := s.store.networks[s.server.pod.network()].view
 	var order *agentv1alpha1.Directory
 	wait := ResyncInterval
 	if wanted != nil {

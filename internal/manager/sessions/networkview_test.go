@@ -131,8 +131,8 @@ func TestDropDirectoryRemovesNetwork(t *testing.T) {
 	session := f.OpenProxy(proxyPod("p"), &agentv1alpha1.Hello{})
 	before := f.proxyDirectory(session)
 	f.DropDirectory(objectKey("production"))
-	if len(f.directories) != 0 || len(f.views) != 0 {
-		t.Errorf("directories = %v, views = %v, want none", f.directories, f.views)
+	if len(f.networks) != 0 {
+		t.Errorf("networks = %v, want none", f.networks)
 	}
 	f.wantIdle(anyOrder(session.pick))
 	f.clock.Step(time.Second)

@@ -30,14 +30,14 @@ func (s *Store) CountPlayers(group types.NamespacedName, pods map[string]types.U
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	c := playerCounter{
-		namespace: s.namespaces[group.Namespace], group: group.Name, pods: pods, now: s.clock.Now(),
+		namespace: s.index.namespaces[group.Namespace], group: group.Name, pods: pods, now: s.clock.Now(),
 		located: map[*player]observation{},
 	}
 	for name, uid := range pods {
-		count.Seated[name] = c.countSeated(s.findPlace(types.NamespacedName{Namespace: group.Namespace, Name: name}), s.servers[uid])
+		count.Seated[name] = c.countSeated(s.index.findPlace(types.NamespacedName{Namespace: group.Namespace, Name: name}), s.servers[uid])
 	}
-	for p := range s.proxiesIn(group.Namespace) {
-		if freshness(p.sampledAt, c.now) == Fresh {
+	for _, p := range s.index.proxiesIn(group.Namespace) {
+		if p.isFresh(c.now) {
 			count.Waiting += c.countWaiting(p)
 		}
 	}

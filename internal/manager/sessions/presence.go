@@ -16,8 +16,8 @@ import (
 func (s *Store) Presence(server types.NamespacedName) Presence {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	all := s.findPlace(server).presence()
-	if _, expected := s.transferDeadlines[server]; expected {
+	all := s.index.findPlace(server).presence()
+	if _, expected := s.transfers[server]; expected {
 		all.Incoming = max(all.Incoming, 1)
 	}
 	return all
@@ -32,7 +32,7 @@ func (s *Store) EmptySince(server types.NamespacedName, proxies []types.UID) (ti
 	defer s.mu.RUnlock()
 	now := s.clock.Now()
 	var since time.Time
-	if at := s.findPlace(server); at != nil {
+	if at := s.index.findPlace(server); at != nil {
 		if at.presence() != (Presence{}) {
 			return time.Time{}, false
 		}
@@ -59,7 +59,7 @@ func (s *Store) MoveProgress(server types.NamespacedName) (MoveProgress, bool) {
 	defer s.mu.RUnlock()
 	var all MoveProgress
 	reported := false
-	for p := range s.proxiesIn(server.Namespace) {
+	for _, p := range s.index.proxiesIn(server.Namespace) {
 		note := p.notes[server.Name]
 		reported = reported || note.moving
 		all.Remaining += note.move.Remaining
@@ -74,7 +74,7 @@ func (s *Store) ForwardingProblem(server types.NamespacedName) agentv1alpha1.For
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	worst := agentv1alpha1.ForwardingState_FORWARDING_STATE_UNSPECIFIED
-	for p := range s.proxiesIn(server.Namespace) {
+	for _, p := range s.index.proxiesIn(server.Namespace) {
 		worst = max(worst, p.notes[server.Name].problem)
 	}
 	return worst
@@ -86,8 +86,8 @@ func (s *Store) NetworkPlayers(network types.NamespacedName) int {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	players, now := 0, s.clock.Now()
-	for p := range s.proxiesIn(network.Namespace) {
-		if p.pod.Network == network.Name && freshness(p.sampledAt, now) == Fresh {
+	for _, p := range s.index.proxiesIn(network.Namespace) {
+		if p.pod.Network == network.Name && p.isFresh(now) {
 			players += p.roster.size()
 		}
 	}

@@ -8,10 +8,12 @@ import (
 	"math"
 	"time"
 
+	"golang.org/x/time/rate"
 	"google.golang.org/protobuf/proto"
 	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions/tickets"
 )
 
 // ProxyState is a snapshot of the state of one proxy.
@@ -71,14 +73,12 @@ type proxy struct {
 	settings *agentv1alpha1.ProxySettings
 	// fullRevision is the revision of the first full directory sent since the proxy connected.
 	fullRevision uint64
-	// connects are the orders to move a player that have no result yet.
-	connects []*pendingConnect
-	// claims are this proxy's pending and recent login claims.
-	claims loginClaims
-	outbox outbox
-	relay  relayQueue
-	cloud  cloudRequests
-	queued queuedPlayers
+	connects     connectOrders
+	claims       loginClaims
+	outbox       outbox
+	relay        relayQueue
+	cloud        cloudRequests
+	queued       queuedPlayers
 }
 
 // ProxySession is one session of a proxy.
@@ -95,8 +95,18 @@ type ProxySession struct {
 	toList []*proxyRoster
 }
 
-func (p *proxy) network() types.NamespacedName {
-	return types.NamespacedName{Namespace: p.pod.Pod.Namespace, Name: p.pod.Network}
+// peers yields the other connected proxies of the same network.
+func (p *proxy) peers(yield func(*proxy) bool) {
+	for _, other := range p.namespace.proxies {
+		if other.isPeerOf(p) && !yield(other) {
+			return
+		}
+	}
+}
+
+// isPeerOf reports whether p is another connected proxy of the same network.
+func (p *proxy) isPeerOf(other *proxy) bool {
+	return p != other && p.connected() && p.pod.network() == other.pod.network()
 }
 
 func (p *proxy) hasDirectory() bool {
@@ -111,14 +121,13 @@ func (s *Store) OpenProxy(pod ProxyPod, hello *agentv1alpha1.Hello) *ProxySessio
 	session := &ProxySession{connection: s.newConnection(), proxy: s.getOrCreateProxy(pod.UID)}
 	session.proxy.pod = pod
 	if session.proxy.namespace == nil {
-		ns := s.getOrCreateNamespace(pod.Pod.Namespace)
-		session.proxy.namespace, ns.proxies = ns, append(ns.proxies, session.proxy)
+		s.index.addProxy(session.proxy)
 	}
 	if !session.proxy.connected() {
 		session.proxy.fullRevision = 0
 	}
 	session.proxy.open(session.connection, hello)
-	s.triggerForProxy(pod)
+	s.triggers.forProxy(pod)
 	return session
 }
 
@@ -126,6 +135,8 @@ func (s *Store) getOrCreateProxy(uid types.UID) *proxy {
 	found, ok := s.proxies[uid]
 	if !ok {
 		found = &proxy{peer: peer{since: s.clock.Now()}, waiting: map[string][]*nameList{}}
+		found.claims, found.relay = newLoginClaims(found), newRelayQueue(found)
+		found.cloud.limiter = rate.NewLimiter(rate.Every(cloudInterval), cloudBurst)
 		s.proxies[uid] = found
 	}
 	return found
@@ -135,12 +146,13 @@ func (s *Store) getOrCreateProxy(uid types.UID) *proxy {
 func (s *ProxySession) Close() {
 	s.store.mu.Lock()
 	defer s.store.mu.Unlock()
-	s.proxy.close(s.connection, s.store.clock.Now())
+	now := s.store.clock.Now()
+	s.proxy.close(s.connection, now)
 	if !s.proxy.connected() {
-		s.store.dropEvictions(s.proxy, s.store.clock.Now())
-		s.store.pruneStaleRosters(s.proxy.namespace, s.store.clock.Now())
+		s.proxy.claims.handleDisconnect(now)
+		s.store.pruneStaleRosters(s.proxy.namespace, now)
 		s.proxy.relay.drop()
-		s.store.triggerForProxy(s.proxy.pod)
+		s.store.triggers.forProxy(s.proxy.pod)
 	}
 }
 
@@ -167,7 +179,7 @@ func (s *ProxySession) pick(now time.Time) (*agentv1alpha1.ProxyOrder, time.Dura
 	switch {
 	case !s.welcomed || (due && settings == nil):
 		s.welcomed, s.resyncedAt = true, now
-		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Welcome{Welcome: s.store.welcome()}}, 0
+		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Welcome{Welcome: newWelcome(s.store.version)}}, 0
 	case settings != nil && (due || settings != s.settings):
 		s.settings, s.resyncedAt = settings, now
 		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Settings{Settings: settings}}, 0
@@ -179,7 +191,7 @@ func (s *ProxySession) pick(now time.Time) (*agentv1alpha1.ProxyOrder, time.Dura
 	if resend != nil {
 		return resend, 0
 	}
-	evictionWait := s.proxy.expireEvictions(now)
+	evictionWait := s.proxy.claims.expireEvictions(now)
 	if order := s.pickPlayerOrder(now); order != nil {
 		return order, 0
 	}
@@ -203,7 +215,7 @@ func (s *ProxySession) pickPlayerOrder(now time.Time) *agentv1alpha1.ProxyOrder 
 	if queued := s.pickFromOutbox(now); queued != nil {
 		return queued
 	}
-	if connect := s.pickConnect(); connect != nil {
+	if connect := s.proxy.connects.next(s.connection); connect != nil {
 		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Connect{Connect: connect}}
 	}
 	if order := s.proxy.relay.next(); order != nil {
@@ -221,7 +233,7 @@ func (s *ProxySession) pickPlayerOrder(now time.Time) *agentv1alpha1.ProxyOrder 
 // pickDirectory returns the full directory when a resync is due. Otherwise it returns the changes
 // since the last directory that was sent.
 func (s *ProxySession) pickDirectory(now time.Time) (*agentv1alpha1.Directory, time.Duration) {
-	wanted := s.store.directories[s.proxy.network()]
+	wanted := s.store.networks[s.proxy.pod.network()].directory
 	if wanted == nil {
 		return nil, ResyncInterval
 	}
@@ -251,25 +263,41 @@ func (s *ProxySession) Receive(message *agentv1alpha1.ProxyMessage) error {
 	case *agentv1alpha1.ProxyMessage_Hello:
 		return errors.New("received a second hello in the same session")
 	case *agentv1alpha1.ProxyMessage_ConnectResult:
-		s.proxy.handleConnectResult(body.ConnectResult)
+		s.proxy.connects.handleResult(body.ConnectResult)
 	case *agentv1alpha1.ProxyMessage_Newcomer:
-		return s.store.handleLoginClaim(s.proxy, body.Newcomer, now)
+		return s.proxy.claims.handle(body.Newcomer, now)
 	case *agentv1alpha1.ProxyMessage_MakeWayResult:
-		s.store.handleEvictionResult(s.proxy, body.MakeWayResult, now)
+		s.proxy.claims.handleEvictionResult(body.MakeWayResult, s.store.proxies, now)
 	case *agentv1alpha1.ProxyMessage_Errand:
-		return s.store.handleRelayRequest(s.proxy, body.Errand, now)
+		return s.proxy.relay.handle(body.Errand, &s.store.index, now)
 	case *agentv1alpha1.ProxyMessage_ErrandResult:
-		s.store.handleRelayResult(s.proxy, body.ErrandResult)
+		s.proxy.relay.handleResult(body.ErrandResult)
 	case *agentv1alpha1.ProxyMessage_CloudAsk:
-		return s.store.handleCloudRequest(s.proxy, body.CloudAsk, now)
-	case *agentv1alpha1.ProxyMessage_TicketUse:
-		return s.store.handleTicketUse(s.proxy, body.TicketUse, now)
-	case *agentv1alpha1.ProxyMessage_PutHandover:
-		return s.store.putHandover(s.proxy, body.PutHandover, now)
-	case *agentv1alpha1.ProxyMessage_TakeHandover:
-		return s.store.takeHandover(s.proxy, body.TakeHandover, now)
+		defer s.proxy.notify()
+		return s.proxy.cloud.handle(Request{Proxy: s.proxy.pod, Cloud: body.CloudAsk}, &s.store.requests, &s.store.index, now)
+	default:
+		order, err := s.respondToTickets(message, now)
+		if order != nil {
+			s.proxy.send(order, nil, now)
+		}
+		return err
 	}
 	return nil
+}
+
+// respondToTickets returns the response to a request about a ticket or a handover. It returns nil for
+// any other message, which comes from a newer proxy.
+func (s *ProxySession) respondToTickets(message *agentv1alpha1.ProxyMessage, now time.Time) (*agentv1alpha1.ProxyOrder, error) {
+	sender := tickets.Sender{Network: s.proxy.pod.network(), Proxy: s.proxy.pod.UID}
+	switch body := message.GetMessage().(type) {
+	case *agentv1alpha1.ProxyMessage_TicketUse:
+		return s.store.tickets.Use(sender, body.TicketUse, now)
+	case *agentv1alpha1.ProxyMessage_PutHandover:
+		return s.store.handovers.Put(sender, body.PutHandover, now)
+	case *agentv1alpha1.ProxyMessage_TakeHandover:
+		return s.store.handovers.Take(sender, body.TakeHandover, now)
+	}
+	return nil, nil
 }
 
 // Proxy returns the state of the proxy in the pod with the given UID. It returns the zero value for
@@ -301,9 +329,4 @@ func (s *Store) SetProxySettings(uid types.UID, settings *agentv1alpha1.ProxySet
 		p.settings = settings
 		p.notify()
 	}
-}
-
-func (s *Store) triggerForProxy(pod ProxyPod) {
-	s.triggers.add(ProxyGroup, pod.Pod.Namespace, pod.Group)
-	s.triggers.add(Network, pod.Pod.Namespace, pod.Network)
 }

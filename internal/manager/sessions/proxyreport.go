@@ -71,7 +71,7 @@ func (s *ProxySession) requestRoster() {
 	if p.deltas.session == s.connection {
 		p.deltas.session = nil
 	}
-	if slices.Contains(p.capabilities, agentv1alpha1.CapabilityRosterDeltas) {
+	if p.supports(agentv1alpha1.CapabilityRosterDeltas) {
 		p.deltas.resend = true
 		p.notify()
 	}
@@ -98,11 +98,11 @@ func (s *Store) handleProxyReport(from *proxy, report *agentv1alpha1.ProxyReport
 	for at, players := range update.left {
 		at.recordDepartures(players, from.sampledAt, now)
 	}
-	s.recordTransfers(from, update, now)
-	s.setWaiting(from, report.GetWaiting())
+	s.transfers.record(from, update, now)
+	from.setWaiting(report.GetWaiting(), s.triggers)
 	s.setServerNotes(from, report)
 	s.pruneStaleRosters(from.namespace, now)
-	s.triggerForSecrets(from, before)
+	s.triggers.forSecrets(from, before)
 	if freshnessChanged {
 		s.triggerForFreshness(from)
 	}
@@ -119,24 +119,24 @@ func sameProblem(a, b *agentv1alpha1.ConfigProblem) bool { return proto.Equal(a,
 func (s *Store) clearReport(p *proxy, now time.Time) {
 	changes, _ := p.roster.changesIn(nil)
 	s.updateRoster(p, changes, now)
-	s.setWaiting(p, nil)
+	p.setWaiting(nil, s.triggers)
 	s.setServerNotes(p, nil)
 	p.deltas.session = nil
 }
 
 // triggerForFreshness wakes what depends on whether a proxy's report is fresh.
 func (s *Store) triggerForFreshness(p *proxy) {
-	s.triggerForProxy(p.pod)
+	s.triggers.forProxy(p.pod)
 	for group := range p.waiting {
 		s.triggers.add(ServerGroup, p.pod.Pod.Namespace, group)
 	}
 	for srv := range p.namespace.serversOf(p.pod.Network) {
-		s.checkSoon(srv)
+		s.checks.soon(srv)
 	}
 }
 
 // setWaiting stores the players that a proxy holds, and triggers the groups for which they changed.
-func (s *Store) setWaiting(p *proxy, waiting []*agentv1alpha1.WaitingPlayers) {
+func (p *proxy) setWaiting(waiting []*agentv1alpha1.WaitingPlayers, triggers *triggerQueue) {
 	byGroup := map[string][]*agentv1alpha1.WaitingPlayers{}
 	for group := range p.waiting {
 		byGroup[group] = nil
@@ -157,7 +157,7 @@ func (s *Store) setWaiting(p *proxy, waiting []*agentv1alpha1.WaitingPlayers) {
 			p.namespace.setList(list, len(held.GetNames()), func(i int) string { return held.GetNames()[i] })
 			p.waiting[group] = append(p.waiting[group], list)
 		}
-		s.triggers.add(ServerGroup, p.pod.Pod.Namespace, group)
+		triggers.add(ServerGroup, p.pod.Pod.Namespace, group)
 	}
 }
 
@@ -192,7 +192,7 @@ func (s *Store) setServerNotes(p *proxy, report *agentv1alpha1.ProxyReport) {
 		for name := range named {
 			if p.notes[name] != notes[name] {
 				s.triggers.add(Server, p.pod.Pod.Namespace, name)
-				s.triggers.add(ServerGroup, p.pod.Pod.Namespace, s.directories[p.network()].entry(name).GetGroup())
+				s.triggers.add(ServerGroup, p.pod.Pod.Namespace, s.networks[p.pod.network()].directory.entry(name).GetGroup())
 			}
 		}
 	}

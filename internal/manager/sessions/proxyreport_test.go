@@ -181,7 +181,7 @@ func TestProxyThatReconnectsWithTheDirectoryTriggersItsGroup(t *testing.T) {
 	f := newFixture(t)
 	f.setServers()
 	session := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
-	f.proxyReport(session, &agentv1alpha1.ProxyReport{DirectoryRevision: f.directories[objectKey("production")].revision})
+	f.proxyReport(session, &agentv1alpha1.ProxyReport{DirectoryRevision: f.networks[objectKey("production")].directory.revision})
 	f.takeTriggers()
 	f.proxyDirectory(session)
 	if got := fmt.Sprint(f.takeTriggers()); got != fmt.Sprint(map[Trigger]struct{}{{ProxyGroup, objectKey("front")}: {}}) || !f.Proxy("1").HasDirectory {

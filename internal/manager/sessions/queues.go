@@ -27,6 +27,12 @@ const (
 	queueRestoreTime = 3 * time.Second
 )
 
+// playerQueues holds the queues that have players, by group.
+type playerQueues struct {
+	groups    map[types.NamespacedName]*groupQueue
+	transfers transfers
+}
+
 // groupQueue is the queue of a group. It exists while it has entries.
 type groupQueue struct {
 	playerqueue.Queue
@@ -50,12 +56,12 @@ type queuedPlayer struct {
 	entry *playerqueue.Entry
 }
 
-// updateQueues applies the changes of a roster to the queues.
+// update applies the changes of a roster to the queues.
 //
 // A new entry's number is the time at which the player joined, on the manager's clock. The proxy only
 // contributes how long ago that was. It reports the number from then on, so the order survives a
 // restart of the manager. Numbers never go back within a proxy, even if a report was slow.
-func (s *Store) updateQueues(p *proxy, changes []rosterChange, now time.Time) {
+func (all playerQueues) update(p *proxy, changes []rosterChange, dir *directory, now time.Time) {
 	for _, change := range changes {
 		p.queued.lastNumber = max(p.queued.lastNumber, change.to.GetQueue().GetNumber())
 	}
@@ -64,20 +70,20 @@ func (s *Store) updateQueues(p *proxy, changes []rosterChange, now time.Time) {
 		reported := change.to.GetQueue()
 		known, isKnown := p.queued.byKey[change.key]
 		if isKnown && !known.matches(reported) {
-			s.dequeue(p, change.key)
+			all.dequeue(p, change.key)
 			isKnown = false
 		}
 		if reported == nil {
 			continue
 		}
 		if !isKnown {
-			known = s.enqueue(p, change, max(earliest, now.UnixMicro()-max(0, reported.GetWaitedMicroseconds())))
+			known = all.enqueue(p, change, max(earliest, now.UnixMicro()-max(0, reported.GetWaitedMicroseconds())))
 			if p.arrivedAt.IsZero() {
-				s.queues[known.group].restoredAt = now
+				all.groups[known.group].restoredAt = now
 			}
 		}
 		known.entry.Server, known.entry.Confirmed = reported.GetServer(), reported.GetNumber() != 0
-		known.entry.Seated = s.directories[p.network()].entry(change.to.GetDestination()).GetGroup() == reported.GetGroup()
+		known.entry.Seated = dir.entry(change.to.GetDestination()).GetGroup() == reported.GetGroup()
 	}
 }
 
@@ -89,7 +95,7 @@ func (q queuedPlayer) matches(reported *agentv1alpha1.QueueEntry) bool {
 }
 
 // enqueue adds the entry of a change. It gets the given number unless it has one.
-func (s *Store) enqueue(p *proxy, change rosterChange, number int64) queuedPlayer {
+func (all playerQueues) enqueue(p *proxy, change rosterChange, number int64) queuedPlayer {
 	reported := change.to.GetQueue()
 	if reported.GetNumber() != 0 {
 		number = reported.GetNumber()
@@ -102,50 +108,51 @@ func (s *Store) enqueue(p *proxy, change rosterChange, number int64) queuedPlaye
 		entry: &playerqueue.Entry{Key: playerqueue.Key{Priority: reported.GetPriority(), Number: number, Proxy: &p.queued.proxy, ID: reported.GetId()}},
 	}
 	p.queued.byKey[change.key], p.queued.lastNumber = added, max(p.queued.lastNumber, number)
-	if s.queues[added.group] == nil {
-		s.queues[added.group] = &groupQueue{}
+	if all.groups[added.group] == nil {
+		all.groups[added.group] = &groupQueue{}
 		// Sessions poll only while a queue has entries.
 		for _, other := range p.namespace.proxies {
 			other.notify()
 		}
 	}
-	s.queues[added.group].Add(added.entry)
+	all.groups[added.group].Add(added.entry)
 	return added
 }
 
-func (s *Store) dequeue(p *proxy, key string) {
+func (all playerQueues) dequeue(p *proxy, key string) {
 	removed := p.queued.byKey[key]
 	delete(p.queued.byKey, key)
-	q := s.queues[removed.group]
+	q := all.groups[removed.group]
 	if q.Remove(removed.entry); len(q.Entries()) == 0 {
-		delete(s.queues, removed.group)
+		delete(all.groups, removed.group)
 	}
 }
 
-// serveQueue updates the positions and turns of a queue, unless another session has just done so.
-func (s *Store) serveQueue(q *groupQueue, from *proxy, group string, now time.Time) {
+// serve updates the positions and turns of a queue, unless another session has just done so.
+func (all playerQueues) serve(group string, ns *namespace, dir *directory, now time.Time) {
+	q := all.groups[types.NamespacedName{Namespace: ns.name, Name: group}]
 	if now.Sub(q.servedAt) < queuePollInterval/2 {
 		return
 	}
-	for _, p := range from.namespace.proxies {
-		p.queued.proxy.Silent = freshness(p.sampledAt, now) != Fresh
+	for _, p := range ns.proxies {
+		p.queued.proxy.Silent = !p.isFresh(now)
 	}
 	free := map[string]int{}
-	for _, server := range s.directories[from.network()].servers {
+	for _, server := range dir.servers {
 		if server.GetGroup() == group && now.Sub(q.restoredAt) >= queueRestoreTime {
-			free[server.GetName()] = s.seatsForQueue(from.namespace, server)
+			free[server.GetName()] = all.freeSeats(ns, server)
 		}
 	}
 	q.length, q.servedAt = q.Serve(free, now), now
 }
 
-// seatsForQueue returns the free playable seats of a server. It has none while its players are being
+// freeSeats returns the free playable seats of a server. It has none while its players are being
 // transferred between proxies, because they return to their seats.
 //
 // The report that takes a player out of the queue also shows the player on the server. So the rosters
 // are counted too, because the directory would offer that seat again for a moment.
-func (s *Store) seatsForQueue(ns *namespace, server *agentv1alpha1.DirectoryServer) int {
-	_, transferring := s.transferDeadlines[types.NamespacedName{Namespace: ns.name, Name: server.GetName()}]
+func (all playerQueues) freeSeats(ns *namespace, server *agentv1alpha1.DirectoryServer) int {
+	_, transferring := all.transfers[types.NamespacedName{Namespace: ns.name, Name: server.GetName()}]
 	if transferring || server.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_OPEN || server.Players == nil {
 		return 0
 	}
@@ -178,22 +185,22 @@ type queueCursor struct {
 
 // pickQueues returns the state of the queues if it has changed or is due, or else how long to wait.
 func (s *ProxySession) pickQueues(now time.Time) (*agentv1alpha1.ProxyOrder, time.Duration) {
-	dir, cursor := s.store.directories[s.proxy.network()], &s.queues
+	dir, cursor := s.store.networks[s.proxy.pod.network()].directory, &s.queues
 	hasQueue := func(group *agentv1alpha1.DirectoryGroup) bool { return group.GetMaxQueueLength() > 0 }
-	if dir == nil || !slices.ContainsFunc(dir.groups, hasQueue) || !slices.Contains(s.proxy.capabilities, agentv1alpha1.CapabilityQueues) {
+	if dir == nil || !slices.ContainsFunc(dir.groups, hasQueue) || !s.proxy.supports(agentv1alpha1.CapabilityQueues) {
 		return nil, ResyncInterval
 	}
 	if wait := queuePollInterval - now.Sub(cursor.polledAt); wait > 0 {
 		return nil, wait
 	}
 	cursor.polledAt = now
-	all := now.Sub(cursor.allAt) >= allPositionsInterval
-	state, idle := s.queueStates(dir, now, all)
+	allPositions := now.Sub(cursor.allAt) >= allPositionsInterval
+	state, idle := s.store.queues.statesFor(s.proxy, dir, now, allPositions)
 	heartbeat := queueHeartbeat - now.Sub(cursor.sentAt)
 	switch {
 	case heartbeat <= 0 || !proto.Equal(state, cursor.sent):
 		cursor.sent, cursor.sentAt = state, now
-		if all {
+		if allPositions {
 			cursor.allAt = now
 		}
 		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Queues{Queues: state}}, 0
@@ -204,21 +211,21 @@ func (s *ProxySession) pickQueues(now time.Time) (*agentv1alpha1.ProxyOrder, tim
 	return nil, queuePollInterval
 }
 
-// queueStates returns the state of the queues for this session's proxy, and whether they are all empty.
-func (s *ProxySession) queueStates(dir *directory, now time.Time, all bool) (*agentv1alpha1.Queues, bool) {
+// statesFor returns the state of the queues for one proxy, and whether they are all empty.
+func (all playerQueues) statesFor(p *proxy, dir *directory, now time.Time, allPositions bool) (*agentv1alpha1.Queues, bool) {
 	states, idle := &agentv1alpha1.Queues{}, true
 	for _, group := range dir.groups {
 		if group.GetMaxQueueLength() == 0 {
 			continue
 		}
 		state := &agentv1alpha1.QueueState{Group: group.GetName()}
-		if q := s.store.queues[types.NamespacedName{Namespace: s.proxy.pod.Pod.Namespace, Name: group.GetName()}]; q != nil {
-			s.store.serveQueue(q, s.proxy, group.GetName(), now)
+		if q := all.groups[types.NamespacedName{Namespace: p.pod.Pod.Namespace, Name: group.GetName()}]; q != nil {
+			all.serve(group.GetName(), p.namespace, dir, now)
 			upTo := queueHead
-			if all {
+			if allPositions {
 				upTo = q.length
 			}
-			state.Length, state.Places, idle = int32(q.length), q.placesOf(s.proxy, upTo), false
+			state.Length, state.Places, idle = int32(q.length), q.placesOf(p, upTo), false
 		}
 		states.Queues = append(states.Queues, state)
 	}
@@ -230,11 +237,11 @@ func (s *Store) QueueLength(group types.NamespacedName) int {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	length, now := 0, s.clock.Now()
-	if s.queues[group] == nil {
+	if s.queues.groups[group] == nil {
 		return 0
 	}
-	for p := range s.proxiesIn(group.Namespace) {
-		if freshness(p.sampledAt, now) != Fresh {
+	for _, p := range s.index.proxiesIn(group.Namespace) {
+		if !p.isFresh(now) {
 			continue
 		}
 		for _, queued := range p.queued.byKey {

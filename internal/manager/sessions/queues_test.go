@@ -192,8 +192,8 @@ func TestPlayersOfASilentProxyArePassedAndKeepTheirPlaces(t *testing.T) {
 
 	f.Forget("a")
 	f.Forget("b")
-	if len(f.queues) != 0 {
-		t.Errorf("queues without proxies = %v, want none", f.queues)
+	if len(f.queues.groups) != 0 {
+		t.Errorf("queues without proxies = %v, want none", f.queues.groups)
 	}
 }
 

@@ -372,13 +372,13 @@ func TestIndexEqualsPlainRecount(t *testing.T) {
 				t.Fatalf("seed %d, step %d: %v", seed, step, err)
 			}
 		}
-		ns := n.namespaces["minecraft"]
+		ns := n.index.namespaces["minecraft"]
 		for _, uid := range slices.Concat(slices.Collect(maps.Keys(n.servers)), slices.Collect(maps.Keys(n.proxies))) {
 			n.Forget(uid)
 		}
 		n.clock.Step(peerRetention)
 		n.sweep()
-		if left := len(n.namespaces) + len(n.deadlines) + len(ns.players) + len(ns.shared); left != 0 {
+		if left := len(n.index.namespaces) + len(n.index.expiries) + len(n.checks.due) + len(ns.players) + len(ns.shared); left != 0 {
 			t.Fatalf("seed %d: %d objects are left after all pods were deleted: %+v", seed, left, ns)
 		}
 	}

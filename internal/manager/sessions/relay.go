@@ -11,9 +11,9 @@ import (
 
 	"golang.org/x/time/rate"
 	"google.golang.org/protobuf/proto"
-	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 )
 
 const (
@@ -38,6 +38,7 @@ const (
 // one proxy through the manager to other proxies. Messages that are lost when a session ends are
 // not sent again, and the requester times out.
 type relayQueue struct {
+	proxy *proxy
 	// requests are the requests that have not been sent to this proxy yet.
 	requests []*agentv1alpha1.Errand
 	// results are the unsent results of this proxy's requests.
@@ -49,25 +50,25 @@ type relayQueue struct {
 	countLimiter, sizeLimiter *rate.Limiter
 }
 
-// relayOrigin identifies the proxy that sent a request, and the request's original ID.
+// relayOrigin identifies the queue that gets the result of a request, and the request's original ID.
 type relayOrigin struct {
-	proxyUID types.UID
-	id       string
-	at       time.Time
+	queue *relayQueue
+	id    string
+	at    time.Time
 }
 
-// allow applies the proxy's rate limits to a request of the given size.
-func (q *relayQueue) allow(size int, now time.Time) bool {
-	if q.countLimiter == nil {
-		q.countLimiter = rate.NewLimiter(relaysPerSecond, relayBurst)
-		q.sizeLimiter = rate.NewLimiter(relayBytesPerSecond, relayByteBurst)
+func newRelayQueue(p *proxy) relayQueue {
+	return relayQueue{
+		proxy: p, pending: map[string]relayOrigin{},
+		countLimiter: rate.NewLimiter(relaysPerSecond, relayBurst), sizeLimiter: rate.NewLimiter(relayBytesPerSecond, relayByteBurst),
 	}
-	return q.countLimiter.AllowN(now, 1) && q.sizeLimiter.AllowN(now, size)
 }
 
 // drop discards everything that is queued for a disconnected proxy, because the messages would be
 // out of date when the proxy reconnects.
-func (q *relayQueue) drop() { q.requests, q.results, q.lists, q.pending = nil, nil, nil, nil }
+func (q *relayQueue) drop() {
+	q.requests, q.results, q.lists, q.pending = nil, nil, nil, map[string]relayOrigin{}
+}
 
 // next removes and returns the next order for the proxy, or nil.
 func (q *relayQueue) next() *agentv1alpha1.ProxyOrder {
@@ -84,11 +85,10 @@ func (q *relayQueue) next() *agentv1alpha1.ProxyOrder {
 	return nil
 }
 
-// handleRelayRequest handles a request that a proxy has sent for other proxies. The caller holds
-// the lock.
-func (s *Store) handleRelayRequest(from *proxy, request *agentv1alpha1.Errand, now time.Time) error {
+// handle handles a request that this proxy has sent for other proxies.
+func (q *relayQueue) handle(request *agentv1alpha1.Errand, players *index, now time.Time) error {
 	id := request.GetId()
-	if err := validateID("relayed request", id, maxRelayIDLength); err != nil {
+	if err := requestrules.ValidateID("relayed request", id, maxRelayIDLength); err != nil {
 		return err
 	}
 	size := proto.Size(request)
@@ -96,13 +96,13 @@ func (s *Store) handleRelayRequest(from *proxy, request *agentv1alpha1.Errand, n
 	switch {
 	case size > maxRelaySize:
 		result = relayFailure(agentv1alpha1.Verdict_VERDICT_REFUSED, fmt.Sprintf("the request has %d bytes, but at most %d can be relayed", size, maxRelaySize))
-	case !from.relay.allow(size, now):
+	case !q.countLimiter.AllowN(now, 1) || !q.sizeLimiter.AllowN(now, size):
 		result = relayFailure(agentv1alpha1.Verdict_VERDICT_TOO_OFTEN, fmt.Sprintf("this proxy has exceeded the limit of %d relayed requests per second", relaysPerSecond))
 	default:
-		result = s.routeRelayRequest(from, request, now)
+		result = q.route(request, players, now)
 	}
 	if result != nil {
-		from.queueRelayResult(id, result)
+		q.addResult(id, result)
 	}
 	return nil
 }
@@ -111,39 +111,39 @@ func relayFailure(verdict agentv1alpha1.Verdict, detail string) *agentv1alpha1.E
 	return &agentv1alpha1.ErrandResult{Verdict: verdict, Detail: detail}
 }
 
-func (p *proxy) queueRelayResult(id string, result *agentv1alpha1.ErrandResult) {
-	if len(p.relay.results) < maxQueuedRelays {
+func (q *relayQueue) addResult(id string, result *agentv1alpha1.ErrandResult) {
+	if len(q.results) < maxQueuedRelays {
 		result.Id = id
-		p.relay.results = append(p.relay.results, result)
-		p.notify()
+		q.results = append(q.results, result)
+		q.proxy.notify()
 	}
 }
 
-// routeRelayRequest returns the result of a request, or nil if the result is sent later.
-func (s *Store) routeRelayRequest(from *proxy, request *agentv1alpha1.Errand, now time.Time) *agentv1alpha1.ErrandResult {
+// route returns the result of a request, or nil if the result is sent later.
+func (q *relayQueue) route(request *agentv1alpha1.Errand, players *index, now time.Time) *agentv1alpha1.ErrandResult {
 	switch body := request.GetErrand().(type) {
 	case *agentv1alpha1.Errand_ListPlayers:
-		if len(from.relay.lists) < maxQueuedRelays {
-			from.relay.lists = append(from.relay.lists, request.GetId())
-			from.notify()
+		if len(q.lists) < maxQueuedRelays {
+			q.lists = append(q.lists, request.GetId())
+			q.proxy.notify()
 		}
 		return nil
 	case *agentv1alpha1.Errand_FindPlayer:
-		return s.relayToPlayer(from, request, body.FindPlayer.GetPlayer(), now)
+		return q.toPlayer(request, body.FindPlayer.GetPlayer(), players, now)
 	case *agentv1alpha1.Errand_SendPlayer:
-		return s.relayToPlayer(from, request, body.SendPlayer.GetPlayer(), now)
+		return q.toPlayer(request, body.SendPlayer.GetPlayer(), players, now)
 	case *agentv1alpha1.Errand_DisconnectPlayer:
-		return s.relayToPlayer(from, request, body.DisconnectPlayer.GetPlayer(), now)
+		return q.toPlayer(request, body.DisconnectPlayer.GetPlayer(), players, now)
 	case *agentv1alpha1.Errand_TellPlayers:
 		if player := body.TellPlayers.GetPlayer(); player != nil {
-			return s.relayToPlayer(from, request, player, now)
+			return q.toPlayer(request, player, players, now)
 		}
-		return s.relayToAll(from, request)
+		return q.toAll(request)
 	case *agentv1alpha1.Errand_PluginPayload:
 		if player := body.PluginPayload.GetPlayer(); player != nil {
-			return s.relayToPlayer(from, request, player, now)
+			return q.toPlayer(request, player, players, now)
 		}
-		return s.relayToServers(from, body.PluginPayload)
+		return q.toServers(body.PluginPayload)
 	}
 	return relayFailure(agentv1alpha1.Verdict_VERDICT_MALFORMED, "the manager does not support this request; upgrade the operator")
 }
@@ -158,65 +158,52 @@ func (s *ProxySession) pickPlayerList(now time.Time) *agentv1alpha1.ProxyOrder {
 	result := &agentv1alpha1.ErrandResult{Id: queue.lists[0], Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
 	queue.lists = queue.lists[1:]
 	for other := range s.proxy.peers {
-		if freshness(other.sampledAt, now) == Fresh {
+		if other.isFresh(now) {
 			s.toList = append(s.toList, &other.roster)
 		}
 	}
 	return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_ErrandResult{ErrandResult: result}}
 }
 
-// relayToPlayer relays a request to the proxy that has the player. This can be the requester
-// itself, if the player has just connected to it.
-func (s *Store) relayToPlayer(from *proxy, request *agentv1alpha1.Errand, player *agentv1alpha1.Player, now time.Time) *agentv1alpha1.ErrandResult {
-	holder, _ := s.findPlayer(from.network(), player)
-	if holder == nil {
+// toPlayer relays a request to the proxy that has the player, and remembers where the result must go.
+// That proxy can be the requester itself, if the player has just connected to it.
+func (q *relayQueue) toPlayer(request *agentv1alpha1.Errand, player *agentv1alpha1.Player, players *index, now time.Time) *agentv1alpha1.ErrandResult {
+	entry := players.findPlayer(q.proxy.pod.network(), player)
+	if entry == nil {
 		return relayFailure(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, "player "+describePlayer(player)+" was not found on any proxy")
 	}
-	if !holder.enqueueWithResult(request, relayOrigin{from.pod.UID, request.GetId(), now}) {
+	holder := &entry.proxy.relay
+	maps.DeleteFunc(holder.pending, func(_ string, other relayOrigin) bool { return now.Sub(other.at) >= relayTimeout })
+	if !holder.accepts() || len(holder.pending) >= maxQueuedRelays {
 		return relayFailure(agentv1alpha1.Verdict_VERDICT_REFUSED, fmt.Sprintf(
-			"proxy %s (version %s) does not support relayed requests or has too many pending", holder.pod.Pod.Name, holder.version))
+			"proxy %s (version %s) does not support relayed requests or has too many pending", entry.proxy.pod.Pod.Name, entry.proxy.version))
 	}
+	relayed := proto.CloneOf(request)
+	relayed.Id = string(q.proxy.pod.UID) + "/" + request.GetId()
+	holder.pending[relayed.GetId()] = relayOrigin{q, request.GetId(), now}
+	holder.add(relayed)
 	return nil
 }
 
-// enqueueWithResult queues a request whose result must be returned to the requester. It returns
-// false if the proxy does not support relayed requests or has too many pending requests.
-func (p *proxy) enqueueWithResult(request *agentv1alpha1.Errand, origin relayOrigin) bool {
-	maps.DeleteFunc(p.relay.pending, func(_ string, other relayOrigin) bool { return origin.at.Sub(other.at) >= relayTimeout })
-	if !p.acceptsRelays() || len(p.relay.pending) >= maxQueuedRelays {
-		return false
-	}
-	relayed := proto.CloneOf(request)
-	relayed.Id = string(origin.proxyUID) + "/" + origin.id
-	if p.relay.pending == nil {
-		p.relay.pending = map[string]relayOrigin{}
-	}
-	p.relay.pending[relayed.GetId()] = origin
-	p.relay.requests = append(p.relay.requests, relayed)
-	p.notify()
-	return true
+// accepts reports whether the proxy supports relayed requests and has room for another one.
+func (q *relayQueue) accepts() bool {
+	return q.proxy.supports(agentv1alpha1.CapabilityErrands) && len(q.requests) < maxQueuedRelays
 }
 
-func (p *proxy) acceptsRelays() bool {
-	return slices.Contains(p.capabilities, agentv1alpha1.CapabilityErrands) && len(p.relay.requests) < maxQueuedRelays
+func (q *relayQueue) add(request *agentv1alpha1.Errand) {
+	q.requests = append(q.requests, request)
+	q.proxy.notify()
 }
 
-// enqueue queues a request whose result is not needed.
-func (p *proxy) enqueue(request *agentv1alpha1.Errand) bool {
-	if !p.acceptsRelays() {
-		return false
-	}
-	p.relay.requests = append(p.relay.requests, request)
-	p.notify()
-	return true
-}
-
-// relayToAll relays a request to all other proxies.
-func (s *Store) relayToAll(from *proxy, request *agentv1alpha1.Errand) *agentv1alpha1.ErrandResult {
+// toAll relays a request to all other proxies.
+func (q *relayQueue) toAll(request *agentv1alpha1.Errand) *agentv1alpha1.ErrandResult {
 	relayed := false
-	for other := range from.peers {
+	for other := range q.proxy.peers {
 		// A proxy that has never reported has no players yet.
-		relayed = other.report != nil && other.enqueue(request) || relayed
+		if other.report != nil && other.relay.accepts() {
+			other.relay.add(request)
+			relayed = true
+		}
 	}
 	if !relayed {
 		return relayFailure(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, "the network has no other proxy")
@@ -224,21 +211,21 @@ func (s *Store) relayToAll(from *proxy, request *agentv1alpha1.Errand) *agentv1a
 	return &agentv1alpha1.ErrandResult{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
 }
 
-// relayToServers relays a payload to one proxy for each target server that has players.
-func (s *Store) relayToServers(from *proxy, wanted *agentv1alpha1.PluginPayload) *agentv1alpha1.ErrandResult {
+// toServers relays a payload to one proxy for each target server that has players.
+func (q *relayQueue) toServers(wanted *agentv1alpha1.PluginPayload) *agentv1alpha1.ErrandResult {
 	carriers := map[*proxy][]string{}
 	for _, server := range slices.Compact(slices.Sorted(slices.Values(wanted.GetServers()))) {
-		at := from.namespace.places[server]
+		at := q.proxy.namespace.places[server]
 		if at == nil {
 			continue
 		}
-		if i := slices.IndexFunc(at.entries, func(e *rosterEntry) bool { return e.proxy.isPeerOf(from) && e.proxy.acceptsRelays() }); i >= 0 {
+		if i := slices.IndexFunc(at.entries, func(e *rosterEntry) bool { return e.proxy.isPeerOf(q.proxy) && e.proxy.relay.accepts() }); i >= 0 {
 			carriers[at.entries[i].proxy] = append(carriers[at.entries[i].proxy], server)
 		}
 	}
 	for carrier, servers := range carriers {
 		payload := &agentv1alpha1.PluginPayload{Servers: servers, Payload: wanted.GetPayload()}
-		carrier.enqueue(&agentv1alpha1.Errand{Id: "servers", Errand: &agentv1alpha1.Errand_PluginPayload{PluginPayload: payload}})
+		carrier.relay.add(&agentv1alpha1.Errand{Id: "servers", Errand: &agentv1alpha1.Errand_PluginPayload{PluginPayload: payload}})
 	}
 	if len(carriers) == 0 {
 		return relayFailure(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, "no other proxy has players on "+formatServers(wanted.GetServers()))
@@ -255,15 +242,10 @@ func formatServers(servers []string) string {
 	return fmt.Sprintf("%s and %d more", strings.Join(servers[:maxNames], ", "), len(servers)-maxNames)
 }
 
-// handleRelayResult returns a result to the proxy that sent the request. The caller holds the lock.
-func (s *Store) handleRelayResult(from *proxy, result *agentv1alpha1.ErrandResult) {
-	origin, found := from.relay.pending[result.GetId()]
-	delete(from.relay.pending, result.GetId())
-	requester := s.proxies[origin.proxyUID]
-	if !found || requester == nil {
-		return
+// handleResult returns this proxy's result to the proxy that sent the request.
+func (q *relayQueue) handleResult(result *agentv1alpha1.ErrandResult) {
+	if origin, found := q.pending[result.GetId()]; found {
+		delete(q.pending, result.GetId())
+		origin.queue.addResult(origin.id, &agentv1alpha1.ErrandResult{Verdict: result.GetVerdict(), Detail: result.GetDetail(), Address: result.GetAddress()})
 	}
-	requester.queueRelayResult(origin.id, &agentv1alpha1.ErrandResult{
-		Verdict: result.GetVerdict(), Detail: result.GetDetail(), Address: result.GetAddress(),
-	})
 }

@@ -2,18 +2,7 @@
 
 package sessions
 
-import (
-	"fmt"
-	"slices"
-)
-
-// validateID checks an ID that a peer has chosen.
-func validateID(kind, id string, maxLength int) error {
-	if id == "" || len(id) > maxLength {
-		return fmt.Errorf("invalid %s ID: it has %d bytes, but must have 1 to %d", kind, len(id), maxLength)
-	}
-	return nil
-}
+import "slices"
 
 // loggedRequest is a request's ID and its response, which is nil while the request is pending.
 type loggedRequest[Response any] struct {

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 )
 
 const (
@@ -43,39 +44,64 @@ type Request struct {
 	Rule RuleContext
 }
 
-// target returns the group or server that the request changes.
-func (r Request) target() types.NamespacedName {
+// target returns the group or server that the request changes, or false if there is none. Requests
+// with the same target must not run concurrently. Limits such as maxReplicas are checked against the
+// existing ScaleBoosts, so two concurrent requests could together exceed a limit.
+func (r Request) target() (types.NamespacedName, bool) {
 	if r.Cloud != nil {
-		return types.NamespacedName{Namespace: r.Proxy.Pod.Namespace, Name: cloudTarget(r.Cloud)}
+		name := cloudTarget(r.Cloud)
+		return types.NamespacedName{Namespace: r.Proxy.Pod.Namespace, Name: name}, name != ""
 	}
-	return types.NamespacedName{Namespace: r.Pod.Server.Namespace, Name: r.Pod.Group}
+	return types.NamespacedName{Namespace: r.Pod.Server.Namespace, Name: r.Pod.Group}, r.Ask.GetConnect() == nil
 }
 
-// pluginRequests holds the requests of one server's plugins.
-type pluginRequests struct {
-	requests requestLog[agentv1alpha1.Answer]
-	// connectLimiter limits connect requests, and limiter limits all other requests.
-	limiter, connectLimiter *rate.Limiter
-	// recentMoves are the server's recent connect orders.
-	recentMoves []recentMove
-}
-
-// exclusive reports whether the request must not run concurrently with other requests for the same
-// target. Limits such as maxReplicas are checked against the existing ScaleBoosts, so two
-// concurrent requests could together exceed a limit.
-func (r Request) exclusive() bool {
-	if r.Cloud != nil {
-		return cloudTarget(r.Cloud) != ""
-	}
-	return r.Ask.GetConnect() == nil
-}
-
-// requestQueue holds the requests that wait for a handler. Exclusive requests for the same target
-// are handed out one at a time.
+// requestQueue holds the requests that wait for a handler. Requests with the same target are
+// handed out one at a time.
 type requestQueue struct {
 	waiting []Request
 	busy    map[types.NamespacedName]bool
 	signal  chan struct{}
+}
+
+func (q *requestQueue) add(request Request) {
+	q.waiting = append(q.waiting, request)
+	notify(q.signal)
+}
+
+// take removes the oldest request whose target is free.
+func (q *requestQueue) take() (Request, bool) {
+	i := slices.IndexFunc(q.waiting, func(r Request) bool {
+		target, exclusive := r.target()
+		return !exclusive || !q.busy[target]
+	})
+	if i < 0 {
+		return Request{}, false
+	}
+	next := q.waiting[i]
+	q.waiting = slices.Delete(q.waiting, i, i+1)
+	if target, exclusive := next.target(); exclusive {
+		q.busy[target] = true
+	}
+	if len(q.waiting) > 0 {
+		// Wake another worker for the remaining requests.
+		notify(q.signal)
+	}
+	return next, true
+}
+
+// release unblocks the next request for the same target.
+func (q *requestQueue) release(request Request) {
+	if target, exclusive := request.target(); exclusive {
+		delete(q.busy, target)
+	}
+	notify(q.signal)
+}
+
+// pluginRequests holds the requests of one server's plugins.
+type pluginRequests struct {
+	log requestLog[agentv1alpha1.Answer]
+	// connectLimiter limits connect requests, and limiter limits all other requests.
+	limiter, connectLimiter *rate.Limiter
 }
 
 // isFinal reports whether a repeated request should get the same response. A request that failed or
@@ -85,34 +111,32 @@ func isFinal(response *agentv1alpha1.Answer) bool {
 	return verdict != agentv1alpha1.Verdict_VERDICT_TOO_OFTEN && verdict != agentv1alpha1.Verdict_VERDICT_FAILED
 }
 
-// handlePluginRequest queues a server's request. A repeated request gets the same response again.
+// handle queues a server's request. A repeated request gets the same response again.
 // The request is queued again only if the response that was already sent allows a retry.
-func (s *Store) handlePluginRequest(from *server, request *agentv1alpha1.Ask, now time.Time) error {
-	id := request.GetId()
-	if err := validateID("request", id, maxRequestIDLength); err != nil {
+func (r *pluginRequests) handle(request Request, queue *requestQueue, now time.Time) error {
+	id := request.Ask.GetId()
+	if err := requestrules.ValidateID("request", id, maxRequestIDLength); err != nil {
 		return err
 	}
-	defer from.notify()
-	switch i := from.requests.index(id); {
+	switch i := r.log.index(id); {
 	case i < 0:
-	case from.requests[i].sent && !isFinal(from.requests[i].response):
-		from.requests = slices.Delete(from.requests, i, i+1)
+	case r.log[i].sent && !isFinal(r.log[i].response):
+		r.log = slices.Delete(r.log, i, i+1)
 	default:
-		from.requests[i].sent = false
+		r.log[i].sent = false
 		return nil
 	}
-	limiter, interval := from.limiterFor(request)
+	limiter, interval := r.limiterFor(request.Ask)
 	var response *agentv1alpha1.Answer
-	switch pending := from.requests.pending(); {
+	switch pending := r.log.pending(); {
 	case pending >= maxPendingRequests:
 		response = rateLimited(id, fmt.Sprintf("this server already has %d pending requests; try again later", pending))
 	case !limiter.AllowN(now, 1):
 		response = rateLimited(id, fmt.Sprintf("this server has exceeded the limit of one request every %s", interval))
 	default:
-		s.queue.waiting = append(s.queue.waiting, Request{Pod: from.pod, Ask: request})
-		notify(s.queue.signal)
+		queue.add(request)
 	}
-	from.requests.add(id, response)
+	r.log.add(id, response)
 	return nil
 }
 
@@ -136,43 +160,18 @@ func rateLimited(id, detail string) *agentv1alpha1.Answer {
 // no other request for the same group is returned, except requests to move players.
 func (s *Store) NextRequest(ctx context.Context) (Request, error) {
 	for {
-		if next, found := s.takeRequest(); found {
+		s.mu.Lock()
+		next, found := s.requests.take()
+		s.mu.Unlock()
+		if found {
 			return next, nil
 		}
 		select {
 		case <-ctx.Done():
 			return Request{}, context.Cause(ctx)
-		case <-s.queue.signal:
+		case <-s.requests.signal:
 		}
 	}
-}
-
-func (s *Store) takeRequest() (Request, bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	waiting := &s.queue.waiting
-	i := slices.IndexFunc(*waiting, func(r Request) bool { return !r.exclusive() || !s.queue.busy[r.target()] })
-	if i < 0 {
-		return Request{}, false
-	}
-	next := (*waiting)[i]
-	*waiting = slices.Delete(*waiting, i, i+1)
-	if next.exclusive() {
-		s.queue.busy[next.target()] = true
-	}
-	if len(*waiting) > 0 {
-		// Wake another worker for the remaining requests.
-		notify(s.queue.signal)
-	}
-	return next, true
-}
-
-// release unblocks the next request for the same target. The caller holds the lock.
-func (s *Store) release(request Request) {
-	if request.exclusive() {
-		delete(s.queue.busy, request.target())
-	}
-	notify(s.queue.signal)
 }
 
 // Respond sets the response to a server's request that NextRequest returned. The response is sent on the
@@ -180,8 +179,8 @@ func (s *Store) release(request Request) {
 func (s *Store) Respond(request Request, response *agentv1alpha1.Answer) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.release(request)
-	if from, ok := s.servers[request.Pod.UID]; ok && from.requests.respond(request.Ask.GetId(), response) {
+	s.requests.release(request)
+	if from, ok := s.servers[request.Pod.UID]; ok && from.requests.log.respond(request.Ask.GetId(), response) {
 		response.Id = request.Ask.GetId()
 		from.notify()
 	}

@@ -36,7 +36,9 @@ func (f *fixture) nextRequest() Request {
 
 func (f *fixture) wantNoRequest() {
 	f.Helper()
-	if request, found := f.takeRequest(); found {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if request, found := f.requests.take(); found {
 		f.Errorf("next request = %v, want none", request.Ask)
 	}
 }
@@ -176,8 +178,8 @@ func TestRequestLogIsBounded(t *testing.T) {
 		f.clock.Step(requestInterval)
 	}
 	f.mu.Lock()
-	kept := len(f.Store.servers[types.UID("1")].requests)
-	waiting := len(f.queue.waiting)
+	kept := len(f.servers[types.UID("1")].requests.log)
+	waiting := len(f.requests.waiting)
 	f.mu.Unlock()
 	if kept != maxLoggedRequests || waiting != maxPendingRequests {
 		t.Errorf("logged requests = %d, want %d; queued requests = %d, want %d", kept, maxLoggedRequests, waiting, maxPendingRequests)

@@ -10,7 +10,7 @@ import (
 
 // rosterUpdate applies changes to one proxy's roster and to the index of its namespace.
 type rosterUpdate struct {
-	store *Store
+	index *index
 	proxy *proxy
 	// touched holds the servers whose players have changed.
 	touched map[*place]placeChange
@@ -29,7 +29,7 @@ func (s *Store) updateRoster(p *proxy, changes []rosterChange, now time.Time) ro
 	if len(changes) == 0 {
 		return rosterUpdate{}
 	}
-	u := rosterUpdate{store: s, proxy: p, touched: map[*place]placeChange{}, left: map[*place][]string{}}
+	u := rosterUpdate{index: &s.index, proxy: p, touched: map[*place]placeChange{}, left: map[*place][]string{}}
 	p.roster.mu.Lock()
 	players := p.roster.size()
 	if players == 0 {
@@ -40,13 +40,13 @@ func (s *Store) updateRoster(p *proxy, changes []rosterChange, now time.Time) ro
 	}
 	p.roster.version++
 	p.roster.mu.Unlock()
-	s.updateQueues(p, changes, now)
+	s.queues.update(p, changes, s.networks[p.pod.network()].directory, now)
 	if p.roster.size() != players {
-		s.triggerForProxy(p.pod)
+		s.triggers.forProxy(p.pod)
 	}
 	for at, change := range u.touched {
 		s.triggerForPlace(p, at, change)
-		s.expireIfUnused(at, now)
+		s.index.expireIfUnused(at, now)
 	}
 	return u
 }
@@ -74,8 +74,8 @@ func (u *rosterUpdate) add(pl *player, from *agentv1alpha1.RosterEntry) {
 	p := u.proxy
 	entry := &rosterEntry{
 		player: pl, proxy: p, next: pl.entries,
-		server:      u.store.getOrCreatePlace(p.namespace, from.GetServer()),
-		destination: u.store.getOrCreatePlace(p.namespace, from.GetDestination()),
+		server:      u.index.getOrCreatePlace(p.namespace, from.GetServer()),
+		destination: u.index.getOrCreatePlace(p.namespace, from.GetDestination()),
 		name:        from.GetPlayer().GetName(), uuid: string(from.GetPlayer().GetUuid()), spectator: from.GetWatches(),
 		queued: from.GetQueue() != nil,
 	}
@@ -134,29 +134,20 @@ func (u *rosterUpdate) count(entry *rosterEntry, step int) {
 // triggerForPlace wakes what depends on the players of one server.
 func (s *Store) triggerForPlace(p *proxy, at *place, change placeChange) {
 	namespace, presence := p.pod.Pod.Namespace, at.presence()
-	s.triggers.add(ServerGroup, namespace, s.directories[p.network()].entry(at.name).GetGroup())
+	s.triggers.add(ServerGroup, namespace, s.networks[p.pod.network()].directory.entry(at.name).GetGroup())
 	switch {
 	case presence.Online != change.before.Online:
 		s.triggers.add(Server, namespace, at.name)
 		s.triggers.add(Network, namespace, p.pod.Network)
 	case presence.Incoming != change.before.Incoming:
-		s.triggerForArrivals(namespace, at)
+		s.triggers.forArrivals(namespace, at)
 	}
 	for _, srv := range at.pods {
 		if presence != change.before {
-			s.checkSoon(srv)
+			s.checks.soon(srv)
 		}
 		if change.spectators {
 			srv.notify()
 		}
-	}
-}
-
-// triggerForArrivals wakes a Server whose connecting players have changed. They only decide whether it
-// is occupied, so they do not matter while a roster has a player on it. That player's departure
-// wakes the Server.
-func (s *Store) triggerForArrivals(namespace string, at *place) {
-	if at.presence().Online == 0 {
-		s.triggers.add(Server, namespace, at.name)
 	}
 }

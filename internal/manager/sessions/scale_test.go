@@ -134,9 +134,9 @@ var frequentWork = map[string]func(*largeNetwork) func(){
 		return func() { n.CountPlayers(objectKey("0"), n.group) }
 	},
 	"DirectoryDelta": func(n *largeNetwork) func() {
-		before := n.directories[objectKey("production")]
+		before := n.networks[objectKey("production")].directory
 		n.SetDirectory(objectKey("production"), Directory{Servers: append(slices.Clone(n.listed), lobbyServer("new", 0))})
-		return func() { n.directories[objectKey("production")].deltaSince(before) }
+		return func() { n.networks[objectKey("production")].directory.deltaSince(before) }
 	},
 	"Sweep": func(n *largeNetwork) func() { return n.sweep },
 }
@@ -210,7 +210,7 @@ func TestSteadyNetworkNeedsNoWork(t *testing.T) {
 			n.reportServer(i)
 		}
 		n.sendDelta(0)
-		due = append(due, len(slices.DeleteFunc(slices.Clone(n.deadlines), func(d *deadline) bool { return d.at.After(n.clock.Now()) })))
+		due = append(due, len(slices.DeleteFunc(slices.Concat(n.index.expiries, n.checks.due), func(d *deadline) bool { return d.at.After(n.clock.Now()) })))
 		n.sweep()
 		triggers = append(triggers, len(n.takeTriggers()))
 	}
@@ -220,7 +220,7 @@ func TestSteadyNetworkNeedsNoWork(t *testing.T) {
 	if want := []int{0, 0, 0, 0, 0, servers, 0, 0, 0, 0, 0, 0}; !slices.Equal(due, want) {
 		t.Errorf("servers that each sweep checks = %v, want %v", due, want)
 	}
-	for name, at := range n.namespaces["minecraft"].places {
+	for name, at := range n.index.namespaces["minecraft"].places {
 		if at.settled != playersPerServer || len(at.contested) != 0 {
 			t.Errorf("%s has %d settled and %d contested players, want only settled players", name, at.settled, len(at.contested))
 		}

@@ -53,7 +53,8 @@ type server struct {
 	// subscriptions counts how often the agent has subscribed to the network view.
 	subscriptions int
 	comparison    comparison
-	pluginRequests
+	requests      pluginRequests
+	moves         recentMoves
 }
 
 // saveOrder is an order to save the world, together with its result.
@@ -84,17 +85,17 @@ func (s *Store) OpenServer(pod ServerPod, hello *agentv1alpha1.Hello) *ServerSes
 	defer s.mu.Unlock()
 	session := &ServerSession{connection: s.newConnection(), server: s.getOrCreateServer(pod.UID)}
 	if !session.server.connected() || session.server.version != hello.GetVersion() {
-		s.triggerForServer(pod)
+		s.triggers.forServer(pod)
 	}
 	if session.server.pod.Server != pod.Server {
-		s.removeServer(session.server, session.openedAt)
+		s.index.removeServer(session.server, session.openedAt)
 	}
 	session.server.pod = pod
 	if session.server.place == nil {
-		s.addServer(session.server)
+		s.index.addServer(session.server)
 	}
 	session.server.open(session.connection, hello)
-	s.checkSoon(session.server)
+	s.checks.soon(session.server)
 	return session
 }
 
@@ -104,13 +105,13 @@ func (s *Store) getOrCreateServer(uid types.UID) *server {
 		found = &server{peer: peer{since: s.clock.Now()}}
 		found.online, found.admitted = nameList{source: listedByGame, server: found}, nameList{source: admittedByAgent, server: found}
 		found.check.run = func(now time.Time) {
-			s.checkServer(found, now)
+			s.checks.check(found, now)
 			if found.expired(now) {
 				s.forget(uid)
 			}
 		}
 		s.servers[uid] = found
-		s.checkSoon(found)
+		s.checks.soon(found)
 	}
 	return found
 }
@@ -121,8 +122,8 @@ func (s *ServerSession) Close() {
 	defer s.store.mu.Unlock()
 	s.server.close(s.connection, s.store.clock.Now())
 	if !s.server.connected() {
-		s.store.triggerForServer(s.server.pod)
-		s.store.checkSoon(s.server)
+		s.store.triggers.forServer(s.server.pod)
+		s.store.checks.soon(s.server)
 	}
 }
 
@@ -141,7 +142,7 @@ func (s *ServerSession) pick(now time.Time) (*agentv1alpha1.ServerOrder, time.Du
 	switch {
 	case !s.welcomed || (due && settings == nil):
 		s.welcomed, s.resyncedAt = true, now
-		return &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: s.store.welcome()}}, 0
+		return &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: newWelcome(s.store.version)}}, 0
 	case settings != nil && (due || settings != s.settings):
 		s.settings, s.resyncedAt = settings, now
 		return &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Settings{Settings: settings}}, 0
@@ -156,7 +157,7 @@ func (s *ServerSession) pick(now time.Time) (*agentv1alpha1.ServerOrder, time.Du
 // pickUpdate returns the next unsent response, spectator list or network view. If there is none, it
 // returns how long to wait before checking again.
 func (s *ServerSession) pickUpdate(now time.Time) (*agentv1alpha1.ServerOrder, time.Duration) {
-	if response := s.server.requests.nextResponse(); response != nil {
+	if response := s.server.requests.log.nextResponse(); response != nil {
 		return &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Answer{Answer: response}}, 0
 	}
 	spectators, wait := s.pickSpectators(now)
@@ -183,9 +184,12 @@ func (s *ServerSession) Receive(message *agentv1alpha1.ServerMessage) error {
 	case *agentv1alpha1.ServerMessage_Report:
 		s.store.handleServerReport(s.server, body.Report, now)
 	case *agentv1alpha1.ServerMessage_SaveResult:
-		s.store.handleSaveResult(s.server, body.SaveResult)
+		if s.server.save.finish(body.SaveResult) {
+			s.store.triggers.add(Server, s.server.pod.Server.Namespace, s.server.pod.Server.Name)
+		}
 	case *agentv1alpha1.ServerMessage_Ask:
-		return s.store.handlePluginRequest(s.server, body.Ask, now)
+		defer s.server.notify()
+		return s.server.requests.handle(Request{Pod: s.server.pod, Ask: body.Ask}, &s.store.requests, now)
 	}
 	return nil
 }
@@ -210,11 +214,11 @@ func (s *Store) handleServerReport(srv *server, report *agentv1alpha1.ServerRepo
 		srv.stateSince = now
 	}
 	if freshnessChanged {
-		s.triggerForServer(srv.pod)
-		s.checkSoon(srv)
+		s.triggers.forServer(srv.pod)
+		s.checks.soon(srv)
 	}
 	s.triggerForChanges(srv, before)
-	s.postponeCheck(srv, now)
+	s.checks.postpone(srv, now)
 }
 
 // takeLists moves the lists of players from a report to the index, and reports whether they changed.
@@ -230,17 +234,17 @@ func (s *server) takeLists(report *agentv1alpha1.ServerReport) bool {
 func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerReport) {
 	switch {
 	case before == nil || before.GetOnline() != srv.report.GetOnline():
-		s.triggerForServer(srv.pod)
-		s.checkSoon(srv)
+		s.triggers.forServer(srv.pod)
+		s.checks.soon(srv)
 	case decisionFieldsOf(before) != decisionFieldsOf(srv.report):
 		s.triggers.add(Server, srv.pod.Server.Namespace, srv.pod.Server.Name)
 		s.triggers.add(ServerGroup, srv.pod.Server.Namespace, srv.pod.Group)
 	case (before.GetSeatsPending() > 0) != (srv.report.GetSeatsPending() > 0):
-		s.triggerForArrivals(srv.pod.Server.Namespace, srv.place)
+		s.triggers.forArrivals(srv.pod.Server.Namespace, srv.place)
 		s.triggers.add(ServerGroup, srv.pod.Server.Namespace, srv.pod.Group)
 	}
 	if before.GetSeatsPending() != srv.report.GetSeatsPending() {
-		s.checkSoon(srv)
+		s.checks.soon(srv)
 	}
 }
 
@@ -356,20 +360,14 @@ func (s *Store) RequestSave(uid types.UID) (SaveState, error) {
 	return SavePending, nil
 }
 
-func (s *Store) handleSaveResult(srv *server, result *agentv1alpha1.SaveResult) {
-	if srv.save == nil || srv.save.done || srv.save.id != result.GetId() {
-		return
+// finish records a result, and reports whether the order was waiting for it. o may be nil.
+func (o *saveOrder) finish(result *agentv1alpha1.SaveResult) bool {
+	if o == nil || o.done || o.id != result.GetId() {
+		return false
 	}
-	srv.save.done = true
+	o.done = true
 	if result.GetError() != "" {
-		srv.save.err = fmt.Errorf("the agent did not save the world: %s", result.GetError())
+		o.err = fmt.Errorf("the agent did not save the world: %s", result.GetError())
 	}
-	s.triggers.add(Server, srv.pod.Server.Namespace, srv.pod.Server.Name)
-}
-
-func (s *Store) triggerForServer(pod ServerPod) {
-	namespace := pod.Server.Namespace
-	s.triggers.add(Server, namespace, pod.Server.Name)
-	s.triggers.add(ServerGroup, namespace, pod.Group)
-	s.triggers.add(Network, namespace, pod.Network)
+	return true
 }

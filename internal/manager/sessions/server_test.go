@@ -397,7 +397,7 @@ func TestSaveOrderIsSentOncePerSession(t *testing.T) {
 		t.Fatal(err)
 	}
 	order := &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Save{Save: &agentv1alpha1.SaveOrder{Id: f.servers["u"].save.id}}}
-	welcome := &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: f.welcome()}}
+	welcome := &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: newWelcome(f.version)}}
 	f.wantOrder(session, welcome)
 	f.wantOrder(session, order)
 	f.wantIdle(anyOrder(session.pick))

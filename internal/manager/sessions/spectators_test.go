@@ -31,7 +31,7 @@ var supportsSpectators = &agentv1alpha1.Hello{Capabilities: []string{agentv1alph
 func (f *fixture) openLobby(hello *agentv1alpha1.Hello) *ServerSession {
 	f.Helper()
 	session := f.OpenServer(serverPod("u"), hello)
-	f.wantOrder(session, &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: f.welcome()}})
+	f.wantOrder(session, &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: newWelcome(f.version)}})
 	return session
 }
 
@@ -60,7 +60,7 @@ func TestSpectatorsAreResentOnResyncAndRenewal(t *testing.T) {
 	f.clock.Step(ResyncInterval - time.Second)
 	f.wantIdle(anyOrder(first.pick))
 	f.clock.Step(time.Second)
-	f.wantOrder(first, &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: f.welcome()}})
+	f.wantOrder(first, &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: newWelcome(f.version)}})
 	f.wantOrder(first, spectators("Ada"))
 	f.wantOrder(f.openLobby(supportsSpectators), spectators("Ada"))
 }

@@ -5,12 +5,20 @@
 // still needs. An order is any message from the manager to an agent or a proxy.
 //
 // The work for a report or a read is proportional to what has changed or is asked for, and not to
-// the size of the network. The type namespace holds the index that makes this possible.
+// the size of the network. The type index makes this possible.
+//
+// Store has the lock, and applies the reports. Everything else is a part with its own state. A part
+// does not know the Store, and its caller holds the lock.
+//
+//	the Store has        index, serverChecks, triggerQueue, requestQueue, playerQueues, transfers,
+//	                     tickets.Used and tickets.Handovers
+//	each proxy has       proxyRoster, outbox, loginClaims, relayQueue, connectOrders and cloudRequests
+//	each server has      pluginRequests
 package sessions
 
 import (
+	"context"
 	"errors"
-	"slices"
 	"sync"
 	"time"
 
@@ -18,6 +26,7 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions/tickets"
 )
 
 const (
@@ -61,12 +70,20 @@ type ServerPod struct {
 	Network string
 }
 
+func (p ServerPod) network() types.NamespacedName {
+	return types.NamespacedName{Namespace: p.Server.Namespace, Name: p.Network}
+}
+
 // ProxyPod identifies a pod of a ProxyGroup.
 type ProxyPod struct {
 	UID     types.UID
 	Pod     types.NamespacedName
 	Group   string
 	Network string
+}
+
+func (p ProxyPod) network() types.NamespacedName {
+	return types.NamespacedName{Namespace: p.Pod.Namespace, Name: p.Network}
 }
 
 // Config configures a Store.
@@ -82,53 +99,83 @@ type Config struct {
 type Store struct {
 	version  string
 	clock    clock.WithTicker
-	triggers triggerQueue
+	triggers *triggerQueue
 
-	// publishing serializes the changes of directories. It is taken before mu.
+	// publishing serializes the changes of networks. It is taken before mu.
 	publishing sync.Mutex
 
-	mu         sync.RWMutex
-	namespaces map[string]*namespace
-	deadlines  deadlines
-	// agreed are the servers whose counts have agreed for the first time, and that are not triggered
-	// yet.
-	agreed      []types.NamespacedName
-	servers     map[types.UID]*server
-	proxies     map[types.UID]*proxy
-	directories map[types.NamespacedName]*directory
-	// views are the directories in the form that is sent to game servers.
-	views map[types.NamespacedName]*directory
-	// rules has an entry for each directory.
-	rules map[types.NamespacedName]*agentv1alpha1.JoinRules
-	queue requestQueue
-	// queues holds the queues that have players, by group.
-	queues map[types.NamespacedName]*groupQueue
-	// tickets holds the recently used tickets of each network.
-	tickets map[types.NamespacedName]*usedTickets
-	// handovers holds what proxies have left for the next login of a player.
-	handovers map[handoverKey]*handover
-	// transferDeadlines holds, for each server, the deadline for transferred players to return.
-	transferDeadlines map[types.NamespacedName]time.Time
+	mu        sync.RWMutex
+	servers   map[types.UID]*server
+	proxies   map[types.UID]*proxy
+	networks  map[types.NamespacedName]published
+	index     index
+	checks    serverChecks
+	requests  requestQueue
+	queues    playerQueues
+	transfers transfers
+	tickets   tickets.Used
+	handovers tickets.Handovers
 }
 
 // New returns an empty store.
 func New(cfg Config) *Store {
+	triggers, transferring := &triggerQueue{signal: make(chan struct{}, 1), pending: map[Trigger]struct{}{}}, transfers{}
 	return &Store{
-		version:           cfg.Version,
-		clock:             cfg.Clock,
-		triggers:          triggerQueue{signal: make(chan struct{}, 1), pending: map[Trigger]struct{}{}},
-		namespaces:        map[string]*namespace{},
-		servers:           map[types.UID]*server{},
-		proxies:           map[types.UID]*proxy{},
-		directories:       map[types.NamespacedName]*directory{},
-		views:             map[types.NamespacedName]*directory{},
-		rules:             map[types.NamespacedName]*agentv1alpha1.JoinRules{},
-		queue:             requestQueue{busy: map[types.NamespacedName]bool{}, signal: make(chan struct{}, 1)},
-		handovers:         map[handoverKey]*handover{},
-		queues:            map[types.NamespacedName]*groupQueue{},
-		tickets:           map[types.NamespacedName]*usedTickets{},
-		transferDeadlines: map[types.NamespacedName]time.Time{},
+		version:   cfg.Version,
+		clock:     cfg.Clock,
+		triggers:  triggers,
+		servers:   map[types.UID]*server{},
+		proxies:   map[types.UID]*proxy{},
+		networks:  map[types.NamespacedName]published{},
+		index:     index{namespaces: map[string]*namespace{}},
+		checks:    serverChecks{triggers: triggers},
+		requests:  requestQueue{busy: map[types.NamespacedName]bool{}, signal: make(chan struct{}, 1)},
+		queues:    playerQueues{groups: map[types.NamespacedName]*groupQueue{}, transfers: transferring},
+		transfers: transferring,
+		tickets:   tickets.Used{},
+		handovers: tickets.Handovers{},
 	}
+}
+
+// Run does periodic housekeeping until ctx is done. It terminates sessions that have timed out,
+// triggers reconciles for reports that have become stale, and drops pods that have been
+// disconnected for a long time.
+func (s *Store) Run(ctx context.Context) {
+	ticker := s.clock.NewTicker(time.Second)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C():
+			s.sweep()
+		}
+	}
+}
+
+// sweep checks every proxy, but only the servers that are due. A server that keeps sending the same
+// report is never due.
+func (s *Store) sweep() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := s.clock.Now()
+	for uid, p := range s.proxies {
+		p.terminateTimedOut(now)
+		if p.updateFreshness(now) {
+			s.triggerForFreshness(p)
+		}
+		if now.Sub(p.sampledAt) > RosterTTL {
+			s.clearReport(p, now)
+		}
+		if p.expired(now) {
+			s.forget(uid)
+		}
+	}
+	s.index.expiries.runDue(now)
+	s.checks.run(now)
+	s.tickets.Expire(now)
+	s.handovers.Expire(now)
+	s.transfers.expire(s.triggers, now)
 }
 
 // Forget removes all state of a deleted pod, so that its last report no longer counts. It also
@@ -144,8 +191,8 @@ func (s *Store) forget(uid types.UID) {
 	if srv, ok := s.servers[uid]; ok {
 		srv.forget()
 		delete(s.servers, uid)
-		s.deadlines.cancel(&srv.check)
-		s.removeServer(srv, now)
+		s.checks.due.cancel(&srv.check)
+		s.index.removeServer(srv, now)
 	}
 	p, ok := s.proxies[uid]
 	if !ok {
@@ -153,18 +200,17 @@ func (s *Store) forget(uid types.UID) {
 	}
 	p.forget()
 	delete(s.proxies, uid)
-	if ns := p.namespace; ns != nil {
-		s.dropEvictions(p, now)
+	if p.namespace != nil {
+		p.claims.handleDisconnect(now)
 		s.clearReport(p, now)
 		s.triggerForFreshness(p)
-		ns.proxies = slices.DeleteFunc(ns.proxies, func(other *proxy) bool { return other == p })
-		s.dropIfEmpty(ns)
+		s.index.removeProxy(p)
 	}
 }
 
-func (s *Store) welcome() *agentv1alpha1.Welcome {
+func newWelcome(version string) *agentv1alpha1.Welcome {
 	return &agentv1alpha1.Welcome{
-		Version: s.version,
+		Version: version,
 		Capabilities: []string{
 			agentv1alpha1.CapabilityNetwork, agentv1alpha1.CapabilityBoosts, agentv1alpha1.CapabilityRetire,
 			agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityNewcomers, agentv1alpha1.CapabilityErrands,

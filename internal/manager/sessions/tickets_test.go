@@ -12,6 +12,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions/tickets"
 )
 
 // useTicket makes a proxy ask the manager whether a transfer ticket was used before. The argument
@@ -59,8 +60,8 @@ func TestTicketIsUsedOncePerNetwork(t *testing.T) {
 		"is rejected for another login on the same proxy": {nil, "a", "2", "2: USED"},
 		"is accepted again for the same login":            {nil, "a", "1", "1: FIRST"},
 		"is accepted in another network":                  {nil, "elsewhere", "2", "2: FIRST"},
-		"is remembered until the retention ends":          {func(d *proxyFixture) { d.clock.Step(ticketRetention - time.Millisecond); d.sweep() }, "b", "2", "2: USED"},
-		"is forgotten after the retention":                {func(d *proxyFixture) { d.clock.Step(ticketRetention); d.sweep() }, "b", "2", "2: FIRST"},
+		"is remembered until the retention ends":          {func(d *proxyFixture) { d.clock.Step(tickets.Retention - time.Millisecond); d.sweep() }, "b", "2", "2: USED"},
+		"is forgotten after the retention":                {func(d *proxyFixture) { d.clock.Step(tickets.Retention); d.sweep() }, "b", "2", "2: FIRST"},
 		"is remembered after the first proxy is deleted":  {func(d *proxyFixture) { d.Forget("a") }, "b", "2", "2: USED"},
 		"is accepted for the same login after a renewal":  {func(d *proxyFixture) { d.renew("a") }, "a", "1", "1: FIRST"},
 	} {
@@ -82,7 +83,7 @@ func TestTicketIsUsedOncePerNetwork(t *testing.T) {
 
 func TestInvalidTicketUseEndsSession(t *testing.T) {
 	d := newProxyFixture(t, "a")
-	long := strings.Repeat("x", maxTicketIDLength+1)
+	long := strings.Repeat("x", tickets.MaxIDLength+1)
 	for _, ids := range [][2]string{{"", "ticket"}, {"1", ""}, {long, "ticket"}, {"1", long}} {
 		if err := d.proxies["a"].Receive(ticketMessage(ids[0], ids[1])); err == nil {
 			t.Errorf("%q was accepted, want an error", ids)
@@ -90,20 +91,10 @@ func TestInvalidTicketUseEndsSession(t *testing.T) {
 	}
 }
 
-func TestTicketsAreBoundedAndExpire(t *testing.T) {
+func TestTicketsExpire(t *testing.T) {
 	d := newProxyFixture(t, "a")
-	taken := &usedTickets{uses: map[string]ticketUse{}}
-	for i := range maxTickets + 10 {
-		taken.use(strconv.Itoa(i), ticketUse{proxyUID: "a"}, d.clock.Now())
-	}
-	if len(taken.uses) != maxTickets || len(taken.inOrder) != maxTickets {
-		t.Errorf("stored %d tickets and %d list entries, want the limit for both", len(taken.uses), len(taken.inOrder))
-	}
-	if !taken.use("0", ticketUse{proxyUID: "b"}, d.clock.Now()) || taken.use("11", ticketUse{proxyUID: "b"}, d.clock.Now()) {
-		t.Error("the wrong ticket was dropped, want the oldest")
-	}
 	d.useTicket("a", "1", "ticket")
-	d.clock.Step(ticketRetention)
+	d.clock.Step(tickets.Retention)
 	d.sweep()
 	if len(d.tickets) != 0 {
 		t.Errorf("networks with tickets = %d after expiry, want 0", len(d.tickets))
@@ -113,7 +104,7 @@ func TestTicketsAreBoundedAndExpire(t *testing.T) {
 // The time to check a transfer ticket must not grow with the number of used tickets that the store
 // still remembers.
 func BenchmarkAFloodOfTickets(b *testing.B) {
-	for _, kept := range []int{0, maxTickets} {
+	for _, kept := range []int{0, tickets.MaxUsed} {
 		b.Run(strconv.Itoa(kept), func(b *testing.B) {
 			clk := clocktesting.NewFakeClock(start)
 			store := New(Config{Version: "1.2.3", Clock: clk})

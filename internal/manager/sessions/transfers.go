@@ -12,28 +12,30 @@ import (
 // proxy.
 const transferTimeout = 15 * time.Second
 
-// recordTransfers sets a deadline in transferDeadlines for each server that lost players while
-// their cordoned proxy was transferring them to other proxies. No proxy reports a player during a
-// transfer, so a retiring server would otherwise look empty and be deleted. The deadline is kept in
-// the Store and not with the proxy, because the proxy is deleted as soon as it is empty.
-func (s *Store) recordTransfers(from *proxy, update rosterUpdate, now time.Time) {
+// transfers holds, for each server, the deadline for transferred players to return. No proxy reports a
+// player during a transfer, so a retiring server would otherwise look empty and be deleted. The
+// deadlines are not kept with the proxy, because the proxy is deleted as soon as it is empty.
+type transfers map[types.NamespacedName]time.Time
+
+// record sets a deadline for each server that lost players while their cordoned proxy was
+// transferring them to other proxies.
+func (t transfers) record(from *proxy, update rosterUpdate, now time.Time) {
 	if !from.report.GetWithdrawn() || from.settings.GetTransfer().GetTakers() == 0 {
 		return
 	}
 	for at, change := range update.touched {
 		if at.presence().Online < change.before.Online {
-			s.transferDeadlines[types.NamespacedName{Namespace: from.pod.Pod.Namespace, Name: at.name}] = now.Add(transferTimeout)
+			t[types.NamespacedName{Namespace: from.pod.Pod.Namespace, Name: at.name}] = now.Add(transferTimeout)
 		}
 	}
 }
 
-// expireTransfers removes the transferDeadlines that have passed, and triggers a reconcile of their
-// Servers.
-func (s *Store) expireTransfers(now time.Time) {
-	for server, until := range s.transferDeadlines {
+// expire removes the deadlines that have passed, and triggers a reconcile of their Servers.
+func (t transfers) expire(triggers *triggerQueue, now time.Time) {
+	for server, until := range t {
 		if !now.Before(until) {
-			delete(s.transferDeadlines, server)
-			s.triggers.add(Server, server.Namespace, server.Name)
+			delete(t, server)
+			triggers.add(Server, server.Namespace, server.Name)
 		}
 	}
 }

@@ -4,9 +4,12 @@ package sessions
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 )
 
 // TriggerKind is the kind of object that a Trigger names.
@@ -54,6 +57,47 @@ func (q *triggerQueue) take() map[Trigger]struct{} {
 	taken := q.pending
 	q.pending = map[Trigger]struct{}{}
 	return taken
+}
+
+func (q *triggerQueue) forServer(pod ServerPod) {
+	namespace := pod.Server.Namespace
+	q.add(Server, namespace, pod.Server.Name)
+	q.add(ServerGroup, namespace, pod.Group)
+	q.add(Network, namespace, pod.Network)
+}
+
+func (q *triggerQueue) forProxy(pod ProxyPod) {
+	q.add(ProxyGroup, pod.Pod.Namespace, pod.Group)
+	q.add(Network, pod.Pod.Namespace, pod.Network)
+}
+
+// forArrivals wakes a Server whose connecting players have changed. They only decide whether it
+// is occupied, so they do not matter while a roster has a player on it. That player's departure
+// wakes the Server.
+func (q *triggerQueue) forArrivals(namespace string, at *place) {
+	if at.presence().Online == 0 {
+		q.add(Server, namespace, at.name)
+	}
+}
+
+// forSecrets triggers the Servers that a change of a proxy's secrets concerns: those that the
+// proxy starts or ceases to reach, and those that wait for the proxies to get a new secret.
+func (q *triggerQueue) forSecrets(p *proxy, before *agentv1alpha1.ProxyReport) {
+	if slices.Equal(before.GetSecretDigests(), p.report.GetSecretDigests()) && before.GetWithdrawn() == p.report.GetWithdrawn() {
+		return
+	}
+	for srv := range p.namespace.serversOf(p.pod.Network) {
+		used := srv.report.GetSecretDigest()
+		if used != "" && (used != srv.report.GetMountedSecretDigest() || lacksSecret(before, used) != lacksSecret(p.report, used)) {
+			q.add(Server, srv.pod.Server.Namespace, srv.pod.Server.Name)
+		}
+	}
+}
+
+// lacksSecret reports whether a proxy gets new players and is known to lack a secret.
+func lacksSecret(report *agentv1alpha1.ProxyReport, digest string) bool {
+	digests := report.GetSecretDigests()
+	return !report.GetWithdrawn() && len(digests) > 0 && !slices.Contains(digests, digest)
 }
 
 // DeliverTriggers calls deliver for every object that must be reconciled, until ctx is done. It uses one

@@ -9,10 +9,19 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 )
 
-// namespace indexes the proxies, servers and players of one namespace. Reports keep it up to date,
-// so that reading it never needs a search.
+// index finds proxies, servers and players. Reports keep it up to date, so that reading it never
+// needs a search.
+type index struct {
+	namespaces map[string]*namespace
+	// expiries drop the places that are no longer used.
+	expiries deadlines
+}
+
+// namespace is the part of the index for one namespace.
 type namespace struct {
 	name    string
 	proxies []*proxy
@@ -47,33 +56,33 @@ type place struct {
 	expiry   deadline
 }
 
-func (s *Store) getOrCreateNamespace(name string) *namespace {
-	found, ok := s.namespaces[name]
+func (x *index) getOrCreateNamespace(name string) *namespace {
+	found, ok := x.namespaces[name]
 	if !ok {
 		found = &namespace{
 			name: name, places: map[string]*place{}, players: map[string]*player{},
 			shared: sets.New[*player](), viewers: sets.New[*server](),
 		}
-		s.namespaces[name] = found
+		x.namespaces[name] = found
 	}
 	return found
 }
 
-func (s *Store) dropIfEmpty(ns *namespace) {
+func (x *index) dropIfEmpty(ns *namespace) {
 	if len(ns.proxies) == 0 && len(ns.places) == 0 {
-		delete(s.namespaces, ns.name)
+		delete(x.namespaces, ns.name)
 	}
 }
 
 // getOrCreatePlace returns nil for the empty name.
-func (s *Store) getOrCreatePlace(ns *namespace, name string) *place {
+func (x *index) getOrCreatePlace(ns *namespace, name string) *place {
 	found, ok := ns.places[name]
 	if !ok && name != "" {
 		found = &place{name: name}
 		found.expiry.run = func(time.Time) {
 			if found.unused() {
 				delete(ns.places, name)
-				s.dropIfEmpty(ns)
+				x.dropIfEmpty(ns)
 			}
 		}
 		ns.places[name] = found
@@ -82,17 +91,17 @@ func (s *Store) getOrCreatePlace(ns *namespace, name string) *place {
 }
 
 // findPlace returns nil for an unknown server.
-func (s *Store) findPlace(server types.NamespacedName) *place {
-	if ns, ok := s.namespaces[server.Namespace]; ok {
+func (x *index) findPlace(server types.NamespacedName) *place {
+	if ns, ok := x.namespaces[server.Namespace]; ok {
 		return ns.places[server.Name]
 	}
 	return nil
 }
 
 // expireIfUnused drops an unused place after peerRetention. Until then, EmptySince needs lastSeen.
-func (s *Store) expireIfUnused(at *place, now time.Time) {
+func (x *index) expireIfUnused(at *place, now time.Time) {
 	if at.unused() {
-		s.deadlines.set(&at.expiry, now.Add(peerRetention))
+		x.expiries.set(&at.expiry, now.Add(peerRetention))
 	}
 }
 
@@ -113,14 +122,14 @@ func (at *place) getName() string {
 }
 
 // addServer adds a pod to the place of its Server.
-func (s *Store) addServer(srv *server) {
-	srv.namespace = s.getOrCreateNamespace(srv.pod.Server.Namespace)
-	srv.place = s.getOrCreatePlace(srv.namespace, srv.pod.Server.Name)
+func (x *index) addServer(srv *server) {
+	srv.namespace = x.getOrCreateNamespace(srv.pod.Server.Namespace)
+	srv.place = x.getOrCreatePlace(srv.namespace, srv.pod.Server.Name)
 	srv.place.pods = append(srv.place.pods, srv)
 }
 
 // removeServer removes a pod and the players that it lists from the index.
-func (s *Store) removeServer(srv *server, now time.Time) {
+func (x *index) removeServer(srv *server, now time.Time) {
 	if srv.place == nil {
 		return
 	}
@@ -128,8 +137,18 @@ func (s *Store) removeServer(srv *server, now time.Time) {
 	srv.namespace.clearList(&srv.admitted)
 	srv.namespace.viewers.Delete(srv)
 	srv.place.pods = slices.DeleteFunc(srv.place.pods, func(other *server) bool { return other == srv })
-	s.expireIfUnused(srv.place, now)
+	x.expireIfUnused(srv.place, now)
 	srv.place = nil
+}
+
+func (x *index) addProxy(p *proxy) {
+	p.namespace = x.getOrCreateNamespace(p.pod.Pod.Namespace)
+	p.namespace.proxies = append(p.namespace.proxies, p)
+}
+
+func (x *index) removeProxy(p *proxy) {
+	p.namespace.proxies = slices.DeleteFunc(p.namespace.proxies, func(other *proxy) bool { return other == p })
+	x.dropIfEmpty(p.namespace)
 }
 
 // serversOf yields the server pods of a network. It is meant for the rare changes of a proxy that
@@ -146,17 +165,31 @@ func (ns *namespace) serversOf(network string) iter.Seq[*server] {
 	}
 }
 
-// proxiesIn yields the proxies of a namespace that have sent a report. The caller holds the lock.
-func (s *Store) proxiesIn(name string) iter.Seq[*proxy] {
+// proxiesIn returns the proxies of a namespace. Some may not have sent a report yet.
+func (x *index) proxiesIn(name string) []*proxy {
+	if ns, ok := x.namespaces[name]; ok {
+		return ns.proxies
+	}
+	return nil
+}
+
+// connectedProxies yields the connected proxies of a network.
+func (x *index) connectedProxies(network types.NamespacedName) iter.Seq[*proxy] {
 	return func(yield func(*proxy) bool) {
-		ns, ok := s.namespaces[name]
-		if !ok {
-			return
-		}
-		for _, p := range ns.proxies {
-			if p.report != nil && !yield(p) {
+		for _, p := range x.proxiesIn(network.Namespace) {
+			if p.connected() && p.pod.Network == network.Name && !yield(p) {
 				return
 			}
 		}
 	}
+}
+
+// findPlayer returns the roster entry of a player on a connected proxy, or nil.
+func (x *index) findPlayer(network types.NamespacedName, player *agentv1alpha1.Player) *rosterEntry {
+	for p := range x.connectedProxies(network) {
+		if entry := p.roster.find(player); entry != nil {
+			return entry
+		}
+	}
+	return nil
 }
