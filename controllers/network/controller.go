@@ -20,11 +20,10 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/spacing"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
 // fieldOwner is the field manager of this controller's writes.
@@ -68,10 +67,10 @@ type Reconciler struct {
 
 	secrets   secretAttempts
 	prepared  preparations
-	pacer     status.Pacer
+	pacer     throttle.Pacer
 	forecasts forecasts
 	// spacer is set by SetupWithManager.
-	spacer *spacing.Spacer
+	spacer *throttle.Spacer
 }
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=networks,verbs=get;list;watch

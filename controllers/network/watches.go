@@ -13,7 +13,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
@@ -23,13 +22,9 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/spacing"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
-
-// reconcileTimeout limits the duration of one reconcile.
-const reconcileTimeout = 60 * time.Second
 
 // reconcileInterval returns the time between two reconciles for routine triggers, such as player counts.
 // A reconcile reads every Server, so an interval that grows with their number keeps the cost constant.
@@ -40,26 +35,24 @@ func reconcileInterval(servers int) time.Duration {
 // SetupWithManager registers the controller. The wakes source enqueues the Networks that are
 // affected by reports from agents and proxies.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
-	r.spacer = spacing.New(r.Clock)
-	enqueue := func(networks handler.MapFunc, urgency spacing.Urgency) handler.EventHandler {
-		return r.spacer.Handler(handler.EnqueueRequestsFromMapFunc(networks), urgency)
+	r.spacer = throttle.NewSpacer(r.Clock)
+	enqueue := func(networks handler.MapFunc, priority throttle.Priority) handler.EventHandler {
+		return r.spacer.Handler(handler.EnqueueRequestsFromMapFunc(networks), priority)
 	}
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Network{}, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.networksInNamespace), builder.WithPredicates(kube.SpecChanged())).
-		Watches(&v1alpha1.ServerGroup{}, enqueue(networkOf, spacing.Prompt), builder.WithPredicates(predicate.Or(kube.SpecChanged(), directoryEntryChanged()))).
-		Watches(&v1alpha1.ProxyGroup{}, enqueue(networkOf, spacing.Prompt), builder.WithPredicates(kube.SpecChanged())).
+		Watches(&v1alpha1.ServerGroup{}, enqueue(networkOf, throttle.Prompt), builder.WithPredicates(predicate.Or(kube.SpecChanged(), directoryEntryChanged()))).
+		Watches(&v1alpha1.ProxyGroup{}, enqueue(networkOf, throttle.Prompt), builder.WithPredicates(kube.SpecChanged())).
 		// A ban must not wait for the spacer.
 		Watches(&v1alpha1.JoinRule{}, handler.EnqueueRequestsFromMapFunc(networkOf)).
-		Watches(&v1alpha1.Server{}, enqueue(networkOf, spacing.Prompt), builder.WithPredicates(serverEntryChanged())).
-		Watches(&v1alpha1.Server{}, enqueue(networkOf, spacing.Routine)).
-		Watches(&corev1.PersistentVolumeClaim{}, enqueue(r.networksInNamespace, spacing.Routine)).
-		Watches(&corev1.Pod{}, enqueue(networkOfLabel, spacing.Routine), builder.WithPredicates(kube.PodProgressed())).
-		WatchesRawSource(r.spacer.Source(wakes, spacing.Routine)).
+		Watches(&v1alpha1.Server{}, enqueue(networkOf, throttle.Prompt), builder.WithPredicates(serverEntryChanged())).
+		Watches(&v1alpha1.Server{}, enqueue(networkOf, throttle.Routine)).
+		Watches(&corev1.PersistentVolumeClaim{}, enqueue(r.networksInNamespace, throttle.Routine)).
+		Watches(&corev1.Pod{}, enqueue(networkOfLabel, throttle.Routine), builder.WithPredicates(kube.PodProgressed())).
+		WatchesRawSource(r.spacer.Source(wakes, throttle.Routine)).
 		WatchesRawSource(r.channelSource()).
-		WithOptions(controller.Options{
-			ReconciliationTimeout: reconcileTimeout, EnableWarmup: new(true), RateLimiter: status.RetryLimiter(),
-		}).
+		WithOptions(kube.ControllerOptions()).
 		Named("network").
 		Complete(r.spacer.Reconciler(r.ByName(mgr.GetClient())))
 	if err != nil {

@@ -19,12 +19,11 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/spacing"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
 // fieldOwner is the field manager of this controller's writes.
@@ -62,13 +61,13 @@ type Reconciler struct {
 	Metrics *metrics.Recorder
 
 	writes    expectations.Tracker
-	pacer     status.Pacer
+	pacer     throttle.Pacer
 	knownPods podTracker
 	lock      rolloutLock
 	// budgets maintains the PodDisruptionBudget of each group.
 	budgets pdb.Reconciler
 	// spacer is set by SetupWithManager.
-	spacer *spacing.Spacer
+	spacer *throttle.Spacer
 }
 
 // podTracker remembers the pods of each group, so that the reports of a deleted pod can be removed from

@@ -12,7 +12,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -20,12 +19,8 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/spacing"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
-
-// reconcileTimeout limits the duration of one reconcile.
-const reconcileTimeout = 60 * time.Second
 
 // reconcileInterval returns the time between two reconciles that the proxies' reports trigger. Each
 // proxy reports whenever a player joins or leaves.
@@ -36,7 +31,7 @@ func reconcileInterval(proxies int) time.Duration {
 // SetupWithManager registers the controller. The wakes source enqueues the groups that are affected
 // by reports from proxies.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
-	r.spacer = spacing.New(r.Clock)
+	r.spacer = throttle.NewSpacer(r.Clock)
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ProxyGroup{}, builder.WithPredicates(kube.SpecChanged())).
 		Owns(&corev1.Pod{}).
@@ -48,10 +43,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.groupsForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(r.groupsForServerGroup), builder.WithPredicates(kube.CreatedOrDeleted())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.allGroups), builder.WithPredicates(kube.NodeChanged())).
-		WatchesRawSource(r.spacer.Source(wakes, spacing.Routine)).
-		WithOptions(controller.Options{
-			ReconciliationTimeout: reconcileTimeout, EnableWarmup: new(true), RateLimiter: status.RetryLimiter(),
-		}).
+		WatchesRawSource(r.spacer.Source(wakes, throttle.Routine)).
+		WithOptions(kube.ControllerOptions()).
 		Named("proxygroup").
 		Complete(r.spacer.Reconciler(reconcile.AsReconciler(mgr.GetClient(), r)))
 	if err != nil {

@@ -5,24 +5,19 @@ package requests
 import (
 	"context"
 	"fmt"
-	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
-
-// reconcileTimeout limits the duration of one reconcile.
-const reconcileTimeout = 60 * time.Second
 
 // SetupWithManager registers the controller for the Servers that have the annotation
 // v1alpha1.AnnotationRetire.
@@ -33,7 +28,7 @@ func (h *Handler) SetupWithManager(mgr ctrl.Manager) error {
 	})
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Server{}, builder.WithPredicates(annotated)).
-		WithOptions(controller.Options{ReconciliationTimeout: reconcileTimeout, EnableWarmup: new(true), RateLimiter: status.RetryLimiter()}).
+		WithOptions(kube.ControllerOptions()).
 		Named("retirement").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), h))
 	if err != nil {

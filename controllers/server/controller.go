@@ -23,7 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
 // fieldOwner is the field manager of this controller's writes.
@@ -80,7 +80,7 @@ type Reconciler struct {
 	NewStopToken func() string
 	// ClaimLocks is shared with the controllers of Backups and Restores.
 	ClaimLocks *claims.Locks
-	// CountInterval replaces status.CountInterval, unless it is zero. SetupWithManager reads it.
+	// CountInterval replaces throttle.CountInterval, unless it is zero. SetupWithManager reads it.
 	CountInterval time.Duration
 	// Metrics may be nil.
 	Metrics *metrics.Recorder
@@ -90,7 +90,7 @@ type Reconciler struct {
 	versions expectations.Versions
 	writes   writeLimits
 	// resizeRetries limits how often a rejected claim resize is retried.
-	resizeRetries status.Pacer
+	resizeRetries throttle.Pacer
 }
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch;patch;delete

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -14,7 +13,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
@@ -22,22 +20,23 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
-const (
-	// reconcileTimeout limits the duration of one reconcile.
-	reconcileTimeout = 60 * time.Second
-	// workers is the number of concurrent reconciles, so that one slow Server does not delay the
-	// others.
-	workers = 8
-)
+// workers is the number of concurrent reconciles, so that one slow Server does not delay the
+// others.
+const workers = 8
 
 // SetupWithManager registers the controller. The wakes source enqueues the Servers that are
 // affected by reports from agents and proxies.
 func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wakes source.Source) error {
 	r.writes.pacer.Interval = r.CountInterval
 	isServing := func(request reconcile.Request) bool { return r.urgencyOf(ctx, request.NamespacedName) == serving }
+	options := kube.ControllerOptions()
+	options.MaxConcurrentReconciles = workers
+	options.NewQueue = func(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) throttle.Queue {
+		return r.newQueue(ctx, name, limiter)
+	}
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Server{}).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(serverForPod)).
@@ -48,13 +47,8 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.serversForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.startingWorlds), builder.WithPredicates(outageChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.serversWithCrashedSidecars), builder.WithPredicates(outageChanged())).
-		WatchesRawSource(kube.MergeWakes(wakes, r.Clock, isServing)).
-		WithOptions(controller.Options{
-			MaxConcurrentReconciles: workers, ReconciliationTimeout: reconcileTimeout, EnableWarmup: new(true), RateLimiter: status.RetryLimiter(),
-			NewQueue: func(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
-				return r.newQueue(ctx, name, limiter)
-			},
-		}).
+		WatchesRawSource(throttle.MergeWakes(wakes, r.Clock, isServing)).
+		WithOptions(options).
 		Named("server").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))
 	if err != nil {

@@ -4,17 +4,13 @@ package server
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -25,11 +21,10 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
-
-type requestQueue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
 func newServer(name string) *v1alpha1.Server {
 	return &v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Namespace: "minecraft", Name: name, Finalizers: []string{v1alpha1.FinalizerDrain}}}
@@ -67,10 +62,10 @@ func TestServerWithoutPodOvertakesCountUpdates(t *testing.T) {
 		objects = append(objects, server, pod)
 	}
 	r, _ := reconcilerWith(t, objects...)
-	ours := func() requestQueue { return r.newQueue(t.Context(), "", status.RetryLimiter()) }
-	theirs := func() requestQueue { return priorityqueue.New[reconcile.Request]("") }
+	ours := func() throttle.Queue { return r.newQueue(t.Context(), "", kube.ControllerOptions().RateLimiter) }
+	theirs := func() throttle.Queue { return priorityqueue.New[reconcile.Request]("") }
 	tests := map[string]struct {
-		queue         func() requestQueue
+		queue         func() throttle.Queue
 		beforeRestart bool
 		wantAhead     int
 	}{
@@ -108,7 +103,7 @@ func TestUrgencyFollowsServerPodAndAgent(t *testing.T) {
 	tests := map[string]struct {
 		change func(*v1alpha1.Server, *corev1.Pod)
 		game   agentv1alpha1.GameState
-		want   urgency
+		want   throttle.Urgency
 	}{
 		"ready":         {func(*v1alpha1.Server, *corev1.Pod) {}, gameReady, serving},
 		"game stopping": {func(*v1alpha1.Server, *corev1.Pod) {}, gameStopping, changing},
@@ -135,47 +130,5 @@ func TestUrgencyFollowsServerPodAndAgent(t *testing.T) {
 				t.Errorf("urgency = %d, want %d", got, tt.want)
 			}
 		})
-	}
-}
-
-func queueOf(urgencies map[string]urgency, names ...string) *urgencyQueue {
-	queue := &urgencyQueue{
-		urgencyOf: func(request reconcile.Request) urgency { return urgencies[request.Name] },
-		positions: map[reconcile.Request]position{},
-	}
-	for _, name := range names {
-		queue.Push(requestFor(name)[0])
-	}
-	return queue
-}
-
-func TestWaitingServerMovesForwardButNeverBack(t *testing.T) {
-	urgencies := map[string]urgency{"a": serving, "b": serving, "c": serving, "d": needsPod}
-	queue := queueOf(urgencies, "a", "b", "c", "d")
-	urgencies["c"], urgencies["d"] = changing, serving
-	for _, name := range []string{"a", "c", "d"} {
-		queue.Touch(requestFor(name)[0])
-	}
-	var order []string
-	for queue.Len() > 0 {
-		order = append(order, queue.Pop().Name)
-	}
-	if diff := cmp.Diff([]string{"d", "c", "a", "b"}, order); diff != "" {
-		t.Errorf("order (-want +got):\n%s", diff)
-	}
-}
-
-func TestNoUrgencyStarves(t *testing.T) {
-	queue := queueOf(map[string]urgency{"p": needsPod, "c": changing, "s": serving}, "p", "c", "s")
-	var order []string
-	for range 100 {
-		request := queue.Pop()
-		order = append(order, request.Name)
-		queue.Push(request)
-	}
-	for window := range slices.Chunk(order, maxOvertakes+2) {
-		if !slices.Contains(window, "p") || !slices.Contains(window, "c") || !slices.Contains(window, "s") {
-			t.Fatalf("an urgency is missing from %s in the order %s", strings.Join(window, ""), strings.Join(order, ""))
-		}
 	}
 }

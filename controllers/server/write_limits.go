@@ -14,23 +14,23 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
 // writeLimits limits the writes that can wait, so that they occupy neither the API server nor the
 // controller's workers. Decisions use the agents' reports, not the counts in the status.
 type writeLimits struct {
 	// pacer limits the count writes of each Server.
-	pacer status.Pacer
+	pacer throttle.Pacer
 	// counts limits the count writes of all Servers together.
-	counts status.SharedBudget
+	counts throttle.SharedBudget
 	// plugins limits the writes that plugins cause. A plugin may change a field ten times a second.
-	plugins status.WriteBudget
+	plugins throttle.Pacer
 	// agreements limits the writes that only add CountsAgree=True. All Servers have one when the first
 	// proxies connect.
-	agreements status.Allowance
+	agreements throttle.Allowance
 	// readyEvents limits the events for Servers that become Ready for the first time.
-	readyEvents status.Allowance
+	readyEvents throttle.Allowance
 }
 
 // postpone reports whether the write of a changed status must wait, and for how long. A wait of 0
@@ -45,7 +45,7 @@ func (l *writeLimits) postpone(server types.UID, previous, current v1alpha1.Serv
 	case !onlyCountsChanged(withoutPlugins, current):
 	case pluginChanged(previous, current):
 		if sameOccupancy {
-			wait = l.plugins.Wait(server, now)
+			wait = l.plugins.WaitAfterBurst(server, now)
 		}
 	case ptr.Equal(previous.Players, current.Players) && len(previous.Conditions) < len(current.Conditions):
 		return 0, !l.agreements.Take(now)
@@ -65,7 +65,7 @@ func (l *writeLimits) record(server types.UID, previous, current v1alpha1.Server
 	l.pacer.RecordWrite(server, now)
 	l.counts.RecordWrite(server, now)
 	if pluginChanged(previous, current) {
-		l.plugins.Spend(server, now)
+		l.plugins.RecordWrite(server, now)
 	}
 }
 
@@ -111,7 +111,7 @@ func onlyCountsChanged(previous, current v1alpha1.ServerStatus) bool {
 }
 
 // occupancy indicates whether a server is empty, partly filled or full. A change of occupancy does
-// not wait for status.CountInterval.
+// not wait for throttle.CountInterval.
 type occupancy int
 
 const (

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
 var start = time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)
@@ -41,7 +41,7 @@ func TestCountWritesShareOneBudget(t *testing.T) {
 		players int32
 		wantAge time.Duration
 	}{
-		"a small network":        {100, 6, status.CountInterval},
+		"a small network":        {100, 6, throttle.CountInterval},
 		"a large network":        {400, 6, 41 * time.Second},
 		"a server that fills up": {1, 20, time.Second},
 		"many that fill up":      {400, 20, 41 * time.Second},
@@ -61,7 +61,7 @@ func TestCountWritesShareOneBudget(t *testing.T) {
 					}
 				}
 			}
-			if limit := status.SharedBurst + 10*seconds; writes > limit {
+			if limit := throttle.SharedBurst + 10*seconds; writes > limit {
 				t.Errorf("writes = %d, want at most %d", writes, limit)
 			}
 		})
@@ -70,7 +70,7 @@ func TestCountWritesShareOneBudget(t *testing.T) {
 
 func TestOtherChangesDoNotWaitForTheBudget(t *testing.T) {
 	var limits writeLimits
-	for i := range 2 * status.SharedBurst {
+	for i := range 2 * throttle.SharedBurst {
 		tryWrite(&limits, uidOf(i), withPlayers(5), withPlayers(6), start)
 	}
 	for name, change := range map[string]func(*v1alpha1.ServerStatus){
@@ -108,8 +108,8 @@ func TestConnectingProxiesCauseFewWrites(t *testing.T) {
 			writes++
 		}
 	}
-	if writes != status.SharedBurst {
-		t.Errorf("writes = %d, want %d", writes, status.SharedBurst)
+	if writes != throttle.SharedBurst {
+		t.Errorf("writes = %d, want %d", writes, throttle.SharedBurst)
 	}
 	if !tryWrite(&limits, uidOf(999), withPlayers(5), withPlayers(6, agree), start) {
 		t.Error("the condition was not written with the next count")
@@ -123,7 +123,7 @@ func TestOnlyEventsOfAMassStartAreOmitted(t *testing.T) {
 	for range 100 {
 		omitted += len(limits.omittedEvents(starting, ready, start))
 	}
-	if want := 100 - status.SharedBurst; omitted != want {
+	if want := 100 - throttle.SharedBurst; omitted != want {
 		t.Errorf("omitted events = %d, want %d", omitted, want)
 	}
 	recovering, failed := starting, v1alpha1.ServerStatus{Phase: v1alpha1.ServerFailed}
@@ -165,8 +165,8 @@ func TestPluginChangesAreRateLimited(t *testing.T) {
 				previous = desired
 				written++
 			}
-			if written != status.WriteBurst {
-				t.Errorf("writes in ten seconds = %d, want %d", written, status.WriteBurst)
+			if written != throttle.WriteBurst {
+				t.Errorf("writes in ten seconds = %d, want %d", written, throttle.WriteBurst)
 			}
 		})
 	}

@@ -5,7 +5,6 @@ package servergroup
 import (
 	"context"
 	"fmt"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
@@ -17,7 +16,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
@@ -26,21 +24,22 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
-const (
-	// reconcileTimeout limits the duration of one reconcile.
-	reconcileTimeout = 60 * time.Second
-	// workers is the number of concurrent reconciles, so that one slow group does not delay the
-	// others.
-	workers = 4
-)
+// workers is the number of concurrent reconciles, so that one slow group does not delay the
+// others.
+const workers = 4
 
 // SetupWithManager registers the controller. The wakes source enqueues the groups that are affected
 // by reports from agents and proxies.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
 	r.resyncs.interval, r.limits.pacer.Interval = r.ResyncInterval, r.CountInterval
+	options := kube.ControllerOptions()
+	options.MaxConcurrentReconciles = workers
+	// After a restart, the priority queue would keep a group without servers behind all others
+	// for as long as their agents report changes.
+	options.UsePriorityQueue = new(false)
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ServerGroup{}, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.ServerGroup{}, r.forgetOnDelete()).
@@ -58,13 +57,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&v1alpha1.Restore{}, handler.EnqueueRequestsFromMapFunc(groupForDrill)).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.groupsForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.allGroups), builder.WithPredicates(kube.NodeChanged())).
-		WatchesRawSource(kube.MergeWakes(wakes, r.Clock, func(reconcile.Request) bool { return true })).
-		WithOptions(controller.Options{
-			MaxConcurrentReconciles: workers, ReconciliationTimeout: reconcileTimeout, EnableWarmup: new(true), RateLimiter: status.RetryLimiter(),
-			// After a restart, the priority queue would keep a group without servers behind all others
-			// for as long as their agents report changes.
-			UsePriorityQueue: new(false),
-		}).
+		WatchesRawSource(throttle.MergeWakes(wakes, r.Clock, func(reconcile.Request) bool { return true })).
+		WithOptions(options).
 		Named("servergroup").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
 // progressInterval is the time between two writes that only show a group's progress, while many
@@ -22,11 +22,11 @@ const progressInterval = 5 * time.Second
 // writeLimits limits the status writes that no decision depends on.
 type writeLimits struct {
 	// pacer limits the writes of each group.
-	pacer status.Pacer
+	pacer throttle.Pacer
 	// counts limits the count writes of all groups together.
-	counts status.SharedBudget
+	counts throttle.SharedBudget
 	// progress permits writes before progressInterval has passed.
-	progress status.Allowance
+	progress throttle.Allowance
 }
 
 // delay returns how long the write of a changed status must wait.

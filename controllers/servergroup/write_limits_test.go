@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
 func TestStatusWritesWaitByKindOfChange(t *testing.T) {
@@ -24,8 +24,8 @@ func TestStatusWritesWaitByKindOfChange(t *testing.T) {
 		// wantAlone is the delay after a write, and wantBusy the same after many groups had this change.
 		wantAlone, wantBusy time.Duration
 	}{
-		"players":       {func(s *v1alpha1.ServerGroupStatus) { s.OnlinePlayers = new(int32(6)) }, status.CountInterval, status.CountInterval},
-		"no free seats": {func(s *v1alpha1.ServerGroupStatus) { s.FreeSlots = new(int32(0)) }, 0, status.SharedSpacing},
+		"players":       {func(s *v1alpha1.ServerGroupStatus) { s.OnlinePlayers = new(int32(6)) }, throttle.CountInterval, throttle.CountInterval},
+		"no free seats": {func(s *v1alpha1.ServerGroupStatus) { s.FreeSlots = new(int32(0)) }, 0, throttle.SharedSpacing},
 		"one more ready server": {func(s *v1alpha1.ServerGroupStatus) {
 			s.ReadyReplicas, s.Conditions[0].Message = new(int32(2)), "ready servers: 2"
 		}, 0, progressInterval},
@@ -40,12 +40,12 @@ func TestStatusWritesWaitByKindOfChange(t *testing.T) {
 			current := *previous.DeepCopy()
 			tt.change(&current)
 			var delays []time.Duration
-			for i := range status.SharedBurst + 1 {
+			for i := range throttle.SharedBurst + 1 {
 				group := types.UID(strconv.Itoa(i))
 				limits.record(group, now)
 				delays = append(delays, limits.delay(group, previous, current, now))
 			}
-			if delays[0] != tt.wantAlone || delays[status.SharedBurst] != tt.wantBusy {
+			if delays[0] != tt.wantAlone || delays[throttle.SharedBurst] != tt.wantBusy {
 				t.Errorf("delays = %v, want %s first and %s last", delays, tt.wantAlone, tt.wantBusy)
 			}
 		})

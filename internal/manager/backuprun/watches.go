@@ -4,19 +4,16 @@ package backuprun
 
 import (
 	"context"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
 // Lister returns the cached runs of one kind in a namespace.
@@ -30,7 +27,7 @@ func NewController(mgr ctrl.Manager, kind client.Object, list Lister) *builder.B
 		For(kind, builder.WithPredicates(kube.SpecChanged())).
 		Owns(&corev1.Pod{}).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(list.runsForPod), builder.WithPredicates(kube.PodProgressed())).
-		WithOptions(controller.Options{ReconciliationTimeout: time.Minute, EnableWarmup: new(true), RateLimiter: status.RetryLimiter()})
+		WithOptions(kube.ControllerOptions())
 }
 
 // runsForPod enqueues the runs on the claim of a server's pod. When the pod of another run changes, it

@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package status builds conditions and events, and limits how often status is written.
+// Package status builds conditions and events.
 package status

@@ -14,7 +14,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
 var _ = Describe("The status of a Server", Label("server"), func() {
@@ -74,12 +74,12 @@ var _ = Describe("The status of a Server", Label("server"), func() {
 				Expect(result.RequeueAfter).To(BeNumerically("~", 8*time.Second, 8*time.Second), "a delayed write schedules a reconcile")
 			}
 		}
-		Expect(writes).To(BeNumerically("<=", status.WriteBurst+1))
+		Expect(writes).To(BeNumerically("<=", throttle.WriteBurst+1))
 
 		report(false, 3)
 		f.reconcile(serverKind, "survival-0")
 		Expect(f.serverStatus("survival-0").Players).To(HaveValue(BeEquivalentTo(3)), "the write limit does not delay the first player")
-		f.clock.Step(status.CountInterval)
+		f.clock.Step(throttle.CountInterval)
 		report(false, 3)
 		f.reconcile(serverKind, "survival-0")
 		Expect(f.serverStatus("survival-0").JoinsOpen).To(HaveValue(BeFalse()), "the final state is written")

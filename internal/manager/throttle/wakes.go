@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package kube
+package throttle
 
 import (
 	"context"
 	"sync"
 	"time"
 
-	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
@@ -21,19 +20,17 @@ const (
 	wakeDelay = 400 * time.Millisecond
 )
 
-type requestQueue = workqueue.TypedRateLimitingInterface[reconcile.Request]
-
 // MergeWakes returns a source that merges the wakes of a busy network. While wakes are few, it
 // passes them on at once. Otherwise it delays those for which canWait is true, and the queue merges
 // the wakes of one object. It drops none.
 func MergeWakes(wakes source.Source, clk clock.PassiveClock, canWait func(reconcile.Request) bool) source.Source {
-	return source.Func(func(ctx context.Context, queue requestQueue) error {
-		return wakes.Start(ctx, &mergingQueue{requestQueue: queue, clock: clk, canWait: canWait})
+	return source.Func(func(ctx context.Context, queue Queue) error {
+		return wakes.Start(ctx, &mergingQueue{Queue: queue, clock: clk, canWait: canWait})
 	})
 }
 
 type mergingQueue struct {
-	requestQueue
+	Queue
 	clock   clock.PassiveClock
 	canWait func(reconcile.Request) bool
 
@@ -45,7 +42,7 @@ type mergingQueue struct {
 // Add enqueues the request now, or after wakeDelay. The queue keeps the earliest time of a request.
 func (q *mergingQueue) Add(request reconcile.Request) {
 	if q.takeToken() || !q.canWait(request) {
-		q.requestQueue.Add(request)
+		q.Queue.Add(request)
 		return
 	}
 	q.AddAfter(request, wakeDelay)

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package spacing merges a burst of triggers into one reconcile per interval. A work queue merges
-// only the triggers that arrive during a reconcile, and any trigger ends its backoff after an error.
-package spacing
+package throttle
 
 import (
 	"context"
@@ -19,12 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 )
 
-// Urgency says how long a trigger may wait.
-type Urgency int
+// Priority says how long a trigger may wait.
+type Priority int
 
 const (
 	// Routine triggers wait for the object's interval, and for a backoff after a failed reconcile.
-	Routine Urgency = iota
+	Routine Priority = iota
 	// Prompt triggers wait for a tenth of the interval, and for no backoff.
 	Prompt
 )
@@ -41,8 +39,9 @@ const (
 // Queue is a controller's work queue.
 type Queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
-// Spacer delays the triggers of an object that was just reconciled. It drops none, and the first
-// trigger after a quiet interval does not wait.
+// Spacer merges a burst of triggers into one reconcile per interval. The first trigger after a quiet
+// interval does not wait. A work queue alone merges only the triggers that arrive during a reconcile,
+// and any trigger ends its backoff after an error.
 type Spacer struct {
 	clock clock.PassiveClock
 
@@ -57,8 +56,8 @@ type history struct {
 	interval, backoff time.Duration
 }
 
-// New returns a Spacer that delays nothing until SetInterval is called or a reconcile fails.
-func New(clk clock.PassiveClock) *Spacer {
+// NewSpacer returns a Spacer that delays nothing until SetInterval is called or a reconcile fails.
+func NewSpacer(clk clock.PassiveClock) *Spacer {
 	return &Spacer{clock: clk, objects: map[types.NamespacedName]history{}}
 }
 
@@ -98,7 +97,7 @@ func (s *Spacer) update(object types.NamespacedName, change func(*history)) {
 	}
 }
 
-func (s *Spacer) delay(object types.NamespacedName, urgency Urgency) time.Duration {
+func (s *Spacer) delay(object types.NamespacedName, priority Priority) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	h, known := s.objects[object]
@@ -106,7 +105,7 @@ func (s *Spacer) delay(object types.NamespacedName, urgency Urgency) time.Durati
 		return 0
 	}
 	wait := max(h.interval, h.backoff)
-	if urgency == Prompt {
+	if priority == Prompt {
 		wait = h.interval / promptDivisor
 	}
 	return max(0, wait-s.clock.Since(h.reconciledAt))
@@ -114,32 +113,32 @@ func (s *Spacer) delay(object types.NamespacedName, urgency Urgency) time.Durati
 
 // Queue returns a view of a queue whose Add waits. The queue keeps the earliest time of an item, so
 // a prompt trigger is not held up by a routine one.
-func (s *Spacer) Queue(queue Queue, urgency Urgency) Queue {
-	return spacedQueue{Queue: queue, spacer: s, urgency: urgency}
+func (s *Spacer) Queue(queue Queue, priority Priority) Queue {
+	return spacedQueue{Queue: queue, spacer: s, priority: priority}
 }
 
 type spacedQueue struct {
 	Queue
-	spacer  *Spacer
-	urgency Urgency
+	spacer   *Spacer
+	priority Priority
 }
 
 // Add enqueues the request for the time at which its object may be reconciled again.
 func (q spacedQueue) Add(request reconcile.Request) {
-	q.AddAfter(request, q.spacer.delay(request.NamespacedName, q.urgency))
+	q.AddAfter(request, q.spacer.delay(request.NamespacedName, q.priority))
 }
 
 // Source spaces the triggers of a source that needs no cache sync.
-func (s *Spacer) Source(inner source.Source, urgency Urgency) source.Source {
-	return source.Func(func(ctx context.Context, queue Queue) error { return inner.Start(ctx, s.Queue(queue, urgency)) })
+func (s *Spacer) Source(inner source.Source, priority Priority) source.Source {
+	return source.Func(func(ctx context.Context, queue Queue) error { return inner.Start(ctx, s.Queue(queue, priority)) })
 }
 
 // Handler spaces the triggers of a watch.
-func (s *Spacer) Handler(inner handler.EventHandler, urgency Urgency) handler.EventHandler {
+func (s *Spacer) Handler(inner handler.EventHandler, priority Priority) handler.EventHandler {
 	return handler.Funcs{
-		CreateFunc:  func(ctx context.Context, e event.CreateEvent, q Queue) { inner.Create(ctx, e, s.Queue(q, urgency)) },
-		UpdateFunc:  func(ctx context.Context, e event.UpdateEvent, q Queue) { inner.Update(ctx, e, s.Queue(q, urgency)) },
-		DeleteFunc:  func(ctx context.Context, e event.DeleteEvent, q Queue) { inner.Delete(ctx, e, s.Queue(q, urgency)) },
-		GenericFunc: func(ctx context.Context, e event.GenericEvent, q Queue) { inner.Generic(ctx, e, s.Queue(q, urgency)) },
+		CreateFunc:  func(ctx context.Context, e event.CreateEvent, q Queue) { inner.Create(ctx, e, s.Queue(q, priority)) },
+		UpdateFunc:  func(ctx context.Context, e event.UpdateEvent, q Queue) { inner.Update(ctx, e, s.Queue(q, priority)) },
+		DeleteFunc:  func(ctx context.Context, e event.DeleteEvent, q Queue) { inner.Delete(ctx, e, s.Queue(q, priority)) },
+		GenericFunc: func(ctx context.Context, e event.GenericEvent, q Queue) { inner.Generic(ctx, e, s.Queue(q, priority)) },
 	}
 }

@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package status
+package throttle
 
 import (
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/tools/events"
 )
 
 func TestObjectKeepsItsTurnUntilItHasCome(t *testing.T) {
@@ -49,28 +45,5 @@ func TestAllowanceRefillsOnceASecond(t *testing.T) {
 	}
 	if want := SharedBurst + 10; taken != want {
 		t.Errorf("writes in ten seconds = %d, want %d", taken, want)
-	}
-}
-
-func TestMergedEventsNameEveryMemberAndKeepTheMessage(t *testing.T) {
-	var members []Member
-	for i := range 25 {
-		members = append(members, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: strings.Repeat("x", 60) + strconv.Itoa(100+i)}})
-	}
-	recorder := events.NewFakeRecorder(len(members))
-	Event{Reason: "Created"}.RecordAll(t.Context(), recorder, &corev1.Pod{}, members, "create 25")
-	close(recorder.Events)
-	var recorded []string
-	for event := range recorder.Events {
-		recorded = append(recorded, event)
-	}
-	all := strings.Join(recorded, "\n") + "\n"
-	if got := strings.Count(all, ": create 25\n"); got != 3 {
-		t.Errorf("events with the message = %d, want 3:\n%s", got, all)
-	}
-	for _, member := range members {
-		if strings.Count(all, member.GetName()) != 1 {
-			t.Errorf("%s is not named exactly once", member.GetName())
-		}
 	}
 }

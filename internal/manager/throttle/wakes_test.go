@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package kube
+package throttle
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 
 // countingQueue counts the requests by name and delay.
 type countingQueue struct {
-	requestQueue
+	Queue
 	added map[string]int
 }
 
@@ -28,7 +28,7 @@ func (q countingQueue) AddAfter(request reconcile.Request, delay time.Duration) 
 
 func TestOnlyAFloodOfWakesIsDelayed(t *testing.T) {
 	clk := clocktesting.NewFakeClock(time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC))
-	wakes := source.Func(func(_ context.Context, queue requestQueue) error {
+	wakes := source.Func(func(_ context.Context, queue Queue) error {
 		wake := func(name string) { queue.Add(reconcile.Request{NamespacedName: types.NamespacedName{Name: name}}) }
 		for range promptWakeBurst + 5 {
 			wake("count")

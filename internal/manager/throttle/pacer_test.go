@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package status
+package throttle
 
 import (
 	"testing"
@@ -36,5 +36,32 @@ func TestPacerDelaysCountOnlyWrites(t *testing.T) {
 	pacer.Forget("hub")
 	if got := pacer.Wait("hub", now); got != 0 {
 		t.Errorf("a forgotten object waits %v, want none", got)
+	}
+}
+
+func TestPacerAllowsBurstAndDelaysLaterWrites(t *testing.T) {
+	var b Pacer
+	now := time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)
+	written := 0
+	for range 600 { // Try ten times per second for one minute.
+		if b.WaitAfterBurst("a", now) == 0 {
+			b.RecordWrite("a", now)
+			written++
+		}
+		now = now.Add(100 * time.Millisecond)
+	}
+	if want := int(time.Minute/CountInterval) * WriteBurst; written != want {
+		t.Errorf("written %d times in a minute, want %d", written, want)
+	}
+	wait := b.WaitAfterBurst("a", now)
+	if wait < 0 || wait > CountInterval || b.WaitAfterBurst("a", now.Add(wait)) != 0 {
+		t.Errorf("WaitAfterBurst() = %s and then %s, want at most CountInterval and then 0", wait, b.WaitAfterBurst("a", now.Add(wait)))
+	}
+	if b.WaitAfterBurst("b", now) != 0 {
+		t.Error("another object must wait, want a separate budget per object")
+	}
+	b.Forget("a")
+	if len(b.written) != 0 {
+		t.Error("the object is still tracked after Forget()")
 	}
 }

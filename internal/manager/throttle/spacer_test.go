@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package spacing
+package throttle
 
 import (
 	"context"
@@ -34,7 +34,7 @@ type controller struct {
 
 func newController(interval time.Duration) *controller {
 	clk := clocktesting.NewFakeClock(time.Now())
-	return &controller{clock: clk, spacer: New(clk), interval: interval}
+	return &controller{clock: clk, spacer: NewSpacer(clk), interval: interval}
 }
 
 func (c *controller) AddAfter(_ reconcile.Request, delay time.Duration) {
@@ -62,28 +62,28 @@ func (c *controller) run(ctx context.Context, duration time.Duration, trigger fu
 	}
 }
 
-func (c *controller) trigger(urgency Urgency) func() {
-	return func() { c.spacer.Queue(c, urgency).Add(production) }
+func (c *controller) trigger(priority Priority) func() {
+	return func() { c.spacer.Queue(c, priority).Add(production) }
 }
 
 func TestReconcilesPerBurst(t *testing.T) {
 	down := errors.New("the API server is down")
 	for name, test := range map[string]struct {
 		interval time.Duration
-		urgency  Urgency
+		priority Priority
 		err      error
 		want     int
 	}{
-		"routine triggers give one reconcile per interval": {interval: time.Second, urgency: Routine, want: 60},
-		"prompt triggers give ten":                         {interval: time.Second, urgency: Prompt, want: 600},
-		"a small object is not delayed":                    {urgency: Routine, want: 6000},
-		"routine triggers back off after errors":           {urgency: Routine, err: down, want: 17},
-		"prompt triggers do not back off":                  {interval: time.Second, urgency: Prompt, err: down, want: 600},
+		"routine triggers give one reconcile per interval": {interval: time.Second, priority: Routine, want: 60},
+		"prompt triggers give ten":                         {interval: time.Second, priority: Prompt, want: 600},
+		"a small object is not delayed":                    {priority: Routine, want: 6000},
+		"routine triggers back off after errors":           {priority: Routine, err: down, want: 17},
+		"prompt triggers do not back off":                  {interval: time.Second, priority: Prompt, err: down, want: 600},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newController(test.interval)
 			c.err = test.err
-			c.run(t.Context(), time.Minute, c.trigger(test.urgency))
+			c.run(t.Context(), time.Minute, c.trigger(test.priority))
 			if c.reconciles != test.want {
 				t.Errorf("6000 triggers in a minute gave %d reconciles, want %d", c.reconciles, test.want)
 			}
