@@ -19,7 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -42,7 +42,7 @@ func (h *Handler) readBoosts(ctx context.Context, group *v1alpha1.ServerGroup) (
 	slices.SortFunc(list.Items, func(a, b v1alpha1.ScaleBoost) int { return cmp.Compare(a.Name, b.Name) })
 	var current groupBoosts
 	for _, boost := range list.Items {
-		live := boosts.Boost{ExpiresAt: observe.FromAPITime(boost.Spec.ExpiresAt)}.Live(h.Clock.Now())
+		live := boosts.Boost{ExpiresAt: model.FromAPITime(boost.Spec.ExpiresAt)}.Live(h.Clock.Now())
 		if !live || boost.DeletionTimestamp != nil || boost.Spec.GroupRef.Name != group.Name {
 			continue
 		}
@@ -130,7 +130,7 @@ func buildBoost(group *v1alpha1.ServerGroup, name string, replicas int32, mode v
 		},
 		Spec: v1alpha1.ScaleBoostSpec{
 			GroupRef: v1alpha1.GroupReference{Name: group.Name}, Mode: mode,
-			Replicas: &replicas, ExpiresAt: observe.ToAPITime(until),
+			Replicas: &replicas, ExpiresAt: model.ToAPITime(until),
 		},
 	}
 }

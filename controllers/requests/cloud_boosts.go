@@ -17,7 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -123,7 +123,7 @@ func pausedBy(all []v1alpha1.ScaleBoost, mode v1alpha1.BoostMode, now time.Time)
 	for i := range all {
 		known = append(known, boosts.Boost{
 			Name: all[i].Name, Mode: all[i].Spec.Mode, Replicas: int(ptr.Deref(all[i].Spec.Replicas, 0)),
-			CreatedAt: all[i].CreationTimestamp.Time, ExpiresAt: observe.FromAPITime(all[i].Spec.ExpiresAt),
+			CreatedAt: all[i].CreationTimestamp.Time, ExpiresAt: model.FromAPITime(all[i].Spec.ExpiresAt),
 		})
 	}
 	pin := boosts.EffectAt(now, v1alpha1.GroupEphemeral, known).Pin

@@ -13,7 +13,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
@@ -27,7 +27,7 @@ func (h *Handler) retire(ctx context.Context, request sessions.Request) (*agentv
 	}
 	subject := requestrules.Server{
 		Name: sender.server.Name, Group: sender.group.Name, Size: sizeOf(&sender.group), Phase: phaseOf(&sender.server),
-		ReadySince: observe.FromAPITime(sender.server.Status.ReadySince),
+		ReadySince: model.FromAPITime(sender.server.Status.ReadySince),
 	}
 	if denial := subject.AdmitRetire(h.Clock.Now()); denial != nil {
 		return h.deny(ctx, sender, "its retirement", denial), nil

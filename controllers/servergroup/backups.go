@@ -17,7 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -87,12 +87,12 @@ func reportBackups(conditions *status.Conditions, group *v1alpha1.ServerGroup, o
 	}
 	reportDrills(conditions, group, observed, &decided.Backups)
 	built := v1alpha1.BackupPolicyStatus{
-		LastSuccessfulTime: observe.ToAPITime(decided.Backups.Summary.Oldest),
-		LastScheduleTime:   observe.ToAPITime(decided.BackupTimes.Last),
-		NextScheduleTime:   observe.ToAPITime(decided.BackupTimes.Next),
+		LastSuccessfulTime: model.ToAPITime(decided.Backups.Summary.Oldest),
+		LastScheduleTime:   model.ToAPITime(decided.BackupTimes.Last),
+		NextScheduleTime:   model.ToAPITime(decided.BackupTimes.Next),
 
-		LastDrillScheduleTime: observe.ToAPITime(decided.DrillTimes.Last),
-		NextDrillScheduleTime: observe.ToAPITime(decided.DrillTimes.Next),
+		LastDrillScheduleTime: model.ToAPITime(decided.DrillTimes.Last),
+		NextDrillScheduleTime: model.ToAPITime(decided.DrillTimes.Next),
 	}
 	for i := range decided.Backups.Records {
 		built.Worlds = append(built.Worlds, worldStatus(&decided.Backups.Records[i]))

@@ -17,7 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
@@ -34,7 +34,7 @@ func (o observation) drillsOf(group *v1alpha1.ServerGroup, ordinal int32) []back
 		}
 		drill := backups.Drill{
 			Name: object.Name, Phase: object.Status.Phase, Owned: kube.OwnedBy(object, group.UID),
-			Obsolete: object.Status.Repository != group.Spec.Backup.Repository.Key(), CompletedAt: observe.FromAPITime(object.Status.CompletedAt),
+			Obsolete: object.Status.Repository != group.Spec.Backup.Repository.Key(), CompletedAt: model.FromAPITime(object.Status.CompletedAt),
 		}
 		if condition := apimeta.FindStatusCondition(object.Status.Conditions, v1alpha1.ConditionSucceeded); condition != nil {
 			drill.Reason, drill.Message = condition.Reason, condition.Message
@@ -93,16 +93,16 @@ func reportDrills(conditions *status.Conditions, group *v1alpha1.ServerGroup, ob
 func drillRecordOf(drill *v1alpha1.WorldDrillStatus) backups.DrillRecord {
 	return backups.DrillRecord{
 		Result: drill.Result, Reason: drill.Reason,
-		CompletedAt: observe.FromAPITime(drill.CompletedAt), LastSuccess: observe.FromAPITime(drill.LastSuccessfulTime),
-		LastSchedule: observe.FromAPITime(drill.LastScheduleTime), DueSince: observe.FromAPITime(drill.DueSince),
+		CompletedAt: model.FromAPITime(drill.CompletedAt), LastSuccess: model.FromAPITime(drill.LastSuccessfulTime),
+		LastSchedule: model.FromAPITime(drill.LastScheduleTime), DueSince: model.FromAPITime(drill.DueSince),
 	}
 }
 
 func drillStatus(record *backups.DrillRecord) v1alpha1.WorldDrillStatus {
 	return v1alpha1.WorldDrillStatus{
 		Result: record.Result, Reason: record.Reason,
-		CompletedAt: observe.ToAPITime(record.CompletedAt), LastSuccessfulTime: observe.ToAPITime(record.LastSuccess),
-		LastScheduleTime: observe.ToAPITime(record.LastSchedule), DueSince: observe.ToAPITime(record.DueSince),
+		CompletedAt: model.ToAPITime(record.CompletedAt), LastSuccessfulTime: model.ToAPITime(record.LastSuccess),
+		LastScheduleTime: model.ToAPITime(record.LastSchedule), DueSince: model.ToAPITime(record.DueSince),
 	}
 }
 

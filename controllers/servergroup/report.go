@@ -19,7 +19,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/rollout"
@@ -86,16 +85,16 @@ func buildStatus(group *v1alpha1.ServerGroup, observed observation, decided plan
 		FreeSlots:           new(int32(count.free)),
 		BoostedReplicas:     new(int32(observed.boosts.Added)),
 		ConsecutiveFailures: new(int32(decided.Failures.Streak.Failures)),
-		LastFailureAt:       observe.ToAPITime(decided.Failures.Streak.LastFailureAt),
+		LastFailureAt:       model.ToAPITime(decided.Failures.Streak.LastFailureAt),
 		FirstRegisteredAt:   previous.FirstRegisteredAt,
 		LastDecision:        status.EventNote(decided.Note),
 		ObservedRetry:       cmp.Or(plan.RequestedRetry(group), previous.ObservedRetry),
 	}
 	if pin := observed.boosts.Pin; pin.Active() {
-		status.PinnedReplicas, status.PinnedUntil = new(int32(pin.Replicas)), observe.ToAPITime(pin.Until)
+		status.PinnedReplicas, status.PinnedUntil = new(int32(pin.Replicas)), model.ToAPITime(pin.Until)
 	}
 	if status.FirstRegisteredAt == nil && count.everRegistered {
-		status.FirstRegisteredAt = observe.ToAPITime(observed.now)
+		status.FirstRegisteredAt = model.ToAPITime(observed.now)
 	}
 	return status
 }

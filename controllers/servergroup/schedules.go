@@ -12,7 +12,6 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
@@ -49,7 +48,7 @@ func mayRestartOnSchedule(group *v1alpha1.ServerGroup, server *model.Server, now
 	}
 	state := &group.Status.ScheduledRestart
 	becomesDue := state.NextScheduleTime != nil && !now.Before(state.NextScheduleTime.Time)
-	return becomesDue || (ptr.Deref(state.InProgress, false) && server.ReadySince.Before(observe.FromAPITime(state.LastScheduleTime)))
+	return becomesDue || (ptr.Deref(state.InProgress, false) && server.ReadySince.Before(model.FromAPITime(state.LastScheduleTime)))
 }
 
 // reportRestarts sets the condition RestartScheduled.
@@ -76,17 +75,17 @@ func restartStatus(group *v1alpha1.ServerGroup, observed observation, decided pl
 		return v1alpha1.ScheduledRestartStatus{}
 	}
 	built := v1alpha1.ScheduledRestartStatus{
-		LastScheduleTime: observe.ToAPITime(decided.RestartTimes.Last),
-		NextScheduleTime: observe.ToAPITime(decided.RestartTimes.Next),
+		LastScheduleTime: model.ToAPITime(decided.RestartTimes.Last),
+		NextScheduleTime: model.ToAPITime(decided.RestartTimes.Next),
 		LastRestartTime:  group.Status.ScheduledRestart.LastRestartTime,
 		AnnouncedServer:  decided.Restarts.Announced.Server,
-		AnnouncedTime:    observe.ToAPITime(decided.Restarts.Announced.Time),
+		AnnouncedTime:    model.ToAPITime(decided.Restarts.Announced.Time),
 	}
 	if decided.Restarts.InProgress {
 		built.InProgress = new(true)
 	}
 	if decided.Restarts.Deletes && outcome.Err == nil {
-		built.LastRestartTime = observe.ToAPITime(observed.now)
+		built.LastRestartTime = model.ToAPITime(observed.now)
 	}
 	return built
 }

@@ -20,7 +20,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -184,7 +183,7 @@ func backupOf(object *v1alpha1.Backup, world *backups.World, claim *corev1.Persi
 		Name: object.Name, Trigger: backups.TriggerOf(object.Name, world.Server, object.Labels[v1alpha1.LabelBackupTrigger]),
 		Phase: object.Status.Phase, Claim: object.Status.ClaimName,
 		Obsolete:    otherRepository || object.CreationTimestamp.Before(&claim.CreationTimestamp),
-		CompletedAt: observe.FromAPITime(object.Status.CompletedAt),
+		CompletedAt: model.FromAPITime(object.Status.CompletedAt),
 	}
 	if condition := apimeta.FindStatusCondition(object.Status.Conditions, v1alpha1.ConditionSucceeded); condition != nil {
 		backup.Reason, backup.Message = condition.Reason, condition.Reason+": "+condition.Message
@@ -203,9 +202,9 @@ func recordOf(group *v1alpha1.ServerGroup, ordinal int32) backups.Record {
 			return backups.Record{
 				Ordinal: int(ordinal), Claim: world.ClaimName, ClaimUID: world.ClaimUID, Repository: world.Repository,
 				Software:    backups.Software{Image: world.Image, VersionDigest: world.VersionDigest},
-				LastSuccess: observe.FromAPITime(world.LastSuccessfulTime), LastFailure: observe.FromAPITime(world.LastFailureTime),
-				LastSchedule: observe.FromAPITime(world.LastScheduleTime),
-				DueSince:     observe.FromAPITime(world.DueSince), StoppedAt: observe.FromAPITime(world.StoppedAt),
+				LastSuccess: model.FromAPITime(world.LastSuccessfulTime), LastFailure: model.FromAPITime(world.LastFailureTime),
+				LastSchedule: model.FromAPITime(world.LastScheduleTime),
+				DueSince:     model.FromAPITime(world.DueSince), StoppedAt: model.FromAPITime(world.StoppedAt),
 				Drill: drillRecordOf(&world.Drill),
 			}
 		}
@@ -217,9 +216,9 @@ func worldStatus(record *backups.Record) v1alpha1.WorldBackupStatus {
 	return v1alpha1.WorldBackupStatus{
 		Ordinal: new(int32(record.Ordinal)), ClaimName: record.Claim, ClaimUID: record.ClaimUID, Repository: record.Repository,
 		Image: record.Image, VersionDigest: record.VersionDigest,
-		LastSuccessfulTime: observe.ToAPITime(record.LastSuccess), LastFailureTime: observe.ToAPITime(record.LastFailure),
-		LastScheduleTime: observe.ToAPITime(record.LastSchedule),
-		DueSince:         observe.ToAPITime(record.DueSince), StoppedAt: observe.ToAPITime(record.StoppedAt),
+		LastSuccessfulTime: model.ToAPITime(record.LastSuccess), LastFailureTime: model.ToAPITime(record.LastFailure),
+		LastScheduleTime: model.ToAPITime(record.LastSchedule),
+		DueSince:         model.ToAPITime(record.DueSince), StoppedAt: model.ToAPITime(record.StoppedAt),
 		Drill: drillStatus(&record.Drill),
 	}
 }

@@ -5,6 +5,7 @@
 package imports_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
@@ -25,6 +26,7 @@ var violations = []struct{ rule, folder, imports string }{
 	{"decisions-import-only-the-model", "internal/manager/phase", "k8s.io/client-go"},
 	{"decisions-have-no-side-effects", "internal/proxy/placement/routing", "os"},
 	{"plans-have-no-side-effects", "internal/manager/plan", "context"},
+	{"plans-link-no-client", "internal/manager/plan", module + "/internal/manager/observe"},
 	{"rendering-is-pure", "internal/manager/podspec", "k8s.io/client-go"},
 	{"api-is-light", "api/v1alpha1", module + "/internal/channel"},
 	{"agent-and-proxy-are-light", "internal/agent", module + "/internal/manager/sessions"},
@@ -66,6 +68,17 @@ func TestForbiddenImportsFailTheLinter(t *testing.T) {
 	}
 }
 
+// The linter sees only direct imports.
+func TestPlansLinkNoKubernetesClient(t *testing.T) {
+	output, err := exec.CommandContext(t.Context(), "go", "list", "-deps", module+"/internal/manager/plan/...").CombinedOutput()
+	if err != nil || !strings.Contains(string(output), module+"/internal/manager/plan\n") {
+		t.Fatalf("go list: %v\n%s", err, output)
+	}
+	if linked := regexp.MustCompile(`(?m)^(k8s.io/client-go|sigs.k8s.io/controller-runtime).*`).Find(output); linked != nil {
+		t.Errorf("internal/manager/plan links %s; move what it needs to a package without a client, such as model", linked)
+	}
+}
+
 // scratchModule writes a module that has the project's linter configuration and only the
 // forbidden imports, and returns its folder.
 func scratchModule(t *testing.T) string {
@@ -78,7 +91,8 @@ func scratchModule(t *testing.T) string {
 	}
 	for _, v := range violations {
 		requireFolder(t, v.folder)
-		files[v.folder+"/imports.go"] = fmt.Sprintf("package stub\n\nimport _ %q\n", v.imports)
+		name := v.folder + "/imports.go"
+		files[name] = cmp.Or(files[name], "package stub\n") + fmt.Sprintf("\nimport _ %q\n", v.imports)
 		if imported, ok := strings.CutPrefix(v.imports, module+"/"); ok {
 			requireFolder(t, imported)
 			files[imported+"/empty.go"] = "package stub\n"

@@ -196,12 +196,12 @@ func (m *manager) updateGroupStatus(g *group, rec *groupReconcile) {
 	if status.FirstRegisteredAt == nil {
 		for i := range rec.in.Servers {
 			if rec.in.Servers[i].Registration.Ever() {
-				status.FirstRegisteredAt = observe.ToAPITime(m.w.now)
+				status.FirstRegisteredAt = model.ToAPITime(m.w.now)
 			}
 		}
 	}
 	status.ConsecutiveFailures = new(int32(streak.Failures))
-	status.LastFailureAt = observe.ToAPITime(streak.LastFailureAt)
+	status.LastFailureAt = model.ToAPITime(streak.LastFailureAt)
 	status.ObservedGeneration = new(g.cached.Generation)
 	if sameGroupStatus(&g.cached.Status, &status) {
 		return

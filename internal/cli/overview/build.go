@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 )
@@ -144,7 +145,7 @@ func (b *builder) addBoosts(objects []v1alpha1.ScaleBoost, now time.Time) {
 		pin := boosts.EffectAt(now, group.Type, all).Pin
 		for _, boost := range all {
 			group.Boosts = append(group.Boosts, Boost{
-				Name: boost.Name, Mode: boost.Mode, Replicas: boost.Replicas, ExpiresAt: observe.ToAPITime(boost.ExpiresAt),
+				Name: boost.Name, Mode: boost.Mode, Replicas: boost.Replicas, ExpiresAt: model.ToAPITime(boost.ExpiresAt),
 				InEffect: group.Type == v1alpha1.GroupEphemeral && (!pin.Active() || pin.Name == boost.Name),
 			})
 		}

@@ -111,7 +111,7 @@ func (s serverExplainer) explainState(server overview.Server) {
 
 // deadline records the deadline of the phase, and formats it. It returns "" if there is none.
 func (s serverExplainer) deadline() string {
-	if s.Deadline = observe.ToAPITime(phase.Deadline(s.in)); s.Deadline == nil {
+	if s.Deadline = model.ToAPITime(phase.Deadline(s.in)); s.Deadline == nil {
 		return ""
 	}
 	return s.at(s.Deadline.Time)

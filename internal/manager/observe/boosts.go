@@ -6,6 +6,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 )
 
@@ -21,7 +22,7 @@ func BoostsOf(objects []v1alpha1.ScaleBoost) []boosts.Boost {
 			Mode:      objects[i].Spec.Mode,
 			CreatedAt: objects[i].CreationTimestamp.Time,
 			Replicas:  int(ptr.Deref(objects[i].Spec.Replicas, 0)),
-			ExpiresAt: FromAPITime(objects[i].Spec.ExpiresAt),
+			ExpiresAt: model.FromAPITime(objects[i].Spec.ExpiresAt),
 		})
 	}
 	return all

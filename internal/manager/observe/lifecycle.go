@@ -153,12 +153,12 @@ func (l *Lifecycle) BuildStatus(previous *v1alpha1.ServerStatus, d phase.Decisio
 		Registered:             &registered,
 		WasRegistered:          new(registered || ptr.Deref(previous.WasRegistered, false) || l.Presence.Registration.Ever()),
 		ReadinessLosses:        new(int32(d.Losses)),
-		StartedAt:              ToAPITime(d.Clocks.StartedAt),
-		ReadySince:             ToAPITime(d.Clocks.ReadySince),
-		RetiringSince:          ToAPITime(d.Clocks.RetiringSince),
-		DrainStartedAt:         ToAPITime(d.Clocks.DrainStartedAt),
-		FailedAt:               ToAPITime(d.Clocks.FailedAt),
-		EmptySince:             ToAPITime(l.Presence.EmptySince(FromAPITime(previous.EmptySince), l.Now)),
+		StartedAt:              model.ToAPITime(d.Clocks.StartedAt),
+		ReadySince:             model.ToAPITime(d.Clocks.ReadySince),
+		RetiringSince:          model.ToAPITime(d.Clocks.RetiringSince),
+		DrainStartedAt:         model.ToAPITime(d.Clocks.DrainStartedAt),
+		FailedAt:               model.ToAPITime(d.Clocks.FailedAt),
+		EmptySince:             model.ToAPITime(l.Presence.EmptySince(model.FromAPITime(previous.EmptySince), l.Now)),
 		ServedAt:               l.servedAt(previous),
 		DrainTimeoutSeconds:    previous.DrainTimeoutSeconds,
 		FailedRetentionSeconds: previous.FailedRetentionSeconds,
@@ -176,7 +176,7 @@ func (l *Lifecycle) servedAt(previous *v1alpha1.ServerStatus) *metav1.Time {
 		return previous.ServedAt
 	}
 	if l.Presence.Counts.Players() > 0 {
-		return ToAPITime(l.Now)
+		return model.ToAPITime(l.Now)
 	}
 	return nil
 }
@@ -203,7 +203,7 @@ func (l *Lifecycle) recordCounts(status, previous *v1alpha1.ServerStatus) {
 	}
 	status.JoinsOpen = new(report.GetJoinsOpen())
 	if RoundEnded(l.Agent, previous) {
-		status.RoundEndedAt = cmp.Or(previous.RoundEndedAt, ToAPITime(l.Now))
+		status.RoundEndedAt = cmp.Or(previous.RoundEndedAt, model.ToAPITime(l.Now))
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -88,28 +87,12 @@ func registration(server *v1alpha1.Server) model.Registration {
 // ClocksOf returns the timestamps in a server's status.
 func ClocksOf(status *v1alpha1.ServerStatus) model.Clocks {
 	return model.Clocks{
-		StartedAt:      FromAPITime(status.StartedAt),
-		ReadySince:     FromAPITime(status.ReadySince),
-		RetiringSince:  FromAPITime(status.RetiringSince),
-		DrainStartedAt: FromAPITime(status.DrainStartedAt),
-		FailedAt:       FromAPITime(status.FailedAt),
+		StartedAt:      model.FromAPITime(status.StartedAt),
+		ReadySince:     model.FromAPITime(status.ReadySince),
+		RetiringSince:  model.FromAPITime(status.RetiringSince),
+		DrainStartedAt: model.FromAPITime(status.DrainStartedAt),
+		FailedAt:       model.FromAPITime(status.FailedAt),
 	}
-}
-
-// FromAPITime converts an API timestamp to a time.Time. It returns the zero time for nil.
-func FromAPITime(t *metav1.Time) time.Time {
-	if t == nil {
-		return time.Time{}
-	}
-	return t.Time
-}
-
-// ToAPITime converts a time to an API timestamp, in whole seconds. It returns nil for the zero time.
-func ToAPITime(instant time.Time) *metav1.Time {
-	if instant.IsZero() {
-		return nil
-	}
-	return new(metav1.NewTime(instant).Rfc3339Copy())
 }
 
 // Group holds the settings of a ServerGroup that are needed to describe its servers.
@@ -133,8 +116,8 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 		Clocks:   ClocksOf(&server.Status),
 
 		CreatedAt:  server.CreationTimestamp.Time,
-		EmptySince: FromAPITime(server.Status.EmptySince),
-		ServedAt:   FromAPITime(server.Status.ServedAt),
+		EmptySince: model.FromAPITime(server.Status.EmptySince),
+		ServedAt:   model.FromAPITime(server.Status.ServedAt),
 	}
 	if observed.Phase == "" {
 		observed.Phase = v1alpha1.ServerPending

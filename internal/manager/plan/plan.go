@@ -14,7 +14,6 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
@@ -132,7 +131,7 @@ func (p *Plan) planEphemeral(in Input) {
 		Gate:                backoff.MayCreate(p.Failures),
 		Channel:             in.Channel,
 		LeaderSince:         in.LeaderSince,
-		FirstRegisteredAt:   observe.FromAPITime(in.Group.Status.FirstRegisteredAt),
+		FirstRegisteredAt:   model.FromAPITime(in.Group.Status.FirstRegisteredAt),
 		ConsolidationTimers: in.ConsolidationTimers,
 	})
 	p.Create = make([]Creation, sizePlan.Creates)
@@ -253,7 +252,7 @@ func countFailures(in Input) backoff.Streak {
 	history := backoff.History{
 		Streak: backoff.Streak{
 			Failures:      int(ptr.Deref(status.ConsecutiveFailures, 0)),
-			LastFailureAt: observe.FromAPITime(status.LastFailureAt),
+			LastFailureAt: model.FromAPITime(status.LastFailureAt),
 		},
 		ObservedGeneration: ptr.Deref(status.ObservedGeneration, in.Group.Generation),
 		Generation:         in.Group.Generation,

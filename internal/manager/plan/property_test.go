@@ -14,7 +14,6 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
 )
@@ -84,7 +83,7 @@ func anyInput(t *rapid.T) Input {
 		}
 	}
 	if rapid.IntRange(0, 3).Draw(t, "had servers before") > 0 {
-		in.Group.Status.FirstRegisteredAt = observe.ToAPITime(now.Add(-time.Hour))
+		in.Group.Status.FirstRegisteredAt = model.ToAPITime(now.Add(-time.Hour))
 	}
 	in.Boosts = boosts.Effect{Added: rapid.IntRange(0, 3).Draw(t, "boosted"), NextExpiry: now.Add(90 * time.Second)}
 	if rapid.IntRange(0, 3).Draw(t, "pinned") == 0 {
@@ -127,7 +126,7 @@ func applyPlan(in Input, plan Plan) Input {
 	}
 	group := *in.Group
 	group.Status.ConsecutiveFailures = new(int32(plan.Failures.Streak.Failures))
-	group.Status.LastFailureAt = observe.ToAPITime(plan.Failures.Streak.LastFailureAt)
+	group.Status.LastFailureAt = model.ToAPITime(plan.Failures.Streak.LastFailureAt)
 	in.Group, in.ConsolidationTimers = &group, plan.ConsolidationTimers
 	return in
 }

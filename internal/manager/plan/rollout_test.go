@@ -10,7 +10,6 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 )
 
@@ -29,7 +28,7 @@ func serving(name string, players int, spec model.SpecState) model.Server {
 // so that scaling does not create the extra server that a new group gets.
 func establishedGroup(servers ...model.Server) Input {
 	group := ephemeralGroup()
-	group.Status.FirstRegisteredAt = observe.ToAPITime(now.Add(-time.Hour))
+	group.Status.FirstRegisteredAt = model.ToAPITime(now.Add(-time.Hour))
 	in := inputFor(group)
 	in.Servers = servers
 	return in

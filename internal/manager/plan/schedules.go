@@ -7,7 +7,7 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
@@ -29,11 +29,11 @@ type Schedules struct {
 // planBackups plans the Backups of a persistent group, and returns those that keep servers running.
 func (p *Plan) planBackups(in Input) ordinals.Backups {
 	policy, status := &in.Group.Spec.Backup, &in.Group.Status.Backup
-	previous := cron.Position{Last: observe.FromAPITime(status.LastScheduleTime), Next: observe.FromAPITime(status.NextScheduleTime)}
+	previous := cron.Position{Last: model.FromAPITime(status.LastScheduleTime), Next: model.FromAPITime(status.NextScheduleTime)}
 	if in.Schedules.Backup != nil {
 		p.BackupTimes = in.Schedules.Backup.Advance(previous, in.Now)
 	}
-	previousDrills := cron.Position{Last: observe.FromAPITime(status.LastDrillScheduleTime), Next: observe.FromAPITime(status.NextDrillScheduleTime)}
+	previousDrills := cron.Position{Last: model.FromAPITime(status.LastDrillScheduleTime), Next: model.FromAPITime(status.NextDrillScheduleTime)}
 	if in.Schedules.Drill != nil {
 		p.DrillTimes = in.Schedules.Drill.Advance(previousDrills, in.Now)
 	}
@@ -56,7 +56,7 @@ func (p *Plan) advanceRestarts(in Input) ordinals.Schedule {
 		return ordinals.Schedule{}
 	}
 	spec, status := &in.Group.Spec.ScheduledRestart, &in.Group.Status.ScheduledRestart
-	previous := cron.Position{Last: observe.FromAPITime(status.LastScheduleTime), Next: observe.FromAPITime(status.NextScheduleTime)}
+	previous := cron.Position{Last: model.FromAPITime(status.LastScheduleTime), Next: model.FromAPITime(status.NextScheduleTime)}
 	if !in.Schedules.Restart.Includes(previous.Last) {
 		previous.Last = time.Time{}
 	}
@@ -66,10 +66,10 @@ func (p *Plan) advanceRestarts(in Input) ordinals.Schedule {
 	return ordinals.Schedule{
 		Last: last, Next: p.RestartTimes.Next,
 		InProgress:    justDue || ptr.Deref(status.InProgress, false),
-		LastRestart:   observe.FromAPITime(status.LastRestartTime),
+		LastRestart:   model.FromAPITime(status.LastRestartTime),
 		Warning:       time.Duration(ptr.Deref(spec.WarningSeconds, 0)) * time.Second,
 		OnlyWhenEmpty: ptr.Deref(spec.OnlyWhenEmpty, false),
-		Announced:     ordinals.Announcement{Server: status.AnnouncedServer, Time: observe.FromAPITime(status.AnnouncedTime)},
+		Announced:     ordinals.Announcement{Server: status.AnnouncedServer, Time: model.FromAPITime(status.AnnouncedTime)},
 		Blocker:       in.Schedules.Blocker,
 	}
 }

@@ -18,7 +18,6 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
 )
@@ -80,7 +79,7 @@ func newSimulation(t *testing.T, servers, players int) *simulation {
 	w.group.Spec.Image = "old"
 	w.group.Spec.Scaling.MinReplicas = new(int32(servers))
 	w.group.Spec.Scaling.ScaleDownStabilizationSeconds = new(int32(300))
-	w.group.Status.FirstRegisteredAt = observe.ToAPITime(now)
+	w.group.Status.FirstRegisteredAt = model.ToAPITime(now)
 	for i := range servers {
 		w.create()
 		s := w.servers[i]
@@ -221,7 +220,7 @@ func (w *simulation) decide() {
 	plan := Decide(in)
 	streak := plan.Failures.Streak
 	w.group.Status.ConsecutiveFailures = new(int32(streak.Failures))
-	w.group.Status.LastFailureAt = observe.ToAPITime(streak.LastFailureAt)
+	w.group.Status.LastFailureAt = model.ToAPITime(streak.LastFailureAt)
 	w.group.Status.ObservedGeneration = new(w.group.Generation)
 	if note := plan.Rollout.Note; note != w.lastNote {
 		p := plan.Rollout.Progress

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 )
 
 func TestStandbyServer(t *testing.T) {
@@ -23,7 +22,7 @@ func TestStandbyServer(t *testing.T) {
 	nodeAdded := func(in *Input) { *in = withStrandedDeparting(*in); in.Stranded = nil }
 	roomToGrow := func(in *Input) { in.Group.Spec.Scaling.MaxReplicas = 8 }
 	backingOff := func(in *Input) {
-		in.Group.Status.ConsecutiveFailures, in.Group.Status.LastFailureAt = new(int32(1)), observe.ToAPITime(now)
+		in.Group.Status.ConsecutiveFailures, in.Group.Status.LastFailureAt = new(int32(1)), model.ToAPITime(now)
 	}
 	tests := map[string]struct {
 		edits       []edit
