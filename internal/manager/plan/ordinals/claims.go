@@ -32,13 +32,13 @@ func claimBlocker(in *Input, s *model.Server) string {
 // changeClaim deletes a server whose ordinal has been given another claim, and returns a note. Unlike
 // an update, it also replaces a server that is not Ready, and another ordinal's failure does not
 // block it. A user may be replacing damaged worlds.
-func (p *Plan) changeClaim(in *Input, serverCounts map[int]int) string {
+func (p *Plan) changeClaim(in *Input, held map[int]int) string {
 	var next *model.Server
 	note := ""
 	for i := range in.Servers {
 		s := &in.Servers[i]
 		switch blocker := claimBlocker(in, s); {
-		case !slices.Contains(in.Claims.Changed, s.Name) || !required(in, serverCounts, s) || s.Leaving():
+		case !slices.Contains(in.Claims.Changed, s.Name) || !required(in, held, s) || s.Leaving():
 		case blocker != "":
 			note = blocker
 		case s.Node == model.NodeDepartingVolumeBound:
@@ -50,7 +50,7 @@ func (p *Plan) changeClaim(in *Input, serverCounts map[int]int) string {
 	if next == nil || p.Removal != nil {
 		return note
 	}
-	if other := nodeMoveBlocker(in, serverCounts, *next); other != "" {
+	if other := nodeMoveBlocker(in, held, *next); other != "" {
 		p.Recheck = model.Earliest(p.Recheck, in.Gate.OpensAt())
 		return fmt.Sprintf("%s has been given another claim and is waiting %s", next.Name, other)
 	}

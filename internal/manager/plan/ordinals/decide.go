@@ -84,18 +84,18 @@ func DecidePersistentSize(in Input) Plan {
 	in.Servers = slices.SortedFunc(slices.Values(in.Servers), func(a, b model.Server) int {
 		return cmp.Or(cmp.Compare(a.Ordinal, b.Ordinal), cmp.Compare(a.Name, b.Name))
 	})
-	serverCounts := countServers(&in)
-	plan := Plan{Duplicates: duplicates(serverCounts), Update: progress(&in)}
+	held := heldOrdinals(&in)
+	plan := Plan{Duplicates: duplicates(held), Update: progress(&in)}
 	for ordinal := range in.Replicas {
-		if serverCounts[ordinal] == 0 {
+		if held[ordinal] == 0 {
 			plan.Waiting = append(plan.Waiting, ordinal)
 		}
 	}
 	syncState, syncDeadline := model.LeaderSyncState(in.Servers, in.LeaderSince, in.Now)
 	switch {
 	case in.Channel == model.ChannelDegraded:
-		plan.restartOnSchedule(&in, serverCounts)
-		plan.Unready = describeUnready(&in, serverCounts)
+		plan.restartOnSchedule(&in, held)
+		plan.Unready = describeUnready(&in, held)
 		plan.Note = "most agents are unreachable, so no server is created or removed"
 		return plan
 	case in.Gate.State() == model.GateOpen:
@@ -104,35 +104,35 @@ func DecidePersistentSize(in Input) Plan {
 		plan.Recheck = in.Gate.OpensAt()
 	}
 	if syncState == model.Synced {
-		plan.selectRemoval(&in, serverCounts)
+		plan.selectRemoval(&in, held)
 	} else {
 		plan.Recheck = model.Earliest(plan.Recheck, syncDeadline)
 	}
 	plan.awaitBackup(&in)
-	plan.restartOnSchedule(&in, serverCounts)
-	plan.Unready = describeUnready(&in, serverCounts)
+	plan.restartOnSchedule(&in, held)
+	plan.Unready = describeUnready(&in, held)
 	plan.Note = note(&in, &plan)
 	return plan
 }
 
-// countServers counts the Servers of each ordinal. Failed and Terminating servers count too,
+// heldOrdinals counts the Servers that hold each ordinal. Failed and Terminating servers count too,
 // because only one server at a time can use a claim.
-func countServers(in *Input) map[int]int {
-	serverCounts := make(map[int]int, len(in.Servers))
+func heldOrdinals(in *Input) map[int]int {
+	held := make(map[int]int, len(in.Servers))
 	for i := range in.Servers {
 		if ordinal := in.Servers[i].Ordinal; ordinal >= 0 {
-			serverCounts[ordinal]++
+			held[ordinal]++
 		}
 	}
 	for _, ordinal := range in.PendingCreates {
-		serverCounts[ordinal] = max(serverCounts[ordinal], 1)
+		held[ordinal] = max(held[ordinal], 1)
 	}
-	return serverCounts
+	return held
 }
 
-func duplicates(serverCounts map[int]int) []int {
+func duplicates(held map[int]int) []int {
 	var found []int
-	for ordinal, servers := range serverCounts {
+	for ordinal, servers := range held {
 		if servers > 1 {
 			found = append(found, ordinal)
 		}

@@ -14,12 +14,12 @@ import (
 // moveOffNode deletes a server on a leaving node, so that it is recreated on another node. It
 // prefers an empty server, then the highest ordinal. An occupied server waits while another ordinal
 // is missing or starting, so that a node drain never stops two worlds at once.
-func (p *Plan) moveOffNode(in *Input, serverCounts map[int]int) {
+func (p *Plan) moveOffNode(in *Input, held map[int]int) {
 	var servers []model.Server
 	for _, s := range in.Servers {
 		stays := s.Node != model.NodeDeparting || s.Phase == v1alpha1.ServerFailed
 		switch {
-		case stays || s.Leaving() || s.Ordinal >= in.Replicas || serverCounts[s.Ordinal] != 1:
+		case stays || s.Leaving() || s.Ordinal >= in.Replicas || held[s.Ordinal] != 1:
 		case claimBlocker(in, &s) != "":
 			p.NodeWait = claimBlocker(in, &s)
 		default:
@@ -32,7 +32,7 @@ func (p *Plan) moveOffNode(in *Input, serverCounts map[int]int) {
 	next := slices.MinFunc(servers, func(a, b model.Server) int {
 		return cmp.Or(occupancyRank(in, a)-occupancyRank(in, b), cmp.Compare(b.Ordinal, a.Ordinal))
 	})
-	if other := nodeMoveBlocker(in, serverCounts, next); other != "" {
+	if other := nodeMoveBlocker(in, held, next); other != "" {
 		p.NodeWait = fmt.Sprintf("%s is waiting %s", next.Name, other)
 		p.Recheck = model.Earliest(p.Recheck, in.Gate.OpensAt())
 		return
@@ -53,7 +53,7 @@ func occupancyRank(in *Input, s model.Server) int {
 // nodeMoveBlocker describes what the given server must wait for before it can move. It returns ""
 // if the server can move now. Every server waits until other removals have finished and it can be
 // recreated. An occupied server also waits for ordinals that are missing or starting.
-func nodeMoveBlocker(in *Input, serverCounts map[int]int, next model.Server) string {
+func nodeMoveBlocker(in *Input, held map[int]int, next model.Server) string {
 	if name := leavingServer(in); name != "" {
 		return "for " + name + ", which is being removed"
 	}
@@ -69,7 +69,7 @@ func nodeMoveBlocker(in *Input, serverCounts map[int]int, next model.Server) str
 		}
 	}
 	for ordinal := range in.Replicas {
-		if serverCounts[ordinal] == 0 || slices.Contains(in.PendingCreates, ordinal) {
+		if held[ordinal] == 0 || slices.Contains(in.PendingCreates, ordinal) {
 			return fmt.Sprintf("for ordinal %d, which has no server yet", ordinal)
 		}
 	}

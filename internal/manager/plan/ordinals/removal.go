@@ -13,13 +13,13 @@ import (
 
 // selectRemoval selects at most one server to delete. The calls are in order of priority.
 // in.Servers is sorted by ordinal, so a loop that keeps its last match finds the highest ordinal.
-func (p *Plan) selectRemoval(in *Input, serverCounts map[int]int) {
-	p.removeSurplus(in, serverCounts)
-	claimNote := p.changeClaim(in, serverCounts)
-	p.moveOffNode(in, serverCounts)
-	p.update(in, serverCounts)
+func (p *Plan) selectRemoval(in *Input, held map[int]int) {
+	p.removeSurplus(in, held)
+	claimNote := p.changeClaim(in, held)
+	p.moveOffNode(in, held)
+	p.update(in, held)
 	p.Update.Note = cmp.Or(claimNote, p.Update.Note)
-	p.resize(in, serverCounts)
+	p.resize(in, held)
 }
 
 // leavingServer returns the name of a server that is leaving, or "".
@@ -34,12 +34,12 @@ func leavingServer(in *Input) string {
 
 // removeSurplus deletes the highest ordinal that is greater than or equal to replicas, unless
 // another server is already leaving.
-func (p *Plan) removeSurplus(in *Input, serverCounts map[int]int) {
+func (p *Plan) removeSurplus(in *Input, held map[int]int) {
 	if leavingServer(in) != "" {
 		return
 	}
 	for i := range in.Servers {
-		if s := &in.Servers[i]; s.Ordinal >= in.Replicas && serverCounts[s.Ordinal] == 1 {
+		if s := &in.Servers[i]; s.Ordinal >= in.Replicas && held[s.Ordinal] == 1 {
 			p.Removal = &model.Action{
 				Name: s.Name,
 				Note: fmt.Sprintf("ordinal %d is not needed with %d replicas; its claim is kept", s.Ordinal, in.Replicas),
@@ -49,8 +49,8 @@ func (p *Plan) removeSurplus(in *Input, serverCounts map[int]int) {
 }
 
 // required reports whether s is the only Server of an ordinal below replicas.
-func required(in *Input, serverCounts map[int]int, s *model.Server) bool {
-	return s.Ordinal >= 0 && s.Ordinal < in.Replicas && serverCounts[s.Ordinal] == 1
+func required(in *Input, held map[int]int, s *model.Server) bool {
+	return s.Ordinal >= 0 && s.Ordinal < in.Replicas && held[s.Ordinal] == 1
 }
 
 // serves reports whether the server is Ready and not leaving.
@@ -78,8 +78,8 @@ func progress(in *Input) Update {
 
 // update deletes the highest ordinal with an old spec, so that it is recreated with the current
 // spec.
-func (p *Plan) update(in *Input, serverCounts map[int]int) {
-	next, skipped := nextOutdated(in, serverCounts)
+func (p *Plan) update(in *Input, held map[int]int) {
+	next, skipped := nextOutdated(in, held)
 	switch {
 	case next == nil && skipped != "":
 		p.Update.Note = skipped
@@ -100,13 +100,13 @@ func (p *Plan) update(in *Input, serverCounts map[int]int) {
 
 // nextOutdated returns the server with the highest ordinal that has an old spec and can be
 // recreated, or nil. If another old server was skipped, the returned string explains why.
-func nextOutdated(in *Input, serverCounts map[int]int) (*model.Server, string) {
+func nextOutdated(in *Input, held map[int]int) (*model.Server, string) {
 	var next *model.Server
 	skipped := ""
 	for i := range in.Servers {
 		s := &in.Servers[i]
 		switch {
-		case !required(in, serverCounts, s) || !serves(s) || s.Current():
+		case !required(in, held, s) || !serves(s) || s.Current():
 		case claimBlocker(in, s) != "":
 			skipped = claimBlocker(in, s)
 		case s.Node == model.NodeDepartingVolumeBound:
@@ -127,14 +127,14 @@ const (
 
 // resize recreates the server with the highest ordinal among those whose file system can only grow
 // when it is mounted again.
-func (p *Plan) resize(in *Input, serverCounts map[int]int) {
+func (p *Plan) resize(in *Input, held map[int]int) {
 	if p.Removal != nil {
 		return
 	}
 	var next *model.Server
 	for i := range in.Servers {
 		s := &in.Servers[i]
-		if required(in, serverCounts, s) && serves(s) && s.Resize == model.ResizePending &&
+		if required(in, held, s) && serves(s) && s.Resize == model.ResizePending &&
 			claimBlocker(in, s) == "" && s.Node != model.NodeDepartingVolumeBound {
 			next = s
 		}

@@ -57,9 +57,9 @@ type Restarts struct {
 // restartOnSchedule announces or deletes the next server that has been Ready since before the due
 // time. Its replacement becomes Ready after that time, so no other record is needed to restart each
 // server once.
-func (p *Plan) restartOnSchedule(in *Input, serverCounts map[int]int) {
-	due := p.dueTime(in, serverCounts)
-	servers := readyBefore(in, serverCounts, due)
+func (p *Plan) restartOnSchedule(in *Input, held map[int]int) {
+	due := p.dueTime(in, held)
+	servers := readyBefore(in, held, due)
 	if len(servers) == 0 {
 		return
 	}
@@ -73,7 +73,7 @@ func (p *Plan) restartOnSchedule(in *Input, serverCounts map[int]int) {
 		at = max(0, slices.IndexFunc(servers, func(s model.Server) bool { return serverBlocker(in, &s) == "" }))
 	}
 	next := &servers[at]
-	if reason := cmp.Or(p.groupBlocker(in, serverCounts), serverBlocker(in, next)); reason != "" {
+	if reason := cmp.Or(p.groupBlocker(in, held), serverBlocker(in, next)); reason != "" {
 		p.Restarts.Note = next.Name + " is waiting: " + reason
 		for i := range servers {
 			p.recheckAt(in, servers[i].ClearsAt(in.Now), in.Gate.OpensAt())
@@ -85,7 +85,7 @@ func (p *Plan) restartOnSchedule(in *Input, serverCounts map[int]int) {
 
 // dueTime returns the due time to work on: the last one while it is in progress, or the next one if
 // its warnings have begun. It returns the zero time if there is nothing to do.
-func (p *Plan) dueTime(in *Input, serverCounts map[int]int) time.Time {
+func (p *Plan) dueTime(in *Input, held map[int]int) time.Time {
 	schedule := &in.Schedule
 	if schedule.Next.IsZero() {
 		return time.Time{}
@@ -96,7 +96,7 @@ func (p *Plan) dueTime(in *Input, serverCounts map[int]int) time.Time {
 		deadline = schedule.LastRestart.Add(RestartWindow)
 	}
 	p.recheckAt(in, warnFrom, schedule.Next)
-	remaining := readyBefore(in, serverCounts, schedule.Last)
+	remaining := readyBefore(in, held, schedule.Last)
 	if len(remaining) > 0 && schedule.InProgress && (schedule.OnlyWhenEmpty || in.Now.Before(deadline)) {
 		p.Restarts.InProgress = true
 		p.recheckAt(in, deadline)
@@ -122,10 +122,10 @@ func (p *Plan) recheckAt(in *Input, times ...time.Time) {
 
 // readyBefore returns the required servers that have been Ready since before a time. The one that has
 // run longest comes first, so that a frequent schedule leaves none out.
-func readyBefore(in *Input, serverCounts map[int]int, due time.Time) []model.Server {
+func readyBefore(in *Input, held map[int]int, due time.Time) []model.Server {
 	var servers []model.Server
 	for i := range in.Servers {
-		if s := &in.Servers[i]; required(in, serverCounts, s) && serves(s) && s.ReadySince.Before(due) {
+		if s := &in.Servers[i]; required(in, held, s) && serves(s) && s.ReadySince.Before(due) {
 			servers = append(servers, *s)
 		}
 	}
@@ -137,9 +137,9 @@ func readyBefore(in *Input, serverCounts map[int]int, due time.Time) []model.Ser
 
 // groupBlocker explains why no server may restart on schedule now, or returns "". Unlike a rollout, a
 // scheduled restart repairs nothing, so it waits for every other ordinal.
-func (p *Plan) groupBlocker(in *Input, serverCounts map[int]int) string {
+func (p *Plan) groupBlocker(in *Input, held map[int]int) string {
 	syncState, _ := model.LeaderSyncState(in.Servers, in.LeaderSince, in.Now)
-	switch unready := describeUnready(in, serverCounts); {
+	switch unready := describeUnready(in, held); {
 	case in.Channel == model.ChannelDegraded:
 		return "most agents are unreachable"
 	case syncState != model.Synced:

@@ -14,7 +14,7 @@ import (
 const howToRetry = "fix the cause, then edit the group or change the value of its annotation " + v1alpha1.AnnotationRetry
 
 // describeUnready describes each required ordinal that is not Ready, lowest first.
-func describeUnready(in *Input, serverCounts map[int]int) []string {
+func describeUnready(in *Input, held map[int]int) []string {
 	var all []string
 	for ordinal := range in.Replicas {
 		at := slices.IndexFunc(in.Servers, func(s model.Server) bool { return s.Ordinal == ordinal })
@@ -26,7 +26,7 @@ func describeUnready(in *Input, serverCounts map[int]int) []string {
 		case at >= 0:
 			all = append(all, describeServer(in, &in.Servers[at]))
 		default:
-			all = append(all, describeMissing(in, ordinal, serverCounts[ordinal] > 0))
+			all = append(all, describeMissing(in, ordinal, held[ordinal] > 0))
 		}
 	}
 	return all
