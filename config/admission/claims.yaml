@@ -70,9 +70,9 @@ spec:
     message: the operator makes no claim that has an owner, because a claim is deleted with its owner
   - expression: size(variables.changed) == 0
     reason: Forbidden
-    message: the operator changes nothing of a claim but spec.resources.requests.storage
+    message: the operator changes nothing of a claim but spec.resources.requests.storage and the label of an unfinished restore
     messageExpression: >-
-      'the operator changes nothing of a claim but spec.resources.requests.storage, and this would change ' + variables.changed.join(', ')
+      'the operator changes nothing of a claim but spec.resources.requests.storage and the label of an unfinished restore, and this would change ' + variables.changed.join(', ')
   - expression: >-
       !('storage' in variables.wasRequests) || !('storage' in variables.isRequests) ||
       quantity(string(variables.isRequests.storage)).compareTo(quantity(string(variables.wasRequests.storage))) >= 0

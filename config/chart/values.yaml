@@ -71,5 +71,5 @@ metrics:
 extraArgs: []
 
 admissionPolicy:
-  # Installs the policy that lets the manager only create and expand claims.
+  # Installs the policy that lets the manager only create claims, expand them, and mark a restore as complete.
   enabled: true

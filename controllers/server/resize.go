@@ -30,9 +30,9 @@ const (
 	onlineResizeTimeout = 3 * time.Minute
 )
 
-// growClaim raises the claim's requested size. It is the only write to an existing claim, and it
-// changes no other field. It never shrinks a claim. If the resize is rejected, the server keeps
-// running with the current size.
+// growClaim raises the claim's requested size, and changes no other field. The manager's only other
+// write to an existing claim is a Restore's, which removes a label. growClaim never shrinks a claim.
+// If the resize is rejected, the server keeps running with the current size.
 func (r *Reconciler) growClaim(ctx context.Context, rs *reconcileState, claim *corev1.PersistentVolumeClaim) result.Outcome {
 	rs.resizeError = storageResizeError(claim)
 	rs.checkFileSystemResize(claim)

@@ -77,8 +77,8 @@ func workloadPermissions() []Permission {
 		},
 		{
 			// The verbs delete and update are omitted on purpose. Without delete, a bug can leave
-			// an unused claim behind but cannot destroy a world. A claim is expanded with a patch
-			// of the requested size, because an update could overwrite other fields.
+			// an unused claim behind but cannot destroy a world. A patch raises the requested size
+			// or removes the label of a Restore. An update could overwrite other fields.
 			Scope: Cluster, Resource: "persistentvolumeclaims",
 			Verbs: []string{"create", "get", "list", "watch", "patch"},
 			Reason: "The manager creates a claim for each world and expands it by patching its requested size. It also creates the claim " +

@@ -24,7 +24,7 @@ const (
 
 	// The admission policy's denial messages. The policy appends the changed field's name to
 	// otherFieldMessage.
-	otherFieldMessage = "the operator changes nothing of a claim but spec.resources.requests.storage, and this would change "
+	otherFieldMessage = "the operator changes nothing of a claim but spec.resources.requests.storage and the label of an unfinished restore, and this would change "
 	deleteMessage     = "a claim holds a world, and the operator never deletes one"
 )
 
