@@ -26,30 +26,56 @@ import (
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=backups,verbs=get;list;watch;create;delete
 
-// reconcileBackups creates and deletes Backups. Its outcome has no reason, because a problem with
-// backups does not affect the servers. The returned string is the API server's refusal of a Backup.
-func (r *Reconciler) reconcileBackups(ctx context.Context, group *v1alpha1.ServerGroup, observed observation, decided *backups.Plan) (result.Outcome, string) {
+// runKind holds what differs between the Backups and the drills that a group creates.
+type runKind struct {
+	// noun names a run in an error, and subject names it in a condition.
+	noun, subject string
+	event         status.Event
+	// build returns a run and the note for its event.
+	build func(*v1alpha1.ServerGroup, backups.Creation) (client.Object, string)
+}
+
+var (
+	backupRuns = runKind{noun: "backup", subject: "Backup", event: backupEvent, build: buildBackup}
+	drillRuns  = runKind{noun: "drill", subject: "the Restore for drill", event: drillEvent, build: buildDrill}
+)
+
+// reconcileBackups creates and deletes Backups and drills, and records in observed what the API server
+// has refused. Its outcome has no reason, because a problem with backups does not affect the servers.
+func (r *Reconciler) reconcileBackups(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation, decided *backups.Plan) result.Outcome {
 	var errs []error
+	var backupOutcome, drillOutcome result.Outcome
 	for i := range observed.backups {
 		if backup := &observed.backups[i]; slices.Contains(decided.Delete, backup.Name) {
 			errs = append(errs, kube.DeleteChild(ctx, r.Client, backup))
 		}
 	}
-	outcome := result.FromError(errors.Join(errs...))
-	for _, creation := range decided.Create {
-		backup := buildBackup(group, creation)
-		switch err := r.Client.Create(ctx, backup, fieldOwner); {
-		case err == nil:
-			backupEvent.Record(ctx, r.Events, group, backup, backupNotes[creation.Trigger])
-		case apierrors.IsAlreadyExists(err):
-			// The cache will show the Backup soon.
-		case kube.IsRejected(err):
-			return result.Join(outcome, result.Wait(rejectedRetryDelay, "", "")), fmt.Sprintf("Backup %s could not be created: %v", backup.Name, err)
-		default:
-			return result.Join(outcome, result.Retry(fmt.Errorf("create backup %s: %w", backup.Name, err))), ""
+	backupOutcome, observed.backupRefusal = r.createRuns(ctx, group, backupRuns, decided.Create)
+	for _, drill := range observed.drills {
+		if slices.Contains(decided.Drills.Delete, drill.Name) {
+			errs = append(errs, kube.DeleteChild(ctx, r.Client, drill))
 		}
 	}
-	return outcome, ""
+	drillOutcome, observed.drillRefusal = r.createRuns(ctx, group, drillRuns, decided.Drills.Create)
+	return result.Join(result.FromError(errors.Join(errs...)), backupOutcome, drillOutcome)
+}
+
+// createRuns stops at the first error. The returned string is the API server's refusal.
+func (r *Reconciler) createRuns(ctx context.Context, group *v1alpha1.ServerGroup, kind runKind, creations []backups.Creation) (result.Outcome, string) {
+	for _, creation := range creations {
+		run, note := kind.build(group, creation)
+		switch err := r.Client.Create(ctx, run, fieldOwner); {
+		case err == nil:
+			kind.event.Record(ctx, r.Events, group, run, note)
+		case apierrors.IsAlreadyExists(err):
+			// The cache will show the run soon.
+		case kube.IsRejected(err):
+			return result.Wait(rejectedRetryDelay, "", ""), fmt.Sprintf("%s %s could not be created: %v", kind.subject, creation.Name, err)
+		default:
+			return result.Retry(fmt.Errorf("create %s %s: %w", kind.noun, creation.Name, err)), ""
+		}
+	}
+	return result.Continue(), ""
 }
 
 var backupNotes = map[v1alpha1.BackupTrigger]string{
@@ -59,7 +85,7 @@ var backupNotes = map[v1alpha1.BackupTrigger]string{
 
 // buildBackup builds a Backup without an owner, so that it still names its snapshot after the group
 // was deleted by mistake.
-func buildBackup(group *v1alpha1.ServerGroup, creation backups.Creation) *v1alpha1.Backup {
+func buildBackup(group *v1alpha1.ServerGroup, creation backups.Creation) (client.Object, string) {
 	labels := podspec.ManagedLabels()
 	labels[podspec.LabelNetwork] = group.Spec.NetworkRef.Name
 	labels[podspec.LabelGroup] = group.Name
@@ -67,7 +93,7 @@ func buildBackup(group *v1alpha1.ServerGroup, creation backups.Creation) *v1alph
 	return &v1alpha1.Backup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: group.Namespace, Name: creation.Name, Labels: labels},
 		Spec:       v1alpha1.BackupSpec{GroupRef: v1alpha1.GroupReference{Name: group.Name}, Ordinal: new(int32(creation.Ordinal))},
-	}
+	}, backupNotes[creation.Trigger]
 }
 
 // reportBackups sets the condition BackedUp, and returns status.backup.

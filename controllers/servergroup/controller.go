@@ -114,9 +114,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 	// outcome of act, so that a problem with the Servers takes precedence in the status.
 	policyOutcome := r.reconcilePolicy(ctx, group, observed)
 	outcome := result.Join(r.act(ctx, group, observed, decided), policyOutcome, r.protect(ctx, group, observed), r.reconcileService(ctx, group, observed))
-	backupOutcome, refusal := r.reconcileBackups(ctx, group, observed, &decided.Backups)
-	drillOutcome, drillRefusal := r.reconcileDrills(ctx, group, observed, &decided.Backups.Drills)
-	outcome, observed.backupRefusal, observed.drillRefusal = result.Join(outcome, backupOutcome, drillOutcome), refusal, drillRefusal
+	outcome = result.Join(outcome, r.reconcileBackups(ctx, group, &observed, &decided.Backups))
 	due, err := r.report(ctx, group, observed, decided, outcome)
 	if err != nil {
 		return ctrl.Result{}, err

@@ -4,19 +4,15 @@ package servergroup
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -45,30 +41,10 @@ func (o observation) drillsOf(group *v1alpha1.ServerGroup, ordinal int32) []back
 	return drills
 }
 
-// reconcileDrills creates and deletes drills, as reconcileBackups does for Backups.
-func (r *Reconciler) reconcileDrills(ctx context.Context, group *v1alpha1.ServerGroup, observed observation, decided *backups.DrillPlan) (result.Outcome, string) {
-	var errs []error
-	for _, drill := range observed.drills {
-		if slices.Contains(decided.Delete, drill.Name) {
-			errs = append(errs, kube.DeleteChild(ctx, r.Client, drill))
-		}
-	}
-	outcome := result.FromError(errors.Join(errs...))
-	for _, creation := range decided.Create {
-		drill := podspec.BuildDrill(group, int32(creation.Ordinal))
-		drill.Name = creation.Name
-		switch err := r.Client.Create(ctx, drill, fieldOwner); {
-		case err == nil:
-			drillEvent.Record(ctx, r.Events, group, drill, "backup.drillSchedule is due")
-		case apierrors.IsAlreadyExists(err):
-			// The cache will show the drill soon.
-		case kube.IsRejected(err):
-			return result.Join(outcome, result.Wait(rejectedRetryDelay, "", "")), fmt.Sprintf("the Restore for drill %s could not be created: %v", drill.Name, err)
-		default:
-			return result.Join(outcome, result.Retry(fmt.Errorf("create drill %s: %w", drill.Name, err))), ""
-		}
-	}
-	return outcome, ""
+func buildDrill(group *v1alpha1.ServerGroup, creation backups.Creation) (client.Object, string) {
+	drill := podspec.BuildDrill(group, int32(creation.Ordinal))
+	drill.Name = creation.Name
+	return drill, "backup.drillSchedule is due"
 }
 
 // reportDrills sets the condition Restorable, if the group has a schedule of drills or a result.
