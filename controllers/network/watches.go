@@ -64,11 +64,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 // directoryEntryChanged accepts the ServerGroup updates that change the group's directory entry, such as a new
 // boost or a scaling problem.
 func directoryEntryChanged() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		before, okBefore := e.ObjectOld.(*v1alpha1.ServerGroup)
-		after, okAfter := e.ObjectNew.(*v1alpha1.ServerGroup)
-		return !okBefore || !okAfter || !proto.Equal(buildGroupEntry(before), buildGroupEntry(after))
-	}}
+	return kube.Changed(func(before, after *v1alpha1.ServerGroup) bool {
+		return !proto.Equal(buildGroupEntry(before), buildGroupEntry(after))
+	})
 }
 
 // serverEntryChanged accepts the Server events that add, change or remove a directory entry, such as a

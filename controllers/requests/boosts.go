@@ -54,6 +54,14 @@ func (h *Handler) readBoosts(ctx context.Context, group *v1alpha1.ServerGroup) (
 	return current, nil
 }
 
+// limitsOf returns what every new boost of the group is checked against.
+func (b groupBoosts) limitsOf(group *v1alpha1.ServerGroup) requestrules.Group {
+	return requestrules.Group{
+		Name: group.Name, Size: sizeOf(group), Boosted: b.added,
+		Min: int(ptr.Deref(group.Spec.Scaling.MinReplicas, 0)), Max: int(group.Spec.Scaling.MaxReplicas),
+	}
+}
+
 // byPlugins returns two lists: the boosts that the plugins of any server in the sender's group
 // created, and the boosts that the sender itself created.
 func (b groupBoosts) byPlugins(sender serverInfo) ([]v1alpha1.ScaleBoost, []v1alpha1.ScaleBoost) {
@@ -91,27 +99,33 @@ func (h *Handler) addBoost(ctx context.Context, sender serverInfo, body *agentv1
 		return boostsResponse(own[at : at+1]), nil
 	}
 	wanted := requestrules.Boost{Server: sender.server.Name, Replicas: int(body.GetReplicas()), Duration: time.Duration(body.GetSeconds()) * time.Second}
-	until, denial := wanted.Admit(requestrules.Group{
-		Name: sender.group.Name, Size: sizeOf(&sender.group),
-		Min: int(ptr.Deref(sender.group.Spec.Scaling.MinReplicas, 0)), Max: int(sender.group.Spec.Scaling.MaxReplicas),
-		Boosted: current.added, CreatedByServers: len(byPlugins), CreatedByRequester: len(own),
-	}, h.Clock.Now())
+	limits := current.limitsOf(&sender.group)
+	limits.CreatedByServers, limits.CreatedByRequester = len(byPlugins), len(own)
+	until, denial := wanted.Admit(limits, h.Clock.Now())
 	if denial != nil {
 		return h.deny(ctx, sender, moreServers(wanted.Replicas), denial), nil
 	}
 	boost := buildBoost(&sender.group, name, body.GetReplicas(), v1alpha1.BoostAdd, until)
 	boost.Labels[podspec.LabelServer] = sender.server.Name
+	note := fmt.Sprintf("a plugin of server %s requested %s until %s", sender.server.Name, moreServers(wanted.Replicas), model.FormatTime(until))
+	if err := h.createBoost(ctx, &sender.group, boost, note); err != nil {
+		return nil, err
+	}
+	return boostsResponse([]v1alpha1.ScaleBoost{*boost}), nil
+}
+
+// createBoost creates a boost and records an event, unless an earlier attempt has created it.
+func (h *Handler) createBoost(ctx context.Context, group *v1alpha1.ServerGroup, boost *v1alpha1.ScaleBoost, note string) error {
 	outcome, err := kube.CreateChild(ctx, h.Client, h.Live, boost)
 	switch {
 	case err != nil:
-		return nil, err
+		return err
 	case outcome == kube.NameTaken:
-		return nil, fmt.Errorf("boost %s exists and does not belong to group %s", name, sender.group.Name)
+		return fmt.Errorf("boost %s exists and does not belong to group %s", boost.Name, group.Name)
 	case outcome == kube.Created:
-		boostAddedEvent.Record(ctx, h.Events, &sender.group, boost, fmt.Sprintf(
-			"a plugin of server %s requested %s until %s", sender.server.Name, moreServers(wanted.Replicas), until.UTC().Format(time.RFC3339)))
+		boostAddedEvent.Record(ctx, h.Events, group, boost, note)
 	}
-	return boostsResponse([]v1alpha1.ScaleBoost{*boost}), nil
+	return nil
 }
 
 // boostName returns a name that is unique to one request from one pod.

@@ -11,18 +11,18 @@ import (
 	"time"
 
 	"github.com/dustin/go-humanize/english"
-	"k8s.io/utils/ptr"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// sizeOf returns limits.Fixed for a Persistent group, and limits.Scaled for a group that scales
+// sizeOf returns Fixed for a Persistent group, and Scaled for a group that scales
 // with its players.
 func sizeOf(group *v1alpha1.ServerGroup) requestrules.Size {
 	if group.Spec.Type == v1alpha1.GroupPersistent {
@@ -76,23 +76,16 @@ func (h *Handler) boostForStaff(
 	if at := slices.IndexFunc(current.byOperator, func(boost v1alpha1.ScaleBoost) bool { return boost.Name == name }); at >= 0 {
 		return cloudBoostsResponse(current.byOperator[at : at+1]), nil
 	}
-	description, until, denial := admit(body, mode, requestrules.Group{
-		Name: group.Name, Size: sizeOf(group),
-		Min: int(ptr.Deref(group.Spec.Scaling.MinReplicas, 0)), Max: int(group.Spec.Scaling.MaxReplicas),
-		Boosted: current.added, CreatedByStaff: len(current.byStaff),
-	}, h.Clock.Now())
+	limits := current.limitsOf(group)
+	limits.CreatedByStaff = len(current.byStaff)
+	description, until, denial := admit(body, mode, limits, h.Clock.Now())
 	if denial != nil {
 		return h.denyStaff(ctx, sender, group, description, denial), nil
 	}
 	boost := buildBoost(group, name, body.GetReplicas(), mode, until)
-	outcome, err := kube.CreateChild(ctx, h.Client, h.Live, boost)
-	switch {
-	case err != nil:
+	note := fmt.Sprintf("%s requested %s in the game, until %s", sender.displayName(), description, model.FormatTime(until))
+	if err := h.createBoost(ctx, group, boost, note); err != nil {
 		return nil, err
-	case outcome == kube.NameTaken:
-		return nil, fmt.Errorf("boost %s exists and does not belong to group %s", name, group.Name)
-	case outcome == kube.Created:
-		boostAddedEvent.Record(ctx, h.Events, group, boost, fmt.Sprintf("%s requested %s in the game, until %s", sender.displayName(), description, until.UTC().Format(time.RFC3339)))
 	}
 	response := cloudBoostsResponse([]v1alpha1.ScaleBoost{*boost})
 	response.Detail = pausedBy(current.all, mode, h.Clock.Now())
@@ -116,18 +109,8 @@ func admit(body *agentv1alpha1.ScaleGroup, mode v1alpha1.BoostMode, group reques
 // pausedBy returns a message if a new boost of mode Add has no effect because a pin (a boost of
 // mode Exact) is active. The message names the pin. Otherwise it returns "".
 func pausedBy(all []v1alpha1.ScaleBoost, mode v1alpha1.BoostMode, now time.Time) string {
-	if mode == v1alpha1.BoostExact {
-		return ""
-	}
-	var known []boosts.Boost
-	for i := range all {
-		known = append(known, boosts.Boost{
-			Name: all[i].Name, Mode: all[i].Spec.Mode, Replicas: int(ptr.Deref(all[i].Spec.Replicas, 0)),
-			CreatedAt: all[i].CreationTimestamp.Time, ExpiresAt: model.FromAPITime(all[i].Spec.ExpiresAt),
-		})
-	}
-	pin := boosts.EffectAt(now, v1alpha1.GroupEphemeral, known).Pin
-	if !pin.Active() {
+	pin := boosts.EffectAt(now, v1alpha1.GroupEphemeral, observe.BoostsOf(all)).Pin
+	if mode == v1alpha1.BoostExact || !pin.Active() {
 		return ""
 	}
 	return fmt.Sprintf("this boost has no effect while boost %s pins the group at %d", pin.Name, pin.Replicas)

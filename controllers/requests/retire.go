@@ -71,8 +71,8 @@ func (h *Handler) setRetirement(ctx context.Context, server *v1alpha1.Server, ne
 	return nil
 }
 
-// phaseOf returns the Server's phase in the form that package limits uses. A retired or deleted
-// Server counts as leaving.
+// phaseOf returns the Server's phase in the form that package requestrules uses. A retired or
+// deleted Server counts as leaving.
 func phaseOf(server *v1alpha1.Server) requestrules.Phase {
 	if server.Spec.RetireReason != v1alpha1.RetireNone || server.DeletionTimestamp != nil {
 		return requestrules.Leaving

@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -76,12 +75,10 @@ func (r *Reconciler) volumeOutage(ctx context.Context, mount claims.Mount) (stri
 // outageChanged accepts the Node updates that can block or unblock a persistent server: the node
 // goes down or recovers, or the volumes attached to it change while it is down.
 func outageChanged() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		before, okBefore := e.ObjectOld.(*corev1.Node)
-		after, okAfter := e.ObjectNew.(*corev1.Node)
-		return !okBefore || !okAfter || nodes.Down(before) != nodes.Down(after) ||
+	return kube.Changed(func(before, after *corev1.Node) bool {
+		return nodes.Down(before) != nodes.Down(after) ||
 			(nodes.Down(after) && !slices.Equal(before.Status.VolumesAttached, after.Status.VolumesAttached))
-	}}
+	})
 }
 
 // startingWorlds enqueues all persistent Servers that are Pending or Starting, because any of them

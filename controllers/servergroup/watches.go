@@ -77,16 +77,14 @@ func (r *Reconciler) forgetOnDelete() handler.EventHandler {
 // moreThanPlayersChanged rejects the updates of a Server that change only status.players. That count
 // repeats a report, which has already woken the group.
 func moreThanPlayersChanged() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		before, okBefore := e.ObjectOld.(*v1alpha1.Server)
-		after, okAfter := e.ObjectNew.(*v1alpha1.Server)
-		if !okBefore || !okAfter || ptr.Equal(before.Status.Players, after.Status.Players) {
+	return kube.Changed(func(before, after *v1alpha1.Server) bool {
+		if ptr.Equal(before.Status.Players, after.Status.Players) {
 			return true
 		}
 		expected := *before
 		expected.ResourceVersion, expected.Status.Players = after.ResourceVersion, after.Status.Players
 		return !equality.Semantic.DeepEqual(&expected, after)
-	}}
+	})
 }
 
 func groupForBoost(_ context.Context, object client.Object) []reconcile.Request {
