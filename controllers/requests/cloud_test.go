@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/reflect/protoreflect"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
@@ -83,6 +84,50 @@ func scaleTo(replicas int32) *agentv1alpha1.CloudAsk {
 
 func startMore(replicas int32) *agentv1alpha1.CloudAsk {
 	return &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StartServers{StartServers: &agentv1alpha1.ScaleGroup{Group: "lobby", Replicas: replicas}}}
+}
+
+func TestEveryCloudRequestIsHandled(t *testing.T) {
+	f := newStaffFixture(t, v1alpha1.GroupEphemeral)
+	session := f.OpenProxy(sessions.ProxyPod{UID: "p", Pod: types.NamespacedName{Namespace: "one", Name: "edge-a"}, Network: "production"}, &agentv1alpha1.Hello{})
+	if got := f.roundTrip(session, &agentv1alpha1.CloudAsk{Id: "unknown"}); got.GetDetail() != unsupportedRequest {
+		t.Fatalf("response to an unknown request = %v, want %q", got, unsupportedRequest)
+	}
+	fields := new(agentv1alpha1.CloudAsk).ProtoReflect().Descriptor().Oneofs().ByName("ask").Fields()
+	for i := range fields.Len() {
+		request := &agentv1alpha1.CloudAsk{Id: string(fields.Get(i).Name())}
+		body := request.ProtoReflect().Mutable(fields.Get(i)).Message()
+		for j := range body.Descriptor().Fields().Len() {
+			// A handler may treat an unset enum as a request from a newer proxy.
+			if field := body.Descriptor().Fields().Get(j); field.Enum() != nil && !field.IsList() {
+				body.Set(field, protoreflect.ValueOfEnum(1))
+			}
+		}
+		if f.roundTrip(session, request).GetDetail() == unsupportedRequest {
+			t.Errorf("request %s has no handler. Add its case to dispatchStaffRequest in controllers/requests/cloud.go.", request.GetId())
+		}
+	}
+}
+
+// roundTrip sends a request through the session store and the handler, and returns the response.
+func (f *staffFixture) roundTrip(session *sessions.ProxySession, request *agentv1alpha1.CloudAsk) *agentv1alpha1.CloudAnswer {
+	f.Helper()
+	ctx, cancel := context.WithTimeout(f.Context(), time.Minute)
+	defer cancel()
+	if err := session.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CloudAsk{CloudAsk: request}}); err != nil {
+		f.Fatal(err)
+	}
+	if err := f.handler.HandleNext(ctx); err != nil {
+		f.Fatalf("request %s did not reach the handler: %v", request.GetId(), err)
+	}
+	for {
+		order, err := session.Next(ctx)
+		if err != nil {
+			f.Fatalf("request %s got no response: %v", request.GetId(), err)
+		}
+		if response := order.GetCloudAnswer(); response != nil {
+			return response
+		}
+	}
 }
 
 func TestStaffCreatesAndEndsBoosts(t *testing.T) {

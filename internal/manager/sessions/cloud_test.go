@@ -4,10 +4,12 @@ package sessions
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
+	"google.golang.org/protobuf/reflect/protoreflect"
 	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -76,6 +78,30 @@ func TestCloudAndPluginRequestsOfOneGroupAreSerialized(t *testing.T) {
 	f.RespondCloud(first, cloudDone(""))
 	if next := f.nextRequest(); next.Ask.GetId() != "plugin" {
 		t.Errorf("next request = %v, want the plugin's request", next)
+	}
+}
+
+func TestEveryCloudRequestHasATarget(t *testing.T) {
+	changeNoObject := []protoreflect.Name{"move_players", "name_players"}
+	fields := new(agentv1alpha1.CloudAsk).ProtoReflect().Descriptor().Oneofs().ByName("ask").Fields()
+	for i := range fields.Len() {
+		field, request := fields.Get(i), &agentv1alpha1.CloudAsk{}
+		body := request.ProtoReflect().Mutable(field).Message()
+		for j := range body.Descriptor().Fields().Len() {
+			text := body.Descriptor().Fields().Get(j)
+			if text.Kind() != protoreflect.StringKind || text.IsList() {
+				continue
+			}
+			body.Set(text, protoreflect.ValueOfString(strings.Repeat("a", maxNameLength+1)))
+			if (text.Name() == "group" || text.Name() == "server") && validateCloudRequest(request) == nil {
+				t.Errorf("request %s accepts a %s of any length. Return it from cloudTarget, or add it to validateCloudRequest.", field.Name(), text.Name())
+			}
+			body.Set(text, protoreflect.ValueOfString("lobby"))
+		}
+		if got, want := cloudTarget(request) != "", !slices.Contains(changeNoObject, field.Name()); got != want {
+			t.Errorf("request %s has a target: %t, want %t. Add its case to cloudTarget in internal/manager/sessions/cloud.go. "+
+				"If it changes no Kubernetes object, add it to changeNoObject in this test instead.", field.Name(), got, want)
+		}
 	}
 }
 
