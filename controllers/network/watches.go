@@ -9,7 +9,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -36,20 +35,18 @@ func reconcileInterval(servers int) time.Duration {
 // affected by reports from agents and proxies.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
 	r.spacer = throttle.NewSpacer(r.Clock)
-	enqueue := func(networks handler.MapFunc, priority throttle.Priority) handler.EventHandler {
-		return r.spacer.Handler(handler.EnqueueRequestsFromMapFunc(networks), priority)
-	}
+	own, all := kube.EnqueueNamed(networkOf), handler.EnqueueRequestsFromMapFunc(r.networksInNamespace)
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Network{}, builder.WithPredicates(kube.SpecChanged())).
-		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.networksInNamespace), builder.WithPredicates(kube.SpecChanged())).
-		Watches(&v1alpha1.ServerGroup{}, enqueue(networkOf, throttle.Prompt), builder.WithPredicates(predicate.Or(kube.SpecChanged(), directoryEntryChanged()))).
-		Watches(&v1alpha1.ProxyGroup{}, enqueue(networkOf, throttle.Prompt), builder.WithPredicates(kube.SpecChanged())).
+		Watches(&v1alpha1.Network{}, all, builder.WithPredicates(kube.SpecChanged())).
+		Watches(&v1alpha1.ServerGroup{}, r.spacer.Handler(own, throttle.Prompt), builder.WithPredicates(predicate.Or(kube.SpecChanged(), directoryEntryChanged()))).
+		Watches(&v1alpha1.ProxyGroup{}, r.spacer.Handler(own, throttle.Prompt), builder.WithPredicates(kube.SpecChanged())).
 		// A ban must not wait for the spacer.
-		Watches(&v1alpha1.JoinRule{}, handler.EnqueueRequestsFromMapFunc(networkOf)).
-		Watches(&v1alpha1.Server{}, enqueue(networkOf, throttle.Prompt), builder.WithPredicates(serverEntryChanged())).
-		Watches(&v1alpha1.Server{}, enqueue(networkOf, throttle.Routine)).
-		Watches(&corev1.PersistentVolumeClaim{}, enqueue(r.networksInNamespace, throttle.Routine)).
-		Watches(&corev1.Pod{}, enqueue(networkOfLabel, throttle.Routine), builder.WithPredicates(kube.PodProgressed())).
+		Watches(&v1alpha1.JoinRule{}, own).
+		Watches(&v1alpha1.Server{}, r.spacer.Handler(own, throttle.Prompt), builder.WithPredicates(serverEntryChanged())).
+		Watches(&v1alpha1.Server{}, r.spacer.Handler(own, throttle.Routine)).
+		Watches(&corev1.PersistentVolumeClaim{}, r.spacer.Handler(all, throttle.Routine)).
+		Watches(&corev1.Pod{}, r.spacer.Handler(own, throttle.Routine), builder.WithPredicates(kube.PodProgressed())).
 		WatchesRawSource(r.spacer.Source(wakes, throttle.Routine)).
 		WatchesRawSource(r.channelSource()).
 		WithOptions(kube.ControllerOptions()).
@@ -87,39 +84,20 @@ func serverEntryChanged() predicate.Predicate {
 // soon as the first is deleted. It also maps claims, which need not name their Network.
 func (r *Reconciler) networksInNamespace(ctx context.Context, changed client.Object) []reconcile.Request {
 	var networks v1alpha1.NetworkList
-	if err := r.Client.List(ctx, &networks, client.InNamespace(changed.GetNamespace())); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Could not list the Networks to enqueue", "namespace", changed.GetNamespace())
-		return nil
-	}
-	var requests []reconcile.Request
-	for i := range networks.Items {
-		requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&networks.Items[i])})
-	}
-	return requests
+	err := r.Client.List(ctx, &networks, client.InNamespace(changed.GetNamespace()))
+	return kube.RequestsFor(ctx, networks.Items, err, "namespace", changed.GetNamespace())
 }
 
-func networkOf(_ context.Context, object client.Object) []reconcile.Request {
-	var name string
+func networkOf(object client.Object) string {
 	switch typed := object.(type) {
 	case *v1alpha1.ServerGroup:
-		name = typed.Spec.NetworkRef.Name
+		return typed.Spec.NetworkRef.Name
 	case *v1alpha1.ProxyGroup:
-		name = typed.Spec.NetworkRef.Name
+		return typed.Spec.NetworkRef.Name
 	case *v1alpha1.JoinRule:
-		name = typed.Spec.NetworkRef.Name
+		return typed.Spec.NetworkRef.Name
 	case *v1alpha1.Server:
-		name = typed.Spec.NetworkRef.Name
+		return typed.Spec.NetworkRef.Name
 	}
-	return request(object.GetNamespace(), name)
-}
-
-func networkOfLabel(_ context.Context, object client.Object) []reconcile.Request {
-	return request(object.GetNamespace(), object.GetLabels()[podspec.LabelNetwork])
-}
-
-func request(namespace, name string) []reconcile.Request {
-	if name == "" {
-		return nil
-	}
-	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: namespace, Name: name}}}
+	return object.GetLabels()[podspec.LabelNetwork]
 }

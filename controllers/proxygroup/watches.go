@@ -68,28 +68,13 @@ func (r *Reconciler) groupsForServerGroup(ctx context.Context, group client.Obje
 
 func (r *Reconciler) groupsIn(ctx context.Context, network client.ObjectKey) []reconcile.Request {
 	groups, err := kube.ListProxyGroups(ctx, r.Client, network.Namespace, network.Name)
-	if err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Could not list the ProxyGroups to enqueue")
-		return nil
-	}
-	return requestsFor(groups)
+	return kube.RequestsFor(ctx, groups, err)
 }
 
 // allGroups enqueues all ProxyGroups, because any of them may have or need a proxy on the changed
 // node.
 func (r *Reconciler) allGroups(ctx context.Context, _ client.Object) []reconcile.Request {
 	var groups v1alpha1.ProxyGroupList
-	if err := r.Client.List(ctx, &groups); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Could not list the ProxyGroups to enqueue")
-		return nil
-	}
-	return requestsFor(groups.Items)
-}
-
-func requestsFor(groups []v1alpha1.ProxyGroup) []reconcile.Request {
-	requests := make([]reconcile.Request, 0, len(groups))
-	for i := range groups {
-		requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&groups[i])})
-	}
-	return requests
+	err := r.Client.List(ctx, &groups)
+	return kube.RequestsFor(ctx, groups.Items, err)
 }

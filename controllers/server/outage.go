@@ -84,5 +84,6 @@ func outageChanged() predicate.Predicate {
 // startingWorlds enqueues all persistent Servers that are Pending or Starting, because any of them
 // may wait for the changed node. A Ready server is enqueued when its pod is marked as not ready.
 func (r *Reconciler) startingWorlds(ctx context.Context, _ client.Object) []reconcile.Request {
-	return listRequests(ctx, func() ([]v1alpha1.Server, error) { return kube.ListStartingWorlds(ctx, r.Client) })
+	servers, err := kube.ListStartingWorlds(ctx, r.Client)
+	return kube.RequestsFor(ctx, servers, err)
 }

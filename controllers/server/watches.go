@@ -81,43 +81,26 @@ func (r *Reconciler) serversForExistingClaim(ctx context.Context, object client.
 	if !ok {
 		return nil
 	}
-	return listRequests(ctx, func() ([]v1alpha1.Server, error) {
-		var group v1alpha1.ServerGroup
-		key := client.ObjectKey{Namespace: claim.Namespace, Name: podspec.GroupOfClaim(claim)}
-		if err := r.Client.Get(ctx, key, &group, client.UnsafeDisableDeepCopy); err != nil {
-			return nil, client.IgnoreNotFound(err)
-		}
-		if len(group.Spec.Storage.ExistingClaims) == 0 && claim.Labels[v1alpha1.LabelWorldOf] == "" {
-			return nil, nil
-		}
-		servers, err := kube.ListGroupServers(ctx, r.Client, group.Namespace, group.Name)
-		return slices.DeleteFunc(servers, func(server v1alpha1.Server) bool {
-			return server.Spec.ClaimName != claim.Name && podspec.ExistingClaimOf(&group, server.Spec.Ordinal).Name != claim.Name
-		}), err
-	})
+	var group v1alpha1.ServerGroup
+	key := client.ObjectKey{Namespace: claim.Namespace, Name: podspec.GroupOfClaim(claim)}
+	if err := r.Client.Get(ctx, key, &group, client.UnsafeDisableDeepCopy); err != nil {
+		return kube.RequestsFor[v1alpha1.Server](ctx, nil, client.IgnoreNotFound(err))
+	}
+	if len(group.Spec.Storage.ExistingClaims) == 0 && claim.Labels[v1alpha1.LabelWorldOf] == "" {
+		return nil
+	}
+	servers, err := kube.ListGroupServers(ctx, r.Client, group.Namespace, group.Name)
+	return kube.RequestsFor(ctx, slices.DeleteFunc(servers, func(server v1alpha1.Server) bool {
+		return server.Spec.ClaimName != claim.Name && podspec.ExistingClaimOf(&group, server.Spec.Ordinal).Name != claim.Name
+	}), err)
 }
 
 func (r *Reconciler) serversForGroup(ctx context.Context, group client.Object) []reconcile.Request {
-	return listRequests(ctx, func() ([]v1alpha1.Server, error) {
-		return kube.ListGroupServers(ctx, r.Client, group.GetNamespace(), group.GetName())
-	})
+	servers, err := kube.ListGroupServers(ctx, r.Client, group.GetNamespace(), group.GetName())
+	return kube.RequestsFor(ctx, servers, err)
 }
 
 func (r *Reconciler) serversForNetwork(ctx context.Context, network client.Object) []reconcile.Request {
-	return listRequests(ctx, func() ([]v1alpha1.Server, error) {
-		return kube.ListNetworkServers(ctx, r.Client, network.GetNamespace(), network.GetName())
-	})
-}
-
-func listRequests(ctx context.Context, list func() ([]v1alpha1.Server, error)) []reconcile.Request {
-	servers, err := list()
-	if err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Could not list the Servers to enqueue")
-		return nil
-	}
-	requests := make([]reconcile.Request, 0, len(servers))
-	for i := range servers {
-		requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&servers[i])})
-	}
-	return requests
+	servers, err := kube.ListNetworkServers(ctx, r.Client, network.GetNamespace(), network.GetName())
+	return kube.RequestsFor(ctx, servers, err)
 }

@@ -10,9 +10,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
@@ -124,12 +122,4 @@ func reportBackups(conditions *status.Conditions, group *v1alpha1.ServerGroup, o
 		built.Worlds = append(built.Worlds, worldStatus(&decided.Backups.Records[i]))
 	}
 	return built
-}
-
-func groupForBackup(_ context.Context, object client.Object) []reconcile.Request {
-	backup, ok := object.(*v1alpha1.Backup)
-	if !ok {
-		return nil
-	}
-	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: backup.Namespace, Name: backup.Spec.GroupRef.Name}}}
 }

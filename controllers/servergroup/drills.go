@@ -3,13 +3,11 @@
 package servergroup
 
 import (
-	"context"
 	"slices"
 	"strings"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
@@ -82,10 +80,9 @@ func drillStatus(record *backups.DrillRecord) v1alpha1.WorldDrillStatus {
 	}
 }
 
-func groupForDrill(_ context.Context, object client.Object) []reconcile.Request {
-	restore, ok := object.(*v1alpha1.Restore)
-	if !ok || !restore.IsDrill() {
-		return nil
+func groupOfDrill(restore *v1alpha1.Restore) string {
+	if !restore.IsDrill() {
+		return ""
 	}
-	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: restore.Namespace, Name: restore.Spec.GroupRef.Name}}}
+	return restore.Spec.GroupRef.Name
 }

@@ -10,7 +10,6 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -52,9 +51,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&policyv1.PodDisruptionBudget{}, kube.EnqueueFormerGroup()).
 		Watches(&networkingv1.NetworkPolicy{}, kube.EnqueueFormerGroup()).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(groupForWaitingPod)).
-		Watches(&v1alpha1.ScaleBoost{}, handler.EnqueueRequestsFromMapFunc(groupForBoost)).
-		Watches(&v1alpha1.Backup{}, handler.EnqueueRequestsFromMapFunc(groupForBackup)).
-		Watches(&v1alpha1.Restore{}, handler.EnqueueRequestsFromMapFunc(groupForDrill)).
+		Watches(&v1alpha1.ScaleBoost{}, kube.EnqueueNamed(func(boost *v1alpha1.ScaleBoost) string { return boost.Spec.GroupRef.Name })).
+		Watches(&v1alpha1.Backup{}, kube.EnqueueNamed(func(backup *v1alpha1.Backup) string { return backup.Spec.GroupRef.Name })).
+		Watches(&v1alpha1.Restore{}, kube.EnqueueNamed(groupOfDrill)).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.groupsForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.allGroups), builder.WithPredicates(kube.NodeChanged())).
 		WatchesRawSource(throttle.MergeWakes(wakes, r.Clock, func(reconcile.Request) bool { return true })).
@@ -87,40 +86,15 @@ func moreThanPlayersChanged() predicate.Predicate {
 	})
 }
 
-func groupForBoost(_ context.Context, object client.Object) []reconcile.Request {
-	boost, ok := object.(*v1alpha1.ScaleBoost)
-	if !ok {
-		return nil
-	}
-	return []reconcile.Request{{NamespacedName: types.NamespacedName{
-		Namespace: boost.Namespace, Name: boost.Spec.GroupRef.Name,
-	}}}
-}
-
 // allGroups enqueues all ServerGroups, because any of them may have or need a server on the
 // changed node.
 func (r *Reconciler) allGroups(ctx context.Context, _ client.Object) []reconcile.Request {
 	var groups v1alpha1.ServerGroupList
-	if err := r.Client.List(ctx, &groups, client.UnsafeDisableDeepCopy); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Could not list the ServerGroups to enqueue")
-		return nil
-	}
-	return requestsFor(groups.Items)
+	err := r.Client.List(ctx, &groups, client.UnsafeDisableDeepCopy)
+	return kube.RequestsFor(ctx, groups.Items, err)
 }
 
 func (r *Reconciler) groupsForNetwork(ctx context.Context, network client.Object) []reconcile.Request {
 	groups, err := kube.ListServerGroups(ctx, r.Client, network.GetNamespace(), network.GetName())
-	if err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Could not list the ServerGroups to enqueue")
-		return nil
-	}
-	return requestsFor(groups)
-}
-
-func requestsFor(groups []v1alpha1.ServerGroup) []reconcile.Request {
-	requests := make([]reconcile.Request, 0, len(groups))
-	for i := range groups {
-		requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&groups[i])})
-	}
-	return requests
+	return kube.RequestsFor(ctx, groups, err)
 }

@@ -12,8 +12,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
@@ -102,15 +100,4 @@ func (a Adopter) addReference(ctx context.Context, child client.Object) error {
 		controllerutil.AddFinalizer(adopted, v1alpha1.FinalizerDrain)
 	}
 	return a.Client.Patch(ctx, adopted, client.MergeFromWithOptions(child, client.MergeFromWithOptimisticLock{}), a.FieldOwner)
-}
-
-// EnqueueFormerGroup enqueues the group that may adopt an object without a controller.
-func EnqueueFormerGroup() handler.EventHandler {
-	return handler.EnqueueRequestsFromMapFunc(func(_ context.Context, object client.Object) []reconcile.Request {
-		group := podspec.FormerGroup(object)
-		if group == "" {
-			return nil
-		}
-		return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: object.GetNamespace(), Name: group}}}
-	})
 }

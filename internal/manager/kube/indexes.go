@@ -75,15 +75,20 @@ func addIndex[T any, P object[T]](ctx context.Context, indexer client.FieldIndex
 	return nil
 }
 
+// listed returns the items of a list, or its error after a description.
+func listed[T any](items []T, err error, format string, args ...any) ([]T, error) {
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", fmt.Sprintf(format, args...), err)
+	}
+	return items, nil
+}
+
 // ListGroupPods returns the pods with the labels of one group. They share memory with the cache and
 // must not be modified.
 func ListGroupPods(ctx context.Context, reader client.Reader, namespace string, role podspec.Role, group string) ([]corev1.Pod, error) {
 	var list corev1.PodList
 	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byRoleAndGroup: podKey(role, group)}, client.UnsafeDisableDeepCopy)
-	if err != nil {
-		return nil, fmt.Errorf("list %s pods of group %s: %w", role, group, err)
-	}
-	return list.Items, nil
+	return listed(list.Items, err, "list %s pods of group %s", role, group)
 }
 
 // ListProxyPods returns the proxy pods of one Network. They share memory with the cache and must not
@@ -92,40 +97,31 @@ func ListProxyPods(ctx context.Context, reader client.Reader, namespace, network
 	var list corev1.PodList
 	err := reader.List(ctx, &list, client.InNamespace(namespace),
 		client.MatchingFields{byRoleAndNetwork: podKey(podspec.RoleProxy, network)}, client.UnsafeDisableDeepCopy)
-	if err != nil {
-		return nil, fmt.Errorf("list proxy pods of network %s: %w", network, err)
-	}
-	return list.Items, nil
+	return listed(list.Items, err, "list proxy pods of network %s", network)
 }
 
 // ListStartingWorlds returns the persistent Servers of all namespaces that are Pending or Starting.
 // They share memory with the cache and must not be modified.
 func ListStartingWorlds(ctx context.Context, reader client.Reader) ([]v1alpha1.Server, error) {
 	var list v1alpha1.ServerList
-	if err := reader.List(ctx, &list, client.MatchingFields{byStartingWorld: "true"}, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("list starting persistent servers: %w", err)
-	}
-	return list.Items, nil
+	err := reader.List(ctx, &list, client.MatchingFields{byStartingWorld: "true"}, client.UnsafeDisableDeepCopy)
+	return listed(list.Items, err, "list starting persistent servers")
 }
 
 // ListGroupServers returns the Servers of one group. They share memory with the cache and must not be
 // modified.
 func ListGroupServers(ctx context.Context, reader client.Reader, namespace, group string) ([]v1alpha1.Server, error) {
 	var list v1alpha1.ServerList
-	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("list servers of group %s: %w", group, err)
-	}
-	return list.Items, nil
+	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}, client.UnsafeDisableDeepCopy)
+	return listed(list.Items, err, "list servers of group %s", group)
 }
 
 // ListGroupBackups returns the Backups of one group. They share memory with the cache and must not be
 // modified.
 func ListGroupBackups(ctx context.Context, reader client.Reader, namespace, group string) ([]v1alpha1.Backup, error) {
 	var list v1alpha1.BackupList
-	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("list backups of group %s: %w", group, err)
-	}
-	return list.Items, nil
+	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}, client.UnsafeDisableDeepCopy)
+	return listed(list.Items, err, "list backups of group %s", group)
 }
 
 // ListGroupDrills returns the Restores of one group that are drills. They share memory with the cache
@@ -148,10 +144,8 @@ func ListGroupDrills(ctx context.Context, reader client.Reader, namespace, group
 // not be modified.
 func ListNetworkServers(ctx context.Context, reader client.Reader, namespace, network string) ([]v1alpha1.Server, error) {
 	var list v1alpha1.ServerList
-	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("list servers of network %s: %w", network, err)
-	}
-	return list.Items, nil
+	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}, client.UnsafeDisableDeepCopy)
+	return listed(list.Items, err, "list servers of network %s", network)
 }
 
 // FindServerByPod returns the Server whose pod has the UID, or nil.
@@ -170,36 +164,28 @@ func FindServerByPod(ctx context.Context, reader client.Reader, namespace, podUI
 // not be modified.
 func ListServerGroups(ctx context.Context, reader client.Reader, namespace, network string) ([]v1alpha1.ServerGroup, error) {
 	var list v1alpha1.ServerGroupList
-	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("list server groups of network %s: %w", network, err)
-	}
-	return list.Items, nil
+	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}, client.UnsafeDisableDeepCopy)
+	return listed(list.Items, err, "list server groups of network %s", network)
 }
 
 // ListJoinRules returns the JoinRules of one Network. They share memory with the cache and must not
 // be modified.
 func ListJoinRules(ctx context.Context, reader client.Reader, namespace, network string) ([]v1alpha1.JoinRule, error) {
 	var list v1alpha1.JoinRuleList
-	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("list join rules of network %s: %w", network, err)
-	}
-	return list.Items, nil
+	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}, client.UnsafeDisableDeepCopy)
+	return listed(list.Items, err, "list join rules of network %s", network)
 }
 
 // ListProxyGroups returns the ProxyGroups of one Network.
 func ListProxyGroups(ctx context.Context, reader client.Reader, namespace, network string) ([]v1alpha1.ProxyGroup, error) {
 	var list v1alpha1.ProxyGroupList
-	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}); err != nil {
-		return nil, fmt.Errorf("list proxy groups of network %s: %w", network, err)
-	}
-	return list.Items, nil
+	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network})
+	return listed(list.Items, err, "list proxy groups of network %s", network)
 }
 
 // ListBoosts returns the ScaleBoosts of one group.
 func ListBoosts(ctx context.Context, reader client.Reader, namespace, group string) ([]v1alpha1.ScaleBoost, error) {
 	var list v1alpha1.ScaleBoostList
-	if err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}); err != nil {
-		return nil, fmt.Errorf("list boosts of group %s: %w", group, err)
-	}
-	return list.Items, nil
+	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group})
+	return listed(list.Items, err, "list boosts of group %s", group)
 }
