@@ -11,7 +11,6 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"fmt"
-	"math/big"
 	"net"
 	"slices"
 	"time"
@@ -92,10 +91,7 @@ func servingCertValid(current secretData, ca issuer, served hosts, now time.Time
 
 func newIssuer(now time.Time) (issuer, error) {
 	// The time in the name tells the CAs of a bundle apart.
-	template, err := newCATemplate("spawnery-manager CA "+now.UTC().Format(time.RFC3339), now, caLifetime)
-	if err != nil {
-		return issuer{}, err
-	}
+	template := newCATemplate("spawnery-manager CA "+now.UTC().Format(time.RFC3339), now, caLifetime)
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return issuer{}, fmt.Errorf("generating the CA key: %w", err)
@@ -112,10 +108,7 @@ func newIssuer(now time.Time) (issuer, error) {
 }
 
 func (m secretData) putServing(ca issuer, served hosts, now time.Time) error {
-	template, err := newTemplate("spawnery-manager", now, min(servingLifetime, ca.cert.NotAfter.Sub(now)))
-	if err != nil {
-		return err
-	}
+	template := newTemplate("spawnery-manager", now, min(servingLifetime, ca.cert.NotAfter.Sub(now)))
 	template.DNSNames, template.IPAddresses = served.names, served.addresses
 	template.KeyUsage = x509.KeyUsageDigitalSignature
 	template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
@@ -144,25 +137,18 @@ func (m secretData) putPair(certName, keyName string, cert []byte, key *ecdsa.Pr
 	return nil
 }
 
-func newCATemplate(name string, now time.Time, lifetime time.Duration) (*x509.Certificate, error) {
-	template, err := newTemplate(name, now, lifetime)
-	if err != nil {
-		return nil, err
-	}
+func newCATemplate(name string, now time.Time, lifetime time.Duration) *x509.Certificate {
+	template := newTemplate(name, now, lifetime)
 	template.IsCA, template.BasicConstraintsValid = true, true
 	template.KeyUsage = x509.KeyUsageCertSign
-	return template, nil
+	return template
 }
 
-func newTemplate(name string, now time.Time, lifetime time.Duration) (*x509.Certificate, error) {
-	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
-	if err != nil {
-		return nil, fmt.Errorf("generating a serial number: %w", err)
-	}
+// newTemplate sets no serial number, so x509.CreateCertificate picks a random one.
+func newTemplate(name string, now time.Time, lifetime time.Duration) *x509.Certificate {
 	return &x509.Certificate{
-		SerialNumber: serial,
-		Subject:      pkix.Name{CommonName: name},
-		NotBefore:    now.Add(-clockSkewAllowance),
-		NotAfter:     now.Add(lifetime),
-	}, nil
+		Subject:   pkix.Name{CommonName: name},
+		NotBefore: now.Add(-clockSkewAllowance),
+		NotAfter:  now.Add(lifetime),
+	}
 }

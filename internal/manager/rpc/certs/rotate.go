@@ -114,10 +114,7 @@ func (inv inventory) rotate(served hosts, now time.Time) error {
 // crossSign returns a certificate with the name and the key of ca, signed by previous. A client
 // that trusts only previous uses it as an intermediate certificate.
 func crossSign(ca *x509.Certificate, previous issuer, now time.Time) (*x509.Certificate, error) {
-	template, err := newCATemplate(ca.Subject.CommonName, now, previous.cert.NotAfter.Sub(now))
-	if err != nil {
-		return nil, err
-	}
+	template := newCATemplate(ca.Subject.CommonName, now, previous.cert.NotAfter.Sub(now))
 	raw, err := x509.CreateCertificate(rand.Reader, template, previous.cert, ca.PublicKey, previous.key)
 	if err != nil {
 		return nil, fmt.Errorf("signing the new CA with the previous CA: %w", err)
