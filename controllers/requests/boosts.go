@@ -19,7 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -42,7 +42,7 @@ func (h *Handler) readBoosts(ctx context.Context, group *v1alpha1.ServerGroup) (
 	slices.SortFunc(list.Items, func(a, b v1alpha1.ScaleBoost) int { return cmp.Compare(a.Name, b.Name) })
 	var current groupBoosts
 	for _, boost := range list.Items {
-		live := boosts.Boost{ExpiresAt: observe.FromAPITime(boost.Spec.ExpiresAt)}.Live(h.Clock.Now())
+		live := boosts.Boost{ExpiresAt: model.FromAPITime(boost.Spec.ExpiresAt)}.Live(h.Clock.Now())
 		if !live || boost.DeletionTimestamp != nil || boost.Spec.GroupRef.Name != group.Name {
 			continue
 		}
@@ -52,6 +52,14 @@ func (h *Handler) readBoosts(ctx context.Context, group *v1alpha1.ServerGroup) (
 		}
 	}
 	return current, nil
+}
+
+// limitsOf returns what every new boost of the group is checked against.
+func (b groupBoosts) limitsOf(group *v1alpha1.ServerGroup) requestrules.Group {
+	return requestrules.Group{
+		Name: group.Name, Size: sizeOf(group), Boosted: b.added,
+		Min: int(ptr.Deref(group.Spec.Scaling.MinReplicas, 0)), Max: int(group.Spec.Scaling.MaxReplicas),
+	}
 }
 
 // byPlugins returns two lists: the boosts that the plugins of any server in the sender's group
@@ -91,27 +99,33 @@ func (h *Handler) addBoost(ctx context.Context, sender serverInfo, body *agentv1
 		return boostsResponse(own[at : at+1]), nil
 	}
 	wanted := requestrules.Boost{Server: sender.server.Name, Replicas: int(body.GetReplicas()), Duration: time.Duration(body.GetSeconds()) * time.Second}
-	until, denial := wanted.Admit(requestrules.Group{
-		Name: sender.group.Name, Size: sizeOf(&sender.group),
-		Min: int(ptr.Deref(sender.group.Spec.Scaling.MinReplicas, 0)), Max: int(sender.group.Spec.Scaling.MaxReplicas),
-		Boosted: current.added, CreatedByServers: len(byPlugins), CreatedByRequester: len(own),
-	}, h.Clock.Now())
+	limits := current.limitsOf(&sender.group)
+	limits.CreatedByServers, limits.CreatedByRequester = len(byPlugins), len(own)
+	until, denial := wanted.Admit(limits, h.Clock.Now())
 	if denial != nil {
 		return h.deny(ctx, sender, moreServers(wanted.Replicas), denial), nil
 	}
 	boost := buildBoost(&sender.group, name, body.GetReplicas(), v1alpha1.BoostAdd, until)
 	boost.Labels[podspec.LabelServer] = sender.server.Name
+	note := fmt.Sprintf("a plugin of server %s requested %s until %s", sender.server.Name, moreServers(wanted.Replicas), model.FormatTime(until))
+	if err := h.createBoost(ctx, &sender.group, boost, note); err != nil {
+		return nil, err
+	}
+	return boostsResponse([]v1alpha1.ScaleBoost{*boost}), nil
+}
+
+// createBoost creates a boost and records an event, unless an earlier attempt has created it.
+func (h *Handler) createBoost(ctx context.Context, group *v1alpha1.ServerGroup, boost *v1alpha1.ScaleBoost, note string) error {
 	outcome, err := kube.CreateChild(ctx, h.Client, h.Live, boost)
 	switch {
 	case err != nil:
-		return nil, err
+		return err
 	case outcome == kube.NameTaken:
-		return nil, fmt.Errorf("boost %s exists and does not belong to group %s", name, sender.group.Name)
+		return fmt.Errorf("boost %s exists and does not belong to group %s", boost.Name, group.Name)
 	case outcome == kube.Created:
-		boostAddedEvent.Record(ctx, h.Events, &sender.group, boost, fmt.Sprintf(
-			"a plugin of server %s requested %s until %s", sender.server.Name, moreServers(wanted.Replicas), until.UTC().Format(time.RFC3339)))
+		boostAddedEvent.Record(ctx, h.Events, group, boost, note)
 	}
-	return boostsResponse([]v1alpha1.ScaleBoost{*boost}), nil
+	return nil
 }
 
 // boostName returns a name that is unique to one request from one pod.
@@ -128,7 +142,7 @@ func buildBoost(group *v1alpha1.ServerGroup, name string, replicas int32, mode v
 		},
 		Spec: v1alpha1.ScaleBoostSpec{
 			GroupRef: v1alpha1.GroupReference{Name: group.Name}, Mode: mode,
-			Replicas: &replicas, ExpiresAt: observe.ToAPITime(until),
+			Replicas: &replicas, ExpiresAt: model.ToAPITime(until),
 		},
 	}
 }

@@ -3,21 +3,15 @@
 package servergroup
 
 import (
-	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
@@ -34,7 +28,7 @@ func (o observation) drillsOf(group *v1alpha1.ServerGroup, ordinal int32) []back
 		}
 		drill := backups.Drill{
 			Name: object.Name, Phase: object.Status.Phase, Owned: kube.OwnedBy(object, group.UID),
-			Obsolete: object.Status.Repository != group.Spec.Backup.Repository.Key(), CompletedAt: observe.FromAPITime(object.Status.CompletedAt),
+			Obsolete: object.Status.Repository != group.Spec.Backup.Repository.Key(), CompletedAt: model.FromAPITime(object.Status.CompletedAt),
 		}
 		if condition := apimeta.FindStatusCondition(object.Status.Conditions, v1alpha1.ConditionSucceeded); condition != nil {
 			drill.Reason, drill.Message = condition.Reason, condition.Message
@@ -45,30 +39,10 @@ func (o observation) drillsOf(group *v1alpha1.ServerGroup, ordinal int32) []back
 	return drills
 }
 
-// reconcileDrills creates and deletes drills, as reconcileBackups does for Backups.
-func (r *Reconciler) reconcileDrills(ctx context.Context, group *v1alpha1.ServerGroup, observed observation, decided *backups.DrillPlan) (result.Outcome, string) {
-	var errs []error
-	for _, drill := range observed.drills {
-		if slices.Contains(decided.Delete, drill.Name) {
-			errs = append(errs, kube.DeleteChild(ctx, r.Client, drill))
-		}
-	}
-	outcome := result.FromError(errors.Join(errs...))
-	for _, creation := range decided.Create {
-		drill := podspec.BuildDrill(group, int32(creation.Ordinal))
-		drill.Name = creation.Name
-		switch err := r.Client.Create(ctx, drill, fieldOwner); {
-		case err == nil:
-			drillEvent.Record(ctx, r.Events, group, drill, "backup.drillSchedule is due")
-		case apierrors.IsAlreadyExists(err):
-			// The cache will show the drill soon.
-		case kube.IsRejected(err):
-			return result.Join(outcome, result.Wait(rejectedRetryDelay, "", "")), fmt.Sprintf("the Restore for drill %s could not be created: %v", drill.Name, err)
-		default:
-			return result.Join(outcome, result.Retry(fmt.Errorf("create drill %s: %w", drill.Name, err))), ""
-		}
-	}
-	return outcome, ""
+func buildDrill(group *v1alpha1.ServerGroup, creation backups.Creation) (client.Object, string) {
+	drill := podspec.BuildDrill(group, int32(creation.Ordinal))
+	drill.Name = creation.Name
+	return drill, "backup.drillSchedule is due"
 }
 
 // reportDrills sets the condition Restorable, if the group has a schedule of drills or a result.
@@ -93,23 +67,22 @@ func reportDrills(conditions *status.Conditions, group *v1alpha1.ServerGroup, ob
 func drillRecordOf(drill *v1alpha1.WorldDrillStatus) backups.DrillRecord {
 	return backups.DrillRecord{
 		Result: drill.Result, Reason: drill.Reason,
-		CompletedAt: observe.FromAPITime(drill.CompletedAt), LastSuccess: observe.FromAPITime(drill.LastSuccessfulTime),
-		LastSchedule: observe.FromAPITime(drill.LastScheduleTime), DueSince: observe.FromAPITime(drill.DueSince),
+		CompletedAt: model.FromAPITime(drill.CompletedAt), LastSuccess: model.FromAPITime(drill.LastSuccessfulTime),
+		LastSchedule: model.FromAPITime(drill.LastScheduleTime), DueSince: model.FromAPITime(drill.DueSince),
 	}
 }
 
 func drillStatus(record *backups.DrillRecord) v1alpha1.WorldDrillStatus {
 	return v1alpha1.WorldDrillStatus{
 		Result: record.Result, Reason: record.Reason,
-		CompletedAt: observe.ToAPITime(record.CompletedAt), LastSuccessfulTime: observe.ToAPITime(record.LastSuccess),
-		LastScheduleTime: observe.ToAPITime(record.LastSchedule), DueSince: observe.ToAPITime(record.DueSince),
+		CompletedAt: model.ToAPITime(record.CompletedAt), LastSuccessfulTime: model.ToAPITime(record.LastSuccess),
+		LastScheduleTime: model.ToAPITime(record.LastSchedule), DueSince: model.ToAPITime(record.DueSince),
 	}
 }
 
-func groupForDrill(_ context.Context, object client.Object) []reconcile.Request {
-	restore, ok := object.(*v1alpha1.Restore)
-	if !ok || !restore.IsDrill() {
-		return nil
+func groupOfDrill(restore *v1alpha1.Restore) string {
+	if !restore.IsDrill() {
+		return ""
 	}
-	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: restore.Namespace, Name: restore.Spec.GroupRef.Name}}}
+	return restore.Spec.GroupRef.Name
 }

@@ -5,19 +5,16 @@ package servergroup
 import (
 	"context"
 	"fmt"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
@@ -26,21 +23,22 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
-const (
-	// reconcileTimeout limits the duration of one reconcile.
-	reconcileTimeout = 60 * time.Second
-	// workers is the number of concurrent reconciles, so that one slow group does not delay the
-	// others.
-	workers = 4
-)
+// workers is the number of concurrent reconciles, so that one slow group does not delay the
+// others.
+const workers = 4
 
 // SetupWithManager registers the controller. The wakes source enqueues the groups that are affected
 // by reports from agents and proxies.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
 	r.resyncs.interval, r.limits.pacer.Interval = r.ResyncInterval, r.CountInterval
+	options := kube.ControllerOptions()
+	options.MaxConcurrentReconciles = workers
+	// After a restart, the priority queue would keep a group without servers behind all others
+	// for as long as their agents report changes.
+	options.UsePriorityQueue = new(false)
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ServerGroup{}, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.ServerGroup{}, r.forgetOnDelete()).
@@ -53,18 +51,13 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&policyv1.PodDisruptionBudget{}, kube.EnqueueFormerGroup()).
 		Watches(&networkingv1.NetworkPolicy{}, kube.EnqueueFormerGroup()).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(groupForWaitingPod)).
-		Watches(&v1alpha1.ScaleBoost{}, handler.EnqueueRequestsFromMapFunc(groupForBoost)).
-		Watches(&v1alpha1.Backup{}, handler.EnqueueRequestsFromMapFunc(groupForBackup)).
-		Watches(&v1alpha1.Restore{}, handler.EnqueueRequestsFromMapFunc(groupForDrill)).
+		Watches(&v1alpha1.ScaleBoost{}, kube.EnqueueNamed(func(boost *v1alpha1.ScaleBoost) string { return boost.Spec.GroupRef.Name })).
+		Watches(&v1alpha1.Backup{}, kube.EnqueueNamed(func(backup *v1alpha1.Backup) string { return backup.Spec.GroupRef.Name })).
+		Watches(&v1alpha1.Restore{}, kube.EnqueueNamed(groupOfDrill)).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.groupsForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.allGroups), builder.WithPredicates(kube.NodeChanged())).
-		WatchesRawSource(kube.MergeWakes(wakes, r.Clock, func(reconcile.Request) bool { return true })).
-		WithOptions(controller.Options{
-			MaxConcurrentReconciles: workers, ReconciliationTimeout: reconcileTimeout, EnableWarmup: new(true), RateLimiter: status.RetryLimiter(),
-			// After a restart, the priority queue would keep a group without servers behind all others
-			// for as long as their agents report changes.
-			UsePriorityQueue: new(false),
-		}).
+		WatchesRawSource(throttle.MergeWakes(wakes, r.Clock, func(reconcile.Request) bool { return true })).
+		WithOptions(options).
 		Named("servergroup").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))
 	if err != nil {
@@ -83,52 +76,25 @@ func (r *Reconciler) forgetOnDelete() handler.EventHandler {
 // moreThanPlayersChanged rejects the updates of a Server that change only status.players. That count
 // repeats a report, which has already woken the group.
 func moreThanPlayersChanged() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		before, okBefore := e.ObjectOld.(*v1alpha1.Server)
-		after, okAfter := e.ObjectNew.(*v1alpha1.Server)
-		if !okBefore || !okAfter || ptr.Equal(before.Status.Players, after.Status.Players) {
+	return kube.Changed(func(before, after *v1alpha1.Server) bool {
+		if ptr.Equal(before.Status.Players, after.Status.Players) {
 			return true
 		}
 		expected := *before
 		expected.ResourceVersion, expected.Status.Players = after.ResourceVersion, after.Status.Players
 		return !equality.Semantic.DeepEqual(&expected, after)
-	}}
-}
-
-func groupForBoost(_ context.Context, object client.Object) []reconcile.Request {
-	boost, ok := object.(*v1alpha1.ScaleBoost)
-	if !ok {
-		return nil
-	}
-	return []reconcile.Request{{NamespacedName: types.NamespacedName{
-		Namespace: boost.Namespace, Name: boost.Spec.GroupRef.Name,
-	}}}
+	})
 }
 
 // allGroups enqueues all ServerGroups, because any of them may have or need a server on the
 // changed node.
 func (r *Reconciler) allGroups(ctx context.Context, _ client.Object) []reconcile.Request {
 	var groups v1alpha1.ServerGroupList
-	if err := r.Client.List(ctx, &groups, client.UnsafeDisableDeepCopy); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Could not list the ServerGroups to enqueue")
-		return nil
-	}
-	return requestsFor(groups.Items)
+	err := r.Client.List(ctx, &groups, client.UnsafeDisableDeepCopy)
+	return kube.RequestsFor(ctx, groups.Items, err)
 }
 
 func (r *Reconciler) groupsForNetwork(ctx context.Context, network client.Object) []reconcile.Request {
 	groups, err := kube.ListServerGroups(ctx, r.Client, network.GetNamespace(), network.GetName())
-	if err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Could not list the ServerGroups to enqueue")
-		return nil
-	}
-	return requestsFor(groups)
-}
-
-func requestsFor(groups []v1alpha1.ServerGroup) []reconcile.Request {
-	requests := make([]reconcile.Request, 0, len(groups))
-	for i := range groups {
-		requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&groups[i])})
-	}
-	return requests
+	return kube.RequestsFor(ctx, groups, err)
 }
