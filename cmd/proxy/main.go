@@ -22,8 +22,10 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/proxy"
+	"github.com/spawnery/spawnery-operator/internal/proxy/commands/adminsocket"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
+	"github.com/spawnery/spawnery-operator/internal/proxy/login/keyring"
 )
 
 // version is set by the linker.
@@ -64,7 +66,7 @@ func main() {
 	request := flag.String(admin.ProxyFlag, "", "do not start a proxy, but send this JSON request to the one that runs with --state-dir, by default "+admin.ProxyStateDir)
 	flag.Parse()
 	if *request != "" {
-		if err := proxy.AskRunning(context.Background(), cmp.Or(opts.stateDir, admin.ProxyStateDir), *request, os.Stdout); err != nil {
+		if err := adminsocket.Ask(context.Background(), cmp.Or(opts.stateDir, admin.ProxyStateDir), *request, os.Stdout); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
@@ -86,7 +88,7 @@ func main() {
 
 func run(ctx context.Context, opts options) error {
 	log := logr.FromContextOrDiscard(ctx)
-	secrets, err := proxy.ReadSecrets(opts.secretFile)
+	secrets, err := keyring.Read(opts.secretFile)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy"
 )
 
-const metricsHead = `<!-- Generated from internal/manager/metrics/catalogue.go and internal/proxy/metrics.go by make docs. -->
+const metricsHead = `<!-- Generated from internal/manager/metrics/catalogue.go and internal/proxy/metrics by make docs. -->
 # Metrics
 
 ## Manager metrics

@@ -12,12 +12,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
+	"github.com/spawnery/spawnery-operator/internal/proxy/commands/adminsocket"
 )
 
 func (n *network) askAdmin(p *Proxy, request admin.Request) admin.Response {
 	n.t.Helper()
 	recorder := httptest.NewRecorder()
-	p.handleAdmin(recorder, httptest.NewRequestWithContext(n.ctx, http.MethodPost, "/", strings.NewReader(request.String())))
+	(&adminsocket.Server{Roster: p.roster, Store: p.store}).ServeHTTP(recorder, httptest.NewRequestWithContext(n.ctx, http.MethodPost, "/", strings.NewReader(request.String())))
 	var response admin.Response
 	if err := json.Unmarshal(recorder.Body.Bytes(), &response); err != nil {
 		n.t.Fatal(err)
@@ -29,9 +30,9 @@ func TestAdminListsAndSendsPlayers(t *testing.T) {
 	f := newWakeFixture(t)
 	f.addServer("survival-0", serverOptions{})
 	id := f.proxy.player("Ada").Profile().ID.String()
-	ada := func(player admin.Player) admin.Response {
-		player.Name, player.UUID = "Ada", id
-		return admin.Response{Players: []admin.Player{player}}
+	ada := func(p admin.Player) admin.Response {
+		p.Name, p.UUID = "Ada", id
+		return admin.Response{Players: []admin.Player{p}}
 	}
 	inLobby, inSurvival := ada(admin.Player{Server: "lobby-a", Group: "lobby"}), ada(admin.Player{Server: "survival-0", Group: "survival"})
 	for _, step := range []struct {

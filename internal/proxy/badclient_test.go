@@ -101,7 +101,7 @@ func (n *network) configuringClient(p *Proxy, name string) *rawClient {
 }
 
 func (p *Proxy) hasPlayer(name string) bool {
-	return slices.ContainsFunc(p.roster.all(), func(player *player.Player) bool { return player.Profile().Name == name })
+	return slices.ContainsFunc(p.roster.All(), func(session *player.Player) bool { return session.Profile().Name == name })
 }
 
 // expectClosed waits for the proxy to close the connection.
@@ -154,7 +154,7 @@ func TestCanceledLivenessCheckReportsAlive(t *testing.T) {
 	n.join(p, "Ada", "lobby-a")
 	ctx, cancel := context.WithCancel(n.ctx)
 	cancel()
-	if !p.roster.all()[0].Alive(ctx) {
+	if !p.roster.All()[0].Alive(ctx) {
 		t.Error("Alive() with a canceled context = false, want true")
 	}
 }
@@ -284,7 +284,7 @@ func TestDisconnectsLeakNoGoroutines(t *testing.T) {
 			n.eventually("the client is off the roster", func() bool { return !p.hasPlayer("Mallory") })
 		}
 		n.eventually("all players have left", func() bool {
-			return p.roster.size() == 0 && p.gate.Count() == 0 && len(lobby.Players()) == 0
+			return p.roster.Size() == 0 && p.front.Gate.Count() == 0 && len(lobby.Players()) == 0
 		})
 	}
 	round()
@@ -308,9 +308,9 @@ func TestIdleConnectionsDoNotBlockLogins(t *testing.T) {
 		}
 		t.Cleanup(func() { nc.Close() })
 	}
-	n.eventually("the gate is full", func() bool { return p.gate.Count() == unproven })
+	n.eventually("the gate is full", func() bool { return p.front.Gate.Count() == unproven })
 	n.join(p, "Ada", "lobby-a")
-	n.eventually("an idle connection is evicted", func() bool { return p.gate.Count() <= unproven })
+	n.eventually("an idle connection is evicted", func() bool { return p.front.Gate.Count() <= unproven })
 	p.expectMetric(t, `spawnery_proxy_refused_connections_total{limit="connections"} 1`)
 }
 

@@ -192,7 +192,7 @@ func TestSpoofedHostDoesNotChangeIdentity(t *testing.T) {
 	if got := lobby.Players(); len(got) != 1 || got[0].ID != want.ID || got[0].Name != want.Name {
 		t.Errorf("players at the server = %v, want %v", got, want)
 	}
-	if got := p.roster.all()[0].Profile(); got.ID != want.ID {
+	if got := p.roster.All()[0].Profile(); got.ID != want.ID {
 		t.Errorf("profile at the proxy = %v, want %v", got, want)
 	}
 	n.expectNoViolations()

@@ -103,7 +103,7 @@ func TestAddressBanUsesTheAddressInTheProxyHeader(t *testing.T) {
 	expired.ExpiresAt = timestamppb.New(time.Unix(1, 0))
 	n.setRules(banOfAddresses("nonsense", "0.0.0.0/0", "127.0.0.1", "203.0.113.0/24"), expired)
 	n.expectDisconnect(n.connectFrom(p, "Eve", "203.0.113.9"), messageBanned)
-	n.expectOneRefusedLogin(p, outcomeBanned)
+	n.expectOneRefusedLogin(p, "banned")
 	n.expectDisconnect(n.connectFrom(p, "Mapped", "::ffff:203.0.113.9"), messageBanned)
 	n.waitForServer(n.connectFrom(p, "Ada", "198.51.100.1"))
 }

@@ -30,7 +30,7 @@ func BenchmarkSeat(b *testing.B) {
 			used := usedCPU(b)
 			b.ResetTimer()
 			for b.Loop() {
-				place, err := p.world.Finder.Find(n.ctx, placement.Request{
+				place, err := p.front.Players.Finder.Find(n.ctx, placement.Request{
 					Player: seatrequest.Player{Name: "Ada", UUID: uuid.New()}, Kind: routing.ByChoice, Groups: []string{"lobby"},
 				})
 				if err != nil {

@@ -4,7 +4,6 @@ package proxy
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -20,11 +19,9 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/controllers/requests" //nolint:depguard // both ends of the channel are on trial
+	"github.com/spawnery/spawnery-operator/controllers/requests"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
-	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
 )
 
 // cloudFixture has two proxies and a manager that executes /cloud requests. The player Ada has the
@@ -201,29 +198,4 @@ func TestCloudCommandWithoutPermissionChangesNothing(t *testing.T) {
 	if boosts := s.boosts(); len(boosts) != 0 || s.retireReason() != v1alpha1.RetireNone || ben.Server() != "lobby-a" || len(s.recorder.Events) != 0 {
 		t.Errorf("boosts = %v, retire reason = %q, server = %s, events = %d, want no change", boosts, s.retireReason(), ben.Server(), len(s.recorder.Events))
 	}
-}
-
-func TestCloudRequestFailsWhenManagerIsUnavailable(t *testing.T) {
-	request := func(p *Proxy) error {
-		_, err := p.Ask(t.Context(), permissions.Player{Name: "Ada"}, &agentv1alpha1.CloudAsk{})
-		return err
-	}
-	n := newNetwork(t)
-	p := n.startProxy()
-	if got := request(p); !errors.Is(got, commands.ErrNoManager) {
-		t.Errorf("request without a manager = %v, want ErrNoManager", got)
-	}
-	sent := 0
-	send := func(*agentv1alpha1.ProxyMessage) { sent++ }
-	p.cloudRequests.Connect(&agentv1alpha1.Welcome{Capabilities: []string{agentv1alpha1.CapabilityConnect}}, send)
-	if got := request(p); !errors.Is(got, commands.ErrOldManager) || sent != 0 {
-		t.Errorf("request to an old manager = %v with %d messages sent, want ErrOldManager and 0", got, sent)
-	}
-	p.cloudRequests.Connect(&agentv1alpha1.Welcome{Capabilities: []string{agentv1alpha1.CapabilityCloud}}, send)
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
-	defer cancel()
-	if _, err := p.Ask(ctx, permissions.Player{Name: "Ada"}, &agentv1alpha1.CloudAsk{}); err == nil || sent != 1 || p.cloudRequests.Pending() != 0 {
-		t.Errorf("unanswered request = %v, %d sent, %d pending, want an error, 1 and 0", err, sent, p.cloudRequests.Pending())
-	}
-	p.cloudRequests.Deliver("late", &agentv1alpha1.CloudAnswer{Id: "late"})
 }

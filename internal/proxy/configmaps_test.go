@@ -115,7 +115,7 @@ func TestCustomProtocolRowAdmitsNewClientVersion(t *testing.T) {
 	}
 	b := n.connect(p, "Newcomer", newer)
 	n.waitForServer(b, "lobby-a")
-	if got := p.roster.all()[0].Switch(n.ctx, "survival-0"); got != nil {
+	if got := p.roster.All()[0].Switch(n.ctx, "survival-0"); got != nil {
 		t.Errorf("Switch() = %v, want nil", got)
 	}
 	n.waitForServer(b, "survival-0")

@@ -4,7 +4,6 @@ package proxy
 
 import (
 	"context"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -14,12 +13,12 @@ import (
 
 // sendConnectOrder delivers a ConnectOrder to the proxy the given number of times, and returns the
 // last result.
-func (n *network) sendConnectOrder(p *Proxy, times int, order *agentv1alpha1.ConnectOrder) *agentv1alpha1.ConnectResult {
+func (n *network) sendConnectOrder(ctx context.Context, p *Proxy, times int, order *agentv1alpha1.ConnectOrder) *agentv1alpha1.ConnectResult {
 	n.t.Helper()
 	results := make(chan *agentv1alpha1.ConnectResult, times)
 	var last *agentv1alpha1.ConnectResult
 	for range times {
-		p.peer().OnOrder(n.ctx, &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Connect{Connect: order}},
+		p.peer().OnOrder(ctx, &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Connect{Connect: order}},
 			func(message *agentv1alpha1.ProxyMessage) { results <- message.GetConnectResult() })
 		select {
 		case last = <-results:
@@ -43,7 +42,7 @@ func TestConnectOrderMovesPlayerOnce(t *testing.T) {
 	order := func(id, from, to string, playerID []byte) *agentv1alpha1.ConnectOrder {
 		return &agentv1alpha1.ConnectOrder{Id: id, Player: &agentv1alpha1.Player{Uuid: playerID, Name: "Ada"}, From: from, To: to}
 	}
-	if got := n.sendConnectOrder(p, 2, order("1", "lobby-a", "survival", id[:])); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+	if got := n.sendConnectOrder(n.ctx, p, 2, order("1", "lobby-a", "survival", id[:])); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
 		t.Errorf("result = %v, want DONE", got)
 	}
 	n.waitForServer(b, "survival-0")
@@ -55,7 +54,7 @@ func TestConnectOrderMovesPlayerOnce(t *testing.T) {
 		"unknown UUID":        order("3", "survival-0", "lobby", make([]byte, 16)),
 		"no UUID":             order("4", "survival-0", "lobby", nil),
 	} {
-		if got := n.sendConnectOrder(p, 1, wrong); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_NOT_FOUND || got.GetDetail() == "" {
+		if got := n.sendConnectOrder(n.ctx, p, 1, wrong); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_NOT_FOUND || got.GetDetail() == "" {
 			t.Errorf("%s: result = %v, want NOT_FOUND with a detail", what, got)
 		}
 	}
@@ -72,7 +71,7 @@ func TestRefusedConnectOrderReportsReason(t *testing.T) {
 	p := n.startProxy()
 	b := n.join(p, "Ada", "lobby-a")
 	id := p.player("Ada").Profile().ID
-	got := n.sendConnectOrder(p, 2, &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "survival-0"})
+	got := n.sendConnectOrder(n.ctx, p, 2, &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "survival-0"})
 	if got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || got.GetDetail() != "Could not connect to survival-0: the server is not responding" {
 		t.Errorf("result = %v, want REFUSED with the reason", got)
 	}
@@ -89,24 +88,9 @@ func TestUnfinishedConnectOrderReportsUnknownOutcome(t *testing.T) {
 	defer close(done)
 	n.addFaultyServer("survival-0", func(*protocol.Conn, *protocol.Version) { end(); <-done })
 	id := p.player("Ada").Profile().ID
-	got := p.connect(ctx, &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "survival-0"})
+	got := n.sendConnectOrder(ctx, p, 1, &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "survival-0"})
 	if got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_FAILED || !strings.Contains(got.GetDetail(), "the player may still be moved") {
 		t.Errorf("result = %v, want FAILED with an unknown outcome", got)
 	}
 	n.waitForServer(b, "lobby-a")
-}
-
-func TestStoredConnectResultsAreLimited(t *testing.T) {
-	var c connectOrders
-	for number := range 3 * maxConnectResults {
-		id := strconv.Itoa(number)
-		if _, isNew := c.begin(id); !isNew {
-			t.Fatalf("begin(%s) = false, want true", id)
-		}
-		c.finish(&agentv1alpha1.ConnectResult{Id: id})
-	}
-	c.finish(&agentv1alpha1.ConnectResult{Id: "0"})
-	if len(c.results) != maxConnectResults || len(c.ids) != maxConnectResults {
-		t.Errorf("stored results, IDs = %d, %d, want %d of each", len(c.results), len(c.ids), maxConnectResults)
-	}
 }

@@ -188,7 +188,7 @@ func TestHeldPlayersSurviveJoiningNewServer(t *testing.T) {
 		bots = append(bots, n.connect(p, fmt.Sprint("player", i), func(s *mctest.BotSettings) { s.Latency, s.Moves = 150*time.Millisecond, 5 }))
 		time.Sleep(time.Duration(random.IntN(int(6*time.Second) / joins)))
 	}
-	n.eventually("all players are held or a player is disconnected", func() bool { return p.held.Count() == joins || n.reportDisconnects(bots) > 0 })
+	n.eventually("all players are held or a player is disconnected", func() bool { return p.front.Players.Held.Count() == joins || n.reportDisconnects(bots) > 0 })
 	time.Sleep(delay) // add the server at a random time between two keep-alives
 	n.mu.Lock()
 	n.servers["lobby-a"] = lobby

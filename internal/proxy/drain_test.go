@@ -12,6 +12,7 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/proxy/fleet/drain"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -87,7 +88,7 @@ func TestCanceledServerDrainMovesNoPlayers(t *testing.T) {
 	n.eventually("the missing seat is reported", func() bool { return p.drainProgress().GetWithoutSeat() == 1 })
 	n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_OPEN)
 	n.addServer("lobby-b", serverOptions{})
-	time.Sleep(moveRetryInterval + 100*time.Millisecond) // the player must not be moved in this time
+	time.Sleep(drain.MoveRetryInterval + 100*time.Millisecond) // the player must not be moved in this time
 	if b.Server() != "lobby-a" {
 		t.Errorf("server = %q, want lobby-a", b.Server())
 	}
@@ -102,14 +103,14 @@ func TestCanceledServerDrainDropsQueuedMoves(t *testing.T) {
 	p := n.startProxy()
 	b := n.join(p, "Ada", "lobby-a")
 	n.addServer("lobby-b", serverOptions{})
-	for range cap(p.world.MoveSlots) {
-		p.world.MoveSlots <- struct{}{}
+	for range cap(p.front.Players.MoveSlots) {
+		p.front.Players.MoveSlots <- struct{}{}
 	}
 	n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
-	p.orderMoves()
+	p.player("Ada").MoveOff("lobby-a")
 	time.Sleep(100 * time.Millisecond) // let the move start to wait for a free MoveSlots entry
 	n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_OPEN)
-	<-p.world.MoveSlots
+	<-p.front.Players.MoveSlots
 	time.Sleep(500 * time.Millisecond) // the player must not be moved in this time
 	if b.Server() != "lobby-a" {
 		t.Errorf("server = %q, want lobby-a", b.Server())
@@ -191,8 +192,8 @@ func TestTerminatingProxyWaitsForPlayers(t *testing.T) {
 				terminate()
 			} else {
 				n.cordon(p, 0)
-				n.eventually("the proxy has recorded the cordon", func() bool { return p.cordonedAt.Load() != nil })
-				p.cordonedAt.Store(new(time.Now().Add(-tt.cordonedFor)))
+				n.eventually("the proxy has recorded the cordon", func() bool { return p.drainer.CordonedAt.Load() != nil })
+				p.drainer.CordonedAt.Store(new(time.Now().Add(-tt.cordonedFor)))
 			}
 			n.eventually("the proxy is not ready", func() bool { return p.ready() != nil })
 			newer := n.join(p, "Ben")

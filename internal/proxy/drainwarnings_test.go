@@ -12,26 +12,27 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/fleet/drain"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
 // A drain in these tests starts in a day, so the proxy's own loop sends no warning.
 func startOfDrain() time.Time { return time.Now().Add(24 * time.Hour) }
 
-// playDrain checks for warnings every moveRetryInterval of a drain, and returns each bot's chat.
+// playDrain checks for warnings every drain.MoveRetryInterval of a drain, and returns each bot's chat.
 func (n *network) playDrain(p *Proxy, start time.Time, length time.Duration, bots ...*mctest.Bot) [][]string {
 	n.t.Helper()
 	for _, b := range bots {
 		n.expectChat(b, "This world has seen") // the last line of the server's greeting
 		b.ClearLines()
 	}
-	var state countdowns
-	for elapsed := time.Duration(0); elapsed < length; elapsed += moveRetryInterval {
-		state = p.warnPlayers(state, start.Add(elapsed))
+	var state drain.Countdowns
+	for elapsed := time.Duration(0); elapsed < length; elapsed += drain.MoveRetryInterval {
+		state = p.drainer.Warn(state, start.Add(elapsed))
 	}
 	const marker = "the drain is over"
-	for _, player := range p.roster.all() {
-		player.QueueChat(protocol.Plain(marker))
+	for _, session := range p.roster.All() {
+		session.QueueChat(protocol.Plain(marker))
 	}
 	chats := make([][]string, len(bots))
 	for i, b := range bots {
@@ -50,7 +51,7 @@ func TestServerDrainWarnsRemainingPlayers(t *testing.T) {
 		"the default timeout":         {time.Minute, 2 * time.Minute, []string{"54 seconds", "30 seconds", "10 seconds"}},
 		"a long timeout":              {time.Hour, time.Hour, []string{"5 minutes", "60 seconds", "30 seconds", "10 seconds"}},
 		"a reminder that is too soon": {40 * time.Second, time.Minute, []string{"34 seconds", "10 seconds"}},
-		"a player who is moved soon":  {time.Minute, warningGrace, nil},
+		"a player who is moved soon":  {time.Minute, 5 * time.Second, nil},
 		"an older manager":            {0, time.Minute, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -97,9 +98,9 @@ func TestProxyDrainWarnsRemainingPlayers(t *testing.T) {
 			p := n.startProxy()
 			b := n.join(p, "Ada", "lobby-a")
 			n.configure(func(s *agentv1alpha1.ProxySettings) { s.Withdrawn, s.DrainSeconds = true, tt.seconds })
-			n.eventually("the proxy has recorded the cordon", func() bool { return p.cordonedAt.Load() != nil })
+			n.eventually("the proxy has recorded the cordon", func() bool { return p.drainer.CordonedAt.Load() != nil })
 			start := startOfDrain()
-			p.cordonedAt.Store(&start)
+			p.drainer.CordonedAt.Store(&start)
 			n.configure(func(s *agentv1alpha1.ProxySettings) {
 				s.Transfer = &agentv1alpha1.Transfer{Takers: tt.takers, WithdrawSeconds: 15}
 			})

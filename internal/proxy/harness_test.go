@@ -268,8 +268,8 @@ func (n *network) startProxy(changes ...func(*Config)) *Proxy {
 	n.proxies = append(n.proxies, p)
 	n.t.Cleanup(func() {
 		// Disconnect the players, so that the drain ends at once.
-		for _, player := range p.roster.all() {
-			player.Disconnect(protocol.Plain("the test is over"))
+		for _, session := range p.roster.All() {
+			session.Disconnect(protocol.Plain("the test is over"))
 		}
 		cancel()
 		<-done
@@ -291,6 +291,8 @@ func listenOn(t testing.TB, ip string) net.Listener {
 	}
 	return l
 }
+
+func (p *Proxy) peer() channel.ProxyPeer { return p.manager.Peer(p.report, p.orders) }
 
 func (p *Proxy) address() string { return p.config.Listener.Addr().String() }
 

@@ -86,8 +86,8 @@ func TestOfflineNameFloodCountsAsOneWaitingPlayer(t *testing.T) {
 	}
 	n.eventually("all players are held", func() bool {
 		held := 0
-		for _, player := range p.roster.all() {
-			if player.Location().WaitingFor != "" {
+		for _, session := range p.roster.All() {
+			if session.Location().WaitingFor != "" {
 				held++
 			}
 		}
@@ -134,7 +134,7 @@ func TestHoldEndsAtItsDeadline(t *testing.T) {
 	clk := clocktesting.NewFakeClock(time.Now())
 	p := n.startProxy(func(c *Config) { c.Clock, c.DrainTimeout = clk, 0 })
 	b := n.connect(p, "Ada")
-	n.eventually("the player is held", func() bool { return p.held.Count() == 1 })
+	n.eventually("the player is held", func() bool { return p.front.Players.Held.Count() == 1 })
 	clk.Step(3 * time.Second)
 	// A new directory repeats the search, in case the player's timer was set after the step.
 	n.eventually("the player is disconnected", func() bool { n.publish(); return b.Err() != nil })

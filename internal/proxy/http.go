@@ -4,6 +4,7 @@ package proxy
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -17,6 +18,17 @@ const (
 	httpTimeout     = 10 * time.Second
 	httpIdleTimeout = 2 * time.Minute
 )
+
+// ready returns the reason why the proxy is not ready, or nil.
+func (p *Proxy) ready() error {
+	if err := p.front.Identifier.CheckConfigured(p.store.View()); err != nil {
+		return err
+	}
+	if p.drainer.Cordoned() {
+		return errors.New("withdrawn")
+	}
+	return nil
+}
 
 // writeOK answers a probe. A write error only means that the client has disconnected.
 func writeOK(w http.ResponseWriter) { _, _ = io.WriteString(w, "ok\n") }
@@ -32,7 +44,7 @@ func (p *Proxy) serveHTTP(ctx context.Context) error {
 		}
 		writeOK(w)
 	})
-	mux.Handle("GET /metrics", promhttp.HandlerFor(p.metrics.registry, promhttp.HandlerOpts{}))
+	mux.Handle("GET /metrics", promhttp.HandlerFor(p.metrics.Registry, promhttp.HandlerOpts{}))
 	server := &http.Server{Handler: mux, ReadTimeout: httpTimeout, WriteTimeout: httpTimeout, IdleTimeout: httpIdleTimeout}
 	stop := context.AfterFunc(ctx, func() { _ = server.Close() })
 	defer stop()

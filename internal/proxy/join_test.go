@@ -28,7 +28,7 @@ func TestPlayerJoinsAtEveryProtocol(t *testing.T) {
 		b := n.connect(p, "Ada", func(s *mctest.BotSettings) { s.Protocol = number })
 		n.waitForServer(b, "lobby-a")
 		b.Leave()
-		n.eventually("the player has left", func() bool { return p.roster.size() == 0 && len(lobby.Players()) == 0 })
+		n.eventually("the player has left", func() bool { return p.roster.Size() == 0 && len(lobby.Players()) == 0 })
 	}
 	n.expectNoViolations()
 }
@@ -237,8 +237,8 @@ func TestDuplicateSessionOnOneProxy(t *testing.T) {
 		newer := n.connect(p, "Ada", withAccount(sessions, ada))
 		n.waitForServer(newer)
 		n.expectDisconnect(older, "Your account logged in from somewhere else.")
-		if p.roster.size() != 1 {
-			t.Errorf("roster size = %d, want 1", p.roster.size())
+		if p.roster.Size() != 1 {
+			t.Errorf("roster size = %d, want 1", p.roster.Size())
 		}
 	})
 	t.Run("the old session stays in offline mode, in any letter case", func(t *testing.T) {
@@ -292,7 +292,7 @@ func TestReportListsOnlyConnectedPlayers(t *testing.T) {
 	p := n.startProxy()
 	n.join(p, "Ben")
 	n.join(p, "Ada").Leave()
-	n.eventually("Ada has left", func() bool { return p.roster.size() == 1 })
+	n.eventually("Ada has left", func() bool { return p.roster.Size() == 1 })
 	report := p.report().GetReport()
 	var names []string
 	for _, entry := range report.GetRoster() {

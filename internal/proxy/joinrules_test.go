@@ -9,11 +9,13 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"k8s.io/apimachinery/pkg/types"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/proxy/front/admission"
 )
 
 const (
@@ -50,7 +52,7 @@ func TestBanRemovesPlayingAndHeldPlayers(t *testing.T) {
 	n.addServer("lobby-a", serverOptions{playable: 2})
 	p := n.startProxy()
 	ada, eve, held := n.join(p, "Ada"), n.join(p, "Eve"), n.connect(p, "Mallory")
-	n.eventually("Mallory is held", func() bool { return p.held.Count() == 1 })
+	n.eventually("Mallory is held", func() bool { return p.front.Players.Held.Count() == 1 })
 	n.setRules(
 		&agentv1alpha1.JoinRule{Type: joinrules.Ban, Players: []string{"MALLORY"}},
 		&agentv1alpha1.JoinRule{
@@ -63,7 +65,7 @@ func TestBanRemovesPlayingAndHeldPlayers(t *testing.T) {
 	n.expectDisconnect(held, messageBanned)
 	n.expectDisconnect(eve, withReason)
 	n.expectDisconnect(n.connect(p, "Eve"), withReason)
-	n.expectOneRefusedLogin(p, outcomeBanned)
+	n.expectOneRefusedLogin(p, "banned")
 	if p.player("Ada").Leaving() || ada.Err() != nil {
 		t.Error("Ada was disconnected by an expired ban")
 	}
@@ -115,7 +117,7 @@ func TestAllowlistRefusesLoginsAndRemovesPlayers(t *testing.T) {
 	on := &agentv1alpha1.JoinRule{Type: joinrules.AllowlistOnly}
 	n.setRules(on, &agentv1alpha1.JoinRule{Type: joinrules.Allow, Players: []string{"ada"}})
 	n.expectDisconnect(n.connect(p, "Eve"), messageNotAllowed)
-	n.expectOneRefusedLogin(p, outcomeNotAllowed)
+	n.expectOneRefusedLogin(p, "not_on_allowlist")
 	n.expectDisconnect(bob, messageNotAllowed)
 	if p.player("Ada").Leaving() {
 		t.Fatal("Ada is on the allowlist, but was disconnected")
@@ -132,12 +134,19 @@ func TestPlayerWhoIsAllowedAfterTheWarningStays(t *testing.T) {
 	on := &agentv1alpha1.JoinRule{Type: joinrules.AllowlistOnly}
 	n.setRules(on)
 	n.expectChat(bob, "You will be disconnected in 3600 seconds.")
+	clk := clocktesting.NewFakeClock(time.Now())
+	rules := &admission.JoinRules{Roster: p.roster, Store: p.store, Permissions: p.checker, Clock: clk, Grace: time.Minute}
+	rules.CheckClosures()
+	n.expectChat(bob, "You will be disconnected in 60 seconds.")
 	n.setRules(on, &agentv1alpha1.JoinRule{Type: joinrules.Allow, Players: []string{"Bob"}})
-	state := &closureState{warnedAt: time.Now().Add(-2 * time.Hour)}
-	p.checkNetworkClosure(p.player("Bob"), state)
-	if !state.warnedAt.IsZero() || bob.Err() != nil {
-		t.Errorf("warned at %v, disconnected with %v; want neither", state.warnedAt, bob.Err())
-	}
+	clk.Step(time.Hour)
+	rules.CheckClosures()
+
+	// Bob is still there, and the first warning is forgotten.
+	bob.ClearLines()
+	n.setRules(on)
+	rules.CheckClosures()
+	n.expectChat(bob, "You will be disconnected in 60 seconds.")
 }
 
 func TestNetworkMaintenance(t *testing.T) {
@@ -150,7 +159,7 @@ func TestNetworkMaintenance(t *testing.T) {
 	const message = "The network is under maintenance.\nReason: upgrade"
 	n.join(p, "Ada")
 	n.expectDisconnect(n.connect(p, "Eve"), message)
-	n.expectOneRefusedLogin(p, outcomeMaintenance)
+	n.expectOneRefusedLogin(p, "maintenance")
 	n.expectDisconnect(bob, message)
 	if p.player("Ada").Leaving() {
 		t.Error("Ada has the bypass, but was disconnected")
@@ -184,7 +193,7 @@ func TestGroupMaintenanceMovesPlayersAndRefusesOthers(t *testing.T) {
 		t.Errorf("Ada has the bypass, but is on %q", got)
 	}
 	for host, want := range map[string]string{"duels.example.org": "<red>Duels are closed", "example.org": n.settings.GetMotd()} {
-		if got := p.serverListEntry(host).MOTD; got != want {
+		if got := p.front.ServerListEntry(host).MOTD; got != want {
 			t.Errorf("MOTD of %s = %q, want %q", host, got, want)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strconv"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -46,7 +45,7 @@ func TestProxyFollowsTheSecretAndStillReachesOldServers(t *testing.T) {
 
 	for i, value := range []string{"second", "third"} {
 		mountSecret(t, file, value)
-		n.eventually("the proxy has read the secret "+value, func() bool { return len(p.secrets.Load().retired) > i })
+		n.eventually("the proxy has read the secret "+value, func() bool { return len(p.keys.Digests()) > i+1 })
 	}
 	expectDigests(t, p, "third", "second", secret)
 	for _, to := range []string{"survival-1", "survival-0", "lobby-a"} {
@@ -72,34 +71,4 @@ func TestProxyReportsAGameThatRejectsItsSecret(t *testing.T) {
 	if len(problems) != 1 || problems[0].GetState() != agentv1alpha1.ForwardingState_FORWARDING_STATE_WRONG_SECRET {
 		t.Errorf("forwarding problems = %v, want WRONG_SECRET for lobby-a", problems)
 	}
-}
-
-func TestReloadingSecrets(t *testing.T) {
-	var many []string
-	for i := range maxSecrets {
-		many = append(many, strconv.Itoa(i))
-	}
-	for name, tt := range map[string]struct{ values, want []string }{
-		"an empty value changes nothing":   {[]string{"second", " \n"}, []string{"second", secret}},
-		"a reverted secret is tried first": {[]string{"second", secret}, []string{secret, "second"}},
-		"the oldest secret is dropped":     {many, []string{"7", "6", "5", "4", "3", "2", "1", "0"}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			p := newNetwork(t).startProxy()
-			file := filepath.Join(t.TempDir(), "secret")
-			for _, value := range tt.values {
-				mountSecret(t, file, value)
-				if err := p.reloadSecrets(file); (err != nil) != (value == " \n") {
-					t.Errorf("reloadSecrets() with %q = %v", value, err)
-				}
-			}
-			expectDigests(t, p, tt.want...)
-		})
-	}
-}
-
-func TestProxyStartsWithDamagedSavedSecrets(t *testing.T) {
-	stateDir := t.TempDir()
-	mountSecret(t, filepath.Join(stateDir, keyringFile), `["trunc`)
-	expectDigests(t, newNetwork(t).startProxy(func(c *Config) { c.StateDir = stateDir }), secret)
 }

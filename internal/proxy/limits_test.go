@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -23,9 +24,9 @@ func TestFullNetworkAdmitsOnlyPlayersWithPermission(t *testing.T) {
 	n.expectDisconnect(n.connect(p, "Cid"), wantReason)
 	n.join(p, "Eve", "lobby-a")
 	other := n.startProxy() // startProxy also publishes the current player count
-	other.connected.Store(true)
+	other.peer().OnConnection(channel.Connected)
 	n.expectDisconnect(n.connect(other, "Dan"), wantReason)
-	other.connected.Store(false)
+	other.peer().OnConnection(channel.Disconnected)
 	n.join(other, "Dan", "lobby-a") // a disconnected proxy ignores the manager's last player count
 	n.configure(func(s *agentv1alpha1.ProxySettings) { s.EnforcePlayerLimit = false })
 	n.join(p, "Cid", "lobby-a")
@@ -37,8 +38,8 @@ func TestPlayersAboveMaxHeldAreRefused(t *testing.T) {
 	p := n.startProxy()
 	waiting := func() int {
 		held := 0
-		for _, player := range p.roster.all() {
-			if player.Location().WaitingFor != "" {
+		for _, session := range p.roster.All() {
+			if session.Location().WaitingFor != "" {
 				held++
 			}
 		}
@@ -54,5 +55,5 @@ func TestPlayersAboveMaxHeldAreRefused(t *testing.T) {
 	n.eventually("a new player is held", func() bool { return waiting() == 2 })
 	n.addServer("lobby-a", serverOptions{})
 	n.waitForServer(bots[1], "lobby-a")
-	n.eventually("no player is counted as held", func() bool { return p.held.Count() == 0 })
+	n.eventually("no player is counted as held", func() bool { return p.front.Players.Held.Count() == 0 })
 }

@@ -19,6 +19,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/internal/testing/proxytest"
 )
@@ -83,7 +84,7 @@ func (n *network) startProxyPair(m *storeManager, changes ...func(*Config)) (*Pr
 }
 
 func (p *Proxy) canClaimLogins() bool {
-	return p.loginClaims.Check(agentv1alpha1.CapabilityNewcomers) == nil
+	return p.manager.Check(agentv1alpha1.CapabilityNewcomers) == nil
 }
 
 func TestDuplicateSessionOnTwoProxies(t *testing.T) {
@@ -97,7 +98,7 @@ func TestDuplicateSessionOnTwoProxies(t *testing.T) {
 		newer := n.connect(b, "Ada", withAccount(sessions, ada))
 		n.waitForServer(newer)
 		n.expectDisconnect(older, "Your account logged in from somewhere else.")
-		n.eventually("the first proxy is empty", func() bool { return a.roster.size() == 0 })
+		n.eventually("the first proxy is empty", func() bool { return a.roster.Size() == 0 })
 		if got := len(lobby.Players()); got != 1 || newer.Err() != nil {
 			t.Errorf("players, error of the new session = %d, %v, want 1, nil", got, newer.Err())
 		}
@@ -108,8 +109,8 @@ func TestDuplicateSessionOnTwoProxies(t *testing.T) {
 		a, b := n.startProxyPair(n.startFrozenManager())
 		older := n.join(a, "Ada")
 		n.expectDisconnect(n.connect(b, "aDA"), "Ada is already online.")
-		if older.Err() != nil || b.roster.size() != 0 {
-			t.Errorf("error of the old session, second roster's size = %v, %d, want nil, 0", older.Err(), b.roster.size())
+		if older.Err() != nil || b.roster.Size() != 0 {
+			t.Errorf("error of the old session, second roster's size = %v, %d, want nil, 0", older.Err(), b.roster.Size())
 		}
 	})
 	t.Run("without a manager, each proxy checks only its own players", func(t *testing.T) {
@@ -142,7 +143,7 @@ func TestDeadSessionOnAnotherProxyIsEvicted(t *testing.T) {
 		a, b := n.startProxyPair(n.startFrozenManager())
 		n.joinDeadClient(a, "Ben")
 		n.waitForServer(n.connect(b, "Ben"))
-		n.eventually("the first proxy is empty", func() bool { return a.roster.size() == 0 })
+		n.eventually("the first proxy is empty", func() bool { return a.roster.Size() == 0 })
 	})
 	t.Run("a pending login is not reported", func(t *testing.T) {
 		n := newNetwork(t)
@@ -150,7 +151,7 @@ func TestDeadSessionOnAnotherProxyIsEvicted(t *testing.T) {
 		a, b := n.startProxyPair(n.startFrozenManager())
 		n.joinDeadClient(a, "Ada")
 		n.connect(b, "Ada")
-		n.eventually("the new login is pending", func() bool { return b.roster.size() == 1 })
+		n.eventually("the new login is pending", func() bool { return b.roster.Size() == 1 })
 		if names := b.names(); len(names) != 0 {
 			t.Errorf("reported players = %v, want none", names)
 		}
@@ -164,7 +165,7 @@ func TestPendingLoginIsAdmittedWhenManagerStops(t *testing.T) {
 	a, b := n.startProxyPair(m)
 	n.joinDeadClient(a, "Ada")
 	newer := n.connect(b, "Ada")
-	n.eventually("the new login is pending", func() bool { return b.roster.size() == 1 })
+	n.eventually("the new login is pending", func() bool { return b.roster.Size() == 1 })
 	m.stop()
 	n.waitForServer(newer)
 }
@@ -264,7 +265,7 @@ func TestTransferredPlayerIsNotDuplicate(t *testing.T) {
 	lb.to.Store(b)
 	n.cordon(a, 1)
 	after := n.follow(before)
-	n.eventually("only the second proxy has the player", func() bool { return a.roster.size() == 0 && b.roster.size() == 1 })
+	n.eventually("only the second proxy has the player", func() bool { return a.roster.Size() == 0 && b.roster.Size() == 1 })
 	if after.Err() != nil {
 		t.Errorf("the transferred player was disconnected: %v", after.Err())
 	}
@@ -280,7 +281,7 @@ func TestDeadSessionThatStopsReadingIsEvicted(t *testing.T) {
 	n.addServer("lobby-a", serverOptions{settings: mctest.Settings{Traffic: mctest.Traffic{Large: 400}, Timeout: time.Hour}})
 	// Only the eviction may end the session, so the usual read and write timeouts are off.
 	onlyShort := func(deadline time.Time) time.Time {
-		if time.Until(deadline) > evictionTimeout {
+		if time.Until(deadline) > fleet.EvictionTimeout {
 			return time.Time{}
 		}
 		return deadline

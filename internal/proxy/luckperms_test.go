@@ -12,7 +12,7 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 	"github.com/spawnery/spawnery-operator/internal/testing/luckpermstest"
 )
 
@@ -72,16 +72,16 @@ func TestLuckPermsGrantOpensFullRound(t *testing.T) {
 	}
 
 	start := time.Now()
-	api.Set(luckpermstest.User(ada.ID), luckpermstest.Node{Key: grants.JoinFull + "arena", Context: []luckpermstest.Context{{Key: "group", Value: "arena"}}})
+	api.Set(luckpermstest.User(ada.ID), luckpermstest.Node{Key: permissions.JoinFull + "arena", Context: []luckpermstest.Context{{Key: "group", Value: "arena"}}})
 	n.eventually("Ada is in the round", func() bool { return n.trySwitch(p, "Ada", "arena") == "" })
 	n.waitForServer(bot, "arena-a")
 	t.Logf("from the grant to the full round: %s", time.Since(start))
 
 	n.eventually("Ada has the server's commands", func() bool { return slices.Contains(bot.Commands(), "list") })
-	n.setUntil(api, luckpermstest.Group("default"), luckpermstest.Node{Key: grants.CloudRead}, func() bool {
+	n.setUntil(api, luckpermstest.Group("default"), luckpermstest.Node{Key: permissions.CloudRead}, func() bool {
 		return slices.Contains(bot.Commands(), "cloud") && slices.Contains(bot.Commands(), "list")
 	})
-	n.setUntil(api, luckpermstest.User(ada.ID), luckpermstest.Node{Key: grants.CloudRead, Denied: true}, func() bool {
+	n.setUntil(api, luckpermstest.User(ada.ID), luckpermstest.Node{Key: permissions.CloudRead, Denied: true}, func() bool {
 		return !slices.Contains(bot.Commands(), "cloud")
 	})
 

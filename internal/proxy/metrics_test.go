@@ -3,21 +3,11 @@
 package proxy
 
 import (
-	"errors"
 	"fmt"
-	"io"
-	"net"
-	"os"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 
-	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/configmaps"
-	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
-	"github.com/spawnery/spawnery-operator/internal/proxy/login"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -102,77 +92,4 @@ func TestLeavingPlayerIsCounted(t *testing.T) {
 		return p.metricValue(t, `spawnery_proxy_disconnects_total{cause="left"}`)+
 			p.metricValue(t, `spawnery_proxy_disconnects_total{cause="broken"}`) == 1
 	})
-}
-
-type endedSession struct {
-	disconnecting chan struct{}
-	leaving       bool
-}
-
-func (s endedSession) Disconnecting() <-chan struct{} { return s.disconnecting }
-func (s endedSession) Leaving() bool                  { return s.leaving }
-
-func TestDisconnectCause(t *testing.T) {
-	closed := make(chan struct{})
-	close(closed)
-	for want, test := range map[string]struct {
-		session endedSession
-		errs    []error
-	}{
-		"kicked":      {endedSession{closed, true}, []error{io.EOF, os.ErrDeadlineExceeded}},
-		"transferred": {endedSession{leaving: true}, []error{io.EOF, os.ErrDeadlineExceeded}},
-		"left":        {errs: []error{io.EOF, &net.OpError{Op: "read", Err: syscall.ECONNRESET}}},
-		"timed_out":   {errs: []error{os.ErrDeadlineExceeded}},
-		"broken":      {errs: []error{net.ErrClosed, io.ErrUnexpectedEOF}},
-	} {
-		for _, err := range test.errs {
-			if got := disconnectCause(test.session, fmt.Errorf("reading from the client: %w", err)); got != want {
-				t.Errorf("cause after %q = %s, want %s", err, got, want)
-			}
-		}
-	}
-}
-
-func TestOnlyKnownMessagesBecomeLabels(t *testing.T) {
-	configMaps, err := configmaps.New("")
-	if err != nil {
-		t.Fatal(err)
-	}
-	m := newMetrics(&Proxy{roster: newRoster(), configMaps: configMaps, gate: guard.NewConnLimiter(guard.Limits{})})
-	for _, reason := range []protocol.Text{
-		messages.Text(messages.LimitPackets), messages.Text(messages.LimitPackets), {Translate: "multiplayer.disconnect.server_full"}, protocol.Plain("Ada"),
-	} {
-		m.Disconnected(reason)
-	}
-	families, err := m.registry.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	got := map[string]float64{}
-	for _, family := range families {
-		if family.GetName() != "spawnery_proxy_refusals_total" {
-			continue
-		}
-		for _, metric := range family.GetMetric() {
-			got[metric.GetLabel()[0].GetValue()] = metric.GetCounter().GetValue()
-		}
-	}
-	if len(got) != len(disconnectMessages())+1 || got["limit.packets"] != 2 || got["other"] != 2 {
-		t.Errorf("refusals = %v, want only known reasons, with limit.packets=2 and other=2", got)
-	}
-}
-
-func TestEveryLoginHasOneOutcome(t *testing.T) {
-	rejected := &login.RejectedError{Reason: protocol.Plain("why")}
-	for want, err := range map[string]error{outcomeIn: nil, outcomeRejected: rejected, outcomeBroken: errors.New("connection reset")} {
-		if got := outcomeOf(err); got != want {
-			t.Errorf("outcomeOf(%v) = %s, want %s", err, got, want)
-		}
-	}
-	for want, is := range loginErrors() {
-		err := &login.RejectedError{Reason: protocol.Plain("why"), Cause: fmt.Errorf("letting in: %w", is)}
-		if got := outcomeOf(err); got != want {
-			t.Errorf("outcomeOf(%v) = %s, want %s", err, got, want)
-		}
-	}
 }

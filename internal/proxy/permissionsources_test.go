@@ -11,11 +11,10 @@ import (
 	"testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 )
 
-// sourceFunc adapts a function to grants.Source.
+// sourceFunc adapts a function to permissions.Source.
 type sourceFunc func(ctx context.Context, node string) (permissions.Decision, error)
 
 func (s sourceFunc) Check(ctx context.Context, _ permissions.Player, node string) (permissions.Decision, error) {
@@ -50,13 +49,13 @@ func grantsVIP(_ context.Context, node string) (permissions.Decision, error) {
 func TestFailingPermissionSourceDoesNotBlockJoin(t *testing.T) {
 	const vips = 50
 	for name, row := range map[string]struct {
-		sources []grants.Source
+		sources []permissions.Source
 		on      string
 	}{
-		"the source hangs":                          {[]grants.Source{sourceFunc(hangs)}, "calm-a"},
-		"the source fails":                          {[]grants.Source{sourceFunc(fails)}, "calm-a"},
-		"one hangs, one fails, one grants":          {[]grants.Source{sourceFunc(hangs), sourceFunc(fails), sourceFunc(grantsVIP)}, "vip7-a"},
-		"one hangs, one denies the deny-only group": {[]grants.Source{sourceFunc(hangs), sourceFunc(deniesCalm)}, "lobby-a"},
+		"the source hangs":                          {[]permissions.Source{sourceFunc(hangs)}, "calm-a"},
+		"the source fails":                          {[]permissions.Source{sourceFunc(fails)}, "calm-a"},
+		"one hangs, one fails, one grants":          {[]permissions.Source{sourceFunc(hangs), sourceFunc(fails), sourceFunc(grantsVIP)}, "vip7-a"},
+		"one hangs, one denies the deny-only group": {[]permissions.Source{sourceFunc(hangs), sourceFunc(deniesCalm)}, "lobby-a"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNetwork(t)
@@ -108,6 +107,6 @@ func TestJoinDoesNotWaitForHangingSourceOncePerGroup(t *testing.T) {
 		}
 		return hangs(ctx, node)
 	})
-	n.join(n.startProxy(func(c *Config) { c.Permissions = []grants.Source{source} }), "Ada", "lobby-a")
+	n.join(n.startProxy(func(c *Config) { c.Permissions = []permissions.Source{source} }), "Ada", "lobby-a")
 	n.eventually("five lookups have run at once", overlapped.Load)
 }

@@ -112,7 +112,7 @@ func TestEachSubchannelReachesPlayersOfOtherProxies(t *testing.T) {
 	a.sendFromPlugin(a.lobby, "Ada", bungeeMessage("KickPlayerRaw", "Cleo", `{"text":"you too"}`))
 	a.expectDisconnect(a.cleo, "you too")
 	for _, subchannel := range []bungee.Subchannel{bungee.Forward, bungee.ForwardToPlayer, bungee.IPOther, bungee.PlayerList, bungee.Message, bungee.MessageRaw, bungee.ConnectOther, bungee.KickPlayer, bungee.KickPlayerRaw, bungee.UUIDOther} {
-		a.eventually(subchannel.String()+" is counted as done", func() bool { return a.east.pluginMessageCount(subchannel, pluginDone) > 0 })
+		a.eventually(subchannel.String()+" is counted as done", func() bool { return a.east.pluginMessageCount(subchannel, "done") > 0 })
 	}
 	for _, b := range []*mctest.Bot{a.ada, a.ben, a.cleo} {
 		for _, m := range b.PluginMessages() {
@@ -143,11 +143,11 @@ func TestForwardsArriveCompleteAndInOrder(t *testing.T) {
 func TestPluginRequestsUseLocalPlayersWithoutManager(t *testing.T) {
 	a := newTwoProxyFixture(t)
 	a.manager.stop()
-	a.eventually("the manager is disconnected", func() bool { return !a.east.connected.Load() })
+	a.eventually("the manager is disconnected", func() bool { return !a.east.manager.Connected() })
 	a.sendFromPlugin(a.lobby, "Ada", bungeeMessage("PlayerList", "ALL"))
 	a.expectPluginMessage(a.lobby, "Ada", bungeeMessage("PlayerList", "ALL", "Ada").Data)
 	message, _ := forwardMessage("Forward", "survival-0", "my:channel", "lost")
 	a.sendFromPlugin(a.lobby, "Ada", message)
-	a.eventually("the message is counted as unreachable", func() bool { return a.east.pluginMessageCount(bungee.Forward, pluginUnreachable) == 1 })
+	a.eventually("the message is counted as unreachable", func() bool { return a.east.pluginMessageCount(bungee.Forward, "unreachable") == 1 })
 	a.expectNoViolations()
 }

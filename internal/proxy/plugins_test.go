@@ -13,6 +13,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands/bungee"
+	"github.com/spawnery/spawnery-operator/internal/proxy/commands/plugins"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
@@ -37,17 +38,17 @@ func forwardMessage(subchannel, target, channel, data string) (protocol.PluginMe
 
 // sendFromPlugin makes a server send a plugin message over a player's connection. It fails the test
 // if the message's channel is not registered, because the server then drops the message.
-func (n *network) sendFromPlugin(server *server, player string, message protocol.PluginMessage) {
+func (n *network) sendFromPlugin(server *server, name string, message protocol.PluginMessage) {
 	n.t.Helper()
-	if sent, err := server.SendPluginMessage(player, message); !sent || err != nil {
+	if sent, err := server.SendPluginMessage(name, message); !sent || err != nil {
 		n.t.Fatalf("SendPluginMessage() = %v, %v, want true, nil", sent, err)
 	}
 }
 
 // pluginInbox returns the messages that a server's plugins have received over a player's
 // connection.
-func pluginInbox(server *server, player string) [][]byte {
-	client, err := server.ClientInfo(player)
+func pluginInbox(server *server, name string) [][]byte {
+	client, err := server.ClientInfo(name)
 	if err != nil {
 		return nil
 	}
@@ -62,21 +63,21 @@ func pluginInbox(server *server, player string) [][]byte {
 
 // expectPluginMessage waits until a server's plugins have received a message over a player's
 // connection.
-func (n *network) expectPluginMessage(server *server, player string, want []byte) {
+func (n *network) expectPluginMessage(server *server, name string, want []byte) {
 	n.t.Helper()
 	deadline := time.After(testTimeout)
-	for !slices.ContainsFunc(pluginInbox(server, player), func(got []byte) bool { return bytes.Equal(got, want) }) {
+	for !slices.ContainsFunc(pluginInbox(server, name), func(got []byte) bool { return bytes.Equal(got, want) }) {
 		select {
 		case <-deadline:
-			n.t.Fatalf("the plugins got %q over %s's connection, want %q", pluginInbox(server, player), player, want)
+			n.t.Fatalf("the plugins got %q over %s's connection, want %q", pluginInbox(server, name), name, want)
 		case <-time.After(2 * time.Millisecond):
 		}
 	}
 }
 
 // pluginMessageCount returns the number of plugin messages with this subchannel and outcome.
-func (p *Proxy) pluginMessageCount(subchannel bungee.Subchannel, outcome pluginOutcome) int {
-	families, _ := p.metrics.registry.Gather()
+func (p *Proxy) pluginMessageCount(subchannel bungee.Subchannel, outcome string) int {
+	families, _ := p.metrics.Registry.Gather()
 	for _, family := range families {
 		if family.GetName() != "spawnery_proxy_plugin_messages_total" {
 			continue
@@ -86,7 +87,7 @@ func (p *Proxy) pluginMessageCount(subchannel bungee.Subchannel, outcome pluginO
 			for _, label := range metric.GetLabel() {
 				labels[label.GetName()] = label.GetValue()
 			}
-			if labels["subchannel"] == subchannel.String() && labels["outcome"] == string(outcome) {
+			if labels["subchannel"] == subchannel.String() && labels["outcome"] == outcome {
 				return int(metric.GetCounter().GetValue())
 			}
 		}
@@ -116,7 +117,7 @@ func TestPluginCanSwitchPlayerFromJoinEvent(t *testing.T) {
 		}
 	}
 	want := len(protocols.Numbers())
-	n.eventually("every Connect is counted as done", func() bool { return p.pluginMessageCount(bungee.Connect, pluginDone) == want })
+	n.eventually("every Connect is counted as done", func() bool { return p.pluginMessageCount(bungee.Connect, "done") == want })
 	if lobby.Joins() != want {
 		t.Errorf("%d joins of the lobby, want %d", lobby.Joins(), want)
 	}
@@ -287,7 +288,7 @@ func TestEachSubchannelWorksWithSingleProxy(t *testing.T) {
 	n.expectNoViolations()
 	for _, subchannel := range bungee.Subchannels() {
 		n.eventually(subchannel.String()+" is counted", func() bool {
-			return p.pluginMessageCount(subchannel, pluginDone)+p.pluginMessageCount(subchannel, pluginUnreachable) > 0
+			return p.pluginMessageCount(subchannel, "done")+p.pluginMessageCount(subchannel, "unreachable") > 0
 		})
 	}
 }
@@ -299,9 +300,9 @@ func TestOversizedPluginResponseIsDropped(t *testing.T) {
 	n.join(p, "Ada", "lobby-a")
 	n.sendFromPlugin(lobby, "Ada", bungeeMessage("GetPlayerServer", strings.Repeat("x", bungee.MaxMessage)))
 	n.eventually("the request is counted", func() bool {
-		return p.pluginMessageCount(bungee.GetPlayerServer, pluginRefused)+p.pluginMessageCount(bungee.GetPlayerServer, pluginDone) == 1
+		return p.pluginMessageCount(bungee.GetPlayerServer, "refused")+p.pluginMessageCount(bungee.GetPlayerServer, "done") == 1
 	})
-	if p.pluginMessageCount(bungee.GetPlayerServer, pluginDone) > 0 {
+	if p.pluginMessageCount(bungee.GetPlayerServer, "done") > 0 {
 		t.Error("the oversized response was sent")
 	}
 }
@@ -322,7 +323,7 @@ func TestPluginRequestForUnknownTargetGetsNoResponse(t *testing.T) {
 		bungee.Message: bungeeMessage("Message", "Zoe", "hello"),
 	} {
 		n.sendFromPlugin(lobby, "Ada", request)
-		n.eventually(subchannel.String()+" is counted", func() bool { return p.pluginMessageCount(subchannel, pluginNotFound) == 1 })
+		n.eventually(subchannel.String()+" is counted", func() bool { return p.pluginMessageCount(subchannel, "nobody") == 1 })
 	}
 	if got := pluginInbox(lobby, "Ada"); len(got) > 0 {
 		t.Errorf("the plugins received %q, want nothing", got)
@@ -350,8 +351,8 @@ func TestMalformedPluginMessagesAreIgnored(t *testing.T) {
 	}
 	n.sendFromPlugin(lobby, "Ada", bungeeMessage("GetServer"))
 	n.expectPluginMessage(lobby, "Ada", bungeeMessage("GetServer", "lobby-a").Data)
-	n.eventually("the oversized message is refused", func() bool { return p.pluginMessageCount(bungee.Forward, pluginRefused) == 1 })
-	n.eventually("the other messages are counted as malformed", func() bool { return p.pluginMessageCount(bungee.Unknown, pluginMalformed) >= 5 })
+	n.eventually("the oversized message is refused", func() bool { return p.pluginMessageCount(bungee.Forward, "refused") == 1 })
+	n.eventually("the other messages are counted as malformed", func() bool { return p.pluginMessageCount(bungee.Unknown, "malformed") >= 5 })
 	if err := b.Err(); err != nil {
 		t.Error(err)
 	}
@@ -366,8 +367,8 @@ func TestPluginFloodIsRateLimited(t *testing.T) {
 	for range 3000 {
 		n.sendFromPlugin(lobby, "Ada", bungeeMessage("UUIDOther", "Zoe"))
 	}
-	n.eventually("the connection's message limit applies", func() bool { return p.pluginMessageCount(bungee.Unknown, pluginRefused) > 1000 })
-	n.eventually("the limit on relayed requests applies", func() bool { return p.pluginMessageCount(bungee.UUIDOther, pluginRefused) > 100 })
+	n.eventually("the connection's message limit applies", func() bool { return p.pluginMessageCount(bungee.Unknown, "refused") > 1000 })
+	n.eventually("the limit on relayed requests applies", func() bool { return p.pluginMessageCount(bungee.UUIDOther, "refused") > 100 })
 	if got := p.player("Ada").Location(); got != (player.Location{Server: "lobby-a"}) {
 		t.Errorf("player state = %+v, want on lobby-a", got)
 	}
@@ -378,13 +379,14 @@ func TestBroadcastLimitIsSharedByAllConnections(t *testing.T) {
 	n := newNetwork(t)
 	lobby := n.addServer("lobby-a", serverOptions{})
 	p := n.startProxy()
-	p.plugins.broadcasts.SetLimit(0)
-	p.plugins.broadcasts.SetBurst(1)
+	broadcasts := p.front.Players.Plugins.(*plugins.Handler).Broadcasts
+	broadcasts.SetLimit(0)
+	broadcasts.SetBurst(1)
 	ada, ben := n.join(p, "Ada", "lobby-a"), n.join(p, "Ben", "lobby-a")
 	n.sendFromPlugin(lobby, "Ada", bungeeMessage("Message", "ALL", "first"))
 	n.expectChat(ben, "first")
 	n.sendFromPlugin(lobby, "Ben", bungeeMessage("Message", "ALL", "second"))
-	n.eventually("the second broadcast is refused", func() bool { return p.pluginMessageCount(bungee.Message, pluginRefused) == 1 })
+	n.eventually("the second broadcast is refused", func() bool { return p.pluginMessageCount(bungee.Message, "refused") == 1 })
 	n.sendFromPlugin(lobby, "Ben", bungeeMessage("Message", "Ada", "third"))
 	n.expectChat(ada, "third")
 	for _, line := range ada.Lines() {

@@ -1,7 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package proxy runs the Minecraft proxy of a network. It accepts players, reports to the manager,
-// and moves or transfers players on the manager's orders.
+// Package proxy runs the Minecraft proxy of a network. It only wires the parts, in wire.go.
+// A player's way leads down the left side, and an arrow means "calls":
+//
+//	accept    front.Server         → guard, front/serverlist
+//	               ↓
+//	log in    front.Identifier     → login, login/keyring, fleet.Handovers
+//	               ↓
+//	admit     admission.Admission  → access, fleet.Roster, fleet.Manager
+//	               ↓
+//	choose    player.Player        → placement
+//	play           │               → commands, commands/plugins → fleet.Relay, fleet.Manager
+//	move           │               ← drain.Drainer, commands/adminsocket, fleet.Orders ← fleet.Manager
+//	leave          │               ← drain.Drainer, admission.JoinRules
+//
+// fleet.Orders writes what the manager sends into the directory, and all parts read it there.
 package proxy
 
 import (
@@ -9,32 +22,28 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"sync/atomic"
+	"slices"
 	"time"
 
 	"github.com/go-logr/logr"
 	"golang.org/x/sync/errgroup"
+	"google.golang.org/protobuf/types/known/timestamppb"
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
-	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
-	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/luckperms"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/configmaps"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
+	"github.com/spawnery/spawnery-operator/internal/proxy/fleet/drain"
+	"github.com/spawnery/spawnery-operator/internal/proxy/front"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
-	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
-	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
-	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
-	"github.com/spawnery/spawnery-operator/internal/proxy/player"
+	"github.com/spawnery/spawnery-operator/internal/proxy/login/keyring"
+	"github.com/spawnery/spawnery-operator/internal/proxy/metrics"
 )
-
-// maxConcurrentMoves limits how many players are moved off draining servers at once, because each
-// move costs the target server a login.
-const maxConcurrentMoves = 32
 
 // Config holds a proxy's startup settings. All other settings come from the manager.
 type Config struct {
@@ -63,7 +72,7 @@ type Config struct {
 	// Permissions lists further sources of permissions. They are queried when the permissions in
 	// the Network neither grant nor deny a permission. The first source that decides wins. It is
 	// optional.
-	Permissions []grants.Source
+	Permissions []permissions.Source
 	// Limits caps the number of open connections.
 	Limits guard.Limits
 	// DrainTimeout limits the time that a terminating proxy waits for its players to leave, unless
@@ -79,128 +88,25 @@ type Config struct {
 	closureGrace, loginClaimTimeout time.Duration
 }
 
-// Proxy is one proxy instance.
+// Proxy is one proxy instance. It holds the parts that Run starts, and those that its reports and
+// probes read.
 type Proxy struct {
-	config            Config
-	log               logr.Logger
-	configMaps        *configmaps.Reader
-	store             *directory.Store
-	login             *login.Handler
-	sessions          *login.SessionServer
-	gate              *guard.ConnLimiter
-	rates             rateLimiters
-	origins           *loginOrigins
-	world             *player.Dependencies
-	roster            *roster
-	held              player.HeldPlayers
-	grants            *grants.Checker
-	permissionSources *grants.Sources
-	luckPerms         luckPermsLink
-	forwarding        forwardingProblems
-	secrets           atomic.Pointer[keyring]
-	ticketKeys        atomic.Pointer[keyring]
-	upstreamSecrets   atomic.Pointer[[][]byte]
-	handovers         *handovers
-	agents            *seatrequest.Client
-	connectOrders     connectOrders
-	loginClaims       *channel.Tracker[agentv1alpha1.ProxyMessage, agentv1alpha1.NewcomerAnswer]
-	relay             *relayClient
-	ticketChecker     *ticketChecker
-	plugins           *pluginHandler
-	cloudRequests     *channel.Tracker[agentv1alpha1.ProxyMessage, agentv1alpha1.CloudAnswer]
-	console           *commands.Console
-	metrics           *metrics
-	clientTraffic     guard.Traffic
-	serverTraffic     guard.Traffic
-	changed           chan struct{}
-	connected         atomic.Bool
-	draining          atomic.Bool
-	// cordonedAt is the time at which the proxy was cordoned. It is nil while the proxy is in
-	// service.
-	cordonedAt atomic.Pointer[time.Time]
-}
-
-// New creates a proxy and loads the state that an earlier process saved.
-func New(config Config, log logr.Logger) (*Proxy, error) {
-	configMaps, err := configmaps.New(config.ConfigDir)
-	if err != nil {
-		return nil, err
-	}
-	sessions, err := login.NewSessionServer(config.SessionServer, config.Sessions, config.Clock)
-	if err != nil {
-		return nil, err
-	}
-	checker := newTicketChecker(config.Clock)
-	tickets, err := ticket.NewAuthority(config.Secrets, config.Clock, checker)
-	if err != nil {
-		return nil, err
-	}
-	store := directory.NewStore()
-	texts := translator{configMaps: configMaps, store: store}
-	loginHandler, err := login.NewHandler(func() *protocol.Table { return configMaps.Content().Protocols }, sessions, tickets, texts.renderDefault)
-	if err != nil {
-		return nil, err
-	}
-	agents, err := seatrequest.NewClient(config.Clock, config.Secrets...)
-	if err != nil {
-		return nil, err
-	}
-	if config.StateDir != "" {
-		if err := store.Load(config.StateDir); err != nil {
-			// This is not fatal. The saved server list is needed only while the manager is down.
-			log.Error(err, "cannot load the saved directory; starting without it")
-		}
-	}
-	p := &Proxy{
-		config: config, log: log, configMaps: configMaps, store: store, login: loginHandler, sessions: sessions, ticketChecker: checker, agents: agents,
-		gate: guard.NewConnLimiter(config.Limits), rates: newRateLimiters(config.Clock), origins: newLoginOrigins(config.Clock), roster: newRoster(), changed: make(chan struct{}, 1),
-		loginClaims:   channel.NewTracker[agentv1alpha1.ProxyMessage, agentv1alpha1.NewcomerAnswer](config.Clock),
-		cloudRequests: channel.NewTracker[agentv1alpha1.ProxyMessage, agentv1alpha1.CloudAnswer](config.Clock),
-	}
-	p.relay, p.plugins = newRelayClient(config.Clock), newPluginHandler(p)
-	p.metrics = newMetrics(p)
-	p.permissionSources = grants.NewSources(config.Clock, log, p.sourcesWithLuckPerms()...)
-	resolver := grants.NewChecker(store, log, p.permissionSources)
-	access := groupAccess{Checker: resolver, store: store, clock: config.Clock}
-	p.grants, p.console = resolver, commands.NewConsole(store, access, p, config.Clock)
-	finder := placement.NewFinder(config.Clock, store, agents)
-	finder.OnSeatRequest = p.metrics.observeSeatRequest
-	p.world = &player.Dependencies{
-		Clock: config.Clock, Log: log, Store: store, Finder: finder, Traffic: &p.serverTraffic, Metrics: p.metrics,
-		Secrets: p.mountedSecrets, Tickets: tickets, Commands: p.console, Grants: access, Localizer: texts, Plugins: p.plugins,
-		KeepCommandTrees: p.luckPerms.client != nil,
-
-		Held: &p.held, Transfers: player.NewTransferCache(), OnChange: p.requestReport, ReportForwarding: p.recordForwarding, MoveSlots: make(chan struct{}, maxConcurrentMoves),
-		Queues: queue.New(config.Clock, p.requestReport), QueuePriority: p.hasQueuePriority,
-	}
-	if err := p.initSecrets(); err != nil {
-		return nil, err
-	}
-	p.initTicketKey()
-	return p, p.initUpstream()
-}
-
-func (p *Proxy) recordForwarding(server string, state agentv1alpha1.ForwardingState) {
-	if p.forwarding.record(server, state) {
-		p.requestReport()
-	}
-}
-
-// cordoned reports whether load balancers should stop sending players to this proxy. A cordoned
-// proxy keeps serving. The API calls this state "withdrawn".
-func (p *Proxy) cordoned() bool {
-	return p.draining.Load() || p.store.View().Settings.GetWithdrawn()
-}
-
-// ready returns the reason why the proxy is not ready, or nil.
-func (p *Proxy) ready() error {
-	if err := p.checkConfigured(p.store.View()); err != nil {
-		return err
-	}
-	if p.cordoned() {
-		return errors.New("withdrawn")
-	}
-	return nil
+	config     Config
+	log        logr.Logger
+	store      *directory.Store
+	configMaps *configmaps.Reader
+	keys       *keyring.Keyring
+	metrics    *metrics.Metrics
+	front      *front.Server
+	roster     *fleet.Roster
+	manager    *fleet.Manager
+	orders     *fleet.Orders
+	forwarding *fleet.ForwardingProblems
+	drainer    *drain.Drainer
+	checker    *permissions.Checker
+	luckPerms  *luckperms.Client // nil if the proxy does not use LuckPerms
+	// loops run in the background until their context ends.
+	loops []func(context.Context)
 }
 
 // errStopped is the cause with which all tasks are canceled after the drain.
@@ -213,37 +119,50 @@ func (p *Proxy) Run(ctx context.Context) error {
 	serving, stop := context.WithCancelCause(base)
 	defer stop(errStopped)
 	tasks, serving := errgroup.WithContext(serving)
-	p.permissionSources.Start(serving)
-	tasks.Go(func() error { return p.serve(serving) })
+	p.checker.Sources.Start(serving)
+	tasks.Go(func() error { return p.front.Serve(serving) })
 	tasks.Go(func() error { return p.serveHTTP(serving) })
-	tasks.Go(func() error { p.runMoves(serving); return nil })
-	tasks.Go(func() error { p.runBans(serving); return nil })
-	tasks.Go(func() error { p.runClosures(serving); return nil })
-	tasks.Go(func() error { p.announceEvents(serving); return nil })
-	tasks.Go(func() error { p.runTransfers(serving); return nil })
-	tasks.Go(func() error { p.watchSecrets(serving); return nil })
-	tasks.Go(func() error { p.runLuckPerms(serving); return nil })
-	tasks.Go(func() error {
-		p.configMaps.Watch(serving, p.config.Clock, p.configMapSettings, p.requestReport)
-		return nil
-	})
-	tasks.Go(func() error { p.plugins.runTasks(serving); return nil })
-	tasks.Go(func() error { return channel.RunProxy(serving, p.channelConfig(), p.peer()) })
-	if p.config.StateDir != "" {
-		tasks.Go(func() error { p.store.Persist(serving, p.config.StateDir, p.config.Clock); return nil })
-		tasks.Go(func() error { p.serveAdmin(serving); return nil })
+	tasks.Go(func() error { return channel.RunProxy(serving, p.channelConfig(), p.manager.Peer(p.report, p.orders)) })
+	for _, loop := range p.loops {
+		tasks.Go(func() error { loop(serving); return nil })
 	}
-	tasks.Go(func() error {
-		select {
-		case <-ctx.Done():
-			p.drain(serving)
-		case <-serving.Done():
-		}
-		stop(errStopped)
-		return nil
-	})
+	select {
+	case <-ctx.Done():
+		p.drainer.Drain(serving)
+	case <-serving.Done():
+	}
+	stop(errStopped)
 	if err := tasks.Wait(); err != nil && !errors.Is(err, errStopped) {
 		return fmt.Errorf("serving players: %w", err)
 	}
 	return nil
+}
+
+// channelConfig returns the channel's configuration with the features that this proxy announces.
+func (p *Proxy) channelConfig() channel.Config {
+	config := p.config.Channel
+	config.Capabilities = []string{
+		agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
+		agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityJoinRules,
+		agentv1alpha1.CapabilityAddressBans, agentv1alpha1.CapabilityQueues,
+	}
+	if p.keys.HasTicketKey() {
+		config.Capabilities = append(config.Capabilities, agentv1alpha1.CapabilityTicketKey)
+	}
+	return config
+}
+
+// report builds a full report of this proxy's state.
+func (p *Proxy) report() *agentv1alpha1.ProxyMessage {
+	view := p.store.View()
+	report := p.roster.Report(view, p.config.Clock.Now())
+	report.SampledAt = timestamppb.New(p.config.Clock.Now())
+	report.ForwardingProblems = p.forwarding.List(view)
+	report.SecretDigests = p.keys.Digests()
+	report.LoginOrigins = p.front.Identifier.Origins.Report()
+	report.DirectoryRevision = p.store.Revision()
+	report.Withdrawn = p.drainer.Cordoned()
+	report.LuckPerms = p.luckPerms.Status()
+	report.ConfigProblems = slices.Concat(p.keys.Problems(), p.configMaps.Content().Problems)
+	return &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: report}}
 }

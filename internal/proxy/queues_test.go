@@ -5,7 +5,6 @@ package proxy
 import (
 	"context"
 	"fmt"
-	"net/netip"
 	"slices"
 	"sync"
 	"testing"
@@ -19,9 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
@@ -50,7 +47,7 @@ func newQueueFixture(t *testing.T, seats int, fallback ...string) *queueFixture 
 	return newQueueFixtureWith(t, nil, seats, fallback...)
 }
 
-func newQueueFixtureWith(t *testing.T, sources []grants.Source, seats int, fallback ...string) *queueFixture {
+func newQueueFixtureWith(t *testing.T, sources []permissions.Source, seats int, fallback ...string) *queueFixture {
 	t.Helper()
 	n := newNetwork(t)
 	var cancel context.CancelFunc
@@ -120,7 +117,7 @@ func (f *queueFixture) length() int {
 func (f *queueFixture) waitForLength(want int) {
 	f.t.Helper()
 	f.eventually(fmt.Sprint("the queue has the length ", want), func() bool {
-		return f.length() == want && f.a.world.Queues.Length("survival") == want && f.b.world.Queues.Length("survival") == want
+		return f.length() == want && f.a.orders.Queues.Length("survival") == want && f.b.orders.Queues.Length("survival") == want
 	})
 }
 
@@ -223,7 +220,7 @@ func TestStaffPassesTheQueue(t *testing.T) {
 
 	ben := f.join(f.b, "Ben", "lobby-a")
 	id := ben.Profile().ID
-	f.sendConnectOrder(f.b, 1, &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "survival-0", SkipQueue: true})
+	f.sendConnectOrder(f.ctx, f.b, 1, &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "survival-0", SkipQueue: true})
 	f.waitForServer(ben, "survival-0")
 }
 
@@ -295,7 +292,7 @@ func TestPlayerAtTheProxySeesADialogAndIsHeldWhenTheRuleEnds(t *testing.T) {
 	ada := f.enqueue(f.a, "Ada", func(s *mctest.BotSettings) { s.Protocol = 775 })
 	f.eventually("the dialog is shown", ada.ShowsDialog)
 	f.changeGroup(func(g *agentv1alpha1.DirectoryGroup) { g.MaxQueueLength = 0 })
-	f.eventually("the player is held although maxHeld is 0", func() bool { return f.a.held.Count() == 1 })
+	f.eventually("the player is held although maxHeld is 0", func() bool { return f.a.front.Players.Held.Count() == 1 })
 	f.expectAdmitted(ada)
 }
 
@@ -328,30 +325,8 @@ func TestProxyServesItsPlayersInOrderWithoutManager(t *testing.T) {
 	f.eventually("the directory shows a full server", func() bool { return f.a.store.View().Server("survival-0").GetPlayers() == 1 })
 	f.manager.stop()
 	vip := f.connect(f.a, "vip0")
-	f.eventually("the third player is in the queue", func() bool { return f.a.world.Queues.Length("survival") == 3 })
+	f.eventually("the third player is in the queue", func() bool { return f.a.orders.Queues.Length("survival") == 3 })
 	for _, bot := range []*mctest.Bot{vip, ada, ben} {
 		f.expectAdmitted(bot)
-	}
-}
-
-func TestDemandFarBackInAQueueIsReportedWithoutNames(t *testing.T) {
-	n := newNetwork(t)
-	clk := n.config().Clock
-	queues := queue.New(clk, func() {})
-	var entries []*queue.Entry
-	for range 10000 {
-		entries = append(entries, queues.Join(queue.Request{Group: "survival"}, 10000))
-	}
-	entries[0].Poll()
-	counts := newPlayerCounts(&directory.View{Settings: &agentv1alpha1.ProxySettings{OnlineMode: true}}, clk.Now())
-	for i, entry := range entries {
-		counts.count(protocol.Profile{Name: fmt.Sprint("player", i)}, netip.IPv6Loopback(), player.Location{Queue: entry})
-	}
-	report, players := &agentv1alpha1.ProxyReport{Waiting: counts.waiting()}, int32(0)
-	for _, waiting := range report.GetWaiting() {
-		players += waiting.GetPlayers()
-	}
-	if size := proto.Size(report); players != 10000 || size > 6000 {
-		t.Errorf("players, bytes = %d, %d, want 10000 and at most 6000", players, size)
 	}
 }

@@ -12,9 +12,9 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/front/admission"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
@@ -46,7 +46,7 @@ func TestQueueKeepsPlayerWhilePermissionSourceIsDown(t *testing.T) {
 		}
 		return fails(ctx, node)
 	})
-	f := newQueueFixtureWith(t, []grants.Source{source}, 1, "lobby")
+	f := newQueueFixtureWith(t, []permissions.Source{source}, 1, "lobby")
 	ada := f.enqueue(f.a, "Ada")
 	f.expectChat(ada, "at position 1 of 1.")
 	entry := f.a.player("Ada").Location().Queue
@@ -57,14 +57,14 @@ func TestQueueKeepsPlayerWhilePermissionSourceIsDown(t *testing.T) {
 	// A poll checks the permission twice, so the third lookup follows a whole poll.
 	for range 3 {
 		before := lookups.Load()
-		f.a.permissionSources.Forget("")
+		f.a.checker.Sources.Forget("")
 		f.eventually("the permission is looked up", func() bool { return lookups.Load() > before || gone() })
 	}
 	if gone() {
 		t.Fatalf("Ada is on %s and not in the queue; chat lines: %q", ada.Server(), ada.Lines())
 	}
 	recovered.Store(true)
-	f.a.permissionSources.Forget("")
+	f.a.checker.Sources.Forget("")
 	f.expectChat(ada, "You do not have permission to join survival.")
 }
 
@@ -122,7 +122,7 @@ func TestTransferKeepsServerAndBypassWhilePermissionSourceIsDown(t *testing.T) {
 			n.joinPermissions = map[string]*agentv1alpha1.JoinPermission{"duels": requires("duels")}
 			n.addServer("duels-a", serverOptions{})
 			n.addServer("lobby-a", serverOptions{})
-			a, b := n.startProxy(), n.startProxy(func(c *Config) { c.Permissions = []grants.Source{sourceFunc(fails)} })
+			a, b := n.startProxy(), n.startProxy(func(c *Config) { c.Permissions = []permissions.Source{sourceFunc(fails)} })
 			settings := proto.CloneOf(n.settings)
 			settings.Permissions = nil
 			b.store.SetSettings(settings)
@@ -140,8 +140,9 @@ func TestTransferKeepsServerAndBypassWhilePermissionSourceIsDown(t *testing.T) {
 			if got := n.follow(ada).Server(); got != "duels-a" {
 				t.Fatalf("Ada is on %s, want duels-a", got)
 			}
-			if state := b.checkClosures(nil)[b.player("Ada")]; rules != nil && *state != (closureState{}) {
-				t.Errorf("Ada was told to leave: %+v", state)
+			(&admission.JoinRules{Roster: b.roster, Store: b.store, Permissions: b.checker, Clock: b.config.Clock}).CheckClosures()
+			if rules != nil && !bypasses(b) {
+				t.Error("Ada has lost the bypass, and is told to leave")
 			}
 			n.setRules()
 			n.eventually("the bypass ends with the maintenance", func() bool { return !bypasses(b) })
@@ -179,7 +180,7 @@ func TestUpstreamHandsOverQueuedPlayerWithoutServer(t *testing.T) {
 
 			u.service.to.Store(next)
 			if shutdown {
-				old.disconnectAll(u.ctx)
+				old.drainer.DisconnectAll(u.ctx)
 			} else {
 				old.player("Ada").RequestTransfer(player.TransferRequest{Hops: 1})
 			}
@@ -200,7 +201,7 @@ func TestUpstreamShutdownKeepsForcedHostOfHeldPlayer(t *testing.T) {
 	ada := u.forward("Ada", toSurvival)
 	u.waitUntilHeld("Ada")
 	u.startNextProxy()
-	old.disconnectAll(u.ctx)
+	old.drainer.DisconnectAll(u.ctx)
 	u.addServer("lobby-a", serverOptions{})
 	u.addServer("survival-0", serverOptions{})
 	u.manager.publish()

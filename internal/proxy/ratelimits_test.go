@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/front"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
@@ -38,7 +39,7 @@ func (n *network) startProxyWithFrozenLimits() *Proxy {
 	n.t.Helper()
 	n.paused = true
 	p := n.startProxy()
-	p.rates = newRateLimiters(clocktesting.NewFakePassiveClock(p.config.Clock.Now()))
+	p.front.Identifier.Rates = front.NewRateLimiters(clocktesting.NewFakePassiveClock(p.config.Clock.Now()))
 	n.paused = false
 	n.publish()
 	return p
@@ -59,7 +60,7 @@ func TestLoginsAreRateLimitedPerAddress(t *testing.T) {
 	for i := range 30 {
 		n.connect(p, fmt.Sprint("Eve", i))
 	}
-	n.eventually("all exempt players have joined", func() bool { return p.roster.size() == 32 })
+	n.eventually("all exempt players have joined", func() bool { return p.roster.Size() == 32 })
 	select {
 	case <-ben.Done():
 		t.Errorf("a connected player was disconnected: %v", ben.Err())
@@ -95,7 +96,7 @@ func TestRateLimitUsesAddressFromProxyHeader(t *testing.T) {
 	for i := range 5 {
 		through(fmt.Sprint("Ada", i), fmt.Sprint("203.0.113.", i))
 	}
-	n.eventually("all players with distinct addresses have joined", func() bool { return p.roster.size() == 5 })
+	n.eventually("all players with distinct addresses have joined", func() bool { return p.roster.Size() == 5 })
 	const wantReason = "Too many logins from your IP address. Please try again in 1 second."
 	n.expectDisconnect(through("Ben", "203.0.113.1"), wantReason)
 }
@@ -116,7 +117,7 @@ func TestTransferWithTicketIsNotRateLimited(t *testing.T) {
 		name := fmt.Sprint("Ada", i)
 		sealed, err := issuer.Seal(ticket.Ticket{
 			Profile: protocol.Profile{Name: name, ID: protocol.OfflineUUID(name)}, Authentication: permissions.Unauthenticated,
-			Network: "production", Address: addressOf(fakePeer{}), Server: "lobby-a",
+			Network: "production", Address: loopback, Server: "lobby-a",
 		})
 		if err != nil {
 			t.Fatal(err)

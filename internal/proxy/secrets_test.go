@@ -3,46 +3,12 @@
 package proxy
 
 import (
-	"os"
-	"path/filepath"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
-
-func TestSecretsAreReadFromTheirFiles(t *testing.T) {
-	for name, tt := range map[string]struct {
-		files map[string]string
-		want  []string
-	}{
-		"one secret":            {map[string]string{"secret": "new\n"}, []string{"new"}},
-		"during a rotation":     {map[string]string{"secret": " new ", "previous": "old\n"}, []string{"new", "old"}},
-		"empty previous secret": {map[string]string{"secret": "new", "previous": "\n"}, []string{"new"}},
-		"missing secret":        {map[string]string{"previous": "old"}, nil},
-		"empty secret":          {map[string]string{"secret": " \n"}, nil},
-	} {
-		t.Run(name, func(t *testing.T) {
-			dir := t.TempDir()
-			for file, content := range tt.files {
-				if err := os.WriteFile(filepath.Join(dir, file), []byte(content), 0o600); err != nil {
-					t.Fatal(err)
-				}
-			}
-			secrets, err := ReadSecrets(filepath.Join(dir, "secret"))
-			var got []string
-			for _, s := range secrets {
-				got = append(got, string(s))
-			}
-			if diff := cmp.Diff(tt.want, got); diff != "" || (err == nil) != (tt.want != nil) {
-				t.Errorf("ReadSecrets() error = %v, secrets (-want +got):\n%s", err, diff)
-			}
-		})
-	}
-}
 
 // During a rotation, some servers have the new secret and some the old secret. The proxy signs the
 // forwarding data with the secret that each server has.

@@ -44,20 +44,20 @@ func TestSessionServerFailuresAreExplainedAndCounted(t *testing.T) {
 		want    string
 	}{
 		"unknown session": {
-			respondWith(http.StatusNoContent, ""), outcomeUnauthenticated,
+			respondWith(http.StatusNoContent, ""), "unauthenticated",
 			"Your account could not be verified. Please restart your game and try again.",
 		},
-		"rate limited":       {respondWith(http.StatusTooManyRequests, ""), outcomeLimited, messageLimited},
-		"forbidden":          {respondWith(http.StatusForbidden, ""), outcomeLimited, messageLimited},
-		"bad gateway":        {respondWith(http.StatusBadGateway, ""), outcomeUnreachable, messageUnreachable},
-		"connection closed":  {func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }, outcomeUnreachable, messageUnreachable},
-		"no response":        {func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, outcomeSlow, messageSlow},
-		"invalid JSON":       {respondWith(http.StatusOK, "<html>"), outcomeNonsense, messageInvalid},
-		"oversized response": {respondWith(http.StatusOK, strings.Repeat(" ", 1<<20)+good), outcomeNonsense, messageInvalid},
-		"wrong player name":  {respondWith(http.StatusOK, strings.Replace(good, "Ada", "Eve", 1)), outcomeNonsense, messageInvalid},
-		"invalid UUID":       {respondWith(http.StatusOK, `{"id":"Ada","name":"Ada"}`), outcomeNonsense, messageInvalid},
-		"redirect":           {redirect, outcomeNonsense, messageInvalid},
-		"not found":          {respondWith(http.StatusNotFound, ""), outcomeNonsense, messageInvalid},
+		"rate limited":       {respondWith(http.StatusTooManyRequests, ""), "session_server_limited", messageLimited},
+		"forbidden":          {respondWith(http.StatusForbidden, ""), "session_server_limited", messageLimited},
+		"bad gateway":        {respondWith(http.StatusBadGateway, ""), "session_server_unreachable", messageUnreachable},
+		"connection closed":  {func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }, "session_server_unreachable", messageUnreachable},
+		"no response":        {func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, "session_server_slow", messageSlow},
+		"invalid JSON":       {respondWith(http.StatusOK, "<html>"), "session_server_nonsense", messageInvalid},
+		"oversized response": {respondWith(http.StatusOK, strings.Repeat(" ", 1<<20)+good), "session_server_nonsense", messageInvalid},
+		"wrong player name":  {respondWith(http.StatusOK, strings.Replace(good, "Ada", "Eve", 1)), "session_server_nonsense", messageInvalid},
+		"invalid UUID":       {respondWith(http.StatusOK, `{"id":"Ada","name":"Ada"}`), "session_server_nonsense", messageInvalid},
+		"redirect":           {redirect, "session_server_nonsense", messageInvalid},
+		"not found":          {respondWith(http.StatusNotFound, ""), "session_server_nonsense", messageInvalid},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNetwork(t)
@@ -66,7 +66,7 @@ func TestSessionServerFailuresAreExplainedAndCounted(t *testing.T) {
 			n.addServer("lobby-a", serverOptions{})
 			p := n.startProxy(online)
 			n.expectDisconnect(n.connect(p, "Ada", withAccount(sessions, ada)), row.want)
-			n.eventually("the login is over", func() bool { return p.gate.Count() == 0 })
+			n.eventually("the login is over", func() bool { return p.front.Gate.Count() == 0 })
 			p.expectMetric(t, `spawnery_proxy_logins_total{outcome="`+row.outcome+`"} 1`)
 			sessions.OverrideHasJoined(nil)
 			n.waitForServer(n.connect(p, "Ada", withAccount(sessions, ada)), "lobby-a")
@@ -112,7 +112,7 @@ func TestFailedLoginsAreLimitedPerAddress(t *testing.T) {
 			for range guard.FailedLoginLimit().Burst {
 				n.waitForDisconnect(n.connect(p, "Ada", withAccount(sessions, ada)))
 			}
-			n.eventually("the logins are over", func() bool { return p.gate.Count() == 0 })
+			n.eventually("the logins are over", func() bool { return p.front.Gate.Count() == 0 })
 			if got := n.waitForDisconnect(n.connect(p, "Ada", withAccount(sessions, ada))); !strings.HasPrefix(got, row.want) {
 				t.Errorf("disconnect reason after the burst = %q, want %q", got, row.want)
 			}

@@ -52,7 +52,7 @@ func TestSlowlorisConnectionsTimeOut(t *testing.T) {
 			if got := time.Duration(readTimeout.Load()); got > test.within {
 				t.Errorf("the proxy's read timeout is %s, want at most %s", got, test.within)
 			}
-			n.eventually("the connection is closed", func() bool { return p.gate.Count() == 0 && p.roster.size() == 0 })
+			n.eventually("the connection is closed", func() bool { return p.front.Gate.Count() == 0 && p.roster.Size() == 0 })
 		})
 	}
 }

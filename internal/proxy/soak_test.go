@@ -86,12 +86,12 @@ func (s *soak) play(p *Proxy, b *mctest.Bot, random *rand.Rand) {
 			}
 			continue
 		}
-		who := p.player(b.Name())
-		if who == nil {
+		session := p.player(b.Name())
+		if session == nil {
 			s.recordFailure("%s is not on the roster: %v", b.Name(), b.Err())
 			return
 		}
-		err := who.Switch(s.ctx, s.servers[random.IntN(len(s.servers))])
+		err := session.Switch(s.ctx, s.servers[random.IntN(len(s.servers))])
 		if _, ok := errors.AsType[*player.SwitchError](err); ok {
 			s.refused.Add(1)
 		} else if err != nil {

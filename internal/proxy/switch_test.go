@@ -20,9 +20,9 @@ import (
 
 // player returns the player with that name from the roster, or nil. It ignores pending logins.
 func (p *Proxy) player(name string) *player.Player {
-	for _, player := range p.roster.all() {
-		if player.Profile().Name == name {
-			return player
+	for _, session := range p.roster.All() {
+		if session.Profile().Name == name {
+			return session
 		}
 	}
 	return nil

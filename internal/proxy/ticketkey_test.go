@@ -16,6 +16,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
+const ticketKeyFile = "tickets/ticket-key"
+
 // withTicketKey mounts a ticket key into a proxy. A proxy without one behaves like those of earlier
 // releases.
 func withTicketKey(t *testing.T, key string) func(*Config) {
@@ -99,19 +101,11 @@ func TestProxyFollowsTheTicketKey(t *testing.T) {
 	p, behind := n.startProxy(withTicketKey(t, "first")), n.startProxy(withTicketKey(t, "first"))
 	file := filepath.Join(p.config.ConfigDir, ticketKeyFile)
 	mountSecret(t, file, "second")
-	n.eventually("the proxy has read the new key", func() bool { return len(p.ticketKeys.Load().retired) == 1 })
+	n.eventually("the proxy has read the new key", func() bool { return p.redeem(n.ctx, sealTicket(t, behind, ada), ada) != nil })
 	if err := behind.redeem(n.ctx, sealTicket(t, p, ada), ada); err != nil {
 		t.Errorf("a ticket at a proxy with the earlier key = %v, want nil", err)
 	}
 	if err := p.redeem(n.ctx, sealTicket(t, behind, ada), ada); !errors.Is(err, ticket.ErrForged) {
 		t.Errorf("a ticket with the earlier key = %v, want ErrForged", err)
-	}
-
-	mountSecret(t, file, "")
-	if err := p.reloadTicketKey(); err == nil {
-		t.Error("an empty key was accepted")
-	}
-	if err := p.redeem(n.ctx, sealTicket(t, behind, ada), ada); !errors.Is(err, ticket.ErrForged) {
-		t.Errorf("a ticket with the forwarding secret after the key was emptied = %v, want ErrForged", err)
 	}
 }

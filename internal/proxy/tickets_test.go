@@ -12,10 +12,9 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-	"k8s.io/utils/clock"
 
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
@@ -23,7 +22,7 @@ import (
 // sealTicket returns a signed ticket, like those that a proxy issues for a transfer.
 func sealTicket(t *testing.T, p *Proxy, profile protocol.Profile) []byte {
 	t.Helper()
-	sealed, err := p.world.Tickets.Seal(ticket.Ticket{Profile: profile, Authentication: 1, Network: "production", Address: addressOf(fakePeer{})})
+	sealed, err := p.keys.Tickets.Seal(ticket.Ticket{Profile: profile, Authentication: 1, Network: "production", Address: loopback})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +31,7 @@ func sealTicket(t *testing.T, p *Proxy, profile protocol.Profile) []byte {
 
 // redeem makes a proxy validate and use a ticket, without a client.
 func (p *Proxy) redeem(ctx context.Context, sealed []byte, profile protocol.Profile) error {
-	_, err := p.world.Tickets.Redeem(ctx, sealed, ticket.Bearer{Name: profile.Name, Address: addressOf(fakePeer{}), Network: "production", Authentication: 1})
+	_, err := p.keys.Tickets.Redeem(ctx, sealed, ticket.Bearer{Name: profile.Name, Address: loopback, Network: "production", Authentication: 1})
 	return err
 }
 
@@ -104,12 +103,12 @@ func TestTicketIsAcceptedOncePerProxyWithoutManager(t *testing.T) {
 	m := n.startRPCManager()
 	a, b := m.startProxy("front-a"), m.startProxy("front-b")
 	m.stop()
-	n.eventually("the manager is disconnected", func() bool { return !a.connected.Load() && !b.connected.Load() })
+	n.eventually("the manager is disconnected", func() bool { return !a.manager.Connected() && !b.manager.Connected() })
 	cookie := sealTicket(t, a, ada)
 	for name, p := range map[string]*Proxy{"one proxy": a, "the other proxy": b} {
 		// The check must fail by itself, and not when its context ends.
-		if _, err := p.ticketChecker.MarkUsed(n.ctx, uuid.New()); !errors.Is(err, errNoTicketManager) {
-			t.Errorf("%s: check with the manager = %v, want errNoTicketManager", name, err)
+		if _, err := p.manager.MarkUsed(n.ctx, uuid.New()); !errors.Is(err, fleet.ErrNoTicketManager) {
+			t.Errorf("%s: check with the manager = %v, want ErrNoTicketManager", name, err)
 		}
 		if err := p.redeem(n.ctx, cookie, ada); err != nil {
 			t.Errorf("%s: first use = %v, want nil", name, err)
@@ -117,53 +116,5 @@ func TestTicketIsAcceptedOncePerProxyWithoutManager(t *testing.T) {
 		if err := p.redeem(n.ctx, cookie, ada); !errors.Is(err, ticket.ErrUsed) {
 			t.Errorf("%s: second use = %v, want ErrUsed", name, err)
 		}
-	}
-}
-
-func TestTicketCheckIsResentUntilAnswered(t *testing.T) {
-	capable := &agentv1alpha1.Welcome{Capabilities: []string{agentv1alpha1.CapabilityTickets}}
-	for name, row := range map[string]struct {
-		welcome *agentv1alpha1.Welcome
-		lost    int // number of requests to drop; a negative value disconnects the manager
-		state   agentv1alpha1.TicketState
-		first   bool
-		err     error
-	}{
-		"first use":                            {capable, 0, agentv1alpha1.TicketState_TICKET_STATE_FIRST, true, nil},
-		"already used":                         {capable, 0, agentv1alpha1.TicketState_TICKET_STATE_USED, false, nil},
-		"requests are lost":                    {capable, 2, agentv1alpha1.TicketState_TICKET_STATE_USED, false, nil},
-		"the manager lacks the capability":     {&agentv1alpha1.Welcome{}, 0, 0, false, errNoTicketManager},
-		"the manager never responds":           {capable, 1000, 0, false, context.DeadlineExceeded},
-		"the manager disconnects":              {capable, -1, 0, false, errNoTicketManager},
-		"the manager returns an unknown state": {capable, 0, 99, false, errUnknownTicketState},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			l := newTicketChecker(clock.RealClock{})
-			uses := map[string]int{}
-			l.tracker.Connect(row.welcome, func(message *agentv1alpha1.ProxyMessage) {
-				use := message.GetTicketUse()
-				uses[use.GetId()]++
-				switch {
-				case row.lost < 0:
-					l.tracker.Disconnect()
-				case uses[use.GetId()] > row.lost:
-					l.tracker.Deliver(use.GetId(), &agentv1alpha1.TicketAnswer{Id: use.GetId(), State: row.state})
-				}
-			})
-			timeout := testTimeout
-			if errors.Is(row.err, context.DeadlineExceeded) {
-				timeout = 5 * ticketResendInterval
-			}
-			ctx, cancel := context.WithTimeout(t.Context(), timeout)
-			defer cancel()
-			first, err := l.MarkUsed(ctx, uuid.New())
-			if first != row.first || !errors.Is(err, row.err) {
-				t.Errorf("result = %t, %v, want %t, %v", first, err, row.first, row.err)
-			}
-			if len(uses) > 1 || l.tracker.Pending() != 0 {
-				t.Errorf("request IDs, pending requests = %d, %d, want at most 1, 0", len(uses), l.tracker.Pending())
-			}
-		})
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/netip"
 	"os"
 	"slices"
 	"strings"
@@ -22,6 +23,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/fleet/drain"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
@@ -154,8 +156,8 @@ func TestRolloutByTransferNeedsNoAuthentication(t *testing.T) {
 	if n := sessions.HasJoinedRequests() - before; n != 0 {
 		t.Errorf("session server requests during the transfers = %d, want 0", n)
 	}
-	n.eventually("the old proxy is empty", func() bool { return old.roster.size() == 0 })
-	if got := next.roster.size(); got != players {
+	n.eventually("the old proxy is empty", func() bool { return old.roster.Size() == 0 })
+	if got := next.roster.Size(); got != players {
 		t.Errorf("%d players on the other proxy, want %d", got, players)
 	}
 	for _, b := range bots {
@@ -209,8 +211,8 @@ func TestPlayersInConfigurationAreTransferred(t *testing.T) {
 			// The latency makes the configuration phase long enough to start a transfer during it.
 			b := n.connect(old, "Ada", lb.through, func(s *mctest.BotSettings) { s.Latency = 700 * time.Millisecond })
 			n.eventually("the player is in the expected state", func() bool {
-				player := old.player("Ada")
-				return player != nil && tt.at(player.Location())
+				session := old.player("Ada")
+				return session != nil && tt.at(session.Location())
 			})
 			lb.to.Store(next)
 			n.cordon(old, 1)
@@ -236,19 +238,19 @@ func TestNoTransferWithoutReadyTarget(t *testing.T) {
 	p := n.startProxy()
 	b := n.join(p, "Ada", "lobby-a")
 	n.cordon(p, 0)
-	time.Sleep(3 * transferPollInterval) // the player must not be transferred in this time
+	time.Sleep(3 * drain.TransferPollInterval) // the player must not be transferred in this time
 	if b.Err() != nil {
 		t.Errorf("the player was transferred without a target proxy: %v", b.Err())
 	}
 	n.configure(func(s *agentv1alpha1.ProxySettings) {
 		s.Withdrawn, s.Transfer = true, &agentv1alpha1.Transfer{Takers: 1, WithdrawSeconds: 3600}
 	})
-	time.Sleep(3 * transferPollInterval)
+	time.Sleep(3 * drain.TransferPollInterval)
 	if b.Err() != nil {
 		t.Errorf("the player was transferred before the load balancer delay: %v", b.Err())
 	}
 	n.configure(func(s *agentv1alpha1.ProxySettings) { s.Transfer = nil })
-	time.Sleep(3 * transferPollInterval)
+	time.Sleep(3 * drain.TransferPollInterval)
 	if b.Err() != nil {
 		t.Errorf("the player was transferred although transfers are off: %v", b.Err())
 	}
@@ -265,14 +267,14 @@ func TestPlayerReturningToCordonedProxyStays(t *testing.T) {
 	settings.RefuseWhileWithdrawn = true
 	p.store.SetSettings(settings)
 	back := n.follow(b, "lobby-a")
-	time.Sleep(3 * transferPollInterval)
+	time.Sleep(3 * drain.TransferPollInterval)
 	if back.Err() != nil {
 		t.Errorf("the player was transferred again at once: %v", back.Err())
 	}
-	player := p.player("Ada")
-	since := player.JoinedAt().Add(-time.Second)
-	if player.Hops() != 1 || p.dueForTransfer(player, since) {
-		t.Errorf("hops, due for transfer = %d, %t, want 1, false", player.Hops(), p.dueForTransfer(player, since))
+	session := p.player("Ada")
+	since := session.JoinedAt().Add(-time.Second)
+	if session.Hops() != 1 || p.drainer.DueForTransfer(session, since) {
+		t.Errorf("hops, due for transfer = %d, %t, want 1, false", session.Hops(), p.drainer.DueForTransfer(session, since))
 	}
 }
 
@@ -316,7 +318,7 @@ func TestInvalidTicketFallsBackToNormalLogin(t *testing.T) {
 		return o
 	}
 	seal := func(o *ticket.Authority, change func(*ticket.Ticket)) []byte {
-		good := ticket.Ticket{Profile: ada, Authentication: 1, Network: "production", Address: addressOf(fakePeer{}), Server: "lobby-a"}
+		good := ticket.Ticket{Profile: ada, Authentication: 1, Network: "production", Address: loopback, Server: "lobby-a"}
 		change(&good)
 		sealed, err := o.Seal(good)
 		if err != nil {
@@ -359,9 +361,8 @@ func TestInvalidTicketFallsBackToNormalLogin(t *testing.T) {
 }
 
 // fakePeer is a fake connection from 127.0.0.1, the address that all bots use.
-type fakePeer struct{ net.Conn }
-
-func (fakePeer) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
+// loopback is the address from which all bots connect.
+var loopback = netip.MustParseAddr("127.0.0.1")
 
 func TestLateRefusalTransfersPlayerToLobbyWithReason(t *testing.T) {
 	for name, arrive := range map[string]func(n *network, p *Proxy) *mctest.Bot{

@@ -28,7 +28,7 @@ func withLocale(name string) func(*mctest.BotSettings) {
 func (n *network) waitForTranslation(p *Proxy, locale, text string) {
 	n.t.Helper()
 	n.eventually("this translation is loaded: "+text, func() bool {
-		return p.world.Localizer.Render(locale, messages.Text(messages.JoinNone)).String() == text
+		return p.front.Players.Localizer.Render(locale, messages.Text(messages.JoinNone)).String() == text
 	})
 }
 
@@ -50,8 +50,8 @@ func TestMessagesAreTranslatedToPlayerLocale(t *testing.T) {
 
 	writeConfigKey(t, dir, "messages", "de_de.yaml", []byte(strings.Replace(german, "Kein Server ist frei.", "Nichts ist frei.", 1)))
 	n.waitForTranslation(p, "de_de", "Nichts ist frei.")
-	for _, player := range p.roster.all() {
-		player.Disconnect(messages.Text(messages.JoinNone))
+	for _, session := range p.roster.All() {
+		session.Disconnect(messages.Text(messages.JoinNone))
 	}
 	n.expectDisconnect(austrian, "Nichts ist frei.")
 	n.expectDisconnect(dutch, "No server is available right now. Please try again in a moment.")

@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/front"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -70,7 +71,7 @@ func (u *upstreamNetwork) rollOut() {
 	settings := proto.CloneOf(u.settings)
 	settings.Withdrawn, settings.Transfer = true, &agentv1alpha1.Transfer{Takers: 1}
 	u.manager.store.SetProxySettings(types.UID(name), settings)
-	u.eventually(name+" is empty", func() bool { return old.roster.size() == 0 })
+	u.eventually(name+" is empty", func() bool { return old.roster.Size() == 0 })
 }
 
 // forward connects a bot that acts like Velocity.
@@ -97,8 +98,8 @@ func (u *upstreamNetwork) switchTo(b *mctest.Bot, server string) {
 func (u *upstreamNetwork) waitUntilHeld(name string) {
 	u.t.Helper()
 	u.eventually(name+" is held", func() bool {
-		player := u.current().roster.findByName(name)
-		return player != nil && player.Location().WaitingFor != ""
+		session := u.current().roster.Named(name)
+		return session != nil && session.Location().WaitingFor != ""
 	})
 }
 
@@ -175,8 +176,8 @@ func TestProxyWithoutUpstreamSecretRefusesUpstreamSettings(t *testing.T) {
 	n.settings.HoldSeconds, n.settings.Upstream = 0, &agentv1alpha1.Upstream{TrustedCidrs: []string{"127.0.0.1/32"}}
 	p := n.startProxy()
 	n.expectDisconnect(n.connect(p, "Ada"), "The network is starting. Please try again in a moment.")
-	if err := p.ready(); !errors.Is(err, errWrongMode) {
-		t.Errorf("ready() = %v, want %v", err, errWrongMode)
+	if err := p.ready(); !errors.Is(err, front.ErrWrongMode) {
+		t.Errorf("ready() = %v, want %v", err, front.ErrWrongMode)
 	}
 }
 
@@ -205,7 +206,7 @@ func TestUpstreamSecretThatBecomesTheNetworksIsRefused(t *testing.T) {
 	// Servers may still know the value after the Network's Secret is changed back.
 	for _, value := range []string{upstreamSecret, secret} {
 		mountSecret(t, file, value)
-		u.eventually("the proxy has the Network's secret", func() bool { return string(p.mountedSecrets()[0]) == value })
+		u.eventually("the proxy has the Network's secret", func() bool { return string(p.keys.Forwarding()[0]) == value })
 		b := u.forward("Ada", func(s *mctest.BotSettings) { s.Velocity.Entries = 1 })
 		u.eventually("the login has ended", func() bool { return b.Err() != nil || b.Server() != "" })
 		if b.Server() != "" {
@@ -225,9 +226,9 @@ func TestUpstreamSecretRotates(t *testing.T) {
 	u := behindVelocity(newNetwork(t))
 	u.addServer("lobby-a", serverOptions{})
 	p := u.startNextProxy()
-	u.writeFile(filepath.Join(filepath.Dir(u.secretFile), previousSecret), upstreamSecret)
+	u.writeFile(filepath.Join(filepath.Dir(u.secretFile), "previous"), upstreamSecret)
 	u.writeFile(u.secretFile, "new")
-	u.eventually("the proxy has the new secret", func() bool { return string((*p.upstreamSecrets.Load())[0]) == "new" })
+	u.eventually("the proxy has the new secret", func() bool { return string(p.keys.Upstream()[0]) == "new" })
 	u.waitForServer(u.forward("Old"))
 	u.waitForServer(u.forward("New", func(s *mctest.BotSettings) { s.Velocity.Secret = "new" }))
 }
@@ -304,7 +305,7 @@ func TestUpstreamShutdownReturnsPlayerToServer(t *testing.T) {
 	u.waitForServer(b, "lobby-a")
 	u.switchTo(b, "survival-0")
 	u.startNextProxy()
-	old.disconnectAll(u.ctx)
+	old.drainer.DisconnectAll(u.ctx)
 	u.waitForFailovers(b, 1, "survival-0")
 }
 
@@ -335,7 +336,7 @@ func TestUpstreamKickEndsWithItsReason(t *testing.T) {
 		"at another proxy": func(u *upstreamNetwork) { u.startNextProxy() },
 		"without a manager": func(u *upstreamNetwork) {
 			u.manager.stop()
-			u.eventually("the manager is gone", func() bool { return !u.current().handovers.available() })
+			u.eventually("the manager is gone", func() bool { return u.current().manager.Check(agentv1alpha1.CapabilityHandovers) != nil })
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -345,7 +346,7 @@ func TestUpstreamKickEndsWithItsReason(t *testing.T) {
 			b := u.forward("Ada")
 			u.waitForServer(b)
 			prepare(u)
-			p.roster.findByName("Ada").Disconnect(protocol.Plain("You are banned"))
+			p.roster.Named("Ada").Disconnect(protocol.Plain("You are banned"))
 			u.expectDisconnect(b, "You are banned")
 			if got := b.Stats().Failovers; len(got) != 3 {
 				t.Errorf("failovers = %q, want one for each other entry", got)
@@ -373,9 +374,9 @@ func TestUpstreamRolloutWaitsForManager(t *testing.T) {
 	u := behindVelocity(newNetwork(t))
 	u.settings.Withdrawn, u.settings.Transfer = true, &agentv1alpha1.Transfer{Takers: 1}
 	p := u.startNextProxy()
-	if !p.canTransfer(p.config.Clock.Now()) {
+	if !p.drainer.CanTransfer(p.config.Clock.Now()) {
 		t.Error("canTransfer() = false with a manager")
 	}
 	u.manager.stop()
-	u.eventually("transfers pause", func() bool { return !p.canTransfer(p.config.Clock.Now()) })
+	u.eventually("transfers pause", func() bool { return !p.drainer.CanTransfer(p.config.Clock.Now()) })
 }

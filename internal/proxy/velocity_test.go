@@ -145,7 +145,7 @@ func TestRealVelocityWithNpmClient(t *testing.T) {
 	expect(3, "chat", "You were kicked from")
 	_ = client.Send("/hub")
 	expect(2, "chat", mctest.WelcomePrefix+"lobby-a")
-	v.current().roster.findByName(ada.Name).Disconnect(protocol.Plain("You are banned"))
+	v.current().roster.Named(ada.Name).Disconnect(protocol.Plain("You are banned"))
 	expect(1, "disconnect", "You are banned")
 	v.expectNoViolations()
 	t.Log(client.Output())

@@ -86,14 +86,17 @@ func TestEveryKindOfMoveWakesSleepingGroup(t *testing.T) {
 		"Connect":      func(f *wakeFixture) { f.sendFromPlugin(f.lobby, "Ada", bungeeMessage("Connect", "Duels")) },
 		"ConnectOther": func(f *wakeFixture) { f.sendFromPlugin(f.lobby, "Ada", bungeeMessage("ConnectOther", "Ada", "duels")) },
 		"ConnectOther from another proxy": func(f *wakeFixture) {
-			request := &agentv1alpha1.SendPlayer{Player: byName("Ada"), To: "duels"}
-			if _, err := f.proxy.executeRelayed(f.ctx, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_SendPlayer{SendPlayer: request}}); err != nil {
-				f.t.Errorf("executeRelayed() = %v, want nil", err)
+			request := &agentv1alpha1.SendPlayer{Player: &agentv1alpha1.Player{Name: "Ada"}, To: "duels"}
+			order := &agentv1alpha1.ProxyOrder_Errand{Errand: &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_SendPlayer{SendPlayer: request}}}
+			results := make(chan *agentv1alpha1.ErrandResult, 1)
+			f.proxy.peer().OnOrder(f.ctx, &agentv1alpha1.ProxyOrder{Order: order}, func(m *agentv1alpha1.ProxyMessage) { results <- m.GetErrandResult() })
+			if got := <-results; got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+				f.t.Errorf("result = %v, want DONE", got)
 			}
 		},
 		"an order of the manager": func(f *wakeFixture) {
 			id := f.proxy.player("Ada").Profile().ID
-			got := f.sendConnectOrder(f.proxy, 2, &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "duels"})
+			got := f.sendConnectOrder(f.ctx, f.proxy, 2, &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "duels"})
 			const want = "group duels is starting; the player will be moved if a server is ready within 30 seconds"
 			if got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_FAILED || got.GetDetail() != want {
 				f.t.Errorf("result = %v, want FAILED with %q", got, want)

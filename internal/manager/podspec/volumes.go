@@ -33,7 +33,7 @@ const (
 	// survives a container restart.
 	stateDir = admin.ProxyStateDir
 	// stateSecretsDir is where a proxy saves its forwarding secrets. It must match keyringFile in
-	// internal/proxy.
+	// internal/proxy/login/keyring.
 	stateSecretsDir = stateDir + "/secrets"
 )
 

@@ -25,7 +25,7 @@ const (
 	householdBits = 64
 )
 
-func (c *Console) banAddress(caller Caller, arguments []string) Reply {
+func (c *ruleCommands) banAddress(caller Caller, arguments []string) Reply {
 	if len(arguments) == 0 {
 		return usage(usageBanIP)
 	}
@@ -49,25 +49,25 @@ func (c *Console) banAddress(caller Caller, arguments []string) Reply {
 	}}
 }
 
-func (c *Console) banAddressOf(ctx context.Context, caller Caller, change *agentv1alpha1.RuleChange, player string) Reply {
+func (c *ruleCommands) banAddressOf(ctx context.Context, caller Caller, change *agentv1alpha1.RuleChange, player string) Reply {
 	address, err := c.manager.AddressOf(ctx, player)
 	switch {
 	case errors.Is(err, ErrNotOnline):
 		return refuse(messages.CommandBanIPUnknown, protocol.Plain(player))
 	case err != nil:
-		return replyWith(protocol.Text{Text: sentence(err.Error()), Color: errorColor})
+		return replyWith(problem(err.Error()))
 	}
 	return c.banRange(caller, change, netip.PrefixFrom(address, min(address.BitLen(), householdBits)).Masked())
 }
 
 // banRange refuses a ban that could lock out the caller or all players.
-func (c *Console) banRange(caller Caller, change *agentv1alpha1.RuleChange, prefix netip.Prefix) Reply {
+func (c *ruleCommands) banRange(caller Caller, change *agentv1alpha1.RuleChange, prefix netip.Prefix) Reply {
 	change.Address = iprange.Format(prefix)
 	shown := protocol.Plain(change.GetAddress())
 	switch {
 	case iprange.WiderThan(prefix, minBits4, minBits6):
 		return refuse(messages.CommandBanIPWide, shown)
-	case iprange.IsInternal(prefix) || forwardsPlayers(c.store.View().Settings, prefix):
+	case iprange.IsInternal(prefix) || forwardsPlayers(c.store.Settings(), prefix):
 		return refuse(messages.CommandBanIPShared, shown)
 	case prefix.Contains(caller.Address().WithZone("")):
 		return refuse(messages.CommandBanIPSelf, shown)
@@ -85,7 +85,7 @@ func forwardsPlayers(settings *agentv1alpha1.ProxySettings, prefix netip.Prefix)
 	})
 }
 
-func (c *Console) unbanAddress(caller Caller, arguments []string) Reply {
+func (c *ruleCommands) unbanAddress(caller Caller, arguments []string) Reply {
 	if len(arguments) != 1 {
 		return usage(usageUnbanIP)
 	}
@@ -93,9 +93,9 @@ func (c *Console) unbanAddress(caller Caller, arguments []string) Reply {
 	return c.removeRule(caller, change, messages.Text(messages.CommandUnbanned, protocol.Plain(arguments[0])))
 }
 
-func (c *Console) addressBans(_ Caller, arguments []string) Reply {
+func (c *ruleCommands) addressBans(_ Caller, arguments []string) Reply {
 	entries := c.entries(joinrules.BanAddress)
 	return listEntries(messages.Text(messages.CommandBans, number(len(entries))), entries, "/cloud ip-bans", arguments)
 }
 
-func (c *Console) bannedAddresses() []string { return c.listedTexts(joinrules.BanAddress) }
+func (c *ruleCommands) bannedAddresses() []string { return c.listedTexts(joinrules.BanAddress) }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
@@ -22,31 +21,30 @@ type subcommand struct {
 	suggest func(before []string) []string // completes the next argument, given the earlier arguments
 }
 
-func (c *Console) subcommands() []subcommand {
+// subcommands is the table of /cloud, in the order of /cloud help.
+func subcommands(view *overview, scale *scaleCommands, players *playerCommands, rules *ruleCommands, events *Subscribers) []subcommand {
 	return []subcommand{
-		{"list", grants.CloudRead, messages.CommandHelpList, c.list, firstArgument(c.groupNames)},
-		{"info", grants.CloudRead, messages.CommandHelpInfo, c.info, firstArgument(c.groupsAndServers)},
-		{"status", grants.CloudRead, messages.CommandHelpStatus, c.status, firstArgument(noSuggestions)},
-		{"scale", grants.CloudScale, messages.CommandHelpScale, c.scale, c.suggestScale},
-		{"start", grants.CloudScale, messages.CommandHelpStart, c.start, c.suggestStart},
-		{"stop", grants.CloudScale, messages.CommandHelpStop, c.stop, firstArgument(c.groupNames)},
-		{"retire", grants.CloudRetire, messages.CommandHelpRetire, c.retire, firstArgument(c.serverNames)},
-		{"unretire", grants.CloudRetire, messages.CommandHelpUnretire, c.unretire, firstArgument(c.serverNames)},
-		{"send", grants.CloudSend, messages.CommandHelpSend, c.cloudSend, c.suggestCloudSend},
-		{"ban", grants.CloudBan, messages.CommandHelpBan, c.ban, c.suggestBan},
-		{"unban", grants.CloudBan, messages.CommandHelpUnban, c.unban, firstArgument(c.bannedPlayers)},
-		{"bans", grants.CloudBan, messages.CommandHelpBans, c.bans, firstArgument(noSuggestions)},
-		{"ban-ip", grants.CloudBanIP, messages.CommandHelpBanIP, c.banAddress, c.suggestBan},
-		{"unban-ip", grants.CloudBanIP, messages.CommandHelpUnbanIP, c.unbanAddress, firstArgument(c.bannedAddresses)},
-		{"ip-bans", grants.CloudBanIP, messages.CommandHelpIPBans, c.addressBans, firstArgument(noSuggestions)},
-		{"allowlist", grants.CloudAllowlist, messages.CommandHelpAllowlist, c.allowlist, c.suggestAllowlist},
-		{"maintenance", grants.CloudMaintenance, messages.CommandHelpMaintenance, c.maintenance, c.suggestMaintenance},
-		{"queue", grants.CloudQueue, messages.CommandHelpQueue, c.queue, c.suggestSwitch},
-		{"events", grants.CloudEvents, messages.CommandHelpEvents, c.events, firstArgument(func() []string { return []string{"on", "off"} })},
+		{"list", permissions.CloudRead, messages.CommandHelpList, view.list, firstArgument(view.groupNames)},
+		{"info", permissions.CloudRead, messages.CommandHelpInfo, view.info, firstArgument(view.groupsAndServers)},
+		{"status", permissions.CloudRead, messages.CommandHelpStatus, view.status, firstWord()},
+		{"scale", permissions.CloudScale, messages.CommandHelpScale, scale.scale, scale.suggestScale},
+		{"start", permissions.CloudScale, messages.CommandHelpStart, scale.start, scale.suggestStart},
+		{"stop", permissions.CloudScale, messages.CommandHelpStop, scale.stop, firstArgument(view.groupNames)},
+		{"retire", permissions.CloudRetire, messages.CommandHelpRetire, scale.retire, firstArgument(view.serverNames)},
+		{"unretire", permissions.CloudRetire, messages.CommandHelpUnretire, scale.unretire, firstArgument(view.serverNames)},
+		{"send", permissions.CloudSend, messages.CommandHelpSend, players.cloudSend, players.suggestCloudSend},
+		{"ban", permissions.CloudBan, messages.CommandHelpBan, rules.ban, rules.suggestBan},
+		{"unban", permissions.CloudBan, messages.CommandHelpUnban, rules.unban, firstArgument(rules.bannedPlayers)},
+		{"bans", permissions.CloudBan, messages.CommandHelpBans, rules.bans, firstWord()},
+		{"ban-ip", permissions.CloudBanIP, messages.CommandHelpBanIP, rules.banAddress, rules.suggestBan},
+		{"unban-ip", permissions.CloudBanIP, messages.CommandHelpUnbanIP, rules.unbanAddress, firstArgument(rules.bannedAddresses)},
+		{"ip-bans", permissions.CloudBanIP, messages.CommandHelpIPBans, rules.addressBans, firstWord()},
+		{"allowlist", permissions.CloudAllowlist, messages.CommandHelpAllowlist, rules.allowlist, rules.suggestAllowlist},
+		{"maintenance", permissions.CloudMaintenance, messages.CommandHelpMaintenance, rules.maintenance, rules.suggestMaintenance},
+		{"queue", permissions.CloudQueue, messages.CommandHelpQueue, rules.queue, rules.suggestSwitch},
+		{"events", permissions.CloudEvents, messages.CommandHelpEvents, events.toggle, firstWord(onWord, offWord)},
 	}
 }
-
-func noSuggestions() []string { return nil }
 
 // firstArgument returns a suggest function that completes only the first argument.
 func firstArgument(names func() []string) func([]string) []string {
@@ -58,28 +56,41 @@ func firstArgument(names func() []string) func([]string) []string {
 	}
 }
 
-func (c *Console) allowedSubcommands(player permissions.Player) []subcommand {
-	var list []subcommand
-	for _, sub := range c.cloud {
-		if c.hasPermission(player, sub.node) {
-			list = append(list, sub)
-		}
-	}
-	return list
+// firstWord is firstArgument for a fixed list.
+func firstWord(words ...string) func([]string) []string {
+	return firstArgument(func() []string { return slices.Clone(words) })
 }
 
-func (c *Console) runCloud(caller Caller, words []string) Reply {
-	if len(words) == 0 || words[0] == "help" {
-		return replyWith(help(c.allowedSubcommands(caller.Identity()))...)
+// cloud dispatches /cloud to its subcommands.
+type cloud struct {
+	grants      Grants
+	subcommands []subcommand
+}
+
+func (c *cloud) command() command {
+	cmd := command{name: cloudCommand, run: c.run, suggest: c.suggest, permitted: func(player permissions.Player) bool { return len(c.allowed(player)) > 0 }}
+	for _, sub := range c.subcommands {
+		cmd.nodes = append(cmd.nodes, sub.node)
 	}
-	i := slices.IndexFunc(c.cloud, func(sub subcommand) bool { return sub.name == words[0] })
+	return cmd
+}
+
+func (c *cloud) allowed(player permissions.Player) []subcommand {
+	return slices.DeleteFunc(slices.Clone(c.subcommands), func(sub subcommand) bool { return c.grants.Check(player, sub.node) != permissions.Granted })
+}
+
+func (c *cloud) run(caller Caller, words []string) Reply {
+	if len(words) == 0 || words[0] == "help" {
+		return replyWith(help(c.allowed(caller.Identity()))...)
+	}
+	i := slices.IndexFunc(c.subcommands, func(sub subcommand) bool { return sub.name == words[0] })
 	if i < 0 {
 		return replyWith(messages.Text(messages.CommandUnknown, protocol.Plain(words[0])))
 	}
-	if !c.hasPermission(caller.Identity(), c.cloud[i].node) {
-		return replyWith(messages.Text(messages.CommandDenied, protocol.Plain(c.cloud[i].node)), messages.Text(messages.CommandGrants))
+	if c.grants.Check(caller.Identity(), c.subcommands[i].node) != permissions.Granted {
+		return replyWith(messages.Text(messages.CommandDenied, protocol.Plain(c.subcommands[i].node)), messages.Text(messages.CommandGrants))
 	}
-	return c.cloud[i].run(caller, words[1:])
+	return c.subcommands[i].run(caller, words[1:])
 }
 
 func help(allowed []subcommand) []protocol.Text {
@@ -92,8 +103,8 @@ func help(allowed []subcommand) []protocol.Text {
 	return lines
 }
 
-func (c *Console) suggestCloud(player permissions.Player, before []string) []string {
-	allowed := c.allowedSubcommands(player)
+func (c *cloud) suggest(player permissions.Player, before []string) []string {
+	allowed := c.allowed(player)
 	if len(before) == 0 {
 		names := []string{"help"}
 		for _, sub := range allowed {
@@ -106,24 +117,4 @@ func (c *Console) suggestCloud(player permissions.Player, before []string) []str
 		return nil
 	}
 	return allowed[i].suggest(before[1:])
-}
-
-func (c *Console) groupsAndServers() []string { return append(c.groupNames(), c.serverNames()...) }
-
-func (c *Console) serverNames() []string {
-	var names []string
-	for _, group := range c.store.View().Groups() {
-		for _, server := range c.store.View().Servers(group.GetName()) {
-			names = append(names, server.GetName())
-		}
-	}
-	return names
-}
-
-func (c *Console) groupNames() []string {
-	var names []string
-	for _, group := range c.store.View().Groups() {
-		names = append(names, group.GetName())
-	}
-	return names
 }

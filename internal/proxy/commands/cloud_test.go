@@ -136,7 +136,7 @@ func TestStaffCommandsSendRequestsToManager(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newTestConsole(t, "spawnery.cloud.scale", "spawnery.cloud.retire", "spawnery.cloud.send", "spawnery.command.send", "spawnery.command.glist")
 			manager := &fakeManager{response: tt.response}
-			c.manager = manager
+			c.Manager = manager
 			if diff := cmp.Diff(tt.want, run(t, c, &fakeCaller{server: "survival-0"}, tt.line)); diff != "" {
 				t.Error(diff)
 			}
@@ -170,7 +170,7 @@ func TestInvalidArgumentsShowUsage(t *testing.T) {
 	} {
 		c := newTestConsole(t, "spawnery.cloud.read", "spawnery.cloud.scale", "spawnery.cloud.retire", "spawnery.cloud.send", "spawnery.cloud.events", "spawnery.command.send")
 		manager := &fakeManager{}
-		c.manager = manager
+		c.Manager = manager
 		if got := run(t, c, &fakeCaller{}, line); len(got) != 1 || !strings.HasPrefix(got[0], "Usage: /") || manager.request != nil {
 			t.Errorf("%q: reply = %q, request = %v, want the usage and no request", line, got, manager.request)
 		}
@@ -216,7 +216,7 @@ func TestRequestErrorsAreExplained(t *testing.T) {
 		errors.New("timeout"): "The manager did not respond in time. The command may still have been applied.",
 	} {
 		c := newTestConsole(t, "spawnery.cloud.scale")
-		c.manager = &fakeManager{err: err}
+		c.Manager = &fakeManager{err: err}
 		if diff := cmp.Diff([]string{want}, run(t, c, &fakeCaller{}, "cloud stop lobby")); diff != "" {
 			t.Error(diff)
 		}
@@ -283,12 +283,12 @@ func TestEventsAndSubscriptions(t *testing.T) {
 		if step.word != "" {
 			run(t, c, &fakeCaller{}, "cloud events "+step.word)
 		}
-		if c.IsSubscribed(player) != step.wants {
-			t.Errorf("after %q: IsSubscribed() = %t", step.word, c.IsSubscribed(player))
+		if c.Subscribers.Has(player) != step.wants {
+			t.Errorf("after %q: IsSubscribed() = %t", step.word, c.Subscribers.Has(player))
 		}
 	}
-	c.grants = fakeGrants{}
-	if c.IsSubscribed(player) {
+	c.Grants = fakeGrants{}
+	if c.Subscribers.Has(player) {
 		t.Error("the player is still subscribed after losing the permission")
 	}
 }
@@ -332,7 +332,7 @@ func TestStaffArgumentsAreCompleted(t *testing.T) {
 
 func TestUndoCommandIsClickable(t *testing.T) {
 	c := newTestConsole(t, "spawnery.cloud.scale")
-	c.manager = &fakeManager{response: boostResponse("")}
+	c.Manager = &fakeManager{response: boostResponse("")}
 	reply, _ := c.Run(&fakeCaller{}, "cloud scale lobby 3")
 	end := reply.Deferred(t.Context())[1].With[1]
 	if want := (protocol.Click{Action: protocol.SuggestCommand, Value: "/cloud scale lobby reset"}); end.Click != want || end.Hover == nil {

@@ -69,31 +69,21 @@ type Target struct {
 	Groups []string
 }
 
-// Reply is the result of a command.
-type Reply struct {
-	// Lines are shown to the player immediately.
-	Lines []protocol.Text
-	// Deferred does the slow part of the command and returns more lines to show. It is nil if the
-	// command is complete.
-	Deferred func(ctx context.Context) []protocol.Text
-}
-
-func replyWith(lines ...protocol.Text) Reply { return Reply{Lines: lines} }
-
-// Console runs and completes commands, using the network's directory.
+// Console runs and completes commands. Each family of commands has its own type.
 type Console struct {
-	store       *directory.Store
-	grants      Grants
-	manager     Manager
-	clock       clock.PassiveClock
-	cloud       []subcommand
-	commands    []command
-	subscribers subscriberSet
+	// Subscribers are the players who see network events.
+	Subscribers *Subscribers
+
+	store    *directory.Store
+	cloud    *cloud
+	commands []command
 }
 
 // command is a top-level command of the proxy.
 type command struct {
 	name string
+	// nodes are the permissions that permitted checks.
+	nodes []string
 	// permitted reports whether a player may use the command. If not, the proxy forwards the command to
 	// the player's server.
 	permitted func(player permissions.Player) bool
@@ -101,15 +91,23 @@ type command struct {
 	suggest   func(player permissions.Player, before []string) []string
 }
 
-// NewConsole returns a Console that checks permissions with checker.
-func NewConsole(store *directory.Store, checker Grants, manager Manager, clk clock.PassiveClock) *Console {
-	c := &Console{store: store, grants: checker, manager: manager, clock: clk}
-	c.cloud = c.subcommands()
-	c.commands = append([]command{{
-		name: cloudCommand, permitted: func(player permissions.Player) bool { return len(c.allowedSubcommands(player)) > 0 },
-		run: c.runCloud, suggest: c.suggestCloud,
-	}}, c.playerCommands()...)
-	return c
+// NewConsole returns a Console that checks permissions with grants.
+func NewConsole(store *directory.Store, grants Grants, manager Manager, clk clock.PassiveClock) *Console {
+	subscribers := &Subscribers{grants: grants, uuids: map[string]bool{}}
+	players := &playerCommands{store: store, grants: grants, manager: manager, clock: clk}
+	rules := &ruleCommands{store: store, grants: grants, manager: manager, clock: clk}
+	staff := &cloud{grants, subcommands(&overview{store}, &scaleCommands{store, manager}, players, rules, subscribers)}
+	return &Console{Subscribers: subscribers, store: store, cloud: staff, commands: append([]command{staff.command()}, players.commands()...)}
+}
+
+// Nodes returns the permissions that decide which commands a player has.
+func (c *Console) Nodes() []string {
+	var nodes []string
+	for _, cmd := range c.commands {
+		nodes = append(nodes, cmd.nodes...)
+	}
+	slices.Sort(nodes)
+	return slices.Compact(nodes)
 }
 
 // defaultCommands are enabled unless the ProxyGroup lists its commands.
@@ -118,20 +116,15 @@ var defaultCommands = []string{serverCommand, sendCommand, glistCommand, hubComm
 // isEnabled reports whether the proxy handles a command. /cloud is always enabled. A disabled command
 // is forwarded to the servers.
 func (c *Console) isEnabled(name string) bool {
-	if name == cloudCommand {
+	switch enabled := c.store.Settings().GetCommands(); {
+	case name == cloudCommand:
 		return true
+	case name == queueCommand:
+		return hasQueues(c.store.Groups())
+	case enabled != nil:
+		return slices.Contains(enabled.GetNames(), name)
 	}
-	if name == queueCommand {
-		return c.hasQueues()
-	}
-	return slices.Contains(enabledCommands(c.store.View().Settings), name)
-}
-
-func enabledCommands(settings *agentv1alpha1.ProxySettings) []string {
-	if enabled := settings.GetCommands(); enabled != nil {
-		return enabled.GetNames()
-	}
-	return defaultCommands
+	return slices.Contains(defaultCommands, name)
 }
 
 // find returns a command that the player may use.
@@ -196,9 +189,4 @@ func filterByPrefix(words []string, prefix string) []string {
 	})
 	slices.Sort(matches)
 	return slices.Compact(matches)
-}
-
-// hasPermission reports whether the player was granted a permission. Unknown counts as not granted.
-func (c *Console) hasPermission(player permissions.Player, node string) bool {
-	return c.grants.Check(player, node) == permissions.Granted
 }

@@ -54,7 +54,7 @@ func (a *fakeCaller) Send(_ context.Context, to Target) *protocol.Text {
 }
 
 // run runs a command to completion and returns its output.
-func run(t *testing.T, c *Console, caller Caller, line string) []string {
+func run(t *testing.T, c *testConsole, caller Caller, line string) []string {
 	t.Helper()
 	reply, handled := c.Run(caller, line)
 	if !handled {
@@ -67,7 +67,14 @@ func run(t *testing.T, c *Console, caller Caller, line string) []string {
 	return plain(lines)
 }
 
-func newTestConsole(t *testing.T, nodes ...string) *Console {
+// testConsole is a Console whose grants and manager a test can replace.
+type testConsole struct {
+	*Console
+	Grants
+	Manager
+}
+
+func newTestConsole(t *testing.T, nodes ...string) *testConsole {
 	t.Helper()
 	store := directory.NewStore()
 	store.Apply(&agentv1alpha1.Directory{
@@ -80,7 +87,9 @@ func newTestConsole(t *testing.T, nodes ...string) *Console {
 			{Name: "survival-0", Group: "survival", Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Slots: 100, PlayableSlots: 100, Phase: "Starting"},
 		},
 	})
-	return NewConsole(store, fakeGrants(nodes), &fakeManager{}, clock.RealClock{})
+	c := &testConsole{Grants: fakeGrants(nodes), Manager: &fakeManager{}}
+	c.Console = NewConsole(store, c, c, clock.RealClock{})
+	return c
 }
 
 func plain(lines []protocol.Text) []string {
@@ -124,7 +133,7 @@ func TestCloud(t *testing.T) {
 }
 
 func TestListReportsEmptyNetwork(t *testing.T) {
-	c := NewConsole(directory.NewStore(), fakeGrants{"spawnery.cloud.read"}, &fakeManager{}, clock.RealClock{})
+	c := &testConsole{Console: NewConsole(directory.NewStore(), fakeGrants{"spawnery.cloud.read"}, &fakeManager{}, clock.RealClock{})}
 	if diff := cmp.Diff([]string{"There are no groups yet."}, run(t, c, &fakeCaller{}, "cloud list")); diff != "" {
 		t.Error(diff)
 	}

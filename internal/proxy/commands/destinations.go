@@ -6,9 +6,10 @@ import (
 	"context"
 	"slices"
 
+	"k8s.io/utils/clock"
+
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
@@ -26,41 +27,47 @@ const (
 // maxListedServers is the number of servers that /server lists per group.
 const maxListedServers = 30
 
-// playerCommands returns the commands that move and list players.
-func (c *Console) playerCommands() []command {
+// playerCommands move and list players.
+type playerCommands struct {
+	store   *directory.Store
+	grants  Grants
+	manager Manager
+	clock   clock.PassiveClock
+}
+
+func (c *playerCommands) commands() []command {
 	allowAll := func(permissions.Player) bool { return true }
-	noArguments := func(permissions.Player, []string) []string { return nil }
+	offer := func(words ...string) func(permissions.Player, []string) []string {
+		return func(_ permissions.Player, before []string) []string { return firstWord(words...)(before) }
+	}
 	return []command{
-		{serverCommand, c.mayUseServer, c.server, c.suggestServer},
-		{sendCommand, func(player permissions.Player) bool { return c.mayUse(player, sendCommand) }, c.send, c.suggestSend},
-		{glistCommand, func(player permissions.Player) bool { return c.mayUse(player, glistCommand) }, c.glist, c.suggestGlist},
-		{hubCommand, allowAll, c.hub, noArguments},
-		{lobbyCommand, allowAll, c.hub, noArguments},
-		{queueCommand, allowAll, showOrLeaveQueue, suggestLeave},
+		// Players need /server to switch servers, so it is allowed unless it is denied.
+		c.restrict(permissions.Granted, command{name: serverCommand, run: c.server, suggest: c.suggestServer}),
+		c.restrict(permissions.Denied, command{name: sendCommand, run: c.send, suggest: c.suggestSend}),
+		c.restrict(permissions.Denied, command{name: glistCommand, run: c.glist, suggest: offer(allPlayers)}),
+		{name: hubCommand, permitted: allowAll, run: c.hub, suggest: offer()},
+		{name: lobbyCommand, permitted: allowAll, run: c.hub, suggest: offer()},
+		{name: queueCommand, permitted: allowAll, run: showOrLeaveQueue, suggest: offer(leaveArgument)},
 	}
 }
 
-// checkCommand checks the permission spawnery.command.<name>. If that is neither granted nor
-// denied, velocity.command.<name> decides.
-func (c *Console) checkCommand(player permissions.Player, name string) permissions.Decision {
-	if response := c.grants.Check(player, grants.Command+name); response != permissions.Unknown {
-		return response
+// restrict makes a command depend on the permission spawnery.command.<name>. If that is neither
+// granted nor denied, velocity.command.<name> decides, and then byDefault.
+func (c *playerCommands) restrict(byDefault permissions.Decision, cmd command) command {
+	cmd.nodes = []string{permissions.Command + cmd.name, permissions.VelocityCommand + cmd.name}
+	cmd.permitted = func(player permissions.Player) bool {
+		for _, node := range cmd.nodes {
+			if decision := c.grants.Check(player, node); decision != permissions.Unknown {
+				return decision == permissions.Granted
+			}
+		}
+		return byDefault == permissions.Granted
 	}
-	return c.grants.Check(player, grants.VelocityCommand+name)
-}
-
-func (c *Console) mayUse(player permissions.Player, name string) bool {
-	return c.checkCommand(player, name) == permissions.Granted
-}
-
-// mayUseServer reports whether a player may use /server. Players need it to switch servers, so it is
-// allowed unless it is denied.
-func (c *Console) mayUseServer(player permissions.Player) bool {
-	return c.checkCommand(player, serverCommand) != permissions.Denied
+	return cmd
 }
 
 // server lists the available servers, or moves the player to the named server or group.
-func (c *Console) server(caller Caller, arguments []string) Reply {
+func (c *playerCommands) server(caller Caller, arguments []string) Reply {
 	if len(arguments) == 0 {
 		return replyWith(c.listDestinations(caller)...)
 	}
@@ -79,7 +86,7 @@ func moveTo(caller Caller, to Target) Reply {
 
 // hub moves the player to the first fallback group that has a seat. A player who is already in a
 // fallback group is only moved to a group that comes earlier in the list.
-func (c *Console) hub(caller Caller, _ []string) Reply {
+func (c *playerCommands) hub(caller Caller, _ []string) Reply {
 	view := c.store.View()
 	currentGroup := view.Server(caller.Server()).GetGroup()
 	var groups []string
@@ -107,7 +114,7 @@ func (c *Console) hub(caller Caller, _ []string) Reply {
 
 // listDestinations lists the servers that the player may join, by group. It includes sleeping
 // groups.
-func (c *Console) listDestinations(caller Caller) []protocol.Text {
+func (c *playerCommands) listDestinations(caller Caller) []protocol.Text {
 	view := c.store.View()
 	lines := []protocol.Text{messages.Text(messages.CommandServerNowhere)}
 	if at := caller.Server(); at != "" {
@@ -155,7 +162,7 @@ func serverLink(name string, hover protocol.Text) protocol.Text {
 	}
 }
 
-func (c *Console) suggestServer(player permissions.Player, before []string) []string {
+func (c *playerCommands) suggestServer(player permissions.Player, before []string) []string {
 	if len(before) > 0 {
 		return nil
 	}
@@ -164,7 +171,7 @@ func (c *Console) suggestServer(player permissions.Player, before []string) []st
 
 // destinations returns the names of the groups for which include returns true, and the names of
 // their servers that players can join by name.
-func (c *Console) destinations(include func(group string) bool) []string {
+func (c *playerCommands) destinations(include func(group string) bool) []string {
 	view := c.store.View()
 	var names []string
 	for _, group := range view.Groups() {

@@ -14,7 +14,7 @@ import (
 )
 
 // withSettings sets the proxy's enabled commands and fallback groups.
-func withSettings(c *Console, names []string, fallbacks ...string) *Console {
+func withSettings(c *testConsole, names []string, fallbacks ...string) *testConsole {
 	settings := &agentv1alpha1.ProxySettings{FallbackGroups: fallbacks}
 	if names != nil {
 		settings.Commands = &agentv1alpha1.Commands{Names: names}

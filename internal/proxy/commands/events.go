@@ -7,7 +7,6 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
@@ -18,43 +17,42 @@ const maxEventLines = 10
 
 const usageEvents = "/cloud events on|off"
 
-// subscriberSet holds the UUIDs of the players who ran "/cloud events on".
-type subscriberSet struct {
+// Subscribers holds the UUIDs of the players who ran "/cloud events on".
+type Subscribers struct {
+	grants Grants
+
 	mu    sync.Mutex
 	uuids map[string]bool
 }
 
-// events turns the event messages on or off for a player.
-func (c *Console) events(caller Caller, arguments []string) Reply {
-	if len(arguments) != 1 || arguments[0] != "on" && arguments[0] != "off" {
+// toggle turns the event messages on or off for a player.
+func (s *Subscribers) toggle(caller Caller, arguments []string) Reply {
+	if len(arguments) != 1 || arguments[0] != onWord && arguments[0] != offWord {
 		return usage(usageEvents)
 	}
-	c.subscribers.mu.Lock()
-	defer c.subscribers.mu.Unlock()
-	if arguments[0] == "off" {
-		delete(c.subscribers.uuids, caller.Identity().UUID)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if arguments[0] == offWord {
+		delete(s.uuids, caller.Identity().UUID)
 		return replyWith(messages.Text(messages.CommandEventsOff))
 	}
-	if c.subscribers.uuids == nil {
-		c.subscribers.uuids = map[string]bool{}
-	}
-	c.subscribers.uuids[caller.Identity().UUID] = true
+	s.uuids[caller.Identity().UUID] = true
 	return replyWith(messages.Text(messages.CommandEventsOn, clickable("/cloud events off")))
 }
 
-// Unsubscribe turns events off for a player who has left.
-func (c *Console) Unsubscribe(player permissions.Player) {
-	c.subscribers.mu.Lock()
-	defer c.subscribers.mu.Unlock()
-	delete(c.subscribers.uuids, player.UUID)
+// Remove turns events off for a player who has left.
+func (s *Subscribers) Remove(player permissions.Player) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.uuids, player.UUID)
 }
 
-// IsSubscribed reports whether a player has turned events on and still has the permission.
-func (c *Console) IsSubscribed(player permissions.Player) bool {
-	c.subscribers.mu.Lock()
-	subscribed := c.subscribers.uuids[player.UUID]
-	c.subscribers.mu.Unlock()
-	return subscribed && c.hasPermission(player, grants.CloudEvents)
+// Has reports whether a player has turned events on and still has the permission.
+func (s *Subscribers) Has(player permissions.Player) bool {
+	s.mu.Lock()
+	subscribed := s.uuids[player.UUID]
+	s.mu.Unlock()
+	return subscribed && s.grants.Check(player, permissions.CloudEvents) == permissions.Granted
 }
 
 // Events returns chat lines that describe the changes between two views of the network.

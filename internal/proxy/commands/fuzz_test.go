@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 )
 
 // FuzzLine passes arbitrary command lines to Run and Suggest, for a player with several
@@ -20,7 +20,7 @@ func FuzzLine(f *testing.F) {
 		f.Add(line)
 	}
 	f.Fuzz(func(t *testing.T, line string) {
-		c, caller := newTestConsole(t, grants.CloudRead, "spawnery.command.*", "spawnery.command.glist", "spawnery.command.send"), &fakeCaller{}
+		c, caller := newTestConsole(t, permissions.CloudRead, "spawnery.command.*", "spawnery.command.glist", "spawnery.command.send"), &fakeCaller{}
 		player, words := caller.Identity(), strings.Fields(line)
 		reply, handled := c.Run(caller, line)
 		if handled && (len(words) == 0 || !slices.Contains(c.Literals(player), words[0])) {

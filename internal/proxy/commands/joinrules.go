@@ -6,9 +6,12 @@ import (
 	"strconv"
 	"strings"
 
+	"k8s.io/utils/clock"
+
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
@@ -17,17 +20,19 @@ const (
 	entriesPerPage  = 10
 )
 
-func refuse(key messages.Key, arguments ...protocol.Text) Reply {
-	line := messages.Text(key, arguments...)
-	line.Color = errorColor
-	return replyWith(line)
+// ruleCommands list and change the JoinRules: bans, the allowlist, maintenance and queues.
+type ruleCommands struct {
+	store   *directory.Store
+	grants  Grants
+	manager Manager
+	clock   clock.PassiveClock
 }
 
 // addRule asks the manager for a JoinRule. done says what the rule does, and undo is the command that
 // deletes it.
-func (c *Console) addRule(caller Caller, change *agentv1alpha1.RuleChange, done protocol.Text, undo string) Reply {
+func (c *ruleCommands) addRule(caller Caller, change *agentv1alpha1.RuleChange, done protocol.Text, undo string) Reply {
 	request := &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_AddRule{AddRule: change}}
-	return c.callManager(caller, request, func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
 		var lines []protocol.Text
 		for _, rule := range response.GetRules() {
 			lines = append(lines, joinrules.Explain(done, rule, joinrules.Chat),
@@ -38,9 +43,9 @@ func (c *Console) addRule(caller Caller, change *agentv1alpha1.RuleChange, done 
 }
 
 // removeRule asks the manager to delete JoinRules. It shows done only if no other rule still applies.
-func (c *Console) removeRule(caller Caller, change *agentv1alpha1.RuleChange, done protocol.Text) Reply {
+func (c *ruleCommands) removeRule(caller Caller, change *agentv1alpha1.RuleChange, done protocol.Text) Reply {
 	request := &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RemoveRule{RemoveRule: change}}
-	return c.callManager(caller, request, func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
 		var lines []protocol.Text
 		for _, rule := range response.GetRules() {
 			lines = append(lines, messages.Text(messages.CommandRuleDeleted, protocol.Plain(rule.GetName())))
@@ -91,7 +96,7 @@ func formatRuleNotes(response *agentv1alpha1.CloudAnswer) []protocol.Text {
 		lines = append(lines, messages.Text(messages.CommandRuleManual, protocol.Plain(name)))
 	}
 	if detail := response.GetDetail(); detail != "" {
-		lines = append(lines, protocol.Text{Text: sentence(detail), Color: errorColor})
+		lines = append(lines, problem(detail))
 	}
 	return lines
 }
@@ -117,11 +122,11 @@ func listEntries(heading protocol.Text, entries []joinrules.Entry, command strin
 	return replyWith(lines...)
 }
 
-func (c *Console) entries(kind agentv1alpha1.JoinRuleType) []joinrules.Entry {
+func (c *ruleCommands) entries(kind agentv1alpha1.JoinRuleType) []joinrules.Entry {
 	return c.store.View().Rules.Entries(kind, c.clock.Now())
 }
 
-func (c *Console) listedTexts(kind agentv1alpha1.JoinRuleType) []string {
+func (c *ruleCommands) listedTexts(kind agentv1alpha1.JoinRuleType) []string {
 	var texts []string
 	for _, entry := range c.entries(kind) {
 		texts = append(texts, entry.Text)

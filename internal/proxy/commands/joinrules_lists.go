@@ -17,7 +17,7 @@ const (
 	addWord, removeWord, listWord = "add", "remove", "list"
 )
 
-func (c *Console) ban(caller Caller, arguments []string) Reply {
+func (c *ruleCommands) ban(caller Caller, arguments []string) Reply {
 	if len(arguments) == 0 {
 		return usage(usageBan)
 	}
@@ -32,7 +32,7 @@ func (c *Console) ban(caller Caller, arguments []string) Reply {
 	return c.addRule(caller, change, messages.Text(messages.CommandBanned, protocol.Plain(player)), "/cloud unban "+player)
 }
 
-func (c *Console) unban(caller Caller, arguments []string) Reply {
+func (c *ruleCommands) unban(caller Caller, arguments []string) Reply {
 	if len(arguments) != 1 {
 		return usage(usageUnban)
 	}
@@ -40,14 +40,14 @@ func (c *Console) unban(caller Caller, arguments []string) Reply {
 	return c.removeRule(caller, change, messages.Text(messages.CommandUnbanned, protocol.Plain(arguments[0])))
 }
 
-func (c *Console) bans(_ Caller, arguments []string) Reply {
+func (c *ruleCommands) bans(_ Caller, arguments []string) Reply {
 	entries := joinPairs(c.entries(joinrules.Ban))
 	return listEntries(messages.Text(messages.CommandBans, number(len(entries))), entries, "/cloud bans", arguments)
 }
 
-func (c *Console) bannedPlayers() []string { return c.listedTexts(joinrules.Ban) }
+func (c *ruleCommands) bannedPlayers() []string { return c.listedTexts(joinrules.Ban) }
 
-func (c *Console) suggestBan(before []string) []string {
+func (c *ruleCommands) suggestBan(before []string) []string {
 	switch len(before) {
 	case 0:
 		return c.manager.Names()
@@ -57,7 +57,7 @@ func (c *Console) suggestBan(before []string) []string {
 	return nil
 }
 
-func (c *Console) allowlist(caller Caller, arguments []string) Reply {
+func (c *ruleCommands) allowlist(caller Caller, arguments []string) Reply {
 	switch {
 	case len(arguments) > 0 && arguments[0] == listWord:
 		return c.showAllowlist(arguments[1:])
@@ -69,7 +69,7 @@ func (c *Console) allowlist(caller Caller, arguments []string) Reply {
 	return usage(usageAllowlist)
 }
 
-func (c *Console) showAllowlist(arguments []string) Reply {
+func (c *ruleCommands) showAllowlist(arguments []string) Reply {
 	heading, entries := messages.Text(messages.CommandAllowlistOff), joinPairs(c.entries(joinrules.Allow))
 	if c.store.View().Rules.Allowlist(c.clock.Now()) != nil {
 		heading = messages.Text(messages.CommandAllowlistOn)
@@ -78,7 +78,7 @@ func (c *Console) showAllowlist(arguments []string) Reply {
 	return listEntries(heading, entries, "/cloud allowlist list", arguments)
 }
 
-func (c *Console) switchAllowlist(caller Caller, word string) Reply {
+func (c *ruleCommands) switchAllowlist(caller Caller, word string) Reply {
 	change := &agentv1alpha1.RuleChange{Type: joinrules.AllowlistOnly}
 	switch {
 	case word == offWord:
@@ -91,7 +91,7 @@ func (c *Console) switchAllowlist(caller Caller, word string) Reply {
 	return c.addRule(caller, change, messages.Text(messages.CommandAllowlistOn), "/cloud allowlist off")
 }
 
-func (c *Console) editAllowlist(caller Caller, word, player string) Reply {
+func (c *ruleCommands) editAllowlist(caller Caller, word, player string) Reply {
 	change := &agentv1alpha1.RuleChange{Type: joinrules.Allow, Player: player}
 	switch {
 	case word == addWord:
@@ -104,7 +104,7 @@ func (c *Console) editAllowlist(caller Caller, word, player string) Reply {
 	return c.removeRule(caller, change, messages.Text(messages.CommandDisallowed, protocol.Plain(player)))
 }
 
-func (c *Console) suggestAllowlist(before []string) []string {
+func (c *ruleCommands) suggestAllowlist(before []string) []string {
 	switch {
 	case len(before) == 0:
 		return []string{onWord, offWord, addWord, removeWord, listWord}

@@ -8,8 +8,9 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
@@ -21,12 +22,12 @@ const (
 	wholeNetwork = "*"
 )
 
-func (c *Console) maintenance(caller Caller, arguments []string) Reply {
+func (c *ruleCommands) maintenance(caller Caller, arguments []string) Reply {
 	change := &agentv1alpha1.RuleChange{Type: joinrules.Maintenance}
 	if len(arguments) > 1 && arguments[1] != wholeNetwork {
 		change.Group = arguments[1]
 	}
-	name := protocol.Plain(cmp.Or(change.GetGroup(), c.store.View().Settings.GetNetwork()))
+	name := protocol.Plain(cmp.Or(change.GetGroup(), c.store.Settings().GetNetwork()))
 	switch {
 	case len(arguments) > 0 && arguments[0] == onWord:
 		change.Reason = strings.Join(arguments[min(len(arguments), 2):], " ")
@@ -37,18 +38,18 @@ func (c *Console) maintenance(caller Caller, arguments []string) Reply {
 	return usage(usageMaintenance)
 }
 
-func (c *Console) beginMaintenance(caller Caller, change *agentv1alpha1.RuleChange, name protocol.Text) Reply {
+func (c *ruleCommands) beginMaintenance(caller Caller, change *agentv1alpha1.RuleChange, name protocol.Text) Reply {
 	group := change.GetGroup()
 	if group != "" && !c.store.View().HasGroup(group) {
 		return refuse(messages.CommandMaintenanceGroup, name)
 	}
-	if !grants.BypassesMaintenance(c.grants, caller.Identity(), group) {
-		return refuse(messages.CommandMaintenanceSelf, protocol.Plain(strings.TrimSuffix(grants.MaintenanceBypass+"."+group, ".")))
+	if !permissions.BypassesMaintenance(c.grants, caller.Identity(), group) {
+		return refuse(messages.CommandMaintenanceSelf, protocol.Plain(strings.TrimSuffix(permissions.MaintenanceBypass+"."+group, ".")))
 	}
 	return c.addRule(caller, change, messages.Text(messages.CommandMaintenanceOn, name), strings.TrimSpace("/cloud maintenance off "+group))
 }
 
-func (c *Console) queue(caller Caller, arguments []string) Reply {
+func (c *ruleCommands) queue(caller Caller, arguments []string) Reply {
 	if len(arguments) != 2 {
 		return usage(usageQueue)
 	}
@@ -63,19 +64,19 @@ func (c *Console) queue(caller Caller, arguments []string) Reply {
 }
 
 // suggestSwitch completes "on|off <group>".
-func (c *Console) suggestSwitch(before []string) []string {
+func (c *ruleCommands) suggestSwitch(before []string) []string {
 	switch len(before) {
 	case 0:
 		return []string{onWord, offWord}
 	case 1:
-		return c.groupNames()
+		return directory.Names(c.store.Groups())
 	}
 	return nil
 }
 
-func (c *Console) suggestMaintenance(before []string) []string {
+func (c *ruleCommands) suggestMaintenance(before []string) []string {
 	if len(before) == 1 {
-		return append(c.groupNames(), wholeNetwork)
+		return append(directory.Names(c.store.Groups()), wholeNetwork)
 	}
 	return c.suggestSwitch(before)
 }

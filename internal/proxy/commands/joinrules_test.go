@@ -16,12 +16,12 @@ import (
 
 // newRuleConsole returns a console whose caller may run all commands for rules, and may bypass the
 // maintenance of the lobby.
-func newRuleConsole(t *testing.T, rules ...*agentv1alpha1.JoinRule) (*Console, *fakeManager) {
+func newRuleConsole(t *testing.T, rules ...*agentv1alpha1.JoinRule) (*testConsole, *fakeManager) {
 	t.Helper()
 	c := newTestConsole(t, "spawnery.cloud.ban", "spawnery.cloud.ban-ip", "spawnery.cloud.allowlist", "spawnery.cloud.maintenance", "spawnery.cloud.queue", "spawnery.maintenance.bypass.lobby")
 	c.store.SetRules(&agentv1alpha1.JoinRules{Rules: rules})
 	manager := &fakeManager{response: &agentv1alpha1.CloudAnswer{Verdict: done, Rules: []*agentv1alpha1.JoinRule{{Name: "rule-x"}}}}
-	c.manager = manager
+	c.Manager = manager
 	return c, manager
 }
 

@@ -4,7 +4,6 @@ package commands
 
 import (
 	"cmp"
-	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -22,11 +21,11 @@ const (
 )
 
 // glist shows the player count of each group. "/glist all" lists the players by name.
-func (c *Console) glist(caller Caller, arguments []string) Reply {
+func (c *playerCommands) glist(caller Caller, arguments []string) Reply {
 	view := c.store.View()
 	lines := []protocol.Text{messages.Text(messages.CommandGlist, number(view.NetworkPlayers))}
 	if len(arguments) > 0 && strings.EqualFold(arguments[0], allPlayers) {
-		return c.callManager(caller, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_NamePlayers{NamePlayers: &agentv1alpha1.NamePlayers{}}}, formatPlayerList)
+		return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_NamePlayers{NamePlayers: &agentv1alpha1.NamePlayers{}}}, formatPlayerList)
 	}
 	for _, group := range view.Groups() {
 		players := 0
@@ -62,17 +61,10 @@ func formatPlayerList(response *agentv1alpha1.CloudAnswer) []protocol.Text {
 	return lines
 }
 
-func (c *Console) suggestGlist(_ permissions.Player, before []string) []string {
-	if len(before) > 0 {
-		return nil
-	}
-	return []string{allPlayers}
-}
-
 // send moves one player, all players on the caller's server, or all players.
-func (c *Console) send(caller Caller, arguments []string) Reply {
+func (c *playerCommands) send(caller Caller, arguments []string) Reply {
 	if len(arguments) != 2 {
-		return replyWith(messages.Text(messages.CommandUsage, protocol.Plain("/send <player|current|all> <server or group>")))
+		return usage("/send <player|current|all> <server or group>")
 	}
 	switch player := strings.ToLower(arguments[0]); {
 	case player == allPlayers:
@@ -86,20 +78,20 @@ func (c *Console) send(caller Caller, arguments []string) Reply {
 }
 
 // cloudSend moves one player.
-func (c *Console) cloudSend(caller Caller, arguments []string) Reply {
+func (c *playerCommands) cloudSend(caller Caller, arguments []string) Reply {
 	if len(arguments) != 2 {
-		return replyWith(messages.Text(messages.CommandUsage, protocol.Plain("/cloud send <player> <server or group>")))
+		return usage("/cloud send <player> <server or group>")
 	}
 	return c.moveOne(caller, arguments[0], arguments[1])
 }
 
-func (c *Console) moveOne(caller Caller, player, to string) Reply {
+func (c *playerCommands) moveOne(caller Caller, player, to string) Reply {
 	return c.move(caller, &agentv1alpha1.MovePlayers{Who: &agentv1alpha1.MovePlayers_Player{Player: &agentv1alpha1.Player{Name: player}}, To: to})
 }
 
-func (c *Console) move(caller Caller, spec *agentv1alpha1.MovePlayers) Reply {
+func (c *playerCommands) move(caller Caller, spec *agentv1alpha1.MovePlayers) Reply {
 	request := &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_MovePlayers{MovePlayers: spec}}
-	return c.callManager(caller, request, func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
 		if response.GetMoved() == 0 && response.GetStayed() == 0 {
 			return []protocol.Text{protocol.Plain(sentence(response.GetDetail()))}
 		}
@@ -111,7 +103,7 @@ func (c *Console) move(caller Caller, spec *agentv1alpha1.MovePlayers) Reply {
 	})
 }
 
-func (c *Console) suggestCloudSend(before []string) []string {
+func (c *playerCommands) suggestCloudSend(before []string) []string {
 	switch len(before) {
 	case 0:
 		return c.manager.Names()
@@ -121,27 +113,10 @@ func (c *Console) suggestCloudSend(before []string) []string {
 	return nil
 }
 
-func (c *Console) suggestSend(_ permissions.Player, before []string) []string {
+func (c *playerCommands) suggestSend(_ permissions.Player, before []string) []string {
 	names := c.suggestCloudSend(before)
 	if len(before) == 0 {
 		names = append(names, currentPlayers, allPlayers)
 	}
 	return names
-}
-
-// callManager returns a reply that sends a request to the manager. onSuccess formats a successful response.
-// Errors and refusals are shown in red.
-func (c *Console) callManager(caller Caller, request *agentv1alpha1.CloudAsk, onSuccess func(*agentv1alpha1.CloudAnswer) []protocol.Text) Reply {
-	return Reply{Deferred: func(ctx context.Context) []protocol.Text {
-		response, err := c.manager.Ask(ctx, caller.Identity(), request)
-		switch {
-		case err != nil:
-			return []protocol.Text{requestErrorText(err)}
-		case response.GetVerdict() == agentv1alpha1.Verdict_VERDICT_DONE:
-			return onSuccess(response)
-		}
-		line := protocol.Plain(sentence(response.GetDetail()))
-		line.Color = errorColor
-		return []protocol.Text{line}
-	}}
 }

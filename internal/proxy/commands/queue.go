@@ -7,7 +7,6 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
@@ -27,8 +26,8 @@ type QueueCaller interface {
 }
 
 // hasQueues reports whether any group has a queue. Otherwise /queue belongs to the servers.
-func (c *Console) hasQueues() bool {
-	return slices.ContainsFunc(c.store.View().Groups(), func(group *agentv1alpha1.DirectoryGroup) bool { return group.GetMaxQueueLength() > 0 })
+func hasQueues(groups []*agentv1alpha1.DirectoryGroup) bool {
+	return slices.ContainsFunc(groups, func(group *agentv1alpha1.DirectoryGroup) bool { return group.GetMaxQueueLength() > 0 })
 }
 
 // showOrLeaveQueue shows the player's position, or takes them out of their queue.
@@ -43,13 +42,6 @@ func showOrLeaveQueue(caller Caller, arguments []string) Reply {
 		return replyWith(player.LeaveQueue())
 	}
 	return usage("/queue [leave]")
-}
-
-func suggestLeave(_ permissions.Player, before []string) []string {
-	if len(before) > 0 {
-		return nil
-	}
-	return []string{leaveArgument}
 }
 
 // infoQueue returns the line of /cloud info about a group's queue, if it has one.

@@ -3,23 +3,19 @@
 package commands
 
 import (
-	"errors"
 	"strconv"
-	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
 const (
-	errorColor = "red"
-	resetWord  = "reset"
-	forWord    = "for"
+	resetWord = "reset"
+	forWord   = "for"
 )
 
 // Usage texts.
@@ -31,45 +27,47 @@ const (
 	usageUnretire = "/cloud unretire <server>"
 )
 
-func usage(text string) Reply {
-	return replyWith(messages.Text(messages.CommandUsage, protocol.Plain(text)))
+// scaleCommands change the size of groups and retire servers.
+type scaleCommands struct {
+	store   *directory.Store
+	manager Manager
 }
 
 // scale pins a group, which fixes its number of servers, or removes the pin.
-func (c *Console) scale(caller Caller, arguments []string) Reply {
+func (c *scaleCommands) scale(caller Caller, arguments []string) Reply {
 	if len(arguments) == 2 && arguments[1] == resetWord {
 		request := &agentv1alpha1.CloudAsk_ResetGroup{ResetGroup: &agentv1alpha1.GroupName{Group: arguments[0]}}
-		return c.callManager(caller, &agentv1alpha1.CloudAsk{Ask: request}, formatEndedBoosts(arguments[0]))
+		return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: request}, formatEndedBoosts(arguments[0]))
 	}
 	spec, ok := parseScaleArguments(arguments)
 	if !ok {
 		return usage(usageScale)
 	}
-	return c.callManager(caller, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_ScaleGroup{ScaleGroup: spec}},
+	return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_ScaleGroup{ScaleGroup: spec}},
 		func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
 			return formatCreatedBoost(messages.CommandScaled, spec, response, "/cloud scale "+spec.GetGroup()+" "+resetWord)
 		})
 }
 
 // start requests a boost, which temporarily raises the minimum size of a group.
-func (c *Console) start(caller Caller, arguments []string) Reply {
+func (c *scaleCommands) start(caller Caller, arguments []string) Reply {
 	spec, ok := parseScaleArguments(arguments)
 	if !ok {
 		return usage(usageStart)
 	}
-	return c.callManager(caller, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StartServers{StartServers: spec}},
+	return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StartServers{StartServers: spec}},
 		func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
 			return formatCreatedBoost(messages.CommandStarted, spec, response, "/cloud stop "+spec.GetGroup())
 		})
 }
 
 // stop ends the boosts of a group.
-func (c *Console) stop(caller Caller, arguments []string) Reply {
+func (c *scaleCommands) stop(caller Caller, arguments []string) Reply {
 	if len(arguments) != 1 {
 		return usage(usageStop)
 	}
 	request := &agentv1alpha1.CloudAsk_StopBoosts{StopBoosts: &agentv1alpha1.GroupName{Group: arguments[0]}}
-	return c.callManager(caller, &agentv1alpha1.CloudAsk{Ask: request}, formatEndedBoosts(arguments[0]))
+	return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: request}, formatEndedBoosts(arguments[0]))
 }
 
 // parseScaleArguments parses "<group> <servers> [for <duration>]".
@@ -108,19 +106,6 @@ func formatCreatedBoost(key messages.Key, spec *agentv1alpha1.ScaleGroup, respon
 	return lines
 }
 
-// clickable returns a command as a clickable text. A click copies the command into the chat input.
-func clickable(command string) protocol.Text {
-	return protocol.Text{
-		Text: command, Format: protocol.Underlined, Hover: &protocol.Text{Text: command},
-		Click: protocol.Click{Action: protocol.SuggestCommand, Value: command},
-	}
-}
-
-// formatTime formats a time in UTC, because the player's time zone is unknown.
-func formatTime(t time.Time) protocol.Text {
-	return protocol.Plain(t.UTC().Format("2006-01-02 15:04 UTC"))
-}
-
 // formatEndedBoosts returns a formatter that lists the deleted and the kept boosts of a group.
 func formatEndedBoosts(group string) func(*agentv1alpha1.CloudAnswer) []protocol.Text {
 	return func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
@@ -138,21 +123,21 @@ func formatEndedBoosts(group string) func(*agentv1alpha1.CloudAnswer) []protocol
 	}
 }
 
-func (c *Console) retire(caller Caller, arguments []string) Reply {
+func (c *scaleCommands) retire(caller Caller, arguments []string) Reply {
 	if len(arguments) != 1 {
 		return usage(usageRetire)
 	}
 	request := &agentv1alpha1.CloudAsk_RetireServer{RetireServer: &agentv1alpha1.ServerName{Server: arguments[0]}}
-	return c.callManager(caller, &agentv1alpha1.CloudAsk{Ask: request}, formatDetailOr(
+	return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: request}, formatDetailOr(
 		messages.Text(messages.CommandRetired, protocol.Plain(arguments[0]), clickable("/cloud unretire "+arguments[0]))))
 }
 
-func (c *Console) unretire(caller Caller, arguments []string) Reply {
+func (c *scaleCommands) unretire(caller Caller, arguments []string) Reply {
 	if len(arguments) != 1 {
 		return usage(usageUnretire)
 	}
 	request := &agentv1alpha1.CloudAsk_UnretireServer{UnretireServer: &agentv1alpha1.ServerName{Server: arguments[0]}}
-	return c.callManager(caller, &agentv1alpha1.CloudAsk{Ask: request}, formatDetailOr(messages.Text(messages.CommandUnretired, protocol.Plain(arguments[0]))))
+	return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: request}, formatDetailOr(messages.Text(messages.CommandUnretired, protocol.Plain(arguments[0]))))
 }
 
 // formatDetailOr returns a formatter that shows the Detail field of the manager's response, or line
@@ -166,46 +151,17 @@ func formatDetailOr(line protocol.Text) func(*agentv1alpha1.CloudAnswer) []proto
 	}
 }
 
-// requestErrorText returns the message for a request that got no response.
-func requestErrorText(err error) protocol.Text {
-	line := messages.Text(messages.CommandManagerTimeout)
-	switch {
-	case errors.Is(err, ErrNoManager):
-		line = messages.Text(messages.CommandNoManager)
-	case errors.Is(err, ErrOldManager):
-		line = messages.Text(messages.CommandOldManager)
-	}
-	line.Color = errorColor
-	return line
-}
-
-// sentence capitalizes text and ends it with a period. A first word that looks like the name of an
-// object or a field, such as lobby-a or maxReplicas, is not capitalized.
-func sentence(text string) string {
-	if text == "" {
-		return ""
-	}
-	first, size := utf8.DecodeRuneInString(text)
-	if name, _, _ := strings.Cut(text, " "); !strings.ContainsAny(name, "-_0123456789") && name == strings.ToLower(name) {
-		text = string(unicode.ToUpper(first)) + text[size:]
-	}
-	if strings.HasSuffix(text, ".") {
-		return text
-	}
-	return text + "."
-}
-
-func (c *Console) suggestScale(before []string) []string {
+func (c *scaleCommands) suggestScale(before []string) []string {
 	if len(before) == 1 {
 		return []string{"0", "1", "2", "3", resetWord}
 	}
 	return c.suggestStart(before)
 }
 
-func (c *Console) suggestStart(before []string) []string {
+func (c *scaleCommands) suggestStart(before []string) []string {
 	switch len(before) {
 	case 0:
-		return c.groupNames()
+		return directory.Names(c.store.Groups())
 	case 1:
 		return []string{"1", "2", "3"}
 	case 2:

@@ -66,6 +66,17 @@ func New(dir string) (*Reader, error) {
 // Content returns the result of the last reload. It is never nil.
 func (r *Reader) Content() *Content { return r.current.Load() }
 
+// Translator renders messages with the network's current translations.
+type Translator struct {
+	Reader   *Reader
+	Settings func() *agentv1alpha1.ProxySettings
+}
+
+// Render implements player.Localizer.
+func (t Translator) Render(locale string, text protocol.Text) protocol.Text {
+	return t.Reader.Content().Translations.Render(messages.Languages{Player: locale, Fallback: t.Settings().GetFallbackLocale()}, text)
+}
+
 // Settings are the ProxyGroup's settings that affect how the ConfigMaps are read.
 type Settings struct {
 	// FaviconKey is the ConfigMap key of the favicon, or empty if there is none.
@@ -75,13 +86,14 @@ type Settings struct {
 }
 
 // Watch reloads the files periodically until ctx ends. It calls changed after each change.
-func (r *Reader) Watch(ctx context.Context, clk clock.WithTicker, settings func() Settings, changed func()) {
+func (r *Reader) Watch(ctx context.Context, clk clock.WithTicker, settings func() *agentv1alpha1.ProxySettings, changed func()) {
 	log := logr.FromContextOrDiscard(ctx)
 	logged := []*agentv1alpha1.ConfigProblem{}
 	ticker := clk.NewTicker(reloadInterval)
 	defer ticker.Stop()
 	for {
-		if r.reload(settings()) {
+		current := settings()
+		if r.reload(Settings{FaviconKey: current.GetFaviconKey(), FallbackLocale: current.GetFallbackLocale()}) {
 			changed()
 		}
 		if problems := r.Content().Problems; !sameProblems(logged, problems) {

@@ -20,6 +20,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	clocktesting "k8s.io/utils/clock/testing"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 )
 
 // icon returns a square PNG. If noise is true, the pixels are random, which makes the file large.
@@ -292,7 +294,7 @@ func TestWatchAppliesEdits(t *testing.T) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		r.Watch(ctx, clk, func() Settings { return Settings{FaviconKey: *key.Load()} }, func() { changes.Add(1) })
+		r.Watch(ctx, clk, func() *agentv1alpha1.ProxySettings { return &agentv1alpha1.ProxySettings{FaviconKey: *key.Load()} }, func() { changes.Add(1) })
 	}()
 	steps := []struct {
 		name   string

@@ -32,6 +32,11 @@ func (s *Store) SetRules(list *agentv1alpha1.JoinRules) {
 	s.update(func(v *View) { v.Rules = rules })
 }
 
+// UnderMaintenance reports whether a JoinRule closes a group.
+func (s *Store) UnderMaintenance(group string, now time.Time) bool {
+	return s.View().Rules.GroupMaintenance(group, now) != nil
+}
+
 // MaintenanceText returns the message that says why a group is closed, and whether it is.
 func (v *View) MaintenanceText(group string, now time.Time) (protocol.Text, bool) {
 	rule := v.Rules.GroupMaintenance(group, now)

@@ -32,6 +32,12 @@ func NewStore() *Store {
 // View returns the latest view. It is never nil.
 func (s *Store) View() *View { return s.view.Load() }
 
+// Settings returns the latest settings. They are nil until they are received.
+func (s *Store) Settings() *agentv1alpha1.ProxySettings { return s.View().Settings }
+
+// Groups returns the latest groups, sorted by name.
+func (s *Store) Groups() []*agentv1alpha1.DirectoryGroup { return s.View().groups }
+
 // Changed returns a channel that is closed at the next change. Call it before View, so that no
 // change is missed.
 func (s *Store) Changed() <-chan struct{} {

@@ -77,6 +77,15 @@ func (v *View) Group(name string) *agentv1alpha1.DirectoryGroup {
 // HasGroup reports whether the group exists.
 func (v *View) HasGroup(name string) bool { return v.Group(name) != nil }
 
+// Names returns the names of servers or groups.
+func Names[T interface{ GetName() string }](list []T) []string {
+	var names []string
+	for _, item := range list {
+		names = append(names, item.GetName())
+	}
+	return names
+}
+
 // DisplayName returns the name that players see for a group.
 func (v *View) DisplayName(group string) string {
 	return cmp.Or(v.Group(group).GetDisplayName(), group)
@@ -84,9 +93,5 @@ func (v *View) DisplayName(group string) string {
 
 // directory converts the view back into a full Directory message.
 func (v *View) directory() *agentv1alpha1.Directory {
-	d := &agentv1alpha1.Directory{Revision: v.revision, Full: true, NetworkPlayers: int32(v.NetworkPlayers), Groups: v.groups}
-	for _, s := range v.servers {
-		d.Servers = append(d.Servers, s)
-	}
-	return d
+	return &agentv1alpha1.Directory{Revision: v.revision, Full: true, NetworkPlayers: int32(v.NetworkPlayers), Groups: v.groups, Servers: v.All()}
 }

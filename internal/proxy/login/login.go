@@ -42,6 +42,18 @@ const (
 	tokenSize = 16
 )
 
+// These errors are the reasons why the proxy itself refuses a login.
+var (
+	ErrStarting     = errors.New("the server list has not been received yet")
+	ErrReplaced     = errors.New("the proxy is being replaced and accepts no new players")
+	ErrAddressLimit = errors.New("rate limit of this address exceeded")
+	ErrDuplicate    = errors.New("the player is already connected")
+	ErrFull         = errors.New("the network is full")
+	ErrBanned       = errors.New("the player is banned")
+	ErrNotAllowed   = errors.New("the player is not on the allowlist")
+	ErrMaintenance  = errors.New("the network is under maintenance")
+)
+
 // Mode selects how players are authenticated.
 type Mode int
 

@@ -49,8 +49,15 @@ func TestCatalogueMatchesConstants(t *testing.T) {
 		}
 		got[m.Key] = true
 	}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("constants (-) and messages.json (+):\n%s", diff)
+	for key := range want {
+		if !got[key] {
+			t.Errorf("%s has no text: add it to messages.json, and run make docs", key)
+		}
+	}
+	for key := range got {
+		if !want[key] {
+			t.Errorf("%s has no constant: add a Key to messages.go, or remove it from messages.json", key)
+		}
 	}
 }
 

@@ -19,7 +19,7 @@ var proxyCapabilities = []string{
 	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityTicketKey,
 }
 
-// proxy reports at the same moments as the real proxy does in internal/proxy/channel.go.
+// proxy reports at the same moments as the real proxy does in internal/proxy/fleet.
 type proxy struct {
 	fleet   *Fleet
 	changed trigger

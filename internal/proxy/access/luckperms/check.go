@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 )
 
@@ -39,14 +38,14 @@ type user struct {
 	special bool
 }
 
-// Check implements grants.Source.
+// Check implements permissions.Source.
 func (c *Client) Check(ctx context.Context, player permissions.Player, permission string) (permissions.Decision, error) {
-	answer, err := c.CheckScoped(ctx, grants.Query{Player: player, Node: permission})
+	answer, err := c.CheckScoped(ctx, permissions.Query{Player: player, Node: permission})
 	return answer.Decision, err
 }
 
-// CheckScoped implements grants.ScopedSource.
-func (c *Client) CheckScoped(ctx context.Context, query grants.Query) (grants.Answer, error) {
+// CheckScoped implements permissions.ScopedSource.
+func (c *Client) CheckScoped(ctx context.Context, query permissions.Query) (permissions.Answer, error) {
 	at := freshness{now: c.config.Clock.Now(), lifetime: blindLifetime}
 	if c.live.Load() {
 		at.lifetime = liveLifetime
@@ -54,13 +53,13 @@ func (c *Client) CheckScoped(ctx context.Context, query grants.Query) (grants.An
 	answer := c.resolve(ctx, query, at)
 	if answer.err != nil {
 		c.config.Metrics.unanswered.Inc()
-		return grants.Answer{Expires: c.config.Clock.Now().Add(minLifetime)}, fmt.Errorf("asking LuckPerms: %w", answer.err)
+		return permissions.Answer{Expires: c.config.Clock.Now().Add(minLifetime)}, fmt.Errorf("asking LuckPerms: %w", answer.err)
 	}
-	return grants.Answer{Decision: answer.value, Expires: answer.expires}, nil
+	return permissions.Answer{Decision: answer.value, Expires: answer.expires}, nil
 }
 
 //nolint:contextcheck // Requests are shared, so they use the context of the connection.
-func (c *Client) resolve(ctx context.Context, query grants.Query, at freshness) result[permissions.Decision] {
+func (c *Client) resolve(ctx context.Context, query permissions.Query, at freshness) result[permissions.Decision] {
 	id, permission := query.Player.UUID, strings.ToLower(query.Node)
 	player := c.users.get(ctx, id, at, func() result[user] { return c.loadUser(id) })
 	if player.err != nil {

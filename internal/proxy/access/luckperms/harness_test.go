@@ -21,7 +21,6 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/grants"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/testing/luckpermstest"
@@ -48,7 +47,7 @@ func playerWith(id uuid.UUID) permissions.Player {
 // fixture is a Checker with a Client, which reaches the stand-in through pipes. It runs on the fake
 // clock of synctest.
 type fixture struct {
-	*grants.Checker
+	*permissions.Checker
 
 	t      *testing.T
 	api    *luckpermstest.API
@@ -107,7 +106,7 @@ func (f *fixture) start() {
 		defer f.mu.Unlock()
 		f.log = append(f.log, line)
 	}, funcr.Options{})
-	var sources *grants.Sources
+	var sources *permissions.Sources
 	f.client = New(Config{
 		Dir: f.dir, Clock: clock.RealClock{}, Log: log, Metrics: NewMetrics(prometheus.NewRegistry()),
 		OnChange: func(uuid string) { sources.Forget(uuid) }, OnStatus: func() {},
@@ -124,9 +123,9 @@ func (f *fixture) start() {
 			}
 		},
 	})
-	sources = grants.NewSources(clock.RealClock{}, log, f.client)
+	sources = permissions.NewSources(clock.RealClock{}, log, f.client)
 	sources.Start(ctx)
-	f.Checker = grants.NewChecker(f.store, log, sources)
+	f.Checker = &permissions.Checker{Network: f.store, Sources: sources, Clock: clock.RealClock{}, Log: log}
 	go f.client.Run(ctx)
 }
 

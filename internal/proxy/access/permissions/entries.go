@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package permissions evaluates the permission entries of a Network.
+// Package permissions checks the permissions of players. It first uses the entries of the Network's
+// spec.permissions, which the manager sends. For permissions that the Network does not set, it
+// queries optional external sources.
 package permissions
 
 import (

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package adminsocket serves the kubectl plugin on a Unix socket, and is the client of that socket.
+package adminsocket
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/go-logr/logr"
+	"github.com/google/uuid"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
+	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
+)
+
+const (
+	// socketFile is the Unix socket in the state directory on which the proxy serves the kubectl
+	// plugin. Only a process in the proxy's container can reach it.
+	socketFile = "admin.sock"
+	// maxRequest limits the bytes of a request.
+	maxRequest = 4096
+	// timeout limits a request and its response.
+	timeout = 10 * time.Second
+)
+
+// Server lists and moves this proxy's players.
+type Server struct {
+	Roster *fleet.Roster
+	Store  *directory.Store
+	Log    logr.Logger
+}
+
+// Ask sends an admin.Request in JSON to the proxy that runs with the state directory, and
+// copies its admin.Response to out.
+func Ask(ctx context.Context, stateDir, request string, out io.Writer) error {
+	client := &http.Client{Timeout: timeout, Transport: &http.Transport{
+		DisableKeepAlives: true,
+		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(stateDir, socketFile))
+		},
+	}}
+	post, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://proxy", strings.NewReader(request))
+	if err != nil {
+		return fmt.Errorf("building the request: %w", err)
+	}
+	response, err := client.Do(post)
+	if err != nil {
+		return fmt.Errorf("the proxy does not answer on its socket; check its log: %w", errors.Unwrap(err))
+	}
+	defer response.Body.Close()
+	if _, err := io.Copy(out, response.Body); err != nil {
+		return fmt.Errorf("copying the proxy's response: %w", err)
+	}
+	return nil
+}
+
+// Serve serves socketFile until ctx ends. Players do not need it, so a failure is only logged.
+func (s *Server) Serve(ctx context.Context, stateDir string) {
+	path := filepath.Join(stateDir, socketFile)
+	// A killed process leaves its socket behind. If the removal fails, Listen reports it.
+	_ = os.Remove(path)
+	listener, err := new(net.ListenConfig).Listen(ctx, "unix", path)
+	if err == nil {
+		defer listener.Close()
+		err = os.Chmod(path, 0o600)
+	}
+	if err == nil {
+		server := &http.Server{Handler: s, ReadTimeout: timeout, WriteTimeout: timeout}
+		defer context.AfterFunc(ctx, func() { _ = server.Close() })()
+		err = server.Serve(listener)
+	}
+	if ctx.Err() == nil {
+		s.Log.Error(err, "cannot serve the socket for kubectl spawnery players and send")
+	}
+}
+
+// ServeHTTP answers one admin.Request.
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	var request admin.Request
+	var response admin.Response
+	err := json.NewDecoder(io.LimitReader(r.Body, maxRequest)).Decode(&request)
+	switch {
+	case err != nil:
+		err = fmt.Errorf("reading the request: %w", err)
+	case request.Verb == admin.ListPlayers:
+		response.Players = s.listPlayers(request)
+	case request.Verb == admin.SendPlayer:
+		if err = s.sendPlayer(r.Context(), request); err == nil {
+			response.Players = s.listPlayers(request)
+		}
+	default:
+		err = fmt.Errorf("this proxy does not know the verb %q; restart its group to update it", request.Verb)
+	}
+	if err != nil {
+		response.Error = err.Error()
+	}
+	// A write error only means that the client has disconnected.
+	_ = json.NewEncoder(w).Encode(response)
+}
+
+// findPlayer returns the confirmed player with a name or a UUID, or nil.
+func (s *Server) findPlayer(nameOrID string) *player.Player {
+	profile := &agentv1alpha1.Player{Name: nameOrID}
+	if id, err := uuid.Parse(nameOrID); err == nil {
+		profile.Uuid = id[:]
+	}
+	return s.Roster.FindConfirmed(profile)
+}
+
+func (s *Server) listPlayers(request admin.Request) []admin.Player {
+	var players []*player.Player
+	if request.Player == "" {
+		players = s.Roster.All()
+	} else if p := s.findPlayer(request.Player); p != nil {
+		players = append(players, p)
+	}
+	view := s.Store.View()
+	list := make([]admin.Player, len(players))
+	for i, p := range players {
+		at := p.Location()
+		list[i] = admin.Player{
+			Name: p.Profile().Name, UUID: p.Profile().ID.String(),
+			Server: at.Server, Group: view.Server(at.Server).GetGroup(),
+			ConnectingTo: at.Destination, WaitingFor: at.AwaitedGroup(), Spectator: at.Spectator, Stuck: at.Stuck,
+		}
+		if request.Addresses {
+			list[i].Address = p.Address().String()
+		}
+	}
+	return list
+}
+
+// sendPlayer moves a player as /cloud send does. It succeeds also if the player now waits for a
+// sleeping group, or is already on the server or in the group.
+func (s *Server) sendPlayer(ctx context.Context, request admin.Request) error {
+	p := s.findPlayer(request.Player)
+	if p == nil {
+		return errors.New("the player has left this proxy")
+	}
+	current := p.Server()
+	if current == "" {
+		return errors.New("the player is not on a server yet; try again when they are")
+	}
+	if request.To == current || request.To == s.Store.View().Server(current).GetGroup() {
+		return nil
+	}
+	s.Log.Info("an administrator sends a player", "player", p.Profile().Name, "to", request.To)
+	ctx, cancel := context.WithTimeout(ctx, fleet.ConnectTimeout)
+	defer cancel()
+	err := p.SwitchPastQueue(ctx, request.To)
+	if _, waiting := errors.AsType[*player.WaitingError](err); err == nil || waiting {
+		return nil
+	}
+	if _, refused := errors.AsType[*player.SwitchError](err); refused {
+		return fmt.Errorf("the move was refused: %w", err)
+	}
+	return fmt.Errorf("the switch did not finish, and the player may still be moved: %w", err)
+}

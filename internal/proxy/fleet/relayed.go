@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package fleet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"golang.org/x/sync/semaphore"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
+)
+
+// maxTasks limits the number of queued tasks. The same limit applies separately to running tasks.
+const maxTasks = 256
+
+// Tasks queues the requests of plugins that may block, from this proxy's servers and from other proxies.
+type Tasks chan func(context.Context)
+
+// NewTasks returns an empty queue.
+func NewTasks() Tasks { return make(Tasks, maxTasks) }
+
+// Add queues a task. It returns false if the queue is full.
+func (t Tasks) Add(task func(context.Context)) bool {
+	select {
+	case t <- task:
+		return true
+	default:
+		return false
+	}
+}
+
+// Run runs queued tasks until ctx ends.
+func (t Tasks) Run(ctx context.Context) {
+	running := semaphore.NewWeighted(maxTasks)
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case task := <-t:
+			if running.Acquire(ctx, 1) != nil {
+				return
+			}
+			go func() {
+				defer running.Release(1)
+				task(ctx)
+			}()
+		}
+	}
+}
+
+var (
+	errPlayerNotFound = errors.New("the player is not on this proxy")
+	errNoCarrier      = errors.New("no player's connection can carry the plugin message")
+)
+
+// handleRelayed executes a request from another proxy and sends the result.
+func (o *Orders) handleRelayed(ctx context.Context, request *agentv1alpha1.Errand, send func(*agentv1alpha1.ProxyMessage)) {
+	result := &agentv1alpha1.ErrandResult{Id: request.GetId(), Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
+	response := &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_ErrandResult{ErrandResult: result}}
+	task := func(ctx context.Context) {
+		if err := o.executeRelayed(ctx, request, result); err != nil {
+			result.Verdict, result.Detail = verdictOf(err), err.Error()
+		}
+		send(response)
+	}
+	switch {
+	case request.GetSendPlayer() == nil && request.GetDisconnectPlayer() == nil:
+		// All requests other than SendPlayer and DisconnectPlayer finish without blocking. They run
+		// inline, because plugins rely on their order.
+		task(ctx)
+	case !o.Tasks.Add(task):
+		result.Verdict, result.Detail = agentv1alpha1.Verdict_VERDICT_TOO_OFTEN, "the task queue of this proxy is full"
+		send(response)
+	}
+}
+
+func verdictOf(err error) agentv1alpha1.Verdict {
+	switch {
+	case errors.Is(err, errPlayerNotFound), errors.Is(err, errNoCarrier):
+		return agentv1alpha1.Verdict_VERDICT_NOT_FOUND
+	case errors.Is(err, protocol.ErrMalformed):
+		return agentv1alpha1.Verdict_VERDICT_MALFORMED
+	}
+	return agentv1alpha1.Verdict_VERDICT_REFUSED
+}
+
+// executeRelayed executes a relayed request. For FindPlayer it sets the address in result.
+func (o *Orders) executeRelayed(ctx context.Context, request *agentv1alpha1.Errand, result *agentv1alpha1.ErrandResult) error {
+	switch body := request.GetErrand().(type) {
+	case *agentv1alpha1.Errand_FindPlayer:
+		return o.withPlayer(body.FindPlayer.GetPlayer(), func(p *player.Player) error {
+			result.Address = p.RemoteAddr().String()
+			return nil
+		})
+	case *agentv1alpha1.Errand_SendPlayer:
+		return o.withPlayer(body.SendPlayer.GetPlayer(), func(p *player.Player) error { return SendPlayer(ctx, p, body.SendPlayer.GetTo()) })
+	case *agentv1alpha1.Errand_TellPlayers:
+		return o.tell(body.TellPlayers)
+	case *agentv1alpha1.Errand_PluginPayload:
+		if !o.Roster.Deliver(body.PluginPayload) {
+			return errNoCarrier
+		}
+		return nil
+	case *agentv1alpha1.Errand_DisconnectPlayer:
+		return o.withPlayer(body.DisconnectPlayer.GetPlayer(), func(p *player.Player) error {
+			reason, err := protocol.ParseTextJSON(body.DisconnectPlayer.GetReason())
+			if err == nil {
+				p.Disconnect(reason)
+			}
+			return err
+		})
+	}
+	return fmt.Errorf("%w: this proxy does not support the request", protocol.ErrMalformed)
+}
+
+func (o *Orders) withPlayer(ref *agentv1alpha1.Player, do func(*player.Player) error) error {
+	if p := o.Roster.Find(ref); p != nil {
+		return do(p)
+	}
+	return errPlayerNotFound
+}
+
+func (o *Orders) tell(body *agentv1alpha1.TellPlayers) error {
+	line, err := protocol.ParseTextJSON(body.GetText())
+	if err != nil {
+		return err
+	}
+	if body.GetPlayer() == nil {
+		o.Roster.Broadcast(line)
+		return nil
+	}
+	return o.withPlayer(body.GetPlayer(), func(p *player.Player) error { p.QueueChat(line); return nil })
+}
+
+// SendPlayer moves a player of this proxy to a server or group, for a plugin. If the switch is
+// refused, it shows the reason in the player's chat. A wait for a sleeping group counts as success.
+func SendPlayer(ctx context.Context, p *player.Player, to string) error {
+	ctx, cancel := context.WithTimeout(ctx, ConnectTimeout)
+	defer cancel()
+	err := p.Switch(ctx, strings.ToLower(to))
+	if refused, ok := errors.AsType[*player.SwitchError](err); ok {
+		p.QueueChat(refused.Reason)
+	}
+	if _, waiting := errors.AsType[*player.WaitingError](err); waiting {
+		return nil
+	}
+	return err
+}

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package admission
+
+import (
+	"cmp"
+	"context"
+	"strconv"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/utils/clock"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
+	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
+	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
+)
+
+const (
+	// closureGrace is the time from the warning to the disconnect of a player whom the allowlist or
+	// a maintenance excludes. Manifests are applied one by one, so the allowlist can be switched on a
+	// moment before its entries exist.
+	closureGrace = 10 * time.Second
+	// closureInterval is the interval at which players are checked while the rules are unchanged.
+	closureInterval = time.Second
+	// maxClosureChecks limits the players whose permissions are looked up at once.
+	maxClosureChecks = 64
+)
+
+// JoinRules enforces bans, the allowlist and maintenance, at the login and for players who are online.
+type JoinRules struct {
+	Roster      *fleet.Roster
+	Store       *directory.Store
+	Permissions *permissions.Checker
+	Clock       clock.WithTicker
+	// Grace replaces closureGrace. It is optional.
+	Grace time.Duration
+
+	closures map[*player.Player]*closureState
+}
+
+// refusal returns the reason why a JoinRule keeps a player off the network, or nil.
+func (j *JoinRules) refusal(p *player.Player) *protocol.Text {
+	if reason := j.banRefusal(p); reason != nil {
+		return reason
+	}
+	if reason := j.allowlistRefusal(p); reason != nil {
+		return reason
+	}
+	return j.maintenanceRefusal(p)
+}
+
+func (j *JoinRules) banRefusal(p *player.Player) *protocol.Text {
+	if rule := j.Store.View().Rules.Ban(p.Identity(), p.Address(), j.Clock.Now()); rule != nil {
+		return new(joinrules.Explain(messages.Text(messages.LoginBanned), rule, joinrules.Screen))
+	}
+	return nil
+}
+
+func (j *JoinRules) allowlistRefusal(p *player.Player) *protocol.Text {
+	rules, now := j.Store.View().Rules, j.Clock.Now()
+	if rule := rules.Allowlist(now); rule != nil && !rules.Allows(p.Identity(), now) {
+		return new(joinrules.Explain(messages.Text(messages.LoginNotAllowed), rule, joinrules.Screen))
+	}
+	return nil
+}
+
+// maintenanceRefusal also records whether the player bypasses a maintenance of the network.
+func (j *JoinRules) maintenanceRefusal(p *player.Player) *protocol.Text {
+	rule, bypass := j.Store.View().Rules.NetworkMaintenance(j.Clock.Now()), p.Bypass()
+	bypass.Network = rule != nil && (bypass.Network || permissions.BypassesMaintenance(j.Permissions, p.Identity(), ""))
+	p.SetBypass(bypass)
+	if rule != nil && !bypass.Network {
+		return new(joinrules.Explain(messages.Text(messages.LoginMaintenance), rule, joinrules.Screen))
+	}
+	return nil
+}
+
+// RunBans disconnects banned players after each change of the rules, until ctx ends. It looks up no
+// permission, so a slow permission source cannot delay a ban.
+func (j *JoinRules) RunBans(ctx context.Context) {
+	for {
+		rules := j.Store.View().Rules
+		for _, p := range j.Roster.All() {
+			if reason := j.banRefusal(p); reason != nil {
+				// Disconnect can block on a write to a dead client.
+				go p.Disconnect(*reason)
+			}
+		}
+		if !j.Store.WaitForRules(ctx, rules, nil) {
+			return
+		}
+	}
+}
+
+// closureState is what the proxy remembers about a player between two checks.
+type closureState struct {
+	// warnedAt is zero unless the player must leave the network.
+	warnedAt time.Time
+	// toldGroup is the closed group that the player was told about.
+	toldGroup string
+}
+
+// RunClosures applies the allowlist and the maintenance rules to the players who are online, until
+// ctx ends.
+func (j *JoinRules) RunClosures(ctx context.Context) {
+	ticker := j.Clock.NewTicker(closureInterval)
+	defer ticker.Stop()
+	for {
+		rules := j.Store.View().Rules
+		j.CheckClosures()
+		if !j.Store.WaitForRules(ctx, rules, ticker.C()) {
+			return
+		}
+	}
+}
+
+// CheckClosures checks all players once. Calls must not overlap.
+func (j *JoinRules) CheckClosures() {
+	before := j.closures
+	j.closures = make(map[*player.Player]*closureState, len(before))
+	if !j.Store.View().Rules.Closes(j.Clock.Now()) {
+		for _, p := range j.Roster.All() {
+			p.SetBypass(ticket.Bypass{})
+		}
+		return
+	}
+	var checks errgroup.Group
+	checks.SetLimit(maxClosureChecks)
+	for _, p := range j.Roster.All() {
+		state := cmp.Or(before[p], &closureState{})
+		j.closures[p] = state
+		checks.Go(func() error {
+			j.checkNetworkClosure(p, state)
+			j.checkGroupClosure(p, state)
+			return nil
+		})
+	}
+	_ = checks.Wait()
+}
+
+// checkNetworkClosure warns a player who may no longer be on the network, and later disconnects them.
+func (j *JoinRules) checkNetworkClosure(p *player.Player, state *closureState) {
+	now, grace := j.Clock.Now(), cmp.Or(j.Grace, closureGrace)
+	reason := cmp.Or(j.allowlistRefusal(p), j.maintenanceRefusal(p))
+	switch {
+	case reason == nil:
+		state.warnedAt = time.Time{}
+	case state.warnedAt.IsZero():
+		state.warnedAt = now
+		p.QueueChat(*reason)
+		p.QueueChat(messages.Text(messages.RuleWarning, protocol.Plain(strconv.Itoa(int(grace.Seconds())))))
+	case now.Sub(state.warnedAt) >= grace:
+		go p.Disconnect(*reason)
+	}
+}
+
+// checkGroupClosure moves a player off a group in maintenance. Without a seat in a fallback group
+// the player stays, and the next check tries again.
+func (j *JoinRules) checkGroupClosure(p *player.Player, state *closureState) {
+	view, server, bypass := j.Store.View(), p.Server(), p.Bypass()
+	group := view.Server(server).GetGroup()
+	notice, closed := view.MaintenanceText(group, j.Clock.Now())
+	switch {
+	case server == "": // A transferred player keeps the bypass on the way to their server.
+	case !closed:
+		bypass.Group, state.toldGroup = "", ""
+	case bypass.Group == group || permissions.BypassesMaintenance(j.Permissions, p.Identity(), group):
+		bypass.Group = group
+	default:
+		if state.toldGroup != group {
+			state.toldGroup = group
+			p.QueueChat(notice)
+		}
+		p.MoveOffClosedGroup(server)
+	}
+	p.SetBypass(bypass)
+}

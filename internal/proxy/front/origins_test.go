@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package front
+
+import (
+	"net/netip"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	clocktesting "k8s.io/utils/clock/testing"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+)
+
+func TestLoginsAreCountedByOrigin(t *testing.T) {
+	clk := clocktesting.NewFakePassiveClock(time.Unix(1_000_000_000, 0))
+	o := &Origins{Clock: clk}
+	cluster := []string{"192.0.2.7/32", "10.244.0.0/16"}
+	for _, address := range []string{"192.0.2.7", "10.244.3.1", "::ffff:10.244.3.1", "192.0.2.8", "2001:db8::1"} {
+		o.count(netip.MustParseAddr(address), cluster)
+	}
+	o.count(netip.MustParseAddr("10.244.3.1"), nil)
+	o.count(netip.MustParseAddr("198.51.100.1"), []string{"198.51.100.0/24"}) // the cluster's CIDRs have changed
+	for _, step := range []struct {
+		after time.Duration
+		want  *agentv1alpha1.LoginOrigins
+	}{
+		{0, &agentv1alpha1.LoginOrigins{Logins: 6, FromCluster: 4}},
+		{9 * time.Minute, &agentv1alpha1.LoginOrigins{Logins: 6, FromCluster: 4}},
+		{time.Minute, &agentv1alpha1.LoginOrigins{}},
+	} {
+		clk.SetTime(clk.Now().Add(step.after))
+		if got := o.Report(); !proto.Equal(got, step.want) {
+			t.Errorf("%s later: Report() = %v, want %v", step.after, got, step.want)
+		}
+	}
+	o.count(netip.MustParseAddr("10.244.3.1"), cluster)
+	if got, want := o.Report(), (&agentv1alpha1.LoginOrigins{Logins: 1, FromCluster: 1}); !proto.Equal(got, want) {
+		t.Errorf("Report() with a reused bucket = %v, want %v", got, want)
+	}
+}

@@ -1,0 +1,280 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package front is where clients arrive. It applies the limits, answers server list pings, and logs
+// players in, directly or behind an upstream proxy.
+package front
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/go-logr/logr"
+	"k8s.io/utils/clock"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/configmaps"
+	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
+	"github.com/spawnery/spawnery-operator/internal/proxy/front/admission"
+	"github.com/spawnery/spawnery-operator/internal/proxy/front/serverlist"
+	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
+	"github.com/spawnery/spawnery-operator/internal/proxy/login"
+	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/proxy/metrics"
+	"github.com/spawnery/spawnery-operator/internal/proxy/player"
+)
+
+const (
+	// statusTimeout limits the handshake and a server list ping.
+	statusTimeout = 10 * time.Second
+	// headerTimeout limits the wait for a PROXY protocol header.
+	headerTimeout = 5 * time.Second
+	// disconnectGrace is the time that a disconnected client gets to read the reason.
+	disconnectGrace = 2 * time.Second
+	// acceptRetryDelay is the pause after accepting a connection has failed. The usual cause is a
+	// lack of file descriptors.
+	acceptRetryDelay = 50 * time.Millisecond
+)
+
+// Server accepts connections, and takes each client from its handshake to the end of its session.
+type Server struct {
+	Listener   net.Listener
+	Gate       *guard.ConnLimiter
+	Identifier *Identifier
+	Admission  *admission.Admission
+	Roster     *fleet.Roster
+	// Players is what the session of each player gets.
+	Players *player.Dependencies
+	// OnLeave is called when a session has ended.
+	OnLeave    func(permissions.Player)
+	Store      *directory.Store
+	ConfigMaps *configmaps.Reader
+	Metrics    *metrics.Metrics
+	Clock      clock.Clock
+	Log        logr.Logger
+}
+
+// Serve accepts connections until ctx ends, and returns when all of them are closed.
+func (s *Server) Serve(ctx context.Context) error {
+	stop := context.AfterFunc(ctx, func() { s.Listener.Close() })
+	defer stop()
+	var connections sync.WaitGroup
+	defer connections.Wait()
+	for {
+		nc, err := s.Listener.Accept()
+		switch {
+		case ctx.Err() != nil:
+			return context.Cause(ctx)
+		case errors.Is(err, net.ErrClosed):
+			return fmt.Errorf("accepting connections: %w", err)
+		case err != nil:
+			s.Log.Error(err, "cannot accept a connection")
+			s.Clock.Sleep(acceptRetryDelay)
+			continue
+		}
+		connections.Go(func() {
+			// Run the session in a new goroutine. The login has grown this goroutine's stack, and
+			// that memory would otherwise stay allocated for hours.
+			if run := s.handle(ctx, nc); run != nil {
+				connections.Go(run)
+			}
+		})
+	}
+}
+
+// handle serves a connection until it ends or a player has logged in. After a login it returns the
+// function that runs the player's session.
+func (s *Server) handle(ctx context.Context, nc net.Conn) func() {
+	nc, from := s.resolveClient(nc)
+	if nc == nil {
+		return nil
+	}
+	pass := s.enterGate(nc, from)
+	if pass == nil {
+		return nil
+	}
+	stop := context.AfterFunc(ctx, func() { nc.Close() })
+	cleanup := func() {
+		stop()
+		pass.Release()
+		nc.Close()
+	}
+	conn := guard.NewConn(nc, s.Clock)
+	conn.CountTraffic(&s.Metrics.ClientTraffic)
+	p, err := s.handleHandshake(ctx, &incoming{conn: conn, packets: protocol.NewClientConn(conn), from: from, permit: pass})
+	if p != nil {
+		pass.MarkProven()
+		return func() {
+			defer cleanup()
+			s.runSession(ctx, p)
+		}
+	}
+	defer cleanup()
+	if _, rejected := errors.AsType[*login.RejectedError](err); rejected {
+		// Read all remaining input. Closing a socket with unread input resets the connection, and
+		// the client might then never see why it was rejected.
+		conn.SetFinalTimeout(disconnectGrace)
+		_ = conn.CloseWrite()
+		_, _ = io.Copy(io.Discard, conn)
+	}
+	if err != nil {
+		s.Log.V(1).Info("connection closed", "from", from.String(), "cause", err.Error())
+	}
+	return nil
+}
+
+// enterGate applies the connection limits and returns the connection's permit, or nil if it is
+// refused. If the limiter refuses the connection, or evicts it later, the connection is closed and
+// counted in the metrics.
+func (s *Server) enterGate(nc net.Conn, from netip.Addr) *guard.Permit {
+	refuse := func() {
+		s.Metrics.CountRefusal(metrics.LimitConnections)
+		nc.Close()
+	}
+	acquire := s.Gate.Acquire
+	if s.Identifier.isUpstream(from) {
+		acquire = s.Gate.AcquireShared
+	}
+	pass := acquire(from, refuse)
+	if pass == nil {
+		refuse()
+	}
+	return pass
+}
+
+// resolveClient returns the connection and the client's address. For a trusted load balancer, the
+// address comes from the PROXY header. A header from any other peer is rejected later as an invalid
+// handshake. resolveClient closes a connection that it refuses, and then returns nil.
+func (s *Server) resolveClient(nc net.Conn) (net.Conn, netip.Addr) {
+	peer := addressOf(nc)
+	trusted := guard.ParseRanges(s.Store.Settings().GetProxyProtocol().GetTrustedCidrs())
+	if !trusted.Contains(peer) {
+		return nc, peer
+	}
+	pass := s.enterGate(nc, peer)
+	if pass == nil {
+		return nil, peer
+	}
+	defer pass.Release()
+	err := nc.SetReadDeadline(s.Clock.Now().Add(headerTimeout))
+	var rest net.Conn
+	from := peer
+	if err == nil {
+		rest, from, err = guard.ReadHeader(nc, peer)
+	}
+	if err != nil {
+		s.Metrics.CountRefusal(metrics.LimitProxyProtocol)
+		s.Log.V(1).Info("connection closed", "from", peer.String(), "cause", err.Error())
+		nc.Close()
+		return nil, peer
+	}
+	return rest, from
+}
+
+func addressOf(nc net.Conn) netip.Addr {
+	if tcp, ok := nc.RemoteAddr().(*net.TCPAddr); ok {
+		return tcp.AddrPort().Addr().Unmap()
+	}
+	return netip.Addr{}
+}
+
+// incoming is a client connection that has not logged in yet.
+type incoming struct {
+	conn    *guard.Conn
+	packets *protocol.Conn
+	from    netip.Addr
+	permit  *guard.Permit
+	// handshake is set once it is read.
+	handshake protocol.Handshake
+}
+
+// handleHandshake answers a server list ping, or logs the client in and returns the player.
+func (s *Server) handleHandshake(ctx context.Context, in *incoming) (*player.Player, error) {
+	if err := in.conn.SetReadTimeout(statusTimeout); err != nil {
+		return nil, err
+	}
+	handshake, err := login.ReadHandshake(in.packets)
+	if err != nil {
+		return nil, err
+	}
+	if handshake.Intent == protocol.IntentStatus {
+		if err := s.Identifier.checkStatusRequest(in.from); err != nil {
+			return nil, err
+		}
+		s.Metrics.StatusRequests.Inc()
+		return nil, serverlist.Serve(in.packets, s.ConfigMaps.Content().Protocols, handshake.Protocol, func() serverlist.Info { return s.ServerListEntry(handshake.CleanHost()) })
+	}
+	in.handshake = handshake
+	p, err := s.logIn(ctx, in)
+	s.Metrics.CountLogin(err)
+	if err != nil {
+		return nil, err
+	}
+	profile := p.Profile()
+	s.Log.Info("player connected", "player", profile.Name, "uuid", profile.ID.String(), "from", p.Address().String(),
+		"host", handshake.CleanHost(), "protocol", handshake.Protocol)
+	return p, nil
+}
+
+// logIn logs a client in and adds it to the roster. The client is then in the configuration phase.
+func (s *Server) logIn(ctx context.Context, in *incoming) (*player.Player, error) {
+	ctx, cancel := context.WithTimeout(ctx, login.Timeout)
+	defer cancel()
+	client, mode, err := s.Identifier.identify(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	p := player.New(s.Players, client, mode, in.from)
+	if reason := s.Admission.Admit(ctx, p, mode); reason != nil {
+		return nil, s.Identifier.reject(in, *reason, admission.Cause(*reason))
+	}
+	if err := s.Identifier.Login.Accept(client); err != nil {
+		s.Roster.Remove(p)
+		p.Abandon()
+		return nil, err
+	}
+	return p, nil
+}
+
+func (s *Server) runSession(ctx context.Context, p *player.Player) {
+	defer s.Roster.Remove(p)
+	defer s.OnLeave(p.Identity())
+	err := p.Run(ctx)
+	s.Metrics.CountDisconnect(p, err)
+	s.Log.Info("player disconnected", "player", p.Profile().Name, "cause", err.Error())
+}
+
+// ServerListEntry returns the data for a server list ping to a host name.
+func (s *Server) ServerListEntry(host string) serverlist.Info {
+	view := s.Store.View()
+	return serverlist.Info{
+		MOTD:    s.motd(view, host),
+		Favicon: s.ConfigMaps.Content().Favicon,
+		Online:  s.Roster.NetworkPlayers(view),
+		Limit:   int(view.Settings.GetPlayerLimit()),
+	}
+}
+
+// motd returns the text for the server list of a client that connects to host. The maintenance of
+// a group shows on the forced hosts that try this group first.
+func (s *Server) motd(view *directory.View, host string) string {
+	now := s.Clock.Now()
+	rule := view.Rules.NetworkMaintenance(now)
+	if groups := player.ForcedGroups(view.Settings, host); rule == nil && len(groups) > 0 {
+		rule = view.Rules.GroupMaintenance(groups[0], now)
+	}
+	switch {
+	case rule == nil:
+		return view.Settings.GetMotd()
+	case rule.GetMotd() != "":
+		return rule.GetMotd()
+	}
+	return s.Players.Localizer.Render("", messages.Text(messages.RuleMOTD)).String()
+}
