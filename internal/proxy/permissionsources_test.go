@@ -17,8 +17,9 @@ import (
 // sourceFunc adapts a function to permissions.Source.
 type sourceFunc func(ctx context.Context, node string) (permissions.Decision, error)
 
-func (s sourceFunc) Check(ctx context.Context, _ permissions.Player, node string) (permissions.Decision, error) {
-	return s(ctx, node)
+func (s sourceFunc) Check(ctx context.Context, query permissions.Query) (permissions.Answer, error) {
+	decision, err := s(ctx, query.Node)
+	return permissions.Answer{Decision: decision}, err
 }
 
 func hangs(ctx context.Context, _ string) (permissions.Decision, error) {

@@ -121,17 +121,12 @@ func (c *playerCommands) listDestinations(caller Caller) []protocol.Text {
 		lines[0] = messages.Text(messages.CommandServerHere, protocol.Plain(at))
 	}
 	for _, group := range view.Groups() {
-		servers := slices.DeleteFunc(view.Servers(group.GetName()), func(s *agentv1alpha1.DirectoryServer) bool { return !isJoinable(s) })
+		servers := slices.DeleteFunc(view.Servers(group.GetName()), func(s *agentv1alpha1.DirectoryServer) bool { return !directory.Joinable(s) })
 		if (len(servers) > 0 || view.Wakes(group.GetName(), caller.Server())) && c.grants.MayJoin(caller.Identity(), group.GetName()) {
 			lines = append(lines, formatGroupDestinations(view, group, servers))
 		}
 	}
 	return lines
-}
-
-// isJoinable reports whether players can join a server by name.
-func isJoinable(s *agentv1alpha1.DirectoryServer) bool {
-	return s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_OPEN || s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME
 }
 
 func formatGroupDestinations(view *directory.View, group *agentv1alpha1.DirectoryGroup, servers []*agentv1alpha1.DirectoryServer) protocol.Text {
@@ -180,7 +175,7 @@ func (c *playerCommands) destinations(include func(group string) bool) []string 
 		}
 		names = append(names, group.GetName())
 		for _, s := range view.Servers(group.GetName()) {
-			if isJoinable(s) {
+			if directory.Joinable(s) {
 				names = append(names, s.GetName())
 			}
 		}

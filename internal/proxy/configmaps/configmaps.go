@@ -59,7 +59,7 @@ func New(dir string) (*Reader, error) {
 		return nil, err
 	}
 	r := &Reader{dir: dir, builtIn: builtIn}
-	r.reload(Settings{})
+	r.reload(nil)
 	return r, nil
 }
 
@@ -77,14 +77,6 @@ func (t Translator) Render(locale string, text protocol.Text) protocol.Text {
 	return t.Reader.Content().Translations.Render(messages.Languages{Player: locale, Fallback: t.Settings().GetFallbackLocale()}, text)
 }
 
-// Settings are the ProxyGroup's settings that affect how the ConfigMaps are read.
-type Settings struct {
-	// FaviconKey is the ConfigMap key of the favicon, or empty if there is none.
-	FaviconKey string
-	// FallbackLocale is used for players whose language has no translation.
-	FallbackLocale string
-}
-
 // Watch reloads the files periodically until ctx ends. It calls changed after each change.
 func (r *Reader) Watch(ctx context.Context, clk clock.WithTicker, settings func() *agentv1alpha1.ProxySettings, changed func()) {
 	log := logr.FromContextOrDiscard(ctx)
@@ -92,8 +84,7 @@ func (r *Reader) Watch(ctx context.Context, clk clock.WithTicker, settings func(
 	ticker := clk.NewTicker(reloadInterval)
 	defer ticker.Stop()
 	for {
-		current := settings()
-		if r.reload(Settings{FaviconKey: current.GetFaviconKey(), FallbackLocale: current.GetFallbackLocale()}) {
+		if r.reload(settings()) {
 			changed()
 		}
 		if problems := r.Content().Problems; !sameProblems(logged, problems) {
@@ -112,10 +103,10 @@ func (r *Reader) Watch(ctx context.Context, clk clock.WithTicker, settings func(
 }
 
 // reload reads the files again and reports whether anything changed.
-func (r *Reader) reload(settings Settings) bool {
-	favicon := r.favicon.reload(r.dir, settings.FaviconKey)
+func (r *Reader) reload(settings *agentv1alpha1.ProxySettings) bool {
+	favicon := r.favicon.reload(r.dir, settings.GetFaviconKey())
 	protocols := r.protocols.reload(r.dir, r.builtIn)
-	translations := r.translations.reload(r.dir, settings.FallbackLocale)
+	translations := r.translations.reload(r.dir, settings.GetFallbackLocale())
 	if r.Content() != nil && !favicon && !protocols && !translations {
 		return false
 	}

@@ -139,7 +139,7 @@ func TestFaviconIsLoadedOrReported(t *testing.T) {
 			dir := t.TempDir()
 			writeConfigMap(t, dir, "favicon", tc.files)
 			r := newTestReader(t, dir)
-			r.reload(Settings{FaviconKey: tc.key})
+			r.reload(&agentv1alpha1.ProxySettings{FaviconKey: tc.key})
 			if diff := cmp.Diff(tc.want, problemLines(r.Content())); diff != "" {
 				t.Error(diff)
 			}
@@ -157,7 +157,7 @@ func TestFaviconIsLoadedOrReported(t *testing.T) {
 func TestUnmountedConfigMapsAreNoProblem(t *testing.T) {
 	for name, dir := range map[string]string{"no directory": "", "an empty directory": t.TempDir()} {
 		r := newTestReader(t, dir)
-		r.reload(Settings{FaviconKey: "icon.png"})
+		r.reload(&agentv1alpha1.ProxySettings{FaviconKey: "icon.png"})
 		if c := r.Content(); c.Favicon != "" || c.Problems != nil || len(c.Protocols.Numbers()) == 0 {
 			t.Errorf("%s: %+v", name, c)
 		}
@@ -275,7 +275,7 @@ func TestProblemsAreBounded(t *testing.T) {
 	if len(problems) != maxProblems || problems[maxProblems-1].GetReason() != "and 70 more problems" {
 		t.Errorf("%d problems, the last is %v", len(problems), problems[len(problems)-1])
 	}
-	long := newProblem(protocolsPart, "a", strings.Repeat("ü", 900)).GetReason()
+	long := newProblem(agentv1alpha1.ConfigPart_CONFIG_PART_PROTOCOLS, "a", strings.Repeat("ü", 900)).GetReason()
 	if len(long) > maxReasonBytes || !strings.HasSuffix(long, "ü…") {
 		t.Errorf("a reason of %d bytes: %q", len(long), long)
 	}

@@ -17,16 +17,13 @@ const (
 	// maxFaviconBytes limits the size of the favicon, to leave room for the rest of a status
 	// response. Clients read at most 32767 characters of that response.
 	maxFaviconBytes = 16 << 10
-
-	faviconPart = agentv1alpha1.ConfigPart_CONFIG_PART_FAVICON
 )
 
 // faviconState is the result of the last reload of the favicon.
 type faviconState struct {
-	snapshot mount
-	key      string
-	url      string
-	problems []*agentv1alpha1.ConfigProblem
+	reading
+	key string
+	url string
 }
 
 // reload reads the favicon again and reports whether it changed.
@@ -35,15 +32,11 @@ func (s *faviconState) reload(dir, key string) bool {
 	if key == s.key && found.equal(s.snapshot) {
 		return false
 	}
-	*s = faviconState{snapshot: found, key: key}
-	switch mountErr := mountProblem(faviconPart, found); {
-	case !found.exists || key == "":
-	case mountErr != nil:
-		s.problems = append(s.problems, mountErr)
-	default:
+	*s = faviconState{reading: reading{part: agentv1alpha1.ConfigPart_CONFIG_PART_FAVICON, snapshot: found}, key: key}
+	if key != "" && s.checkMount() {
 		var reason string
 		if s.url, reason = dataURL(found, key); reason != "" {
-			s.problems = append(s.problems, newProblem(faviconPart, key, reason))
+			s.addProblem(key, reason)
 		}
 	}
 	return true

@@ -17,8 +17,6 @@ import (
 )
 
 const (
-	messagesPart = agentv1alpha1.ConfigPart_CONFIG_PART_MESSAGES
-
 	// defaultFallback is the default fallback locale. It needs no translations.
 	defaultFallback = "en_us"
 
@@ -30,10 +28,9 @@ var localeName = regexp.MustCompile(`^[a-z]{2,8}([_-][a-z0-9]{2,8})?$`)
 
 // translationState is the result of the last reload of the translations.
 type translationState struct {
-	snapshot mount
+	reading
 	fallback string
 	table    *messages.Translations
-	problems []*agentv1alpha1.ConfigProblem
 }
 
 // reload reads the translations again and reports whether they changed.
@@ -42,18 +39,16 @@ func (s *translationState) reload(dir, fallback string) bool {
 	if s.table != nil && fallback == s.fallback && found.equal(s.snapshot) {
 		return false
 	}
-	*s = translationState{snapshot: found, fallback: fallback, table: &messages.Translations{}}
-	if mountErr := mountProblem(messagesPart, found); mountErr != nil {
-		s.problems = append(s.problems, mountErr)
+	*s = translationState{reading: reading{part: agentv1alpha1.ConfigPart_CONFIG_PART_MESSAGES, snapshot: found}, fallback: fallback, table: &messages.Translations{}}
+	if !s.checkMount() {
 		return true
 	}
 	origin := map[string]string{}
 	for _, key := range sortedKeys(found.files) {
 		s.addFile(key, found.files[key], origin)
 	}
-	if found.exists && fallback != "" && fallback != defaultFallback && !s.table.Has(fallback) {
-		s.problems = append(s.problems, newProblem(messagesPart, "", fmt.Sprintf(
-			"fallbackLocale is %s, but that locale has no messages; add a key %s.yaml", fallback, fallback)))
+	if fallback != "" && fallback != defaultFallback && !s.table.Has(fallback) {
+		s.addProblem("", fmt.Sprintf("fallbackLocale is %s, but that locale has no messages; add a key %s.yaml", fallback, fallback))
 	}
 	return true
 }
@@ -80,19 +75,12 @@ func (s *translationState) addFile(key string, content []byte, origin map[string
 		return
 	}
 	for _, item := range entries {
-		switch {
-		case item.invalid != "":
+		if item.invalid != "" {
 			s.addProblem(key, fmt.Sprintf("%s%s: %s", item.line, item.key, item.invalid))
-		default:
-			if err := s.table.Add(locale, messages.Key(item.key), item.text); err != nil {
-				s.addProblem(key, item.line+err.Error())
-			}
+		} else if err := s.table.Add(locale, messages.Key(item.key), item.text); err != nil {
+			s.addProblem(key, item.line+err.Error())
 		}
 	}
-}
-
-func (s *translationState) addProblem(key, reason string) {
-	s.problems = append(s.problems, newProblem(messagesPart, key, reason))
 }
 
 // entry is one message in a translation file.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
@@ -82,7 +83,7 @@ func TestTranslationsSkipOnlyInvalidMessages(t *testing.T) {
 			dir := t.TempDir()
 			writeConfigMap(t, dir, "messages", tc.files)
 			r := newTestReader(t, dir)
-			r.reload(Settings{FallbackLocale: tc.fallback})
+			r.reload(&agentv1alpha1.ProxySettings{FallbackLocale: tc.fallback})
 			if diff := cmp.Diff(tc.want, problemLines(r.Content())); diff != "" {
 				t.Error(diff)
 			}

@@ -28,17 +28,26 @@ func newProblem(part agentv1alpha1.ConfigPart, key, reason string) *agentv1alpha
 	return &agentv1alpha1.ConfigProblem{Part: part, Key: key, Reason: reason}
 }
 
-// mountProblem returns the problem with the ConfigMap as a whole, or nil.
-func mountProblem(part agentv1alpha1.ConfigPart, found mount) *agentv1alpha1.ConfigProblem {
+// reading is the content of one ConfigMap at the last reload, and what is wrong with it.
+type reading struct {
+	part     agentv1alpha1.ConfigPart
+	snapshot mount
+	problems []*agentv1alpha1.ConfigProblem
+}
+
+func (r *reading) addProblem(key, reason string) {
+	r.problems = append(r.problems, newProblem(r.part, key, reason))
+}
+
+// checkMount reports whether the ConfigMap has keys. It adds a problem if a configured one has none.
+func (r *reading) checkMount() bool {
 	switch {
-	case !found.exists:
-		return nil
-	case found.readError != "":
-		return newProblem(part, "", "the ConfigMap cannot be read: "+found.readError)
-	case len(found.files) == 0:
-		return newProblem(part, "", "the ConfigMap does not exist or has no keys; create it in the group's namespace")
+	case r.snapshot.readError != "":
+		r.addProblem("", "the ConfigMap cannot be read: "+r.snapshot.readError)
+	case r.snapshot.exists && len(r.snapshot.files) == 0:
+		r.addProblem("", "the ConfigMap does not exist or has no keys; create it in the group's namespace")
 	}
-	return nil
+	return len(r.snapshot.files) > 0
 }
 
 // truncateProblems keeps the first problems and replaces the rest with their count.

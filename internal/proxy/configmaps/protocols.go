@@ -11,15 +11,12 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
-const protocolsPart = agentv1alpha1.ConfigPart_CONFIG_PART_PROTOCOLS
-
 // protocolState is the result of the last reload of the protocols ConfigMap. Each row in that
 // ConfigMap defines one protocol version, in the format of protocols.json.
 type protocolState struct {
-	snapshot mount
-	table    *protocol.Table
-	problems []*agentv1alpha1.ConfigProblem
-	origin   map[int32]string
+	reading
+	table  *protocol.Table
+	origin map[int32]string
 }
 
 // reload reads the protocols ConfigMap again and reports whether it changed.
@@ -28,10 +25,8 @@ func (s *protocolState) reload(dir string, builtIn *protocol.Table) bool {
 	if s.table != nil && found.equal(s.snapshot) {
 		return false
 	}
-	*s = protocolState{snapshot: found, table: builtIn, origin: map[int32]string{}}
-	if mountErr := mountProblem(protocolsPart, found); mountErr != nil {
-		s.problems = append(s.problems, mountErr)
-	}
+	*s = protocolState{reading: reading{part: agentv1alpha1.ConfigPart_CONFIG_PART_PROTOCOLS, snapshot: found}, table: builtIn, origin: map[int32]string{}}
+	s.checkMount()
 	for _, key := range sortedKeys(found.files) {
 		s.addFile(key, found.files[key])
 	}
@@ -65,8 +60,4 @@ func (s *protocolState) addFile(key string, content []byte) {
 		s.origin[number] = key
 		s.table = s.table.With(parsed)
 	}
-}
-
-func (s *protocolState) addProblem(key, reason string) {
-	s.problems = append(s.problems, newProblem(protocolsPart, key, reason))
 }

@@ -95,3 +95,46 @@ func (v *View) DisplayName(group string) string {
 func (v *View) directory() *agentv1alpha1.Directory {
 	return &agentv1alpha1.Directory{Revision: v.revision, Full: true, NetworkPlayers: int32(v.NetworkPlayers), Groups: v.groups, Servers: v.All()}
 }
+
+// Joinable reports whether players can join a server, at least by name.
+func Joinable(s *agentv1alpha1.DirectoryServer) bool {
+	return s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_OPEN || s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME
+}
+
+// typeEphemeral is the type of the groups that grow when players wait for a seat.
+const typeEphemeral = "Ephemeral"
+
+// Wakes reports whether a player on the server from may wait for a group to start a server. The
+// group must be Ephemeral, have no open server, and have room for another server. A player cannot
+// wait for their own group, because the manager counts a player either as seated or as waiting.
+func (v *View) Wakes(name, from string) bool {
+	group := v.Group(name)
+	if group.GetType() != typeEphemeral || v.Settings.GetHoldSeconds() == 0 || v.Server(from).GetGroup() == name {
+		return false
+	}
+	running := int32(0)
+	for _, server := range v.Servers(name) {
+		if server.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_OPEN {
+			return false
+		}
+		if server.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME {
+			running++
+		}
+	}
+	return running < ceiling(group)
+}
+
+// ScaledToZero reports whether a group may have no server, because of a pin or its spec.
+func (v *View) ScaledToZero(name string) bool {
+	// A group without a type comes from a manager that sends no sizes.
+	group := v.Group(name)
+	return group.GetType() != "" && ceiling(group) == 0
+}
+
+// ceiling returns the largest number of servers that a group may have now.
+func ceiling(group *agentv1alpha1.DirectoryGroup) int32 {
+	if group.Pinned != nil {
+		return min(group.GetPinned(), group.GetMaxServers())
+	}
+	return group.GetMaxServers()
+}

@@ -6,8 +6,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
+	"sync/atomic"
 	"time"
+
+	"k8s.io/utils/lru"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
@@ -33,11 +35,12 @@ type Orders struct {
 	Roster *Roster
 	Tasks  Tasks
 
-	connects connectResults
+	// connects maps the IDs of recent connect orders to their results, which are nil while they run.
+	connects *lru.Cache // string → *atomic.Pointer[agentv1alpha1.ConnectResult]
 }
 
 // execute handles any order but a response. It returns false if a new report must follow, which is
-// the case for Welcome, the settings, the directory and unknown orders.
+// the case for Welcome, the settings, the directory and unknown orders. Calls must not overlap.
 func (o *Orders) execute(ctx context.Context, order *agentv1alpha1.ProxyOrder, send func(*agentv1alpha1.ProxyMessage)) bool {
 	switch order := order.GetOrder().(type) {
 	case *agentv1alpha1.ProxyOrder_Connect:
@@ -93,17 +96,21 @@ func (o *Orders) handleConnect(ctx context.Context, order *agentv1alpha1.Connect
 	respond := func(result *agentv1alpha1.ConnectResult) {
 		send(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_ConnectResult{ConnectResult: result}})
 	}
-	result, isNew := o.connects.begin(order.GetId())
-	if result != nil {
-		respond(result)
+	if o.connects == nil {
+		o.connects = lru.New(maxConnectResults)
 	}
-	if !isNew {
+	if known, repeated := o.connects.Get(order.GetId()); repeated {
+		if result := known.(*atomic.Pointer[agentv1alpha1.ConnectResult]).Load(); result != nil {
+			respond(result)
+		}
 		return
 	}
+	stored := &atomic.Pointer[agentv1alpha1.ConnectResult]{}
+	o.connects.Add(order.GetId(), stored)
 	go func() {
 		result := &agentv1alpha1.ConnectResult{Id: order.GetId()}
 		result.Verdict, result.Detail = o.connect(ctx, order)
-		o.connects.finish(result)
+		stored.Store(result)
 		respond(result)
 	}()
 }
@@ -133,41 +140,4 @@ func (o *Orders) connect(ctx context.Context, order *agentv1alpha1.ConnectOrder)
 		return agentv1alpha1.Verdict_VERDICT_FAILED, fmt.Sprintf("the switch did not finish, and the player may still be moved: %v", err)
 	}
 	return agentv1alpha1.Verdict_VERDICT_DONE, ""
-}
-
-// connectResults remembers the manager's recent orders to move a player to another server.
-type connectResults struct {
-	mu sync.Mutex
-	// results maps the ID of each order to its result. The result is nil while the order runs.
-	results map[string]*agentv1alpha1.ConnectResult
-	// ids lists the order IDs, oldest first.
-	ids []string
-}
-
-// begin records the ID of an order. It returns the stored result, if any, and whether the order is
-// new.
-func (c *connectResults) begin(id string) (*agentv1alpha1.ConnectResult, bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if result, exists := c.results[id]; exists {
-		return result, false
-	}
-	if c.results == nil {
-		c.results = map[string]*agentv1alpha1.ConnectResult{}
-	}
-	if len(c.ids) == maxConnectResults {
-		delete(c.results, c.ids[0])
-		c.ids = c.ids[1:]
-	}
-	c.results[id] = nil
-	c.ids = append(c.ids, id)
-	return nil, true
-}
-
-func (c *connectResults) finish(result *agentv1alpha1.ConnectResult) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if _, exists := c.results[result.GetId()]; exists {
-		c.results[result.GetId()] = result
-	}
 }

@@ -10,16 +10,16 @@ import (
 )
 
 func TestStoredConnectResultsAreLimited(t *testing.T) {
-	var c connectResults
+	o := &Orders{Roster: NewRoster()}
+	results := make(chan *agentv1alpha1.ProxyMessage)
 	for number := range 3 * maxConnectResults {
 		id := strconv.Itoa(number)
-		if _, isNew := c.begin(id); !isNew {
-			t.Fatalf("begin(%s) = false, want true", id)
+		o.handleConnect(t.Context(), &agentv1alpha1.ConnectOrder{Id: id}, func(m *agentv1alpha1.ProxyMessage) { results <- m })
+		if got := (<-results).GetConnectResult(); got.GetId() != id {
+			t.Fatalf("result = %v, want that of order %s", got, id)
 		}
-		c.finish(&agentv1alpha1.ConnectResult{Id: id})
 	}
-	c.finish(&agentv1alpha1.ConnectResult{Id: "0"})
-	if len(c.results) != maxConnectResults || len(c.ids) != maxConnectResults {
-		t.Errorf("stored results, IDs = %d, %d, want %d of each", len(c.results), len(c.ids), maxConnectResults)
+	if got := o.connects.Len(); got != maxConnectResults {
+		t.Errorf("stored results = %d, want %d", got, maxConnectResults)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"strings"
 
-	"golang.org/x/sync/semaphore"
+	"golang.org/x/sync/errgroup"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -36,19 +36,14 @@ func (t Tasks) Add(task func(context.Context)) bool {
 
 // Run runs queued tasks until ctx ends.
 func (t Tasks) Run(ctx context.Context) {
-	running := semaphore.NewWeighted(maxTasks)
+	var running errgroup.Group
+	running.SetLimit(maxTasks)
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case task := <-t:
-			if running.Acquire(ctx, 1) != nil {
-				return
-			}
-			go func() {
-				defer running.Release(1)
-				task(ctx)
-			}()
+			running.Go(func() error { task(ctx); return nil })
 		}
 	}
 }

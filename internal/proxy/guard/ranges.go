@@ -2,7 +2,10 @@
 
 package guard
 
-import "net/netip"
+import (
+	"net/netip"
+	"slices"
+)
 
 // Ranges is a list of IP address ranges.
 type Ranges []netip.Prefix
@@ -20,12 +23,7 @@ func ParseRanges(cidrs []string) Ranges {
 
 // Contains reports whether an address is in one of the ranges.
 func (r Ranges) Contains(address netip.Addr) bool {
-	for _, prefix := range r {
-		if prefix.Contains(address.Unmap()) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(r, func(prefix netip.Prefix) bool { return prefix.Contains(address.Unmap()) })
 }
 
 // sharedSpace is the shared address space of RFC 6598. It is treated as private, because tunnels

@@ -207,11 +207,7 @@ func (h *Handler) resolveProfile(ctx context.Context, client *Client, name strin
 		client.Profile = protocol.Profile{ID: protocol.OfflineUUID(name), Name: name}
 		return nil
 	}
-	proof := bySession
-	if client.Ticket != nil {
-		proof = byTicket
-	}
-	secret, err := h.encrypt(client.Conn, proof)
+	secret, err := h.encrypt(client)
 	if err != nil {
 		return fmt.Errorf("enabling encryption for %s: %w", name, err)
 	}
@@ -290,19 +286,12 @@ func (h *Handler) rejectVersion(conn *protocol.Conn, number int32) error {
 	return Reject(conn, number, protocol.Plain(h.localize(reason).String()), ErrUnsupportedVersion)
 }
 
-// proof is the way in which a client proves its identity.
-type proof int
-
-const (
-	bySession proof = iota
-	byTicket
-)
-
-// encrypt negotiates a shared secret with the client and enables encryption.
-func (h *Handler) encrypt(conn *protocol.Conn, by proof) ([]byte, error) {
-	token := make([]byte, tokenSize)
+// encrypt negotiates a shared secret with the client and enables encryption. A client with a ticket
+// does not contact the session server.
+func (h *Handler) encrypt(client *Client) ([]byte, error) {
+	conn, token := client.Conn, make([]byte, tokenSize)
 	_, _ = rand.Read(token) // crypto/rand.Read never returns an error
-	request := protocol.EncryptionRequest{PublicKey: h.keyDER, VerifyToken: token, Authenticate: by == bySession}
+	request := protocol.EncryptionRequest{PublicKey: h.keyDER, VerifyToken: token, Authenticate: client.Ticket == nil}
 	if err := conn.WritePacket(protocol.LoginEncryptionRequest, request.Payload()); err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	_ "embed"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
@@ -216,31 +217,23 @@ type Message struct {
 //go:embed messages.json
 var embedded []byte
 
-var catalogue, order = mustParse(embedded)
+var catalogue, ordered = mustParse(embedded)
 
-// mustParse parses the embedded catalogue. It returns the messages by key, and the keys in file
-// order.
-func mustParse(data []byte) (map[Key]Message, []Key) {
+// mustParse parses the embedded catalogue. It returns the messages by key, and in file order.
+func mustParse(data []byte) (map[Key]Message, []Message) {
 	var list []Message
 	if err := json.Unmarshal(data, &list); err != nil {
 		panic(fmt.Sprintf("messages.json: %v", err))
 	}
-	byKey, keys := make(map[Key]Message, len(list)), make([]Key, 0, len(list))
+	byKey := make(map[Key]Message, len(list))
 	for _, m := range list {
 		byKey[m.Key] = m
-		keys = append(keys, m.Key)
 	}
-	return byKey, keys
+	return byKey, list
 }
 
 // All returns all messages in the order of messages.json.
-func All() []Message {
-	list := make([]Message, 0, len(order))
-	for _, key := range order {
-		list = append(list, catalogue[key])
-	}
-	return list
-}
+func All() []Message { return slices.Clone(ordered) }
 
 // Text returns the message as a translatable component. The client inserts the arguments.
 func Text(key Key, arguments ...protocol.Text) protocol.Text {

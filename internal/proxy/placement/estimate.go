@@ -3,6 +3,7 @@
 package placement
 
 import (
+	"maps"
 	"sync"
 	"time"
 
@@ -53,11 +54,7 @@ func (e *estimates) recordAgentCount(server string, taken int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	now := e.clock.Now()
-	for name, count := range e.reported {
-		if now.Sub(count.at) >= agentCountTTL {
-			delete(e.reported, name)
-		}
-	}
+	maps.DeleteFunc(e.reported, func(_ string, count agentCount) bool { return now.Sub(count.at) >= agentCountTTL })
 	if taken >= e.reported[server].taken {
 		e.reported[server] = agentCount{taken: taken, at: now}
 	}

@@ -45,13 +45,7 @@ func strategyOf(view *directory.View) routing.Strategy {
 // admitsPlayers reports whether a server admits new players, at least by name, and has an agent
 // that grants seats.
 func admitsPlayers(s *agentv1alpha1.DirectoryServer) bool {
-	switch s.GetDoor() {
-	case agentv1alpha1.DoorState_DOOR_STATE_OPEN, agentv1alpha1.DoorState_DOOR_STATE_BY_NAME:
-		return s.GetSeatAddress() != ""
-	case agentv1alpha1.DoorState_DOOR_STATE_CLOSED, agentv1alpha1.DoorState_DOOR_STATE_MOVING,
-		agentv1alpha1.DoorState_DOOR_STATE_UNSPECIFIED:
-	}
-	return false
+	return directory.Joinable(s) && s.GetSeatAddress() != ""
 }
 
 func (f *Finder) toRoutingServer(s *agentv1alpha1.DirectoryServer, r Request) routing.Server {

@@ -84,6 +84,14 @@ const (
 	PinnedToZero
 )
 
+var reasonTexts = map[Reason]string{
+	NoServers:         "no server is available",
+	NoSeats:           "no server has a free seat",
+	AgentsUnreachable: "no agent responded",
+	NotPermitted:      "the player may not join any group",
+	PinnedToZero:      "every group is pinned to 0",
+}
+
 // NoPlaceError is returned when no server has a seat for the player.
 type NoPlaceError struct {
 	Reason Reason
@@ -93,17 +101,5 @@ type NoPlaceError struct {
 
 // Error implements error.
 func (e *NoPlaceError) Error() string {
-	switch e.Reason {
-	case NoServers:
-		return fmt.Sprintf("no server is available (preferred group %q)", e.Group)
-	case NoSeats:
-		return fmt.Sprintf("no server has a free seat (preferred group %q)", e.Group)
-	case NotPermitted:
-		return fmt.Sprintf("the player may not join any group (preferred group %q)", e.Group)
-	case PinnedToZero:
-		return fmt.Sprintf("every group is pinned to 0 (preferred group %q)", e.Group)
-	case AgentsUnreachable:
-		return fmt.Sprintf("no agent responded (preferred group %q)", e.Group)
-	}
-	return "no seat was found"
+	return fmt.Sprintf("%s (preferred group %q)", reasonTexts[e.Reason], e.Group)
 }

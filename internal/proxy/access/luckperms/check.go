@@ -39,13 +39,7 @@ type user struct {
 }
 
 // Check implements permissions.Source.
-func (c *Client) Check(ctx context.Context, player permissions.Player, permission string) (permissions.Decision, error) {
-	answer, err := c.CheckScoped(ctx, permissions.Query{Player: player, Node: permission})
-	return answer.Decision, err
-}
-
-// CheckScoped implements permissions.ScopedSource.
-func (c *Client) CheckScoped(ctx context.Context, query permissions.Query) (permissions.Answer, error) {
+func (c *Client) Check(ctx context.Context, query permissions.Query) (permissions.Answer, error) {
 	at := freshness{now: c.config.Clock.Now(), lifetime: blindLifetime}
 	if c.live.Load() {
 		at.lifetime = liveLifetime

@@ -149,7 +149,7 @@ func TestAnswerFromBeforeEventIsNotStored(t *testing.T) {
 				}
 				_, _ = early.Body.WriteTo(w)
 			})
-			go func() { _, _ = f.client.Check(f.t.Context(), ada, "a") }()
+			go func() { _, _ = f.client.Check(f.t.Context(), permissions.Query{Player: ada, Node: "a"}) }()
 			go f.Check(ada, "a")
 			time.Sleep(delay / 2)
 			f.api.Set(holder, testNode{Key: "a", Denied: true})

@@ -48,7 +48,7 @@ type Config struct {
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
-// Client is a permissions.ScopedSource. It is safe for concurrent use.
+// Client is a permissions.Source. It is safe for concurrent use.
 type Client struct {
 	config Config
 	http   *http.Client

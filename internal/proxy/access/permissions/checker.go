@@ -199,21 +199,11 @@ func (c *Checker) currentRules() *Rules {
 	settings := c.Network.Settings()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.rules == nil {
-		c.rules = New(nil)
-	}
-	if settings == c.settings {
+	if c.rules != nil && settings == c.settings {
 		return c.rules
 	}
-	entries := make([]Entry, 0, len(settings.GetPermissions()))
-	for _, group := range settings.GetPermissions() {
-		entries = append(entries, Entry{
-			Name: group.GetName(), TrustOfflineNames: group.GetTrustOfflineNames(),
-			Players: group.GetPlayers(), Permissions: group.GetPermissions(), Inherits: group.GetInherits(),
-		})
-	}
-	before := c.rules.Warnings()
-	c.settings, c.rules = settings, New(entries)
+	before := cmp.Or(c.rules, &Rules{}).Warnings()
+	c.settings, c.rules = settings, New(settings.GetPermissions())
 	if !slices.Equal(before, c.rules.Warnings()) {
 		for _, warning := range c.rules.Warnings() {
 			c.Log.Info("a grant has no effect", "why", warning)

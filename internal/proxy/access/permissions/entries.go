@@ -9,21 +9,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-)
 
-// Entry is one entry of a Network's permissions.
-type Entry struct {
-	Name string
-	// TrustOfflineNames applies the grants to unauthenticated players too.
-	TrustOfflineNames bool
-	// Players are names or UUIDs, in any case.
-	Players []string
-	// Permissions are permission names, also called nodes. A trailing * matches any suffix. A
-	// leading - denies the permission.
-	Permissions []string
-	// Inherits names the entries whose permissions also apply to this entry.
-	Inherits []string
-}
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+)
 
 // Authentication tells whether a player's identity was verified.
 type Authentication uint8
@@ -71,7 +59,7 @@ type nodeSet struct {
 }
 
 // New compiles the entries into Rules. Call Rules.Warnings to find the parts that have no effect.
-func New(entries []Entry) *Rules {
+func New(entries []*agentv1alpha1.PermissionGroup) *Rules {
 	r := &Rules{members: map[string][]int{}, effective: make([]nodeSet, len(entries))}
 	byName := map[string]int{}
 	for i, e := range entries {
@@ -144,7 +132,7 @@ const trustedPath trust = true
 
 // collector collects the permissions that an entry inherits. It tolerates cycles.
 type collector struct {
-	entries []Entry
+	entries []*agentv1alpha1.PermissionGroup
 	byName  map[string]int
 	seen    []visit
 	found   nodeSet
@@ -158,7 +146,7 @@ type visit struct {
 // visit collects an entry and its parents. It may reach an entry twice, by a trusted and by an
 // untrusted path. The duplicate nodes do not change any decision.
 func (c *collector) visit(entry int, path trust) {
-	e := &c.entries[entry]
+	e := c.entries[entry]
 	path = path && trust(e.TrustOfflineNames)
 	if slices.Contains(c.seen, visit{entry, path}) {
 		return

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 )
 
@@ -24,8 +25,8 @@ var (
 )
 
 // grants returns one entry that gives Alice these permissions.
-func grants(nodes ...string) []permissions.Entry {
-	return []permissions.Entry{{Name: "staff", Players: []string{"Alice"}, Permissions: nodes}}
+func grants(nodes ...string) []*agentv1alpha1.PermissionGroup {
+	return []*agentv1alpha1.PermissionGroup{{Name: "staff", Players: []string{"Alice"}, Permissions: nodes}}
 }
 
 type query struct {
@@ -33,7 +34,7 @@ type query struct {
 	node   string
 }
 
-func check(t *testing.T, entries []permissions.Entry, want map[query]permissions.Decision) {
+func check(t *testing.T, entries []*agentv1alpha1.PermissionGroup, want map[query]permissions.Decision) {
 	t.Helper()
 	rules := permissions.New(entries)
 	for q, decision := range want {
@@ -105,14 +106,14 @@ func TestMembersMatchByNameOrUUID(t *testing.T) {
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
-			entries := []permissions.Entry{{Name: "e", Players: []string{tt.member}, Permissions: []string{"a.b"}}}
+			entries := []*agentv1alpha1.PermissionGroup{{Name: "e", Players: []string{tt.member}, Permissions: []string{"a.b"}}}
 			check(t, entries, map[query]permissions.Decision{{tt.player, "a.b"}: tt.want})
 		})
 	}
 }
 
 func TestAllEntriesOfPlayerApply(t *testing.T) {
-	check(t, []permissions.Entry{
+	check(t, []*agentv1alpha1.PermissionGroup{
 		{Name: "byName", Players: []string{"alice"}, Permissions: []string{"a.*", "c"}},
 		{Name: "byUUID", Players: []string{aliceUUID}, Permissions: []string{"-a.b", "-c", "d"}},
 		{Name: "others", Players: []string{"Bob"}, Permissions: []string{"-d"}},
@@ -126,7 +127,7 @@ func TestAllEntriesOfPlayerApply(t *testing.T) {
 }
 
 func TestInheritance(t *testing.T) {
-	check(t, []permissions.Entry{
+	check(t, []*agentv1alpha1.PermissionGroup{
 		{Name: "owner", Players: []string{"Alice"}, Permissions: []string{"-mod.kick"}, Inherits: []string{"mod", "gone"}},
 		{Name: "mod", Players: []string{"Bob"}, Permissions: []string{"mod.*"}, Inherits: []string{"all"}},
 		{Name: "all", Permissions: []string{"hello"}, Inherits: []string{"owner"}}, // closes the cycle owner, mod, all
@@ -141,20 +142,20 @@ func TestInheritance(t *testing.T) {
 }
 
 func TestSelfInheritanceTerminates(t *testing.T) {
-	check(t, []permissions.Entry{{Name: "a", Players: []string{"Alice"}, Permissions: []string{"x"}, Inherits: []string{"a"}}},
+	check(t, []*agentv1alpha1.PermissionGroup{{Name: "a", Players: []string{"Alice"}, Permissions: []string{"x"}, Inherits: []string{"a"}}},
 		map[query]permissions.Decision{{alice, "x"}: permissions.Granted})
 }
 
 func TestUnauthenticatedPlayers(t *testing.T) {
 	const trusted, distrusted = true, false
-	chain := func(child, parent bool, nodes ...string) []permissions.Entry {
-		return []permissions.Entry{
+	chain := func(child, parent bool, nodes ...string) []*agentv1alpha1.PermissionGroup {
+		return []*agentv1alpha1.PermissionGroup{
 			{Name: "child", TrustOfflineNames: child, Players: []string{"Alice"}, Permissions: []string{"own"}, Inherits: []string{"parent"}},
 			{Name: "parent", TrustOfflineNames: parent, Permissions: append(nodes, "inherited")},
 		}
 	}
 	tests := map[string]struct {
-		entries        []permissions.Entry
+		entries        []*agentv1alpha1.PermissionGroup
 		own, inherited permissions.Decision
 	}{
 		"no grants by default":                   {chain(distrusted, distrusted), permissions.Unknown, permissions.Unknown},
@@ -174,7 +175,7 @@ func TestUnauthenticatedPlayers(t *testing.T) {
 }
 
 func TestTrustedPathAppliesBesideUntrustedPath(t *testing.T) {
-	check(t, []permissions.Entry{
+	check(t, []*agentv1alpha1.PermissionGroup{
 		{Name: "start", TrustOfflineNames: true, Players: []string{"Alice"}, Inherits: []string{"detour", "goal"}},
 		{Name: "detour", Inherits: []string{"goal"}},
 		{Name: "goal", TrustOfflineNames: true, Permissions: []string{"x"}},
@@ -182,7 +183,7 @@ func TestTrustedPathAppliesBesideUntrustedPath(t *testing.T) {
 }
 
 func TestWarnings(t *testing.T) {
-	rules := permissions.New([]permissions.Entry{
+	rules := permissions.New([]*agentv1alpha1.PermissionGroup{
 		{Name: "a", Inherits: []string{"b", "gone"}},
 		{Name: "b"},
 		{Name: "b", Players: []string{"Alice"}, Permissions: []string{"x"}},
@@ -202,12 +203,12 @@ func TestWarnings(t *testing.T) {
 	}
 }
 
-func anyEntries(t *rapid.T) []permissions.Entry {
+func anyEntries(t *rapid.T) []*agentv1alpha1.PermissionGroup {
 	names := []string{"a", "b", "c", "d"}
 	nodes := rapid.SampledFrom([]string{"x", "x.y", "x.y.z", "x.*", "x.y.*", "*", "-x", "-x.y", "-x.*", "-x.y.z", "-*"})
-	var entries []permissions.Entry
+	var entries []*agentv1alpha1.PermissionGroup
 	for _, name := range names {
-		entries = append(entries, permissions.Entry{
+		entries = append(entries, &agentv1alpha1.PermissionGroup{
 			Name: name, TrustOfflineNames: rapid.Bool().Draw(t, "trust"),
 			Players:     rapid.SliceOfN(rapid.SampledFrom([]string{"Alice", "Bob", aliceUUID}), 0, 2).Draw(t, "players"),
 			Permissions: rapid.SliceOfN(nodes, 0, 4).Draw(t, "nodes"),
@@ -272,9 +273,9 @@ func TestOneMoreDenialNeverGrants(t *testing.T) {
 }
 
 func BenchmarkCheck(b *testing.B) {
-	var entries []permissions.Entry
+	var entries []*agentv1alpha1.PermissionGroup
 	for i := range 16 {
-		e := permissions.Entry{Name: strconv.Itoa(i), Players: []string{"Alice"}, Inherits: []string{strconv.Itoa(i + 1)}}
+		e := &agentv1alpha1.PermissionGroup{Name: strconv.Itoa(i), Players: []string{"Alice"}, Inherits: []string{strconv.Itoa(i + 1)}}
 		for j := range 16 {
 			e.Permissions = append(e.Permissions, fmt.Sprintf("plugin%d.command%d.*", i, j))
 		}

@@ -4,7 +4,8 @@ package permissions
 
 import "strings"
 
-// node is one parsed permission of an entry, such as "spawnery.join.*".
+// node is one parsed permission of an entry, such as "spawnery.join.*". A trailing * matches any
+// suffix. A leading - denies the permission.
 type node struct {
 	text     string // without the leading - and the trailing *
 	wildcard bool

@@ -11,16 +11,15 @@ import (
 
 	"github.com/go-logr/logr"
 	"k8s.io/utils/clock"
-
 )
 
 // Source is an external source of permissions. It is queried only for permissions that the Network
 // does not set.
 type Source interface {
 	// Check looks up a permission. It must return when ctx ends, and ctx has a short deadline. An
-	// error counts as Unknown. Grants apply only to authenticated players. Denials apply to all
-	// players.
-	Check(ctx context.Context, player Player, node string) (Decision, error)
+	// error counts as Unknown until Answer.Expires. Grants apply only to authenticated players.
+	// Denials apply to all players.
+	Check(ctx context.Context, query Query) (Answer, error)
 }
 
 // Query is a check of one permission of one player.
@@ -39,14 +38,6 @@ type Answer struct {
 	Expires time.Time
 	// failed is set if a source returned an error or was too late.
 	failed bool
-}
-
-// ScopedSource is a Source whose answers can depend on the group and can expire.
-type ScopedSource interface {
-	Source
-	// CheckScoped is called instead of Check, with the same rules. Answer.Expires also applies to an
-	// error.
-	CheckScoped(ctx context.Context, query Query) (Answer, error)
 }
 
 const (
@@ -213,13 +204,7 @@ func (s *Sources) queryAll(ctx context.Context, query Query) Answer {
 }
 
 func (s *Sources) query(ctx context.Context, source Source, query Query) Answer {
-	var answer Answer
-	var err error
-	if scoped, ok := source.(ScopedSource); ok {
-		answer, err = scoped.CheckScoped(ctx, query)
-	} else {
-		answer.Decision, err = source.Check(ctx, query.Player, query.Node)
-	}
+	answer, err := source.Check(ctx, query)
 	if err != nil {
 		s.logFailure(ctx, err)
 		answer.Decision, answer.failed = Unknown, true

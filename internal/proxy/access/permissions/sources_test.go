@@ -33,13 +33,13 @@ type fakeSource struct {
 	calls     atomic.Int32
 }
 
-func (p *fakeSource) Check(ctx context.Context, _ Player, node string) (Decision, error) {
+func (p *fakeSource) Check(ctx context.Context, query Query) (Answer, error) {
 	p.calls.Add(1)
 	select {
 	case <-time.After(p.delay):
-		return p.decisions[node], p.err
+		return Answer{Decision: p.decisions[query.Node]}, p.err
 	case <-ctx.Done():
-		return Unknown, fmt.Errorf("asking for %s: %w", node, ctx.Err())
+		return Answer{}, fmt.Errorf("asking for %s: %w", query.Node, ctx.Err())
 	}
 }
 

@@ -31,32 +31,17 @@ func (h *Handler) enqueueRemote(via player.ServerConn, r bungee.Request, task fu
 }
 
 // relay sends a request to other proxies. Requests keep the order in which plugins sent them.
-func (h *Handler) relay(via player.ServerConn, r bungee.Request, request *agentv1alpha1.Errand) result {
-	return h.startRelay(via, r, request, relayOutcome)
-}
-
-// relayRemainder relays a request that this proxy has already handled in part. It succeeds even if
-// no other proxy has a recipient.
-func (h *Handler) relayRemainder(via player.ServerConn, r bungee.Request, request *agentv1alpha1.Errand) result {
-	return h.startRelay(via, r, request, func(response *agentv1alpha1.ErrandResult) result {
-		if response.GetVerdict() == agentv1alpha1.Verdict_VERDICT_NOT_FOUND {
-			return done
-		}
-		return relayOutcome(response)
-	})
-}
-
-func (h *Handler) startRelay(
-	via player.ServerConn, r bungee.Request, request *agentv1alpha1.Errand, outcomeFor func(*agentv1alpha1.ErrandResult) result,
-) result {
+// noRecipient is the outcome if no other proxy has a recipient. It is done for a request that this
+// proxy has already handled in part.
+func (h *Handler) relay(via player.ServerConn, r bungee.Request, noRecipient result, request *agentv1alpha1.Errand) result {
 	if !via.AllowRelayedRequest() {
 		return refused
 	}
 	call, failure := h.Relay.Start(request)
 	if call == nil {
-		return outcomeFor(failure)
+		return relayOutcome(failure, noRecipient)
 	}
-	outcome := h.enqueue(r.Subchannel, func(ctx context.Context) result { return outcomeFor(fleet.Await(ctx, call)) })
+	outcome := h.enqueue(r.Subchannel, func(ctx context.Context) result { return relayOutcome(fleet.Await(ctx, call), noRecipient) })
 	if outcome == refused {
 		// The task queue is full, so no task can wait for the result. The request has already been
 		// sent.
@@ -66,12 +51,12 @@ func (h *Handler) startRelay(
 	return outcome
 }
 
-func relayOutcome(response *agentv1alpha1.ErrandResult) result {
+func relayOutcome(response *agentv1alpha1.ErrandResult, noRecipient result) result {
 	switch response.GetVerdict() {
 	case agentv1alpha1.Verdict_VERDICT_DONE:
 		return done
 	case agentv1alpha1.Verdict_VERDICT_NOT_FOUND:
-		return notFound
+		return noRecipient
 	case agentv1alpha1.Verdict_VERDICT_MALFORMED:
 		return malformed
 	case agentv1alpha1.Verdict_VERDICT_FAILED:
@@ -87,7 +72,7 @@ func (h *Handler) connectOther(via player.ServerConn, r bungee.Request) result {
 	if p := h.Roster.Named(r.Player); p != nil {
 		return h.send(p, r)
 	}
-	return h.relay(via, r, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_SendPlayer{
+	return h.relay(via, r, notFound, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_SendPlayer{
 		SendPlayer: &agentv1alpha1.SendPlayer{Player: byName(r.Player), To: r.Target},
 	}})
 }
@@ -103,7 +88,7 @@ func (h *Handler) ipOther(via player.ServerConn, r bungee.Request) result {
 		}
 		from, response := h.Relay.FindAddress(ctx, entry.GetPlayer())
 		if !from.IsValid() {
-			return relayOutcome(response)
+			return relayOutcome(response, notFound)
 		}
 		return h.respond(via, bungee.IPOtherResponse(entry.GetPlayer().GetName(), from))
 	})
@@ -185,14 +170,14 @@ func (h *Handler) message(via player.ServerConn, r bungee.Request) result {
 			return refused
 		}
 		h.Roster.Broadcast(line)
-		return h.relayRemainder(via, r, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_TellPlayers{TellPlayers: chat}})
+		return h.relay(via, r, done, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_TellPlayers{TellPlayers: chat}})
 	}
 	if p := h.Roster.Named(r.Player); p != nil {
 		p.QueueChat(line)
 		return done
 	}
 	chat.Player = byName(r.Player)
-	return h.relay(via, r, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_TellPlayers{TellPlayers: chat}})
+	return h.relay(via, r, notFound, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_TellPlayers{TellPlayers: chat}})
 }
 
 func (h *Handler) kick(via player.ServerConn, r bungee.Request) result {
@@ -206,7 +191,7 @@ func (h *Handler) kick(via player.ServerConn, r bungee.Request) result {
 			return done
 		})
 	}
-	return h.relay(via, r, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_DisconnectPlayer{
+	return h.relay(via, r, notFound, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_DisconnectPlayer{
 		DisconnectPlayer: &agentv1alpha1.DisconnectPlayer{Player: byName(r.Player), Reason: reason.JSON(textProtocol)},
 	}})
 }
@@ -217,7 +202,7 @@ func (h *Handler) forwardToPlayer(via player.ServerConn, r bungee.Request) resul
 	}
 	payload := &agentv1alpha1.PluginPayload{Player: byName(r.Player), Payload: slices.Clone(r.Payload)}
 	if h.Roster.Named(r.Player) == nil {
-		return h.relay(via, r, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_PluginPayload{PluginPayload: payload}})
+		return h.relay(via, r, notFound, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_PluginPayload{PluginPayload: payload}})
 	}
 	if !h.Roster.Deliver(payload) {
 		return notFound
@@ -245,9 +230,9 @@ func (h *Handler) forward(via player.ServerConn, r bungee.Request) result {
 	case 0:
 		return done
 	case len(servers):
-		return h.relay(via, r, request)
+		return h.relay(via, r, notFound, request)
 	}
-	return h.relayRemainder(via, r, request)
+	return h.relay(via, r, done, request)
 }
 
 // forwardTargets returns the servers that a Forward message is addressed to, and whether its target

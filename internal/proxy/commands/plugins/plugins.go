@@ -143,6 +143,10 @@ func (h *Handler) uuid(via player.ServerConn, _ bungee.Request) result {
 	return h.respond(via, bungee.UUIDResponse(via.Player().Profile().ID))
 }
 
+func (h *Handler) getServers(via player.ServerConn, _ bungee.Request) result {
+	return h.respond(via, bungee.GetServersResponse(directory.Names(h.Store.View().All())))
+}
+
 func (h *Handler) getServer(via player.ServerConn, _ bungee.Request) result {
 	return h.respond(via, bungee.GetServerResponse(via.Server()))
 }
@@ -163,10 +167,6 @@ func (h *Handler) serversOf(target string) []string {
 		return []string{target}
 	}
 	return directory.Names(view.Servers(target))
-}
-
-func (h *Handler) getServers(via player.ServerConn, _ bungee.Request) result {
-	return h.respond(via, bungee.GetServersResponse(directory.Names(h.Store.View().All())))
 }
 
 // serverIP responds with the address of a server. It does not respond for a group, because a group
