@@ -19,7 +19,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/controllers/requests"
+	"github.com/spawnery/spawnery-operator/controllers/requests" //nolint:depguard // both ends of the channel are on trial
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
