@@ -114,7 +114,7 @@ func decisionOf(decided plan.Plan) v1alpha1.ScalingDecision {
 	}
 	for _, kept := range decided.Kept {
 		decision.Kept = append(decision.Kept, v1alpha1.KeptServers{
-			Reason: kept.Reason, Count: int32(kept.Count), Servers: kept.Servers, NotBefore: observe.ToAPITime(kept.NotBefore),
+			Reason: kept.Reason, Count: int32(kept.Count), Servers: kept.Servers, NotBefore: model.ToAPITime(kept.NotBefore),
 		})
 	}
 	return decision
