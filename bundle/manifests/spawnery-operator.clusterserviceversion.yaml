@@ -318,7 +318,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-27T10:23:28Z"
+    createdAt: "2026-12-27T13:29:08Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1154,6 +1154,13 @@ spec:
           the last successful start.
         displayName: Consecutive failed starts
         path: consecutiveFailures
+      - description: |-
+          decision is lastDecision of an Ephemeral group as data, with the reason for each server that
+          a scale-down keeps. It is written only when another field of the status changes. The reasons
+          CountUnknown, Occupied, Consolidating and Stabilizing can therefore be older than the status
+          of a Server.
+        displayName: Decision
+        path: decision
       - description: |-
           firstRegisteredAt is the time at which a server of this group was first registered with the
           proxies. It is never cleared.

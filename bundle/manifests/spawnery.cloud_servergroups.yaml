@@ -3163,6 +3163,116 @@ spec:
                 format: int32
                 minimum: 0
                 type: integer
+              decision:
+                description: |-
+                  decision is lastDecision of an Ephemeral group as data, with the reason for each server that
+                  a scale-down keeps. It is written only when another field of the status changes. The reasons
+                  CountUnknown, Occupied, Consolidating and Stabilizing can therefore be older than the status
+                  of a Server.
+                properties:
+                  alive:
+                    description: |-
+                      alive is the number of servers that have not failed, are not leaving, and are not on a
+                      leaving node.
+                    format: int32
+                    minimum: 0
+                    type: integer
+                  ceiling:
+                    description: ceiling is maxReplicas, or the size of a pin.
+                    format: int32
+                    minimum: 0
+                    type: integer
+                  floor:
+                    description: floor is minReplicas plus the active boosts, or the
+                      size of a pin.
+                    format: int32
+                    minimum: 0
+                    type: integer
+                  kept:
+                    description: kept groups the alive servers by the reason why a
+                      scale-down keeps them.
+                    items:
+                      description: KeptServers are the servers that a scale-down keeps
+                        for one reason.
+                      properties:
+                        count:
+                          description: count is the number of these servers.
+                          format: int32
+                          minimum: 1
+                          type: integer
+                        notBefore:
+                          description: |-
+                            notBefore is the earliest time at which one of these servers may be removed. It is set only
+                            for Stabilizing and Consolidating.
+                          format: date-time
+                          type: string
+                        reason:
+                          description: reason is why the servers are kept. Later versions
+                            may add values.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        servers:
+                          description: servers are the first ten of these servers
+                            by name.
+                          items:
+                            maxLength: 253
+                            type: string
+                          maxItems: 10
+                          type: array
+                          x-kubernetes-list-type: atomic
+                      required:
+                      - count
+                      - reason
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  outcome:
+                    description: outcome says what the group does, in words.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  provisional:
+                    description: provisional is the number of free seats, including
+                      those of starting servers.
+                    format: int32
+                    minimum: 0
+                    type: integer
+                  spare:
+                    description: spare is the value of scaling.spareSlots.
+                    format: int32
+                    minimum: 0
+                    type: integer
+                  toMove:
+                    description: toMove is the number of players who must move off
+                      a leaving node.
+                    format: int32
+                    minimum: 0
+                    type: integer
+                  waiting:
+                    description: waiting is the number of waiting players that count
+                      as demand.
+                    format: int32
+                    minimum: 0
+                    type: integer
+                  wanted:
+                    description: wanted is the number of additional servers that demand
+                      requires.
+                    format: int32
+                    minimum: 0
+                    type: integer
+                required:
+                - alive
+                - ceiling
+                - floor
+                - outcome
+                - provisional
+                - spare
+                - toMove
+                - waiting
+                - wanted
+                type: object
               firstRegisteredAt:
                 description: |-
                   firstRegisteredAt is the time at which a server of this group was first registered with the

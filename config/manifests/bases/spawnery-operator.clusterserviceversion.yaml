@@ -841,6 +841,13 @@ spec:
         displayName: Consecutive failed starts
         path: consecutiveFailures
       - description: |-
+          decision is lastDecision of an Ephemeral group as data, with the reason for each server that
+          a scale-down keeps. It is written only when another field of the status changes. The reasons
+          CountUnknown, Occupied, Consolidating and Stabilizing can therefore be older than the status
+          of a Server.
+        displayName: Decision
+        path: decision
+      - description: |-
           firstRegisteredAt is the time at which a server of this group was first registered with the
           proxies. It is never cleared.
         displayName: First registered
