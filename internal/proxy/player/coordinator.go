@@ -18,12 +18,10 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/player/wait"
 )
 
-const (
-	// configurationTimeout limits the time from a server login until the player is in the world.
-	// During that time the player occupies a seat without being visible in the game. The limit is
-	// high because a large resource pack takes minutes to load.
-	configurationTimeout = 10 * time.Minute
-)
+// configurationTimeout limits the time from a server login until the player is in the world. During
+// that time the player occupies a seat without being visible in the game. The limit is high because
+// a large resource pack takes minutes to load.
+const configurationTimeout = 10 * time.Minute
 
 // coordinator decides which server a player is on. One goroutine owns it, and other goroutines only
 // send to its channels.

@@ -119,7 +119,7 @@ func (h *hold) continueInQueue(ctx context.Context, noPlace *placement.NoPlaceEr
 	if noPlace.Reason != placement.NotPermitted && noPlace.Reason != placement.PinnedToZero {
 		c.location.update(func(loc *Location) { loc.WaitingFor = noPlace.Group })
 	}
-	// A long queue would search again with every change of the directory.
+	// The players of a long queue must not all search at every change of the directory.
 	h.Signal = nil
 	return wait.Outcome{State: wait.Waiting}
 }

@@ -19,7 +19,7 @@ func (c *coordinator) queued() *queueWait {
 	return w
 }
 
-// joinQueue puts the player into a queue, and ends any other wait. It returns false, and changes
+// joinQueue puts the player into a queue, and cancels a wait for another group. It returns false, and changes
 // nothing, if the queue is full.
 func (c *coordinator) joinQueue(request queue.Request) bool {
 	request.Priority = request.Priority || c.deps.QueuePriority(c.groups.identity, request.Group)

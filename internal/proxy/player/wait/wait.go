@@ -3,10 +3,10 @@
 // Package wait is the state machine for every wait of a player. A wait has a reason, a deadline, a
 // display and an outcome.
 //
-//	Begin ──► waiting ──► Case.Try ──► Done or Failed ──────────────┐
-//	           │  ▲          ├───────► Waiting, last attempt: Failed ┼──► Case.End
-//	           │  └──────────┴───────  Waiting: Display; or Retry    │
-//	           └── End or Cancel ───────────────────────────────────┘
+//	Begin ──► waiting ──► Case.Try ─┬─► Done or Failed ────────────────┐
+//	           │  ▲                 ├─► Waiting after the deadline ────┼──► Case.End
+//	           │  └─────────────────┴── Waiting (Display) or Retry     │
+//	           └──► End or Cancel ─────────────────────────────────────┘
 //
 // An attempt is due every second, on the wait's Signal, and at its deadline. To add a kind of wait,
 // add a Reason and a type that embeds Wait and implements Case.
