@@ -15,7 +15,6 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
@@ -139,7 +138,7 @@ func (p *Plan) planEphemeral(in Input) {
 		Gate:                backoff.MayCreate(p.Failures),
 		Channel:             in.Channel,
 		LeaderSince:         in.LeaderSince,
-		FirstRegisteredAt:   observe.FromAPITime(in.Group.Status.FirstRegisteredAt),
+		FirstRegisteredAt:   model.FromAPITime(in.Group.Status.FirstRegisteredAt),
 		ConsolidationTimers: in.ConsolidationTimers,
 	})
 	p.Create, p.CreateNote = make([]Creation, sizePlan.Creates), sizePlan.CreateNote
@@ -266,7 +265,7 @@ func countFailures(in Input) backoff.Streak {
 	history := backoff.History{
 		Streak: backoff.Streak{
 			Failures:      int(ptr.Deref(status.ConsecutiveFailures, 0)),
-			LastFailureAt: observe.FromAPITime(status.LastFailureAt),
+			LastFailureAt: model.FromAPITime(status.LastFailureAt),
 		},
 		ObservedGeneration: ptr.Deref(status.ObservedGeneration, in.Group.Generation),
 		Generation:         in.Group.Generation,

@@ -144,7 +144,7 @@ func newCATemplate(name string, now time.Time, lifetime time.Duration) *x509.Cer
 	return template
 }
 
-// newTemplate sets no serial number, so x509.CreateCertificate generates a random one.
+// newTemplate sets no serial number, so x509.CreateCertificate picks a random one.
 func newTemplate(name string, now time.Time, lifetime time.Duration) *x509.Certificate {
 	return &x509.Certificate{
 		Subject:   pkix.Name{CommonName: name},

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package throttle
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+)
+
+const (
+	// promptWakeRate and promptWakeBurst limit the wakes per second that are enqueued at once.
+	promptWakeRate  = 20
+	promptWakeBurst = 200
+	// wakeDelay is long enough to merge most of the reports that one player's move causes.
+	wakeDelay = 400 * time.Millisecond
+)
+
+// MergeWakes returns a source that merges the wakes of a busy network. While wakes are few, it
+// passes them on at once. Otherwise it delays those for which canWait is true, and the queue merges
+// the wakes of one object. It drops none.
+func MergeWakes(wakes source.Source, clk clock.PassiveClock, canWait func(reconcile.Request) bool) source.Source {
+	return source.Func(func(ctx context.Context, queue Queue) error {
+		return wakes.Start(ctx, &mergingQueue{Queue: queue, clock: clk, canWait: canWait})
+	})
+}
+
+type mergingQueue struct {
+	Queue
+	clock   clock.PassiveClock
+	canWait func(reconcile.Request) bool
+
+	mu       sync.Mutex
+	tokens   float64
+	lastWake time.Time
+}
+
+// Add enqueues the request now, or after wakeDelay. The queue keeps the earliest time of a request.
+func (q *mergingQueue) Add(request reconcile.Request) {
+	if q.takeToken() || !q.canWait(request) {
+		q.Queue.Add(request)
+		return
+	}
+	q.AddAfter(request, wakeDelay)
+}
+
+// takeToken implements a token bucket in which a refused wake also empties the bucket. A flood
+// therefore gets no prompt wakes, each of which would cost a reconcile that merges nothing.
+func (q *mergingQueue) takeToken() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	now := q.clock.Now()
+	available := min(q.tokens+now.Sub(q.lastWake).Seconds()*promptWakeRate, promptWakeBurst)
+	q.tokens, q.lastWake = max(available-1, 0), now
+	return available >= 1
+}
