@@ -201,7 +201,8 @@ func TestPlayersOfKilledProxyRejoinThroughAnother(t *testing.T) {
 	const players = 20
 	n := newNetwork(t)
 	lobby := n.addServer("lobby-a", serverOptions{playable: players, slots: players})
-	m := n.startFrozenManager()
+	clk := clocktesting.NewFakeClock(time.Now())
+	m := n.startStoreManager(clk)
 	other := n.channelDir(m, "front-b")
 	killed := launchProxyIn(t, n, n.channelDir(m, "front-a"))
 	b := n.startProxy(func(c *Config) { c.Channel.Directory, c.Channel.TokenFile = other, filepath.Join(other, "token") })
@@ -226,6 +227,10 @@ func TestPlayersOfKilledProxyRejoinThroughAnother(t *testing.T) {
 	if err := killed.cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
+	// The manager drops a player from the dead proxy's roster only for a report that is newer by its
+	// own clock.
+	n.eventually("the manager has lost the proxy", func() bool { return !m.store.Proxy("front-a").Connected })
+	clk.Step(time.Second)
 	for _, bot := range lost {
 		n.waitForDisconnect(bot)
 		n.waitForServer(n.connect(b, bot.Name()), "lobby-a")
