@@ -17,6 +17,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // resendInterval is the interval at which an unanswered ticket check or handover is sent again.
@@ -81,12 +82,7 @@ func responseID(order *agentv1alpha1.ProxyOrder) string {
 func (m *Manager) Connected() bool { return m.connected.Load() }
 
 // RequestReport schedules a report to the manager. It never blocks.
-func (m *Manager) RequestReport() {
-	select {
-	case m.changed <- struct{}{}:
-	default:
-	}
-}
+func (m *Manager) RequestReport() { waiting.Wake(m.changed) }
 
 // MarkUsed implements ticket.UsedTickets. It checks with the manager whether any proxy has already
 // accepted a ticket. A resent request does not count as another use.

@@ -11,6 +11,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // declineTimeout limits the wait for an agent to release a declined seat.
@@ -60,14 +61,7 @@ func (p *Place) exceedsPlayable() bool { return p.taken > int(p.Server.GetPlayab
 // renew renews the seat periodically until ctx ends. A failed renewal is only logged and the login
 // continues, because the agent is responsible for counting its players.
 func (p *Place) renew(ctx context.Context) {
-	ticker := p.finder.clock.NewTicker(seatrequest.RenewInterval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C():
-		}
+	for range waiting.Ticks(ctx.Done(), p.finder.clock, seatrequest.RenewInterval) {
 		requestCtx, cancel := context.WithTimeout(ctx, agentTimeout)
 		_, err := p.finder.agents.Renew(requestCtx, p.Server.GetSeatAddress(), p.seat, p.request)
 		cancel()

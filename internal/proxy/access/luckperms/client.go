@@ -18,6 +18,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (
@@ -97,7 +98,7 @@ func (c *Client) Run(ctx context.Context) {
 		}
 		c.setStatus(stateOf(err), err.Error())
 		c.sweep()
-		c.sleep(ctx, retry.next(c.config.Clock.Since(start)))
+		_ = waiting.Sleep(ctx, c.config.Clock, retry.next(c.config.Clock.Since(start)))
 	}
 }
 
@@ -128,7 +129,7 @@ func (c *Client) connect(ctx context.Context) error {
 
 // watchSecret closes the connection when the Secret changes.
 func (c *Client) watchSecret(conn *connection) {
-	for c.sleep(conn.ctx, secretInterval) {
+	for range waiting.Ticks(conn.ctx.Done(), c.config.Clock, secretInterval) {
 		if target, err := readEndpoint(c.config.Dir); err != nil || target != conn.endpoint {
 			conn.close(errSecretChanged)
 		}
@@ -159,17 +160,6 @@ func (c *Client) setStatus(state agentv1alpha1.LuckPermsState, cause string) {
 	c.config.Metrics.setState(state)
 	c.config.Log.Info("the connection to LuckPerms has changed", "state", stateLabels[state], "cause", cause)
 	c.config.OnStatus()
-}
-
-// sleep returns false if ctx has ended.
-func (c *Client) sleep(ctx context.Context, d time.Duration) bool {
-	timer := c.config.Clock.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-	case <-timer.C():
-	}
-	return ctx.Err() == nil
 }
 
 // backoff is a delay that doubles while attempts fail early.

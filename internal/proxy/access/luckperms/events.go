@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (
@@ -47,7 +48,7 @@ func (c *Client) followEvents(conn *connection) {
 		if lines == 0 {
 			c.setStatus(agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_NO_EVENTS, err.Error())
 		}
-		if !c.sleep(conn.ctx, retry.next(c.config.Clock.Since(start))) {
+		if waiting.Sleep(conn.ctx, c.config.Clock, retry.next(c.config.Clock.Since(start))) != nil {
 			return
 		}
 	}
@@ -73,10 +74,7 @@ func (c *Client) readStream(conn *connection) (int, error) {
 	scanner.Buffer(nil, maxEventLine)
 	lines := 0
 	for next := (event{}); scanner.Scan(); lines++ {
-		select {
-		case heard <- struct{}{}:
-		default:
-		}
+		waiting.Wake(heard)
 		c.goLive()
 		if player, changed := next.add(scanner.Text()); changed {
 			c.config.Metrics.events.Inc()

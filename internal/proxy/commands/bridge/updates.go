@@ -15,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (
@@ -82,10 +83,7 @@ func (r *Refresher) MarkStale(id string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.stale[id] = true
-	select {
-	case r.changed <- struct{}{}:
-	default:
-	}
+	waiting.Wake(r.changed)
 }
 
 // Run updates command lists until ctx ends. It updates one player at a time, so that a change for all

@@ -23,6 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (
@@ -120,15 +121,8 @@ func (k *Keyring) Watch(ctx context.Context, clk clock.WithTicker) {
 // poll calls reload until ctx ends. While a Secret has no usable value, the proxy keeps the
 // secrets that it has.
 func (k *Keyring) poll(ctx context.Context, clk clock.WithTicker, reload func() error) {
-	ticker := clk.NewTicker(secretPollInterval)
-	defer ticker.Stop()
 	failing := false
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C():
-		}
+	for range waiting.Ticks(ctx.Done(), clk, secretPollInterval) {
 		err := reload()
 		if err != nil && !failing {
 			k.Log.Error(err, "cannot use a mounted secret; keeping the earlier one")

@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (
@@ -193,16 +194,9 @@ func (e *Entry) compare(other *Entry) int {
 
 func (e *Entry) update(position int, turn bool) {
 	if turn && !e.turn || position != 0 && e.position == 0 {
-		e.signal()
+		waiting.Wake(e.changed)
 	}
 	e.position, e.turn = position, turn
-}
-
-func (e *Entry) signal() {
-	select {
-	case e.changed <- struct{}{}:
-	default:
-	}
 }
 
 // Cancel asks the goroutine that polls the entry to call Leave.
@@ -210,7 +204,7 @@ func (e *Entry) Cancel() {
 	e.queues.mu.Lock()
 	defer e.queues.mu.Unlock()
 	e.cancelled = true
-	e.signal()
+	waiting.Wake(e.changed)
 }
 
 // Changed returns a channel that signals the first position, each new turn, and Cancel.
