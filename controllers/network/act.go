@@ -153,7 +153,7 @@ type secretBuilder func(namespace, network string, value []byte) *corev1.Secret
 // check for the Secret first, because it has no permission to read it.
 func (r *Reconciler) ensureSecret(ctx context.Context, network *v1alpha1.Network, observed observation, build secretBuilder) error {
 	id := networkSecret{network: network.UID, name: build(network.Namespace, network.Name, nil).Name}
-	last, tried := r.secrets.get(id)
+	last, tried := r.secretAttempts.Get(id)
 	if tried && (!observed.volumesOverdue || observed.now.Sub(last) < secretRetryInterval) {
 		return nil
 	}
@@ -166,7 +166,7 @@ func (r *Reconciler) ensureSecret(ctx context.Context, network *v1alpha1.Network
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("create secret %s: %w", id.name, err)
 	}
-	r.secrets.record(id, observed.now)
+	r.secretAttempts.Set(id, observed.now)
 	return nil
 }
 

@@ -6,7 +6,6 @@ package network
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -23,6 +22,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/syncmap"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
@@ -65,8 +65,12 @@ type Reconciler struct {
 	// Random generates forwarding secrets and ticket keys. It must be cryptographically secure.
 	Random func([]byte) (int, error)
 
-	secrets   secretAttempts
-	prepared  preparations
+	// secretAttempts records when this process last tried to create each Secret of a Network.
+	// The operator may create Secrets but not read them. After a restart, it therefore tries to create
+	// the Secret once, and gets AlreadyExists if it exists.
+	secretAttempts syncmap.Map[networkSecret, time.Time]
+	// prepared holds the last preparation of each namespace.
+	prepared  syncmap.Map[string, preparation]
 	pacer     throttle.Pacer
 	forecasts forecasts
 	// spacer is set by SetupWithManager.
@@ -114,40 +118,16 @@ func (r *Reconciler) ByName(reader client.Client) reconcile.Reconciler {
 		var network v1alpha1.Network
 		if err := reader.Get(ctx, request.NamespacedName, &network); apierrors.IsNotFound(err) {
 			r.Sessions.DropDirectory(request.NamespacedName)
-			r.forecasts.forget(request.NamespacedName)
-			r.prepared.forget(request.Namespace)
+			r.forecasts.histories.Delete(request.NamespacedName)
+			r.prepared.Delete(request.Namespace)
 			return reconcile.Result{}, nil
 		}
 		return reconciler.Reconcile(ctx, request)
 	})
 }
 
-// secretAttempts records when this process last tried to create each Secret of a Network.
-// The operator may create Secrets but not read them. After a restart, it therefore tries to create
-// the Secret once, and gets AlreadyExists if it exists.
-type secretAttempts struct {
-	mu   sync.Mutex
-	last map[networkSecret]time.Time
-}
-
 // networkSecret identifies one Secret of a Network.
 type networkSecret struct {
 	network types.UID
 	name    string
-}
-
-func (a *secretAttempts) get(secret networkSecret) (time.Time, bool) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	at, ok := a.last[secret]
-	return at, ok
-}
-
-func (a *secretAttempts) record(secret networkSecret, now time.Time) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.last == nil {
-		a.last = map[networkSecret]time.Time{}
-	}
-	a.last[secret] = now
 }

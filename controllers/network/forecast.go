@@ -4,20 +4,19 @@ package network
 
 import (
 	"slices"
-	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/forecast"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/syncmap"
 )
 
 // forecasts holds the past player counts of each ServerGroup, by Network and by the group's name. A
 // new leader starts without them, so its proxies fill servers until a group grows again.
 type forecasts struct {
-	mu        sync.Mutex
-	histories map[types.NamespacedName]map[string]forecast.History
+	histories syncmap.Map[types.NamespacedName, map[string]forecast.History]
 }
 
 // addTo records the directory's player counts and sets the number of staying servers in each of its
@@ -26,30 +25,20 @@ type forecasts struct {
 func (f *forecasts) addTo(directory sessions.Directory, network types.NamespacedName, observed observation) {
 	adaptive := func(g v1alpha1.ProxyGroup) bool { return g.Spec.Routing.Strategy == v1alpha1.RoutingAdaptive }
 	if !slices.ContainsFunc(observed.proxyGroups, adaptive) {
-		f.forget(network)
+		f.histories.Delete(network)
 		return
 	}
 	players := map[string]int{}
 	for _, server := range directory.Servers {
 		players[server.GetGroup()] += int(server.GetPlayers())
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
+	previous, _ := f.histories.Get(network)
 	histories := make(map[string]forecast.History, len(directory.Groups))
 	for i, entry := range directory.Groups {
-		history := f.histories[network][entry.GetName()]
+		history := previous[entry.GetName()]
 		history.Record(observed.now, players[entry.GetName()])
 		histories[entry.GetName()] = history
 		entry.StayingServers = int32(history.StayingServers(&observed.serverGroups[i]))
 	}
-	if f.histories == nil {
-		f.histories = map[types.NamespacedName]map[string]forecast.History{}
-	}
-	f.histories[network] = histories
-}
-
-func (f *forecasts) forget(network types.NamespacedName) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	delete(f.histories, network)
+	f.histories.Set(network, histories)
 }

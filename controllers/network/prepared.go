@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -26,49 +25,26 @@ type preparation struct {
 	at      time.Time
 }
 
-// preparations holds the last preparation of each namespace.
-type preparations struct {
-	mu   sync.Mutex
-	last map[string]preparation
-}
-
-// wait returns how long the wanted check may be postponed.
-func (p *preparations) wait(namespace string, wanted preparation) time.Duration {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	last, ok := p.last[namespace]
-	if !ok || last.network != wanted.network || last.channel.Endpoint != wanted.channel.Endpoint || !bytes.Equal(last.channel.CA, wanted.channel.CA) {
+// wait returns how long the wanted check may be postponed after this one.
+func (p preparation) wait(wanted preparation) time.Duration {
+	if p.network != wanted.network || p.channel.Endpoint != wanted.channel.Endpoint || !bytes.Equal(p.channel.CA, wanted.channel.CA) {
 		return 0
 	}
-	return max(0, prepareInterval-wanted.at.Sub(last.at))
-}
-
-func (p *preparations) record(namespace string, done preparation) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.last == nil {
-		p.last = map[string]preparation{}
-	}
-	p.last[namespace] = done
-}
-
-func (p *preparations) forget(namespace string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	delete(p.last, namespace)
+	return max(0, prepareInterval-wanted.at.Sub(p.at))
 }
 
 // prepareNamespace creates or repairs the ServiceAccounts and the ConfigMap. If it has just done so,
 // it returns the delay after which it must be called again, so that every trigger leads to a check.
 func (r *Reconciler) prepareNamespace(ctx context.Context, network *v1alpha1.Network, now time.Time) (time.Duration, error) {
 	wanted := preparation{network: network.UID, channel: r.Channel(), at: now}
-	if wait := r.prepared.wait(network.Namespace, wanted); wait > 0 {
+	last, known := r.prepared.Get(network.Namespace)
+	if wait := last.wait(wanted); known && wait > 0 {
 		return wait, nil
 	}
-	r.prepared.forget(network.Namespace)
+	r.prepared.Delete(network.Namespace)
 	err := errors.Join(r.ensureServiceAccounts(ctx, network.Namespace), r.ensureChannel(ctx, network.Namespace, wanted.channel))
 	if err == nil {
-		r.prepared.record(network.Namespace, wanted)
+		r.prepared.Set(network.Namespace, wanted)
 	}
 	return 0, err
 }

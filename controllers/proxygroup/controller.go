@@ -6,7 +6,6 @@ package proxygroup
 
 import (
 	"context"
-	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
@@ -23,6 +22,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/syncmap"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
@@ -73,25 +73,20 @@ type Reconciler struct {
 // podTracker remembers the pods of each group, so that the reports of a deleted pod can be removed from
 // the session store.
 type podTracker struct {
-	mu   sync.Mutex
-	pods map[types.NamespacedName]map[types.UID]bool
+	pods syncmap.Map[types.NamespacedName, map[types.UID]bool]
 }
 
 // update stores the current pods of a group and returns the pods that have disappeared since the
 // last call.
 func (h *podTracker) update(group types.NamespacedName, current map[types.UID]bool) []types.UID {
-	h.mu.Lock()
-	defer h.mu.Unlock()
+	previous, _ := h.pods.Get(group)
 	var gone []types.UID
-	for uid := range h.pods[group] {
+	for uid := range previous {
 		if !current[uid] {
 			gone = append(gone, uid)
 		}
 	}
-	if h.pods == nil {
-		h.pods = map[types.NamespacedName]map[types.UID]bool{}
-	}
-	h.pods[group] = current
+	h.pods.Set(group, current)
 	return gone
 }
 

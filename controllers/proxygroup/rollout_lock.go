@@ -5,7 +5,6 @@ package proxygroup
 import (
 	"context"
 	"fmt"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -14,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/syncmap"
 )
 
 const (
@@ -26,10 +26,9 @@ const (
 
 // rolloutLock lets only one group of a Network replace a proxy at a time. It remembers the group
 // that most recently started a replacement, until the cache shows that group's pods. The zero value
-// is ready to use.
+// is ready to use. It relies on the controller's single worker.
 type rolloutLock struct {
-	mu      sync.Mutex
-	entries map[types.NamespacedName]lockEntry
+	entries syncmap.Map[types.NamespacedName, lockEntry]
 }
 
 type lockEntry struct {
@@ -39,21 +38,14 @@ type lockEntry struct {
 
 // acquire records that a group has started to replace a proxy.
 func (t *rolloutLock) acquire(network types.NamespacedName, group string, now time.Time) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.entries == nil {
-		t.entries = map[types.NamespacedName]lockEntry{}
-	}
-	t.entries[network] = lockEntry{group, now}
+	t.entries.Set(network, lockEntry{group, now})
 }
 
 // holder returns the group that took the lock within cacheLag, or "".
 func (t *rolloutLock) holder(network types.NamespacedName, now time.Time) string {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	last, ok := t.entries[network]
+	last, ok := t.entries.Get(network)
 	if ok && !now.Before(last.at.Add(cacheLag)) {
-		delete(t.entries, network)
+		t.entries.Delete(network)
 		return ""
 	}
 	return last.group

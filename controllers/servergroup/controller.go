@@ -7,7 +7,6 @@ package servergroup
 import (
 	"cmp"
 	"context"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -25,8 +24,10 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/syncmap"
 )
 
 const (
@@ -71,13 +72,16 @@ type Reconciler struct {
 	// Metrics may be nil.
 	Metrics *metrics.Recorder
 
-	writes        expectations.Tracker
-	budgets       pdb.Reconciler
-	digests       observe.Digests
-	versions      expectations.Versions
-	limits        writeLimits
-	resyncs       resyncTracker
-	consolidation consolidationTimers
+	writes   expectations.Tracker
+	budgets  pdb.Reconciler
+	digests  observe.Digests
+	versions expectations.Versions
+	limits   writeLimits
+	resyncs  resyncTracker
+	// consolidation stores, for each group, the timers that delay a consolidation (retiring a
+	// server with few players). They exist only in memory. A new leader restarts them, so a leader
+	// change can delay a consolidation but never make it happen earlier.
+	consolidation syncmap.Map[types.UID, scaling.ConsolidationTimers]
 }
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups,verbs=get;list;watch
@@ -128,8 +132,8 @@ func (r *Reconciler) forget(group client.Object) {
 	r.budgets.Forget(group.GetUID())
 	r.versions.Forget(group.GetUID())
 	r.limits.forget(group.GetUID())
-	r.resyncs.forget(client.ObjectKeyFromObject(group))
-	r.consolidation.store(group.GetUID(), nil)
+	r.resyncs.last.Delete(client.ObjectKeyFromObject(group))
+	r.consolidation.Delete(group.GetUID())
 }
 
 // recheck returns the delay until the next timed reconcile: the plan's recheck time, or the next
@@ -150,34 +154,20 @@ func (r *Reconciler) recheck(group *v1alpha1.ServerGroup, observed observation, 
 type resyncTracker struct {
 	// interval replaces resyncInterval, unless it is zero.
 	interval time.Duration
-
-	mu   sync.Mutex
-	last map[types.NamespacedName]time.Time
+	last     syncmap.Map[types.NamespacedName, time.Time]
 }
 
 // startIfDue reports whether a resync is due. If so, it records that the resync has started.
 func (t *resyncTracker) startIfDue(group types.NamespacedName, now time.Time) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.last == nil {
-		t.last = map[types.NamespacedName]time.Time{}
-	}
-	if last, ok := t.last[group]; ok && now.Sub(last) < cmp.Or(t.interval, resyncInterval) {
+	if last, ok := t.last.Get(group); ok && now.Sub(last) < cmp.Or(t.interval, resyncInterval) {
 		return false
 	}
-	t.last[group] = now
+	t.last.Set(group, now)
 	return true
 }
 
 // untilNext returns the time until the next resync.
 func (t *resyncTracker) untilNext(group types.NamespacedName, now time.Time) time.Duration {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return max(time.Millisecond, cmp.Or(t.interval, resyncInterval)-now.Sub(t.last[group]))
-}
-
-func (t *resyncTracker) forget(group types.NamespacedName) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	delete(t.last, group)
+	last, _ := t.last.Get(group)
+	return max(time.Millisecond, cmp.Or(t.interval, resyncInterval)-now.Sub(last))
 }

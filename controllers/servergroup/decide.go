@@ -11,6 +11,7 @@ import (
 // decide computes the group's plan. It drops the actions that are impossible because the Network is
 // missing or the spec is invalid, so that the status describes only actions that are carried out.
 func (r *Reconciler) decide(group *v1alpha1.ServerGroup, observed observation) plan.Plan {
+	timers, _ := r.consolidation.Get(group.UID)
 	in := plan.Input{
 		Now:                 observed.now,
 		Trigger:             scaling.OnEvent,
@@ -25,7 +26,7 @@ func (r *Reconciler) decide(group *v1alpha1.ServerGroup, observed observation) p
 		Waiting:             observed.waiting,
 		Channel:             observed.channel,
 		LeaderSince:         r.LeaderSince(),
-		ConsolidationTimers: r.consolidation.get(group.UID),
+		ConsolidationTimers: timers,
 	}
 	if observed.invalidSpec != nil {
 		in.InvalidSpec = observed.invalidSpec.message
@@ -34,7 +35,11 @@ func (r *Reconciler) decide(group *v1alpha1.ServerGroup, observed observation) p
 		in.Trigger = scaling.OnResync
 	}
 	decided := plan.Decide(in)
-	r.consolidation.store(group.UID, decided.ConsolidationTimers)
+	if len(decided.ConsolidationTimers) == 0 {
+		r.consolidation.Delete(group.UID)
+	} else {
+		r.consolidation.Set(group.UID, decided.ConsolidationTimers)
+	}
 	switch {
 	case observed.network == nil:
 		decided.Create, decided.Remove, decided.Retire, decided.Unretire = nil, nil, nil, nil

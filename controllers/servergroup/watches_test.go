@@ -45,7 +45,7 @@ func TestADeletedGroupIsForgotten(t *testing.T) {
 	r.forgetOnDelete().Delete(t.Context(), event.DeleteEvent{Object: group}, nil)
 
 	group.ResourceVersion = "1"
-	if r.versions.Outdated(group) || len(r.resyncs.last) > 0 {
+	if _, resynced := r.resyncs.last.Get(client.ObjectKeyFromObject(group)); resynced || r.versions.Outdated(group) {
 		t.Error("the controller still remembers the group's last write or its last resync")
 	}
 }

@@ -3,49 +3,38 @@
 package expectations
 
 import (
-	"sync"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/spawnery/spawnery-operator/internal/manager/syncmap"
 )
 
 // Versions remembers the resource version that a controller's last write of each object replaced.
 // While the cache still shows that version, another write would end in a conflict, which costs the
 // API server nearly as much as a success. The zero value is ready to use, and it is safe for
-// concurrent use.
+// concurrent use by the reconciles of different objects.
 type Versions struct {
-	mu       sync.Mutex
-	replaced map[types.UID]string
+	replaced syncmap.Map[types.UID, string]
 }
 
 // RecordWrite records a write that changed the object's resource version from before to its current
 // one. It ignores a write that changed nothing, because no watch event follows it.
 func (v *Versions) RecordWrite(object metav1.Object, before string) {
-	if object.GetResourceVersion() == before {
-		return
+	if object.GetResourceVersion() != before {
+		v.replaced.Set(object.GetUID(), before)
 	}
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if v.replaced == nil {
-		v.replaced = map[types.UID]string{}
-	}
-	v.replaced[object.GetUID()] = before
 }
 
 // Outdated reports whether the cached object is the version that the last write replaced.
 func (v *Versions) Outdated(cached metav1.Object) bool {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if version, ok := v.replaced[cached.GetUID()]; ok && version == cached.GetResourceVersion() {
+	if version, ok := v.replaced.Get(cached.GetUID()); ok && version == cached.GetResourceVersion() {
 		return true
 	}
-	delete(v.replaced, cached.GetUID())
+	v.replaced.Delete(cached.GetUID())
 	return false
 }
 
 // Forget drops the entry of a deleted object.
 func (v *Versions) Forget(object types.UID) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	delete(v.replaced, object)
+	v.replaced.Delete(object)
 }

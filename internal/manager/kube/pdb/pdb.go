@@ -9,7 +9,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -21,6 +20,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/syncmap"
 )
 
 // LowerDelay is how long after the last change to a label or a budget its minAvailable may be
@@ -57,8 +57,7 @@ type Group struct {
 // Reconciler maintains budgets. It remembers its writes, because the cache may not show them yet. The
 // zero value is ready to use, and it is safe for concurrent use by different groups.
 type Reconciler struct {
-	mu     sync.Mutex
-	groups map[types.UID]*groupState
+	groups syncmap.Map[types.UID, *groupState]
 }
 
 // groupState records this process's last writes for one group.
@@ -71,21 +70,16 @@ type groupState struct {
 
 // Forget drops the state of a deleted group.
 func (r *Reconciler) Forget(group types.UID) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	delete(r.groups, group)
+	r.groups.Delete(group)
 }
 
 func (r *Reconciler) stateOf(group types.UID) *groupState {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.groups == nil {
-		r.groups = map[types.UID]*groupState{}
+	state, ok := r.groups.Get(group)
+	if !ok {
+		state = &groupState{}
+		r.groups.Set(group, state)
 	}
-	if r.groups[group] == nil {
-		r.groups[group] = &groupState{}
-	}
-	return r.groups[group]
+	return state
 }
 
 // Reconcile updates a group's budget and the labels and annotations of its pods. It returns the
