@@ -27,6 +27,7 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers/servergroup"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc"
@@ -156,10 +157,7 @@ func (s *setup) addSweeps() error {
 		"expired join rules":        (&joinrule.Sweeper{Client: s.mgr.GetClient(), Clock: s.Clock}).Sweep,
 		"metrics of deleted groups": func(ctx context.Context) error { return s.recorder.Prune(ctx, s.mgr.GetClient()) },
 	}})
-	if err != nil {
-		return fmt.Errorf("add the sweeps: %w", err)
-	}
-	return nil
+	return kube.Wrap(err, "add the sweeps")
 }
 
 // addMetrics registers the operator's metrics.
@@ -171,10 +169,7 @@ func (s *setup) addMetrics(ctx context.Context) error {
 		Context: ctx, Reader: s.mgr.GetClient(), Sessions: s.store, Recorder: &s.recorder, Expiry: s.authority.Expiry,
 		Elected: s.mgr.Elected(), Clock: s.Clock, Version: s.Version,
 	})
-	if err != nil {
-		return fmt.Errorf("register the metrics: %w", err)
-	}
-	return nil
+	return kube.Wrap(err, "register the metrics")
 }
 
 // addChannel adds the gRPC server for agents and proxies, and the runnables that support it.

@@ -4,7 +4,6 @@ package backup
 
 import (
 	"context"
-	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 )
 
@@ -26,10 +26,7 @@ type Reconciler struct {
 // SetupWithManager registers the controller.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	err := backuprun.NewController(mgr, &v1alpha1.Backup{}, r.list).Named("backup").Complete(reconcile.AsReconciler(mgr.GetClient(), r))
-	if err != nil {
-		return fmt.Errorf("set up the backup controller: %w", err)
-	}
-	return nil
+	return kube.Wrap(err, "set up the backup controller")
 }
 
 func (r *Reconciler) list(ctx context.Context, namespace string) ([]*backuprun.Run, error) {
@@ -80,10 +77,7 @@ func (r *Reconciler) recordUID(ctx context.Context, backup *v1alpha1.Backup) err
 	}
 	patch := client.MergeFromWithOptions(backup.DeepCopy(), client.MergeFromWithOptimisticLock{})
 	metav1.SetMetaDataAnnotation(&backup.ObjectMeta, v1alpha1.AnnotationOriginalUID, string(backup.UID))
-	if err := r.Client.Patch(ctx, backup, patch, backuprun.OfBackup(backup).FieldOwner()); err != nil {
-		return fmt.Errorf("record the UID: %w", err)
-	}
-	return nil
+	return kube.Wrap(r.Client.Patch(ctx, backup, patch, backuprun.OfBackup(backup).FieldOwner()), "record the UID")
 }
 
 // start creates the pod. Without a server, no agent can make the files hold still, so no other pod

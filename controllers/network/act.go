@@ -32,9 +32,6 @@ var errNoCertificate = errors.New("the manager has no certificate yet")
 // it.
 var errUnmanaged = errors.New("the operator does not manage it")
 
-// rejectedRetryDelay is the delay before a rejected write is retried.
-const rejectedRetryDelay = 30 * time.Second
-
 // certificateRetryDelay is the delay between checks for the manager's certificate.
 const certificateRetryDelay = time.Second
 
@@ -87,7 +84,7 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 	case errors.Is(acted.prepareErr, errNoCertificate):
 		acted.recheck = certificateRetryDelay
 	case errors.Is(acted.prepareErr, errUnmanaged), kube.RejectionReason(acted.prepareErr) != "":
-		acted.recheck = result.Soonest(acted.recheck, rejectedRetryDelay)
+		acted.recheck = result.Soonest(acted.recheck, kube.RejectedRetryDelay)
 	}
 	return acted
 }

@@ -4,7 +4,6 @@ package network
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -52,10 +51,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		WithOptions(kube.ControllerOptions()).
 		Named("network").
 		Complete(r.spacer.Reconciler(r.ByName(mgr.GetClient())))
-	if err != nil {
-		return fmt.Errorf("set up the network controller: %w", err)
-	}
-	return nil
+	return kube.Wrap(err, "set up the network controller")
 }
 
 // directoryEntryChanged accepts the ServerGroup updates that change the group's directory entry, such as a new

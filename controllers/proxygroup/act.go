@@ -4,7 +4,6 @@ package proxygroup
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -24,14 +22,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
-const (
-	// rejectedRetryDelay is the delay before a rejected write is retried.
-	rejectedRetryDelay = 30 * time.Second
-	// namespaceRetryDelay is the delay between checks while the namespace is being prepared.
-	namespaceRetryDelay = time.Second
-	// nameAttempts is the number of random names that are tried for a new pod.
-	nameAttempts = 5
-)
+// nameAttempts is the number of random names that are tried for a new pod.
+const nameAttempts = 5
 
 // act carries out the plan. If the API server rejects a new pod, no further pods are created.
 // Proxies are still cordoned and deleted, and still receive their settings.
@@ -53,22 +45,9 @@ func (r *Reconciler) act(ctx context.Context, group *v1alpha1.ProxyGroup, observ
 	}
 	return result.Join(
 		result.FromError(errors.Join(errs...)),
-		outcomeOfCreate(r.createAll(ctx, group, observed, decided)),
-		kube.OutcomeOfWrite(r.ensureService(ctx, group, observed), v1alpha1.ReasonServiceRefused, rejectedRetryDelay),
+		kube.OutcomeOfCreate(r.createAll(ctx, group, observed, decided)),
+		kube.OutcomeOfWrite(r.ensureService(ctx, group, observed), v1alpha1.ReasonServiceRefused),
 	)
-}
-
-// outcomeOfCreate decides how to retry after creating a pod failed. A rejection by the API server
-// is reported and retried after a fixed delay. Other errors are retried with backoff.
-func outcomeOfCreate(err error) result.Outcome {
-	switch reason := kube.RejectionReason(err); reason {
-	case "":
-		return result.FromError(err)
-	case v1alpha1.ReasonNamespaceNotPrepared:
-		return result.Wait(namespaceRetryDelay, reason, err.Error())
-	default:
-		return result.Wait(rejectedRetryDelay, reason, err.Error())
-	}
 }
 
 // sendSettings sends each proxy its settings, which include whether it is cordoned.
@@ -136,11 +115,8 @@ func (r *Reconciler) updateService(ctx context.Context, service, desired *corev1
 		for _, key := range dropped {
 			removals[key] = nil
 		}
-		patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"uid": service.UID, "annotations": removals}})
-		if err != nil {
-			return fmt.Errorf("encode the annotations of service %s: %w", service.Name, err)
-		}
-		if err := r.Client.Patch(ctx, service.DeepCopy(), client.RawPatch(types.MergePatchType, patch), fieldOwner); err != nil {
+		patch := kube.MergePatch{"metadata": map[string]any{"uid": service.UID, "annotations": removals}}
+		if err := r.Client.Patch(ctx, service.DeepCopy(), patch, fieldOwner); err != nil {
 			return fmt.Errorf("remove annotations from service %s: %w", service.Name, err)
 		}
 	}
@@ -197,13 +173,10 @@ func (r *Reconciler) setCordonAnnotation(
 	var errs []error
 	for _, target := range actions {
 		pod := observed.pod(target.name)
-		patch, err := json.Marshal(map[string]any{"metadata": map[string]any{
+		patch := kube.MergePatch{"metadata": map[string]any{
 			"uid": pod.UID, "annotations": map[string]*string{podspec.AnnotationWithdrawnAt: at},
-		}})
-		if err != nil {
-			return fmt.Errorf("encode the annotation of pod %s: %w", target.name, err)
-		}
-		err = r.Client.Patch(ctx, pod.DeepCopy(), client.RawPatch(types.MergePatchType, patch), fieldOwner)
+		}}
+		err := r.Client.Patch(ctx, pod.DeepCopy(), patch, fieldOwner)
 		if client.IgnoreNotFound(err) != nil {
 			errs = append(errs, fmt.Errorf("annotate pod %s: %w", target.name, err))
 			continue

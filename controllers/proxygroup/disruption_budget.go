@@ -26,7 +26,7 @@ func (r *Reconciler) protect(ctx context.Context, group *v1alpha1.ProxyGroup, ob
 	if err == nil && due > 0 {
 		return result.Wait(due, "", "")
 	}
-	return kube.OutcomeOfWrite(err, v1alpha1.ReasonBudgetRefused, rejectedRetryDelay)
+	return kube.OutcomeOfWrite(err, v1alpha1.ReasonBudgetRefused)
 }
 
 // occupancies marks each pod as Occupied (protected from eviction) or Vacant. A pod that this plan

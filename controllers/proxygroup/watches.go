@@ -4,7 +4,6 @@ package proxygroup
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -47,10 +46,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		WithOptions(kube.ControllerOptions()).
 		Named("proxygroup").
 		Complete(r.spacer.Reconciler(reconcile.AsReconciler(mgr.GetClient(), r)))
-	if err != nil {
-		return fmt.Errorf("set up the proxygroup controller: %w", err)
-	}
-	return nil
+	return kube.Wrap(err, "set up the proxygroup controller")
 }
 
 func (r *Reconciler) groupsForNetwork(ctx context.Context, network client.Object) []reconcile.Request {

@@ -31,10 +31,7 @@ func (h *Handler) SetupWithManager(mgr ctrl.Manager) error {
 		WithOptions(kube.ControllerOptions()).
 		Named("retirement").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), h))
-	if err != nil {
-		return fmt.Errorf("set up the retirement controller: %w", err)
-	}
-	return nil
+	return kube.Wrap(err, "set up the retirement controller")
 }
 
 // Reconcile handles the request in a Server's annotation. One patch applies the result and removes

@@ -4,15 +4,11 @@ package requests
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
-
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -58,17 +54,11 @@ func (h *Handler) setRetirement(ctx context.Context, server *v1alpha1.Server, ne
 	for _, key := range remove {
 		annotations[key] = nil
 	}
-	patch, err := json.Marshal(map[string]any{
+	patch := kube.MergePatch{
 		"metadata": map[string]any{"uid": server.UID, "resourceVersion": server.ResourceVersion, "annotations": annotations},
 		"spec":     map[string]any{"retireReason": reason},
-	})
-	if err != nil {
-		return fmt.Errorf("encode the retireReason of server %s: %w", server.Name, err)
 	}
-	if err := h.Client.Patch(ctx, server.DeepCopy(), client.RawPatch(types.MergePatchType, patch), fieldOwner); err != nil {
-		return fmt.Errorf("patch the retireReason of server %s: %w", server.Name, err)
-	}
-	return nil
+	return kube.Wrap(h.Client.Patch(ctx, server.DeepCopy(), patch, fieldOwner), "patch the retireReason of server %s", server.Name)
 }
 
 // phaseOf returns the Server's phase in the form that package requestrules uses. A retired or

@@ -30,10 +30,7 @@ type Reconciler struct {
 // SetupWithManager registers the controller.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	err := backuprun.NewController(mgr, &v1alpha1.Restore{}, r.list).Named("restore").Complete(reconcile.AsReconciler(mgr.GetClient(), r))
-	if err != nil {
-		return fmt.Errorf("set up the restore controller: %w", err)
-	}
-	return nil
+	return kube.Wrap(err, "set up the restore controller")
 }
 
 func (r *Reconciler) list(ctx context.Context, namespace string) ([]*backuprun.Run, error) {

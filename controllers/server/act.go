@@ -5,7 +5,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -27,11 +26,7 @@ import (
 )
 
 const (
-	// rejectedRetryDelay is the delay before a rejected write is retried. A timed retry is needed,
-	// because a change to a quota, a policy or a permission triggers no reconcile.
-	rejectedRetryDelay = 30 * time.Second
-	// shortRetryDelay is the delay for states that pass quickly, such as a stale cache or a
-	// namespace that is being prepared.
+	// shortRetryDelay is the delay for states that pass quickly, such as a stale cache.
 	shortRetryDelay = time.Second
 	// savePollInterval is the delay between checks whether the agent has saved the world. The
 	// agent's confirmation also triggers a reconcile.
@@ -151,7 +146,7 @@ func (r *Reconciler) accept(_ context.Context, rs *reconcileState) result.Outcom
 		return result.Block(v1alpha1.ReasonNetworkNotFound, fmt.Sprintf(
 			"Network %s is missing or not accepted in namespace %s", rs.server.Spec.NetworkRef.Name, rs.server.Namespace))
 	case rs.observed.duplicate != "":
-		return result.Wait(rejectedRetryDelay, v1alpha1.ReasonDuplicateOrdinal, fmt.Sprintf(
+		return result.Wait(kube.RejectedRetryDelay, v1alpha1.ReasonDuplicateOrdinal, fmt.Sprintf(
 			"Server %s also has ordinal %d, and only one server can use a world; delete one of the two",
 			rs.observed.duplicate, *rs.server.Spec.Ordinal))
 	}
@@ -190,7 +185,7 @@ func (r *Reconciler) buildAndCreatePod(ctx context.Context, rs *reconcileState) 
 	r.anchorNewPod(ctx, pod)
 	outcome, err := r.createWithAllowedUser(ctx, inputs, pod)
 	if err != nil {
-		return outcomeOfWrite(err)
+		return kube.OutcomeOfCreate(err)
 	}
 	if outcome == kube.NameTaken {
 		rs.observed.conflictingPod, rs.observed.podState = pod, nameConflictState(pod)
@@ -198,19 +193,6 @@ func (r *Reconciler) buildAndCreatePod(ctx context.Context, rs *reconcileState) 
 	}
 	rs.podName, rs.podUID = pod.Name, pod.UID
 	return result.Continue()
-}
-
-// outcomeOfWrite decides how to retry after a write failed. A rejection by the API server is
-// reported and retried after a fixed delay. Other errors are retried with backoff.
-func outcomeOfWrite(err error) result.Outcome {
-	switch reason := kube.RejectionReason(err); reason {
-	case "":
-		return result.Retry(err)
-	case v1alpha1.ReasonNamespaceNotPrepared:
-		return result.Wait(shortRetryDelay, reason, err.Error())
-	default:
-		return result.Wait(rejectedRetryDelay, reason, err.Error())
-	}
 }
 
 func nameConflictReason(state phase.Pod) string {
@@ -244,12 +226,9 @@ func (r *Reconciler) syncPodHash(ctx context.Context, rs *reconcileState) error 
 	if claim != "" {
 		spec["claimName"] = claim
 	}
-	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"uid": rs.server.UID}, "spec": spec})
-	if err != nil {
-		return fmt.Errorf("encode the podHash patch: %w", err)
-	}
+	patch := kube.MergePatch{"metadata": map[string]any{"uid": rs.server.UID}, "spec": spec}
 	target := rs.server.DeepCopy()
-	if err := r.Client.Patch(ctx, target, client.RawPatch(types.MergePatchType, patch), fieldOwner); err != nil {
+	if err := r.Client.Patch(ctx, target, patch, fieldOwner); err != nil {
 		return fmt.Errorf("patch podHash: %w", err)
 	}
 	rs.server.Spec, rs.server.ResourceVersion = target.Spec, target.ResourceVersion

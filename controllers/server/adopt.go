@@ -4,7 +4,6 @@ package server
 
 import (
 	"context"
-	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -60,10 +59,7 @@ func (r *Reconciler) copyPodHash(ctx context.Context, server *v1alpha1.Server, p
 	}
 	patch := client.MergeFromWithOptions(server.DeepCopy(), client.MergeFromWithOptimisticLock{})
 	server.Spec.PodHash, server.Spec.ClaimName = hash, claim
-	if err := r.Client.Patch(ctx, server, patch, fieldOwner); err != nil {
-		return fmt.Errorf("copy the digest of pod %s to podHash: %w", pod.Name, err)
-	}
-	return nil
+	return kube.Wrap(r.Client.Patch(ctx, server, patch, fieldOwner), "copy the digest of pod %s to podHash", pod.Name)
 }
 
 // assumeRegistered marks a Server as registered in the past if the pod that it has just adopted is

@@ -7,12 +7,12 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -39,7 +39,7 @@ func (r *Reconciler) anchorPod(ctx context.Context, rs *reconcileState) result.O
 	}
 	if err := r.addAnchor(ctx, pod); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Could not protect the pod from a foreground deletion")
-		rs.recheckIn(rejectedRetryDelay)
+		rs.recheckIn(kube.RejectedRetryDelay)
 	}
 	return result.Continue()
 }
@@ -66,10 +66,7 @@ func (r *Reconciler) addAnchor(ctx context.Context, pod *corev1.Pod) error {
 	// changed. A strategic merge adds one reference and leaves the others as they are.
 	base.UID = ""
 	err = r.Client.Patch(ctx, anchored, client.StrategicMergeFrom(base), fieldOwner)
-	if err != nil && !apierrors.IsNotFound(err) {
-		return fmt.Errorf("add an owner to pod %s: %w", pod.Name, err)
-	}
-	return nil
+	return kube.Wrap(client.IgnoreNotFound(err), "add an owner to pod %s", pod.Name)
 }
 
 // detachedBeforeRecorded reports whether the pod was created for this Server, and the Server was

@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
@@ -80,7 +81,7 @@ func waitForClaim(problem claims.Problem) result.Outcome {
 	case v1alpha1.ReasonClaimInUse, v1alpha1.ReasonClaimBeingBackedUp, v1alpha1.ReasonImageAwaitsBackup:
 		return result.Wait(nameConflictPollInterval, problem.Reason, problem.Message)
 	}
-	return result.Wait(rejectedRetryDelay, problem.Reason, problem.Message)
+	return result.Wait(kube.RejectedRetryDelay, problem.Reason, problem.Message)
 }
 
 // reconcileClaim reconciles the claim of a persistent server. It creates the claim before the pod, waits
@@ -99,7 +100,7 @@ func (r *Reconciler) reconcileClaim(ctx context.Context, rs *reconcileState) res
 		return outcome
 	}
 	if pod := rs.observed.pod; pod != nil && claim.DeletionTimestamp != nil {
-		return result.Wait(rejectedRetryDelay, v1alpha1.ReasonClaimTerminating, fmt.Sprintf(
+		return result.Wait(kube.RejectedRetryDelay, v1alpha1.ReasonClaimTerminating, fmt.Sprintf(
 			"claim %s is being deleted. It and its world are removed as soon as pod %s stops, and this cannot be "+
 				"canceled; copy any data that you need now", claim.Name, pod.Name))
 	}
@@ -137,7 +138,7 @@ func (r *Reconciler) ensureClaim(ctx context.Context, rs *reconcileState) (*core
 		return desired, result.Continue()
 	}
 	if !apierrors.IsAlreadyExists(err) {
-		return nil, outcomeOfWrite(fmt.Errorf("create claim %s: %w", desired.Name, err))
+		return nil, kube.OutcomeOfCreate(fmt.Errorf("create claim %s: %w", desired.Name, err))
 	}
 	existing, err = live.Claim(ctx, r.Live, desired.Namespace, desired.Name)
 	switch {

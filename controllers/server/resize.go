@@ -4,7 +4,6 @@ package server
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
@@ -12,9 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
@@ -50,19 +47,21 @@ func (r *Reconciler) growClaim(ctx context.Context, rs *reconcileState, claim *c
 	}
 	if r.resizeRetries.Wait(claim.UID, rs.observed.now) > 0 {
 		rs.resizeError = rs.server.Status.StorageResizeError
-		rs.recheckIn(rejectedRetryDelay)
+		rs.recheckIn(kube.RejectedRetryDelay)
 		return result.Continue()
 	}
-	patch, err := buildResizePatch(claim, desired.String())
-	if err != nil {
-		return result.Retry(err)
-	}
-	err = r.Client.Patch(ctx, claim.DeepCopy(), client.RawPatch(types.MergePatchType, patch), fieldOwner)
+	// The UID and resourceVersion make the patch fail if the claim has changed since it was read.
+	err := r.Client.Patch(ctx, claim.DeepCopy(), kube.MergePatch{
+		"metadata": map[string]any{"uid": claim.UID, "resourceVersion": claim.ResourceVersion},
+		"spec": map[string]any{"resources": map[string]any{
+			"requests": map[string]any{string(corev1.ResourceStorage): desired.String()},
+		}},
+	}, fieldOwner)
 	switch {
 	case apierrors.IsForbidden(err), apierrors.IsInvalid(err):
 		r.resizeRetries.RecordWrite(claim.UID, rs.observed.now)
 		rs.resizeError = resizeRejectedMessage(err, claim)
-		rs.recheckIn(rejectedRetryDelay)
+		rs.recheckIn(kube.RejectedRetryDelay)
 		return result.Continue()
 	case apierrors.IsConflict(err):
 		return result.Wait(shortRetryDelay, "", "")
@@ -71,21 +70,6 @@ func (r *Reconciler) growClaim(ctx context.Context, rs *reconcileState, claim *c
 	}
 	r.resizeRetries.Forget(claim.UID)
 	return result.Continue()
-}
-
-// buildResizePatch builds the resize patch. The UID and resourceVersion make it fail if the claim has
-// changed since it was read.
-func buildResizePatch(claim *corev1.PersistentVolumeClaim, size string) ([]byte, error) {
-	patch, err := json.Marshal(map[string]any{
-		"metadata": map[string]any{"uid": claim.UID, "resourceVersion": claim.ResourceVersion},
-		"spec": map[string]any{"resources": map[string]any{
-			"requests": map[string]any{string(corev1.ResourceStorage): size},
-		}},
-	})
-	if err != nil {
-		return nil, fmt.Errorf("encode the resize patch for claim %s: %w", claim.Name, err)
-	}
-	return patch, nil
 }
 
 // resizeRejectedMessage returns the API server's error with advice on how to fix it. Fixing the

@@ -4,7 +4,6 @@ package server
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -51,10 +50,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 		WithOptions(options).
 		Named("server").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))
-	if err != nil {
-		return fmt.Errorf("set up the server controller: %w", err)
-	}
-	return nil
+	return kube.Wrap(err, "set up the server controller")
 }
 
 // serverForPod enqueues the Server with the pod's name. That Server owns the pod or waits for the name

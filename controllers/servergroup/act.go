@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -20,12 +19,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
-const (
-	// rejectedRetryDelay is the delay before a rejected write is retried.
-	rejectedRetryDelay = 30 * time.Second
-	// nameAttempts is the number of random names that are tried for a new Server.
-	nameAttempts = 5
-)
+// nameAttempts is the number of random names that are tried for a new Server.
+const nameAttempts = 5
 
 // act carries out the plan. It unretires, retires and deletes servers before it creates any, so
 // those actions happen even if the API server rejects a new Server.
@@ -52,7 +47,7 @@ func outcomeOfCreate(err error) result.Outcome {
 	if reason == "" {
 		return result.FromError(err)
 	}
-	return result.Wait(rejectedRetryDelay, reason, err.Error())
+	return result.Wait(kube.RejectedRetryDelay, reason, err.Error())
 }
 
 // rejectionReason returns the condition reason if the API server rejected a new Server and a retry

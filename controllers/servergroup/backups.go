@@ -68,7 +68,7 @@ func (r *Reconciler) createRuns(ctx context.Context, group *v1alpha1.ServerGroup
 		case apierrors.IsAlreadyExists(err):
 			// The cache will show the run soon.
 		case kube.IsRejected(err):
-			return result.Wait(rejectedRetryDelay, "", ""), fmt.Sprintf("%s %s could not be created: %v", kind.subject, creation.Name, err)
+			return result.Wait(kube.RejectedRetryDelay, "", ""), fmt.Sprintf("%s %s could not be created: %v", kind.subject, creation.Name, err)
 		default:
 			return result.Retry(fmt.Errorf("create %s %s: %w", kind.noun, creation.Name, err)), ""
 		}

@@ -27,7 +27,7 @@ func (r *Reconciler) protect(ctx context.Context, group *v1alpha1.ServerGroup, o
 		Budget: func(occupied int32) *policyv1.PodDisruptionBudget { return podspec.BuildServerBudget(group, occupied) },
 	}, observed.now)
 	if err != nil {
-		return kube.OutcomeOfWrite(err, v1alpha1.ReasonBudgetRefused, rejectedRetryDelay)
+		return kube.OutcomeOfWrite(err, v1alpha1.ReasonBudgetRefused)
 	}
 	if wait := result.Soonest(due, result.Until(observed.nextVacancy(), observed.now)); wait > 0 {
 		return result.Wait(wait, "", "")

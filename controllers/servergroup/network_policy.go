@@ -4,12 +4,10 @@ package servergroup
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -26,7 +24,7 @@ func (r *Reconciler) reconcilePolicy(ctx context.Context, group *v1alpha1.Server
 	if observed.network == nil {
 		return result.Continue()
 	}
-	return kube.OutcomeOfWrite(r.syncPolicy(ctx, group, podspec.BuildServerPolicy(observed.network, group, r.Manager)), v1alpha1.ReasonPolicyRefused, rejectedRetryDelay)
+	return kube.OutcomeOfWrite(r.syncPolicy(ctx, group, podspec.BuildServerPolicy(observed.network, group, r.Manager)), v1alpha1.ReasonPolicyRefused)
 }
 
 // syncPolicy creates, updates or deletes the policy. A nil policy means that none should exist.
@@ -66,18 +64,12 @@ func policyConflict(name string) error {
 // updatePolicy replaces all fields of the spec with a merge patch. It does not use server-side
 // apply, because that would not remove fields that were set when the policy was created.
 func (r *Reconciler) updatePolicy(ctx context.Context, existing, desired *networkingv1.NetworkPolicy) error {
-	patch, err := json.Marshal(map[string]any{
+	patch := kube.MergePatch{
 		"metadata": map[string]any{"uid": existing.UID, "resourceVersion": existing.ResourceVersion},
 		"spec": map[string]any{
 			"podSelector": desired.Spec.PodSelector, "policyTypes": desired.Spec.PolicyTypes,
 			"ingress": desired.Spec.Ingress, "egress": desired.Spec.Egress,
 		},
-	})
-	if err != nil {
-		return fmt.Errorf("encode the patch for network policy %s: %w", existing.Name, err)
 	}
-	if err := r.Client.Patch(ctx, existing.DeepCopy(), client.RawPatch(types.MergePatchType, patch), fieldOwner); err != nil {
-		return fmt.Errorf("patch network policy %s: %w", existing.Name, err)
-	}
-	return nil
+	return kube.Wrap(r.Client.Patch(ctx, existing.DeepCopy(), patch, fieldOwner), "patch network policy %s", existing.Name)
 }

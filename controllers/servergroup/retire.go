@@ -4,11 +4,9 @@ package servergroup
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -57,15 +55,12 @@ func (r *Reconciler) setRetireReason(
 	if reason != v1alpha1.RetireNone {
 		value, event = reason, retiredEvent
 	}
-	patch, err := json.Marshal(map[string]any{
+	patch := kube.MergePatch{
 		"metadata": map[string]any{"uid": server.UID, "resourceVersion": server.ResourceVersion},
 		"spec":     map[string]any{"retireReason": value},
-	})
-	if err != nil {
-		return result.Retry(fmt.Errorf("encode the retireReason of server %s: %w", server.Name, err))
 	}
 	r.writes.ExpectRetire(group.UID, server.UID, reason, observed.now)
-	err = r.Client.Patch(ctx, server.DeepCopy(), client.RawPatch(types.MergePatchType, patch), fieldOwner)
+	err := r.Client.Patch(ctx, server.DeepCopy(), patch, fieldOwner)
 	if err != nil && kube.IsRejected(err) {
 		r.writes.CancelRetire(group.UID, server.UID)
 	}

@@ -27,7 +27,7 @@ func (r *Reconciler) reconcileService(ctx context.Context, group *v1alpha1.Serve
 	if observed.network == nil {
 		return result.Continue()
 	}
-	return kube.OutcomeOfWrite(r.syncService(ctx, group, podspec.BuildServerService(group)), v1alpha1.ReasonServiceRefused, rejectedRetryDelay)
+	return kube.OutcomeOfWrite(r.syncService(ctx, group, podspec.BuildServerService(group)), v1alpha1.ReasonServiceRefused)
 }
 
 // syncService creates, updates or deletes the Service. A nil Service means that none should exist.

@@ -4,7 +4,6 @@ package servergroup
 
 import (
 	"context"
-	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
@@ -60,10 +59,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		WithOptions(options).
 		Named("servergroup").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))
-	if err != nil {
-		return fmt.Errorf("set up the servergroup controller: %w", err)
-	}
-	return nil
+	return kube.Wrap(err, "set up the servergroup controller")
 }
 
 // forgetOnDelete is needed because a group without a finalizer is not reconciled after its deletion.

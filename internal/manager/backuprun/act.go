@@ -23,9 +23,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// rejectedRetryDelay is the delay before a start is tried again that only the API server can refuse.
-const rejectedRetryDelay = 30 * time.Second
-
 // errOutdated means that the run has changed or is gone since it was read.
 var errOutdated = errors.New("the run is outdated")
 
@@ -92,7 +89,7 @@ func (d *Driver) Launch(ctx context.Context, lock *Lock, observed *Observation, 
 	}
 	if name := observed.Repository.ClaimName; name != "" && observed.RepositoryClaim == nil {
 		decision := Block(v1alpha1.ReasonClaimNotFound, fmt.Sprintf("claim %s of the repository does not exist; create it", name))
-		decision.Recheck = rejectedRetryDelay
+		decision.Recheck = kube.RejectedRetryDelay
 		return decision, nil
 	}
 	run := observed.Run
@@ -140,10 +137,7 @@ func (d *Driver) createPod(ctx context.Context, in podspec.Inputs, pod *corev1.P
 		*pod = *withoutIDs
 		err = d.Client.Create(ctx, pod)
 	}
-	if err != nil {
-		return fmt.Errorf("create pod %s: %w", pod.Name, err)
-	}
-	return nil
+	return kube.Wrap(err, "create pod %s", pod.Name)
 }
 
 // cancelStart lets a run wait again, after an error that certainly left it without a pod.
@@ -163,7 +157,7 @@ func (d *Driver) cancelStart(ctx context.Context, run *Run, cause error) (Decisi
 		decision.Reason = v1alpha1.ReasonQuotaExceeded
 		decision.Message += ". Raise the quota, or set repository.resources to what it requires"
 	}
-	decision.Recheck = rejectedRetryDelay
+	decision.Recheck = kube.RejectedRetryDelay
 	return decision, nil
 }
 

@@ -78,10 +78,7 @@ func (d *Driver) Observe(ctx context.Context, reader client.Reader, run *Run, re
 }
 
 func list(ctx context.Context, reader client.Reader, run *Run, into client.ObjectList, options ...client.ListOption) error {
-	if err := reader.List(ctx, into, append(options, client.InNamespace(run.GetNamespace()), client.UnsafeDisableDeepCopy)...); err != nil {
-		return fmt.Errorf("read the %T of namespace %s: %w", into, run.GetNamespace(), err)
-	}
-	return nil
+	return kube.Wrap(reader.List(ctx, into, append(options, client.InNamespace(run.GetNamespace()), client.UnsafeDisableDeepCopy)...), "read the %T of namespace %s", into, run.GetNamespace())
 }
 
 // readPod returns the run's pod, or nil. A pod with that name and another owner is not the run's.

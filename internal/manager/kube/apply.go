@@ -4,11 +4,13 @@ package kube
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 )
@@ -56,10 +58,7 @@ func ApplyChild(ctx context.Context, c client.Client, owner client.FieldOwner, c
 	unstructured.RemoveNestedField(applied.Object, "metadata", "creationTimestamp")
 	unstructured.RemoveNestedField(applied.Object, "status")
 	err = c.Apply(ctx, client.ApplyConfigurationFromUnstructured(applied), owner, client.ForceOwnership)
-	if err != nil {
-		return fmt.Errorf("apply %s: %w", client.ObjectKeyFromObject(wanted), err)
-	}
-	return nil
+	return Wrap(err, "apply %s", client.ObjectKeyFromObject(wanted))
 }
 
 func newApplyObject(c client.Client, object client.Object) (*unstructured.Unstructured, error) {
@@ -74,3 +73,12 @@ func newApplyObject(c client.Client, object client.Object) (*unstructured.Unstru
 	applied.SetUID(object.GetUID())
 	return applied, nil
 }
+
+// MergePatch is a client.Patch with the content of a JSON merge patch. A nil value removes a field.
+type MergePatch map[string]any
+
+// Type implements client.Patch.
+func (MergePatch) Type() types.PatchType { return types.MergePatchType }
+
+// Data implements client.Patch.
+func (p MergePatch) Data(client.Object) ([]byte, error) { return json.Marshal(p) }

@@ -35,19 +35,37 @@ const (
 // control.
 var ErrNameTaken = errors.New("the name is taken")
 
+// RejectedRetryDelay is the delay before a rejected write is retried. A timed retry is needed,
+// because a change to a quota, a policy or a permission triggers no reconcile.
+const RejectedRetryDelay = 30 * time.Second
+
+// OutcomeOfCreate decides how to retry after creating a pod or a claim. A rejection by the API server
+// is reported and retried after a fixed delay, which is short while the namespace is being prepared.
+// Other errors are retried with backoff.
+func OutcomeOfCreate(err error) result.Outcome {
+	switch reason := RejectionReason(err); reason {
+	case "":
+		return result.FromError(err)
+	case v1alpha1.ReasonNamespaceNotPrepared:
+		return result.Wait(time.Second, reason, err.Error())
+	default:
+		return result.Wait(RejectedRetryDelay, reason, err.Error())
+	}
+}
+
 // OutcomeOfWrite converts the error from writing a child object into an Outcome. A rejected write
-// is retried after the delay recheck, and a transient error is retried with backoff. The Outcome
+// is retried after RejectedRetryDelay, and a transient error is retried with backoff. The Outcome
 // has the given reason if the name is taken, or if validation or admission refused the object. For
 // other rejections, such as an exceeded quota, the reason comes from RejectionReason.
-func OutcomeOfWrite(err error, reason string, recheck time.Duration) result.Outcome {
+func OutcomeOfWrite(err error, reason string) result.Outcome {
 	rejection := RejectionReason(err)
 	switch {
 	case errors.Is(err, ErrNameTaken), rejection == v1alpha1.ReasonPodRefused:
-		return result.Wait(recheck, reason, err.Error())
+		return result.Wait(RejectedRetryDelay, reason, err.Error())
 	case rejection == "":
 		return result.FromError(err)
 	}
-	return result.Wait(recheck, rejection, err.Error())
+	return result.Wait(RejectedRetryDelay, rejection, err.Error())
 }
 
 // CreateChild creates child. If the name is taken, it reads the existing object into child, using

@@ -69,18 +69,7 @@ func addIndex[T any, P object[T]](ctx context.Context, indexer client.FieldIndex
 		}
 		return []string{value((*T)(typed))}
 	}
-	if err := indexer.IndexField(ctx, P(new(T)), field, extract); err != nil {
-		return fmt.Errorf("index %T by %s: %w", new(T), field, err)
-	}
-	return nil
-}
-
-// listed returns the items of a list, or its error after a description.
-func listed[T any](items []T, err error, format string, args ...any) ([]T, error) {
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", fmt.Sprintf(format, args...), err)
-	}
-	return items, nil
+	return Wrap(indexer.IndexField(ctx, P(new(T)), field, extract), "index %T by %s", new(T), field)
 }
 
 // ListGroupPods returns the pods with the labels of one group. They share memory with the cache and
@@ -88,7 +77,7 @@ func listed[T any](items []T, err error, format string, args ...any) ([]T, error
 func ListGroupPods(ctx context.Context, reader client.Reader, namespace string, role podspec.Role, group string) ([]corev1.Pod, error) {
 	var list corev1.PodList
 	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byRoleAndGroup: podKey(role, group)}, client.UnsafeDisableDeepCopy)
-	return listed(list.Items, err, "list %s pods of group %s", role, group)
+	return list.Items, Wrap(err, "list %s pods of group %s", role, group)
 }
 
 // ListProxyPods returns the proxy pods of one Network. They share memory with the cache and must not
@@ -97,7 +86,7 @@ func ListProxyPods(ctx context.Context, reader client.Reader, namespace, network
 	var list corev1.PodList
 	err := reader.List(ctx, &list, client.InNamespace(namespace),
 		client.MatchingFields{byRoleAndNetwork: podKey(podspec.RoleProxy, network)}, client.UnsafeDisableDeepCopy)
-	return listed(list.Items, err, "list proxy pods of network %s", network)
+	return list.Items, Wrap(err, "list proxy pods of network %s", network)
 }
 
 // ListStartingWorlds returns the persistent Servers of all namespaces that are Pending or Starting.
@@ -105,7 +94,7 @@ func ListProxyPods(ctx context.Context, reader client.Reader, namespace, network
 func ListStartingWorlds(ctx context.Context, reader client.Reader) ([]v1alpha1.Server, error) {
 	var list v1alpha1.ServerList
 	err := reader.List(ctx, &list, client.MatchingFields{byStartingWorld: "true"}, client.UnsafeDisableDeepCopy)
-	return listed(list.Items, err, "list starting persistent servers")
+	return list.Items, Wrap(err, "list starting persistent servers")
 }
 
 // ListGroupServers returns the Servers of one group. They share memory with the cache and must not be
@@ -113,7 +102,7 @@ func ListStartingWorlds(ctx context.Context, reader client.Reader) ([]v1alpha1.S
 func ListGroupServers(ctx context.Context, reader client.Reader, namespace, group string) ([]v1alpha1.Server, error) {
 	var list v1alpha1.ServerList
 	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}, client.UnsafeDisableDeepCopy)
-	return listed(list.Items, err, "list servers of group %s", group)
+	return list.Items, Wrap(err, "list servers of group %s", group)
 }
 
 // ListGroupBackups returns the Backups of one group. They share memory with the cache and must not be
@@ -121,7 +110,7 @@ func ListGroupServers(ctx context.Context, reader client.Reader, namespace, grou
 func ListGroupBackups(ctx context.Context, reader client.Reader, namespace, group string) ([]v1alpha1.Backup, error) {
 	var list v1alpha1.BackupList
 	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}, client.UnsafeDisableDeepCopy)
-	return listed(list.Items, err, "list backups of group %s", group)
+	return list.Items, Wrap(err, "list backups of group %s", group)
 }
 
 // ListGroupDrills returns the Restores of one group that are drills. They share memory with the cache
@@ -145,7 +134,7 @@ func ListGroupDrills(ctx context.Context, reader client.Reader, namespace, group
 func ListNetworkServers(ctx context.Context, reader client.Reader, namespace, network string) ([]v1alpha1.Server, error) {
 	var list v1alpha1.ServerList
 	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}, client.UnsafeDisableDeepCopy)
-	return listed(list.Items, err, "list servers of network %s", network)
+	return list.Items, Wrap(err, "list servers of network %s", network)
 }
 
 // FindServerByPod returns the Server whose pod has the UID, or nil.
@@ -165,7 +154,7 @@ func FindServerByPod(ctx context.Context, reader client.Reader, namespace, podUI
 func ListServerGroups(ctx context.Context, reader client.Reader, namespace, network string) ([]v1alpha1.ServerGroup, error) {
 	var list v1alpha1.ServerGroupList
 	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}, client.UnsafeDisableDeepCopy)
-	return listed(list.Items, err, "list server groups of network %s", network)
+	return list.Items, Wrap(err, "list server groups of network %s", network)
 }
 
 // ListJoinRules returns the JoinRules of one Network. They share memory with the cache and must not
@@ -173,19 +162,19 @@ func ListServerGroups(ctx context.Context, reader client.Reader, namespace, netw
 func ListJoinRules(ctx context.Context, reader client.Reader, namespace, network string) ([]v1alpha1.JoinRule, error) {
 	var list v1alpha1.JoinRuleList
 	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network}, client.UnsafeDisableDeepCopy)
-	return listed(list.Items, err, "list join rules of network %s", network)
+	return list.Items, Wrap(err, "list join rules of network %s", network)
 }
 
 // ListProxyGroups returns the ProxyGroups of one Network.
 func ListProxyGroups(ctx context.Context, reader client.Reader, namespace, network string) ([]v1alpha1.ProxyGroup, error) {
 	var list v1alpha1.ProxyGroupList
 	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetwork: network})
-	return listed(list.Items, err, "list proxy groups of network %s", network)
+	return list.Items, Wrap(err, "list proxy groups of network %s", network)
 }
 
 // ListBoosts returns the ScaleBoosts of one group.
 func ListBoosts(ctx context.Context, reader client.Reader, namespace, group string) ([]v1alpha1.ScaleBoost, error) {
 	var list v1alpha1.ScaleBoostList
 	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group})
-	return listed(list.Items, err, "list boosts of group %s", group)
+	return list.Items, Wrap(err, "list boosts of group %s", group)
 }

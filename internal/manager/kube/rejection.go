@@ -4,6 +4,7 @@ package kube
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -53,4 +54,12 @@ func IsRejected(err error) bool {
 // (openshift/apiserver-library-go at a8019f39f, pkg/securitycontextconstraints/sccadmission).
 func IsSCCRefusal(err error) bool {
 	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "unable to validate against any security context constraint")
+}
+
+// Wrap puts a description of the failed call before err. It returns nil if err is nil.
+func Wrap(err error, format string, args ...any) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%s: %w", fmt.Sprintf(format, args...), err)
 }
