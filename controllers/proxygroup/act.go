@@ -31,7 +31,7 @@ func (r *Reconciler) act(ctx context.Context, group *v1alpha1.ProxyGroup, observ
 	for _, uid := range observed.gone {
 		r.Sessions.Forget(uid)
 	}
-	if observed.network == nil {
+	if observed.Network == nil {
 		return result.Block("", "")
 	}
 	r.sendSettings(group, observed, decided)
@@ -41,7 +41,7 @@ func (r *Reconciler) act(ctx context.Context, group *v1alpha1.ProxyGroup, observ
 		r.remove(ctx, group, observed, decided.remove),
 	}
 	if decided.rollout.state != settled && decided.create+len(decided.cordon) > 0 {
-		r.lock.acquire(client.ObjectKeyFromObject(observed.network), group.Name, observed.now)
+		r.lock.acquire(client.ObjectKeyFromObject(observed.Network), group.Name, observed.now)
 	}
 	return result.Join(
 		result.FromError(errors.Join(errs...)),
@@ -64,7 +64,7 @@ func (r *Reconciler) sendSettings(group *v1alpha1.ProxyGroup, observed observati
 	}
 	targets := observed.transferTargets(cordoned)
 	for _, pod := range observed.pods {
-		settings := buildSettings(group, observed.network)
+		settings := buildSettings(group, observed.Network)
 		settings.Withdrawn = cordoned[pod.Name]
 		settings.ClusterCidrs = observed.clusterCIDRs
 		if podspec.ProxyTransfer(group) == v1alpha1.TransferEnabled {
@@ -137,7 +137,7 @@ func (r *Reconciler) createAll(ctx context.Context, group *v1alpha1.ProxyGroup, 
 
 // create creates one proxy pod with an unused random name.
 func (r *Reconciler) create(ctx context.Context, group *v1alpha1.ProxyGroup, observed observation, createNote string) error {
-	inputs := podspec.ResolveProxy(observed.network, group)
+	inputs := podspec.ResolveProxy(observed.Network, group)
 	for range nameAttempts {
 		pod := podspec.BuildProxyPod(inputs, podspec.ProxyRuntime{
 			Group:         group,

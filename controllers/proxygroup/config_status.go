@@ -72,10 +72,10 @@ func (o observation) sharesUpstreamSecret() bool {
 // configProblems returns the problems that up-to-date proxies report, and the number of such
 // proxies with a fresh report.
 func (o observation) configProblems(group *v1alpha1.ProxyGroup) ([]*agentv1alpha1.ConfigProblem, int) {
-	if o.network == nil {
+	if o.Network == nil {
 		return nil, 0
 	}
-	desired := podspec.ProxyDigest(podspec.ResolveProxy(o.network, group))
+	desired := podspec.ProxyDigest(podspec.ResolveProxy(o.Network, group))
 	var problems []*agentv1alpha1.ConfigProblem
 	reporting := 0
 	for _, pod := range o.pods {

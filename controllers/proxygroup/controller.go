@@ -115,7 +115,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 	}
 	r.spacer.SetInterval(client.ObjectKeyFromObject(group), reconcileInterval(len(observed.pods)))
 	var decided plan
-	if observed.network != nil {
+	if observed.Network != nil {
 		decided = decide(observed.groupState(group))
 	}
 	outcome := result.Join(r.act(ctx, group, observed, decided), r.protect(ctx, group, observed, decided))

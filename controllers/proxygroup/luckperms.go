@@ -19,11 +19,11 @@ import (
 // proxy. The previous condition is kept while no such proxy has a result.
 func reportLuckPerms(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation) {
 	const condition, ignored = v1alpha1.ConditionLuckPermsConnected, "the proxies ignore the grants and denials of LuckPerms"
-	if observed.network == nil {
+	if observed.Network == nil {
 		conditions.Keep(condition)
 		return
 	}
-	secret := observed.network.Spec.LuckPerms.SecretRef.Name
+	secret := observed.Network.Spec.LuckPerms.SecretRef.Name
 	if secret == "" {
 		return
 	}
@@ -66,7 +66,7 @@ func reportLuckPerms(conditions *status.Conditions, group *v1alpha1.ProxyGroup, 
 // luckPermsReports returns the LuckPerms status of each up-to-date proxy with a fresh report. It is
 // nil for a proxy that does not know LuckPerms.
 func (o observation) luckPermsReports(group *v1alpha1.ProxyGroup) []*agentv1alpha1.LuckPermsStatus {
-	desired := podspec.ProxyDigest(podspec.ResolveProxy(o.network, group))
+	desired := podspec.ProxyDigest(podspec.ResolveProxy(o.Network, group))
 	var reports []*agentv1alpha1.LuckPermsStatus
 	for _, pod := range o.pods {
 		if pod.Annotations[podspec.AnnotationPodHash] == desired && pod.state.Freshness == sessions.Fresh {

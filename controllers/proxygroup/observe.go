@@ -5,18 +5,15 @@ package proxygroup
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -36,13 +33,8 @@ const unknownPlayers = -1
 // observation is the state that one reconcile of a ProxyGroup reads.
 type observation struct {
 	now time.Time
-	// network is nil unless it exists, is accepted, and unreadable is empty.
-	network *v1alpha1.Network
-	// unreadable names a value in the spec of the group or the Network that could not be read.
-	unreadable string
-	// networkExists is true if the Network exists, even if it is not accepted.
-	networkExists bool
-	pods          []observedPod
+	observe.GroupNetwork
+	pods []observedPod
 	// groups are the names of the Network's ServerGroups.
 	groups map[string]bool
 	// service is nil if the group has no Service yet.
@@ -82,15 +74,10 @@ const (
 
 func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ProxyGroup) (observation, error) {
 	observed := observation{now: r.Clock.Now()}
-	var network v1alpha1.Network
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: group.Spec.NetworkRef.Name}, &network)
-	if client.IgnoreNotFound(err) != nil {
-		return observed, fmt.Errorf("read network %s: %w", group.Spec.NetworkRef.Name, err)
-	}
-	observed.networkExists = err == nil
-	observed.unreadable = decoding.GroupProblem(group, &network)
-	if observed.unreadable == "" && apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionAccepted) {
-		observed.network = &network
+	var err error
+	observed.GroupNetwork, err = observe.NetworkOf(ctx, r.Client, group, client.ObjectKey{Namespace: group.Namespace, Name: group.Spec.NetworkRef.Name})
+	if err != nil {
+		return observed, err
 	}
 	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, podspec.RoleProxy, group.Name)
 	if err != nil {
@@ -140,7 +127,7 @@ func hasSpec(pod *corev1.Pod, digest, network string) bool {
 // observeReplacements determines which proxies must be replaced. If there are any, it also checks whether
 // another group holds the rollout lock.
 func (r *Reconciler) observeReplacements(ctx context.Context, group *v1alpha1.ProxyGroup, observed *observation) error {
-	if observed.network == nil || len(observed.pods) == 0 {
+	if observed.Network == nil || len(observed.pods) == 0 {
 		return nil
 	}
 	view, err := observe.Nodes(ctx, r.Client, r.DrainTaints)
@@ -148,7 +135,7 @@ func (r *Reconciler) observeReplacements(ctx context.Context, group *v1alpha1.Pr
 		return err
 	}
 	observed.clusterCIDRs = view.Addresses()
-	desired := podspec.ProxyDigest(podspec.ResolveProxy(observed.network, group))
+	desired := podspec.ProxyDigest(podspec.ResolveProxy(observed.Network, group))
 	needsRollout := false
 	for i := range observed.pods {
 		pod := &observed.pods[i]

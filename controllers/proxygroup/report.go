@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -90,12 +91,12 @@ func onlyPlayersChanged(before, after v1alpha1.ProxyGroupStatus) bool {
 func reportAccepted(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation, outcome result.Outcome) {
 	name := group.Spec.NetworkRef.Name
 	switch {
-	case observed.unreadable != "":
-		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonPodRefused, observed.unreadable+". Running proxies are kept")
-	case !observed.networkExists:
+	case observed.Unreadable != "":
+		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonPodRefused, observed.Unreadable+". Running proxies are kept")
+	case !observed.NetworkExists:
 		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonNetworkNotFound,
 			fmt.Sprintf("Network %s does not exist in namespace %s; create it", name, group.Namespace))
-	case observed.network == nil:
+	case observed.Network == nil:
 		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonNetworkNotAccepted,
 			fmt.Sprintf("Network %s is not accepted; see its Accepted condition", name))
 	case outcome.HasReason():
@@ -256,14 +257,11 @@ func loadBalancerAddress(service *corev1.Service) string {
 
 // nodeEndpoint returns host:port for a port of a node, or "" if the node does not exist.
 func (r *Reconciler) nodeEndpoint(ctx context.Context, name string, port int32) (string, error) {
-	var node corev1.Node
-	if err := r.Client.Get(ctx, client.ObjectKey{Name: name}, &node); err != nil {
-		if apierrors.IsNotFound(err) {
-			return "", nil
-		}
-		return "", fmt.Errorf("read node %s: %w", name, err)
+	node, err := observe.Get[corev1.Node](ctx, r.Client, "node", client.ObjectKey{Name: name})
+	if node == nil {
+		return "", err
 	}
-	return net.JoinHostPort(nodeAddress(&node), strconv.Itoa(int(port))), nil
+	return net.JoinHostPort(nodeAddress(node), strconv.Itoa(int(port))), nil
 }
 
 // nodeAddress returns an address of the node, and prefers its external IP.

@@ -9,13 +9,13 @@ import (
 
 	"github.com/google/uuid"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
@@ -97,15 +97,14 @@ func newCloudResponse(verdict agentv1alpha1.Verdict, detail string) *agentv1alph
 // readGroup returns a group of the sender's network. If there is no such group, it returns a
 // NOT_FOUND response.
 func (h *Handler) readGroup(ctx context.Context, sender staffRequest, name string) (*v1alpha1.ServerGroup, *agentv1alpha1.CloudAnswer, error) {
-	var group v1alpha1.ServerGroup
-	err := h.Live.Get(ctx, client.ObjectKey{Namespace: sender.Proxy.Pod.Namespace, Name: name}, &group)
-	if client.IgnoreNotFound(err) != nil {
-		return nil, nil, fmt.Errorf("read group %s: %w", name, err)
+	group, err := observe.Get[v1alpha1.ServerGroup](ctx, h.Live, "group", client.ObjectKey{Namespace: sender.Proxy.Pod.Namespace, Name: name})
+	if err != nil {
+		return nil, nil, err
 	}
-	if apierrors.IsNotFound(err) || group.Spec.NetworkRef.Name != sender.Proxy.Network {
+	if group == nil || group.Spec.NetworkRef.Name != sender.Proxy.Network {
 		return nil, newCloudResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("there is no group %q in this network", name)), nil
 	}
-	return &group, nil, nil
+	return group, nil, nil
 }
 
 // denyStaff builds the response to a denied /cloud request. It records an event unless the

@@ -140,9 +140,9 @@ func (r *Reconciler) accept(_ context.Context, rs *reconcileState) result.Outcom
 		return result.Block("", "")
 	case rs.observed.group == nil:
 		return result.Block(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("ServerGroup %s no longer exists", rs.server.Spec.GroupRef.Name))
-	case rs.observed.unreadable != "":
-		return result.Block(v1alpha1.ReasonPodRefused, rs.observed.unreadable)
-	case rs.observed.network == nil:
+	case rs.observed.Unreadable != "":
+		return result.Block(v1alpha1.ReasonPodRefused, rs.observed.Unreadable)
+	case rs.observed.Network == nil:
 		return result.Block(v1alpha1.ReasonNetworkNotFound, fmt.Sprintf(
 			"Network %s is missing or not accepted in namespace %s", rs.server.Spec.NetworkRef.Name, rs.server.Namespace))
 	case rs.observed.duplicate != "":
@@ -176,7 +176,7 @@ func (r *Reconciler) buildAndCreatePod(ctx context.Context, rs *reconcileState) 
 	if err := r.syncPodHash(ctx, rs); err != nil {
 		return result.Retry(err)
 	}
-	inputs := podspec.ResolveServer(rs.observed.network.DeepCopy(), rs.observed.group.DeepCopy())
+	inputs := podspec.ResolveServer(rs.observed.Network.DeepCopy(), rs.observed.group.DeepCopy())
 	pod, err := podspec.BuildServerPod(inputs, r.runtime(rs))
 	if err != nil {
 		return result.Block(v1alpha1.ReasonPodRefused, err.Error())

@@ -9,13 +9,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -29,12 +27,9 @@ import (
 // cache and must not be modified.
 type observation struct {
 	now time.Time
-	// group is nil if the ServerGroup does not exist. network is nil if the Network does not exist
-	// or is not accepted, or if unreadable is set.
-	group   *v1alpha1.ServerGroup
-	network *v1alpha1.Network
-	// unreadable names a value in the spec of the group or the Network that could not be read.
-	unreadable string
+	// group is nil if the ServerGroup does not exist.
+	group *v1alpha1.ServerGroup
+	observe.GroupNetwork
 	// pod is the Server's pod, or nil if the cache does not contain it.
 	pod *corev1.Pod
 	// conflictingPod is another pod that has the Server's name.
@@ -67,7 +62,7 @@ type observation struct {
 
 // accepted reports whether the group exists and the Network is accepted.
 func (o observation) accepted() bool {
-	return o.group != nil && o.network != nil
+	return o.group != nil && o.Network != nil
 }
 
 func (r *Reconciler) observe(ctx context.Context, server *v1alpha1.Server) (observation, error) {
@@ -116,19 +111,12 @@ func (r *Reconciler) observeParents(ctx context.Context, server *v1alpha1.Server
 	case err != nil && !apierrors.IsNotFound(err):
 		return fmt.Errorf("read group %s: %w", server.Spec.GroupRef.Name, err)
 	}
-	var network v1alpha1.Network
-	err = r.Client.Get(ctx, client.ObjectKey{Namespace: server.Namespace, Name: server.Spec.NetworkRef.Name}, &network, client.UnsafeDisableDeepCopy)
-	observed.unreadable = decoding.GroupProblem(&group, &network)
-	switch {
-	case err == nil && observed.unreadable == "" && apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionAccepted):
-		observed.network = &network
-	case err != nil && !apierrors.IsNotFound(err):
-		return fmt.Errorf("read network %s: %w", server.Spec.NetworkRef.Name, err)
-	}
+	key := client.ObjectKey{Namespace: server.Namespace, Name: server.Spec.NetworkRef.Name}
+	observed.GroupNetwork, err = observe.NetworkOf(ctx, r.Client, &group, key, client.UnsafeDisableDeepCopy)
 	if observed.accepted() {
-		observed.podHash = podspec.ServerDigest(r.digests.Of(observed.network, observed.group), observed.group, server)
+		observed.podHash = podspec.ServerDigest(r.digests.Of(observed.Network, observed.group), observed.group, server)
 	}
-	return nil
+	return err
 }
 
 // observeDuplicate looks for another Server with the same ordinal. The Server that is named after

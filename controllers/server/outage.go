@@ -28,22 +28,26 @@ func (r *Reconciler) observeOutage(ctx context.Context, server *v1alpha1.Server,
 	if pod == nil || !hasWorld(server, observed.group) {
 		return nil
 	}
-	var node corev1.Node
-	if name := pod.Spec.NodeName; name != "" {
-		if err := r.Client.Get(ctx, client.ObjectKey{Name: name}, &node, client.UnsafeDisableDeepCopy); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("read node %s: %w", name, err)
-		}
-	}
-	var err error
+	down, err := r.isNodeDown(ctx, pod)
 	switch {
-	case nodes.Down(&node):
+	case err != nil:
+	case down:
 		observed.outage = fmt.Sprintf("Node %s is not ready. The server waits until the node returns or the pod is deleted. "+
 			"If the machine is off for good, run: kubectl delete pod %s -n %s --force --grace-period=0. "+
-			"If it is only unreachable, the game may still be running and using the volume.", node.Name, pod.Name, pod.Namespace)
+			"If it is only unreachable, the game may still be running and using the volume.", pod.Spec.NodeName, pod.Name, pod.Namespace)
 	case observed.podState == phase.PodWaiting:
 		observed.outage, err = r.volumeOutage(ctx, observed.mount)
 	}
 	return err
+}
+
+// isNodeDown reports whether a pod is on a node that exists and is down.
+func (r *Reconciler) isNodeDown(ctx context.Context, pod *corev1.Pod) (bool, error) {
+	if pod.Spec.NodeName == "" {
+		return false, nil
+	}
+	node, err := observe.Get[corev1.Node](ctx, r.Client, "node", client.ObjectKey{Name: pod.Spec.NodeName}, client.UnsafeDisableDeepCopy)
+	return node != nil && nodes.Down(node), err
 }
 
 // volumeOutage returns a message if the server's PersistentVolume requires, or is still attached

@@ -13,7 +13,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/nodes"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -27,15 +26,11 @@ func (r *Reconciler) observeSidecars(ctx context.Context, observed *observation)
 	if observed.podState != phase.PodReady || !podstatus.OnlySidecarsUnready(observed.pod) {
 		return nil
 	}
-	var node corev1.Node
-	name := observed.pod.Spec.NodeName
-	if err := r.Client.Get(ctx, client.ObjectKey{Name: name}, &node, client.UnsafeDisableDeepCopy); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("read node %s: %w", name, err)
-	}
-	if nodes.Down(&node) {
+	down, err := r.isNodeDown(ctx, observed.pod)
+	if down {
 		observed.podState = phase.PodRunning
 	}
-	return nil
+	return err
 }
 
 // serversWithCrashedSidecars enqueues the Servers on a node for which observeSidecars reads that node.

@@ -25,7 +25,7 @@ const nameAttempts = 5
 // act carries out the plan. It unretires, retires and deletes servers before it creates any, so
 // those actions happen even if the API server rejects a new Server.
 func (r *Reconciler) act(ctx context.Context, group *v1alpha1.ServerGroup, observed observation, decided plan.Plan) result.Outcome {
-	if observed.network == nil {
+	if observed.Network == nil {
 		return result.Block("", "")
 	}
 	outcome := result.Join(

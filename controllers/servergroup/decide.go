@@ -41,10 +41,10 @@ func (r *Reconciler) decide(group *v1alpha1.ServerGroup, observed observation) p
 		r.consolidation.Set(group.UID, decided.ConsolidationTimers)
 	}
 	switch {
-	case observed.network == nil:
+	case observed.Network == nil:
 		decided.Create, decided.Remove, decided.Retire, decided.Unretire = nil, nil, nil, nil
 		decided.Overrule("no servers are created or deleted without an accepted Network " + group.Spec.NetworkRef.Name)
-		if observed.unreadable != "" {
+		if observed.Unreadable != "" {
 			decided.Overrule("no servers are created or deleted while a value cannot be read")
 		}
 	case observed.invalidSpec != nil && len(decided.Create) > 0:

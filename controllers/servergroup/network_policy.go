@@ -21,10 +21,10 @@ import (
 // cannot be created is reported and does not block servers. Without an accepted Network, the
 // existing policy is kept.
 func (r *Reconciler) reconcilePolicy(ctx context.Context, group *v1alpha1.ServerGroup, observed observation) result.Outcome {
-	if observed.network == nil {
+	if observed.Network == nil {
 		return result.Continue()
 	}
-	return kube.OutcomeOfWrite(r.syncPolicy(ctx, group, podspec.BuildServerPolicy(observed.network, group, r.Manager)), v1alpha1.ReasonPolicyRefused)
+	return kube.OutcomeOfWrite(r.syncPolicy(ctx, group, podspec.BuildServerPolicy(observed.Network, group, r.Manager)), v1alpha1.ReasonPolicyRefused)
 }
 
 // syncPolicy creates, updates or deletes the policy. A nil policy means that none should exist.

@@ -4,7 +4,6 @@ package servergroup
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -17,7 +16,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -32,13 +30,8 @@ import (
 // the cache and must not be modified.
 type observation struct {
 	now time.Time
-	// network is nil unless it exists, is accepted, and unreadable is empty.
-	network *v1alpha1.Network
-	// unreadable names a value in the spec of the group or the Network that could not be read.
-	unreadable string
-	// networkExists is true if the Network exists, even if it is not accepted.
-	networkExists bool
-	podHash       string
+	observe.GroupNetwork
+	podHash string
 	// channel shows whether the agents can reach the manager. While it is ChannelDegraded, a
 	// missing report does not mean that the server has a problem.
 	channel model.ChannelHealth
@@ -128,20 +121,16 @@ func (r *Reconciler) validateSpec(ctx context.Context, group *v1alpha1.ServerGro
 }
 
 func (r *Reconciler) observeNetwork(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation) error {
-	var network v1alpha1.Network
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: group.Spec.NetworkRef.Name}, &network, client.UnsafeDisableDeepCopy)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("read network %s: %w", group.Spec.NetworkRef.Name, err)
+	var err error
+	key := client.ObjectKey{Namespace: group.Namespace, Name: group.Spec.NetworkRef.Name}
+	observed.GroupNetwork, err = observe.NetworkOf(ctx, r.Client, group, key, client.UnsafeDisableDeepCopy)
+	if observed.Network == nil {
+		return err
 	}
-	observed.networkExists = err == nil
-	observed.unreadable = decoding.GroupProblem(group, &network)
-	if observed.unreadable == "" && apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionAccepted) {
-		observed.network = &network
-		if apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionChannelDegraded) {
-			observed.channel = model.ChannelDegraded
-		}
-		observed.podHash = r.digests.Of(&network, group)
+	if apimeta.IsStatusConditionTrue(observed.Network.Status.Conditions, v1alpha1.ConditionChannelDegraded) {
+		observed.channel = model.ChannelDegraded
 	}
+	observed.podHash = r.digests.Of(observed.Network, group)
 	return nil
 }
 

@@ -167,12 +167,12 @@ func phaseOf(ready int, decided plan.Plan) v1alpha1.GroupPhase {
 func reportAccepted(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation, outcome result.Outcome) {
 	name := group.Spec.NetworkRef.Name
 	switch {
-	case observed.unreadable != "":
-		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonPodRefused, observed.unreadable+". Running servers are kept")
-	case !observed.networkExists:
+	case observed.Unreadable != "":
+		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonPodRefused, observed.Unreadable+". Running servers are kept")
+	case !observed.NetworkExists:
 		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonNetworkNotFound,
 			fmt.Sprintf("Network %s does not exist in namespace %s; create it. Running servers are kept", name, group.Namespace))
-	case observed.network == nil:
+	case observed.Network == nil:
 		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonNetworkNotAccepted,
 			fmt.Sprintf("Network %s is not accepted; see its Accepted condition. Running servers are kept", name))
 	case outcome.HasReason():
@@ -192,7 +192,7 @@ func reportSize(conditions *status.Conditions, observed observation, decided pla
 	} else {
 		conditions.False(v1alpha1.ConditionAvailable, v1alpha1.ReasonMinimumReplicasUnready, message)
 	}
-	if rolloutPlan := decided.Rollout; observed.network != nil && rolloutPlan.Progress.RollingOut() {
+	if rolloutPlan := decided.Rollout; observed.Network != nil && rolloutPlan.Progress.RollingOut() {
 		conditions.True(v1alpha1.ConditionProgressing, v1alpha1.ReasonRollingOut, rolloutMessage(rolloutPlan))
 		return
 	}

@@ -17,8 +17,8 @@ import (
 func (o observation) nodeState(
 	view nodes.View, group *v1alpha1.ServerGroup, pod *corev1.Pod, volume *corev1.VolumeNodeAffinity,
 ) model.NodeState {
-	if !group.IsEphemeral() && o.network != nil {
-		next := podspec.WithScheduling(pod, podspec.ResolveServer(o.network, group))
+	if !group.IsEphemeral() && o.Network != nil {
+		next := podspec.WithScheduling(pod, podspec.ResolveServer(o.Network, group))
 		if view.StateFor(next, volume) != model.NodeDeparting {
 			return model.NodeDepartingVolumeBound
 		}

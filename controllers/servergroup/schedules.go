@@ -34,7 +34,7 @@ func (r *Reconciler) observeSchedules(ctx context.Context, group *v1alpha1.Serve
 	if restart.Schedule != "" {
 		observed.schedules.Restart, observed.invalidRestartSchedule = cron.Parse(restart.Schedule, restart.TimeZone)
 	}
-	if observed.network == nil {
+	if observed.Network == nil {
 		observed.schedules.Blocker = "Network " + group.Spec.NetworkRef.Name + " is missing or not accepted"
 	}
 	return r.observeBackups(ctx, group, observed)

@@ -24,7 +24,7 @@ import (
 // written is reported and does not block servers. Without an accepted Network, the existing Service
 // is kept.
 func (r *Reconciler) reconcileService(ctx context.Context, group *v1alpha1.ServerGroup, observed observation) result.Outcome {
-	if observed.network == nil {
+	if observed.Network == nil {
 		return result.Continue()
 	}
 	return kube.OutcomeOfWrite(r.syncService(ctx, group, podspec.BuildServerService(group)), v1alpha1.ReasonServiceRefused)
