@@ -12,6 +12,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
@@ -32,7 +33,7 @@ type ticketSigners struct {
 // observeTicketSigner adds a pod to the signers if it belongs there. A terminating proxy counts,
 // because it transfers its players.
 func (r *Reconciler) observeTicketSigner(pod *corev1.Pod, signers *ticketSigners) {
-	if podspec.Role(pod.Labels[podspec.LabelRole]) != podspec.RoleProxy || pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
+	if podspec.Role(pod.Labels[podspec.LabelRole]) != podspec.RoleProxy || podstatus.Finished(pod) {
 		return
 	}
 	state := r.Sessions.Proxy(pod.UID)

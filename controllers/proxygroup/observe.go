@@ -200,7 +200,7 @@ func (o observation) proxyOf(pod observedPod) proxy {
 	switch {
 	case deleted || pod.DeletionTimestamp != nil:
 		member.state = stateTerminating
-	case pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded:
+	case podstatus.Finished(pod.Pod):
 		member.state = stateStopped
 	case err == nil:
 		member.state, member.cordonedAt = stateCordoned, since
@@ -222,12 +222,9 @@ func playersOn(pod observedPod) int {
 
 // started reports whether the kubelet has ever started the pod's container.
 func started(pod *corev1.Pod) bool {
-	for _, status := range pod.Status.ContainerStatuses {
-		if status.State.Running != nil || status.LastTerminationState.Terminated != nil {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
+		return status.State.Running != nil || status.LastTerminationState.Terminated != nil
+	})
 }
 
 // unschedulable returns the time at which a pod became unschedulable, and the scheduler's message.

@@ -3,6 +3,8 @@
 package proxygroup
 
 import (
+	"cmp"
+
 	"google.golang.org/protobuf/proto"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/utils/ptr"
@@ -21,7 +23,7 @@ func buildSettings(group *v1alpha1.ProxyGroup, network *v1alpha1.Network) *agent
 		FallbackGroups:     group.Spec.Routing.FallbackGroups,
 		Strategy:           strategyOf(group.Spec.Routing.Strategy),
 		HoldSeconds:        ptr.Deref(group.Spec.Routing.HoldSeconds, 0),
-		Motd:               group.Spec.Config.MOTD,
+		Motd:               cmp.Or(group.Spec.Config.MOTD, network.Name),
 		PlayerLimit:        group.Spec.Config.PlayerLimit,
 		EnforcePlayerLimit: ptr.Deref(group.Spec.Config.EnforcePlayerLimit, false),
 		MaxHeld:            maxHeldOf(group),
@@ -32,9 +34,6 @@ func buildSettings(group *v1alpha1.ProxyGroup, network *v1alpha1.Network) *agent
 	}
 	// The condition is absent just after an upgrade, when all proxies lack the key.
 	settings.AcceptForwardingTickets = !apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionTicketKeyEnforced)
-	if settings.Motd == "" {
-		settings.Motd = network.Name
-	}
 	if trusted := group.Spec.Config.ProxyProtocol.TrustedCIDRs; len(trusted) > 0 {
 		settings.ProxyProtocol = &agentv1alpha1.ProxyProtocol{TrustedCidrs: trusted}
 	}

@@ -50,7 +50,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 }
 
 func (r *Reconciler) groupsForNetwork(ctx context.Context, network client.Object) []reconcile.Request {
-	return r.groupsIn(ctx, client.ObjectKeyFromObject(network))
+	groups, err := kube.ListProxyGroups(ctx, r.Client, network.GetNamespace(), network.GetName())
+	return kube.RequestsFor(ctx, groups, err)
 }
 
 // groupsForServerGroup enqueues the ProxyGroups whose routing may reference the ServerGroup.
@@ -59,11 +60,7 @@ func (r *Reconciler) groupsForServerGroup(ctx context.Context, group client.Obje
 	if !ok {
 		return nil
 	}
-	return r.groupsIn(ctx, client.ObjectKey{Namespace: serverGroup.Namespace, Name: serverGroup.Spec.NetworkRef.Name})
-}
-
-func (r *Reconciler) groupsIn(ctx context.Context, network client.ObjectKey) []reconcile.Request {
-	groups, err := kube.ListProxyGroups(ctx, r.Client, network.Namespace, network.Name)
+	groups, err := kube.ListProxyGroups(ctx, r.Client, serverGroup.Namespace, serverGroup.Spec.NetworkRef.Name)
 	return kube.RequestsFor(ctx, groups, err)
 }
 

@@ -190,10 +190,8 @@ func newResponse(v agentv1alpha1.Verdict, detail string) *agentv1alpha1.Answer {
 // deny builds the response to a denied plugin request and records an event. A malformed request
 // gets no event, because only the plugin's author can fix it.
 func (h *Handler) deny(ctx context.Context, sender serverInfo, description string, denial *requestrules.Denial) *agentv1alpha1.Answer {
-	switch denial.Cause {
-	case requestrules.Malformed:
+	if denial.Cause == requestrules.Malformed {
 		return newResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, denial.Message)
-	case requestrules.Unsupported, requestrules.AboveMaxReplicas, requestrules.TooMany, requestrules.TooSoon:
 	}
 	refusedEvent.RecordForPart(ctx, h.Events, &sender.group, refusalRef(&sender.server, description, denial.Cause), fmt.Sprintf("a plugin requested %s: %s", description, denial.Message))
 	return newResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, denial.Message)

@@ -159,7 +159,7 @@ func (r *Reconciler) createPod(ctx context.Context, rs *reconcileState) result.O
 	}
 	switch rs.observed.podState {
 	case phase.PodNameTerminating, phase.PodNameTaken:
-		return result.Wait(nameConflictPollInterval, nameConflictReason(rs.observed.podState), nameConflictMessage(rs.observed))
+		return waitForName(rs.observed)
 	case phase.PodNotCreated:
 		return r.createPodOnFreeClaim(ctx, rs)
 	case phase.PodClaimUnavailable, phase.PodNotObserved, phase.PodWaiting, phase.PodRunning, phase.PodReady, phase.PodFinished, phase.PodGameExited,
@@ -189,26 +189,22 @@ func (r *Reconciler) buildAndCreatePod(ctx context.Context, rs *reconcileState) 
 	}
 	if outcome == kube.NameTaken {
 		rs.observed.conflictingPod, rs.observed.podState = pod, nameConflictState(pod)
-		return result.Wait(nameConflictPollInterval, nameConflictReason(rs.observed.podState), nameConflictMessage(rs.observed))
+		return waitForName(rs.observed)
 	}
 	rs.podName, rs.podUID = pod.Name, pod.UID
 	return result.Continue()
 }
 
-func nameConflictReason(state phase.Pod) string {
-	if state == phase.PodNameTerminating {
-		return v1alpha1.ReasonPodNameTerminating
-	}
-	return v1alpha1.ReasonPodNameConflict
-}
-
-func nameConflictMessage(observed observation) string {
+// waitForName reports the other pod that has the Server's name.
+func waitForName(observed observation) result.Outcome {
 	holder := observed.conflictingPod
 	if observed.podState != phase.PodNameTerminating {
-		return fmt.Sprintf("pod %s exists and does not belong to this Server; delete it, or wait until it is gone", holder.Name)
+		return result.Wait(nameConflictPollInterval, v1alpha1.ReasonPodNameConflict,
+			fmt.Sprintf("pod %s exists and does not belong to this Server; delete it, or wait until it is gone", holder.Name))
 	}
-	return fmt.Sprintf("pod %s is still terminating on node %q. If that node is permanently gone, run: kubectl delete pod "+
-		"%s -n %s --force --grace-period=0. If the node is only unreachable, the game server may still be running and using the volume", holder.Name, holder.Spec.NodeName, holder.Name, holder.Namespace)
+	return result.Wait(nameConflictPollInterval, v1alpha1.ReasonPodNameTerminating, fmt.Sprintf(
+		"pod %s is still terminating on node %q. If that node is permanently gone, run: kubectl delete pod "+
+			"%s -n %s --force --grace-period=0. If the node is only unreachable, the game server may still be running and using the volume", holder.Name, holder.Spec.NodeName, holder.Name, holder.Namespace))
 }
 
 // syncPodHash updates spec.podHash and spec.claimName if the group was edited between the creation of

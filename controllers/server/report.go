@@ -129,19 +129,13 @@ func isSurplusOrdinal(rs *reconcileState) bool {
 }
 
 func waitDetail(rs *reconcileState) string {
-	switch rs.decision.Next {
-	case v1alpha1.ServerPending, v1alpha1.ServerStarting:
-		return cmp.Or(pendingDetail(rs.observed), rs.observed.agent.Report.GetDetail())
-	case v1alpha1.ServerReady, v1alpha1.ServerRetiring, v1alpha1.ServerDraining, v1alpha1.ServerTerminating, v1alpha1.ServerFailed:
+	switch {
+	case rs.decision.Next != v1alpha1.ServerPending && rs.decision.Next != v1alpha1.ServerStarting:
+		return ""
+	case rs.observed.podState == phase.PodWaiting && rs.observed.podDetail != "":
+		return rs.observed.podDetail
 	}
-	return ""
-}
-
-func pendingDetail(observed observation) string {
-	if observed.podState == phase.PodWaiting {
-		return observed.podDetail
-	}
-	return ""
+	return rs.observed.agent.Report.GetDetail()
 }
 
 // reportForwarding sets the ForwardingActive condition, which shows whether players can only join

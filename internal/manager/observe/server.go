@@ -3,6 +3,7 @@
 package observe
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -108,7 +109,7 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 	observed := model.Server{
 		Name:     server.Name,
 		Ordinal:  model.NoOrdinal,
-		Phase:    server.Status.Phase,
+		Phase:    cmp.Or(server.Status.Phase, v1alpha1.ServerPending),
 		Retire:   server.Spec.RetireReason,
 		Pod:      pod,
 		Seats:    seatsOf(server, group),
@@ -118,9 +119,6 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 		CreatedAt:  server.CreationTimestamp.Time,
 		EmptySince: model.FromAPITime(server.Status.EmptySince),
 		ServedAt:   model.FromAPITime(server.Status.ServedAt),
-	}
-	if observed.Phase == "" {
-		observed.Phase = v1alpha1.ServerPending
 	}
 	if server.Spec.Ordinal != nil {
 		observed.Ordinal = int(*server.Spec.Ordinal)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -14,6 +13,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 const (
@@ -32,6 +32,8 @@ const (
 	maxQueuedRelays = 1024
 	// relayTimeout is how long a relayed request waits for its result.
 	relayTimeout = 30 * time.Second
+	// maxListedServers limits the number of servers that a message names.
+	maxListedServers = 5
 )
 
 // relayQueue holds one proxy's relayed requests. A relayed request (the message Errand) goes from
@@ -228,18 +230,9 @@ func (q *relayQueue) toServers(wanted *agentv1alpha1.PluginPayload) *agentv1alph
 		carrier.relay.add(&agentv1alpha1.Errand{Id: "servers", Errand: &agentv1alpha1.Errand_PluginPayload{PluginPayload: payload}})
 	}
 	if len(carriers) == 0 {
-		return relayFailure(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, "no other proxy has players on "+formatServers(wanted.GetServers()))
+		return relayFailure(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, "no other proxy has players on "+shorten.Join(wanted.GetServers(), maxListedServers))
 	}
 	return &agentv1alpha1.ErrandResult{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
-}
-
-// formatServers joins the first few server names for a message.
-func formatServers(servers []string) string {
-	const maxNames = 5
-	if len(servers) <= maxNames {
-		return strings.Join(servers, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(servers[:maxNames], ", "), len(servers)-maxNames)
 }
 
 // handleResult returns this proxy's result to the proxy that sent the request.

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // ServerState is a snapshot of the state of one server's agent.
@@ -283,9 +284,7 @@ func clampServerReport(report *agentv1alpha1.ServerReport) {
 	if report.PlayableSlots != nil {
 		report.PlayableSlots = new(max(report.GetPlayableSlots(), 0))
 	}
-	if detail := []rune(report.GetDetail()); len(detail) > maxDetailRunes {
-		report.Detail = string(detail[:maxDetailRunes])
-	}
+	report.Detail = shorten.Runes(report.GetDetail(), maxDetailRunes)
 }
 
 // maxDetailRunes limits the length of a report's detail, so that it fits into a condition message

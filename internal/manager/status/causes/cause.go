@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxQuote is the maximum length of Cause.quote in a message, in bytes. It leaves room for the
@@ -68,7 +69,7 @@ func (c Cause) Message() string {
 	message := c.problem
 	if quote := strings.Join(strings.Fields(c.quote), " "); quote != "" {
 		if len(quote) > maxQuote {
-			quote = strings.ToValidUTF8(quote[:maxQuote], "") + " …"
+			quote = shorten.Bytes(quote, maxQuote) + " …"
 		}
 		message += ": " + strings.TrimSuffix(quote, ".")
 	}

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 )
 
@@ -29,10 +30,7 @@ func OfServer(server *v1alpha1.Server, pod *corev1.Pod, now time.Time) Cause {
 	if waiting.Found() {
 		return waiting
 	}
-	var readySince time.Time
-	if server.Status.ReadySince != nil {
-		readySince = server.Status.ReadySince.Time
-	}
+	readySince := model.FromAPITime(server.Status.ReadySince)
 	// The kubelet stops the containers of a deleted or evicted pod. Those exits are not failures.
 	stopped := pod.DeletionTimestamp != nil || podstatus.IsTrue(pod, corev1.DisruptionTarget)
 	if exit := ofServerExits(pod, readySince).Or(ofSidecars(pod)); exit.Found() && !stopped {
