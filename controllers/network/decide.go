@@ -74,22 +74,11 @@ func elect(networks []v1alpha1.Network) v1alpha1.Network {
 	}
 	return slices.MinFunc(networks, func(a, b v1alpha1.Network) int {
 		return cmp.Or(
-			compareBool(a.DeletionTimestamp != nil, b.DeletionTimestamp != nil),
+			model.FalseFirst(a.DeletionTimestamp != nil, b.DeletionTimestamp != nil),
 			a.CreationTimestamp.Compare(b.CreationTimestamp.Time),
 			strings.Compare(a.Name, b.Name),
 		)
 	})
-}
-
-// compareBool sorts false before true.
-func compareBool(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return 1
-	}
-	return -1
 }
 
 // summarizeNames sorts the names and joins the first few for a message. The remaining names are

@@ -117,7 +117,7 @@ func holdingUsablePorts(old []proxy) []proxy {
 // byReplacementOrder sorts proxies in the order in which they are replaced: unavailable proxies
 // first, and then by ascending player count.
 func byReplacementOrder(a, b proxy) int {
-	return cmp.Or(compareAvailable(a, b), byLoad(a, b))
+	return cmp.Or(model.FalseFirst(a.available, b.available), byLoad(a, b))
 }
 
 func schedulingTimedOut(g groupState, member proxy) bool {
@@ -149,17 +149,6 @@ func (p *plan) reportNoFreeNode(g groupState, sets proxySets) {
 
 func toReplace(proxies []proxy) []proxy {
 	return slices.DeleteFunc(slices.Clone(proxies), func(member proxy) bool { return member.reason == upToDate })
-}
-
-// compareAvailable sorts unavailable proxies first.
-func compareAvailable(a, b proxy) int {
-	switch {
-	case a.available == b.available:
-		return 0
-	case a.available:
-		return 1
-	}
-	return -1
 }
 
 // String returns a phrase that follows the name of a proxy in a message, such as "has an outdated

@@ -19,6 +19,14 @@ func Earliest(times ...time.Time) time.Time {
 	return first
 }
 
+// Later returns the later of two times.
+func Later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
 // FormatTime formats a time for a note, as RFC 3339 in UTC.
 func FormatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 

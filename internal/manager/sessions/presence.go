@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 )
 
 // Presence counts the players that are on a server or connecting to it, from the latest report of
@@ -47,7 +48,7 @@ func (s *Store) EmptySince(server types.NamespacedName, proxies []types.UID) (ti
 		if !ok {
 			return time.Time{}, false
 		}
-		since = later(since, healthySince)
+		since = model.Later(since, healthySince)
 	}
 	return since, len(proxies) > 0
 }
@@ -92,11 +93,4 @@ func (s *Store) NetworkPlayers(network types.NamespacedName) int {
 		}
 	}
 	return players
-}
-
-func later(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 )
 
 // rosterUpdate applies changes to one proxy's roster and to the index of its namespace.
@@ -119,7 +120,7 @@ func (u *rosterUpdate) count(entry *rosterEntry, step int) {
 			u.touched[at] = placeChange{before: at.presence()}
 		}
 		if step < 0 {
-			at.lastSeen = later(at.lastSeen, u.proxy.arrivedAt)
+			at.lastSeen = model.Later(at.lastSeen, u.proxy.arrivedAt)
 		}
 	}
 	if at := entry.destination; at != nil && at != entry.server {

@@ -122,9 +122,9 @@ func updateRecord(in *Input, world *World) Record {
 		case !backup.describes(world):
 		case backup.Trigger == v1alpha1.TriggerImageChange && backup.Reason == v1alpha1.ReasonWorldEmpty:
 		case backup.Phase == v1alpha1.RunSucceeded:
-			record.LastSuccess = latest(record.LastSuccess, backup.CompletedAt)
+			record.LastSuccess = model.Later(backup.CompletedAt, record.LastSuccess)
 		case backup.Phase == v1alpha1.RunFailed:
-			record.LastFailure = latest(record.LastFailure, backup.CompletedAt)
+			record.LastFailure = model.Later(backup.CompletedAt, record.LastFailure)
 		}
 	}
 	switch {
@@ -134,13 +134,6 @@ func updateRecord(in *Input, world *World) Record {
 		record.StoppedAt = in.Now.Truncate(time.Second)
 	}
 	return record
-}
-
-func latest(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }
 
 // schedule creates the Backup for the last due time. The record changes only when the Backup is

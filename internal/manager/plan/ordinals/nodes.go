@@ -30,7 +30,7 @@ func (p *Plan) moveOffNode(in *Input, held map[int]int) {
 		return
 	}
 	next := slices.MinFunc(servers, func(a, b model.Server) int {
-		return cmp.Or(occupancyRank(in, a)-occupancyRank(in, b), cmp.Compare(b.Ordinal, a.Ordinal))
+		return cmp.Or(model.FalseFirst(a.MayHavePlayers(in.Now), b.MayHavePlayers(in.Now)), cmp.Compare(b.Ordinal, a.Ordinal))
 	})
 	if other := nodeMoveBlocker(in, held, next); other != "" {
 		p.NodeWait = fmt.Sprintf("%s is waiting %s", next.Name, other)
@@ -43,13 +43,6 @@ func (p *Plan) moveOffNode(in *Input, held map[int]int) {
 	}
 }
 
-func occupancyRank(in *Input, s model.Server) int {
-	if s.MayHavePlayers(in.Now) {
-		return 1
-	}
-	return 0
-}
-
 // nodeMoveBlocker describes what the given server must wait for before it can move. It returns ""
 // if the server can move now. Every server waits until other removals have finished and it can be
 // recreated. An occupied server also waits for ordinals that are missing or starting.
@@ -60,7 +53,7 @@ func nodeMoveBlocker(in *Input, held map[int]int, next model.Server) string {
 	if reason := createBlocker(in); reason != "" {
 		return "until it can be recreated: " + reason
 	}
-	if occupancyRank(in, next) == 0 {
+	if !next.MayHavePlayers(in.Now) {
 		return ""
 	}
 	for _, s := range in.Servers {

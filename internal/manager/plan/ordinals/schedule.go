@@ -91,10 +91,7 @@ func (p *Plan) dueTime(in *Input, held map[int]int) time.Time {
 		return time.Time{}
 	}
 	warnFrom := schedule.Next.Add(-schedule.Warning)
-	deadline := schedule.Last.Add(RestartWindow)
-	if schedule.LastRestart.After(schedule.Last) {
-		deadline = schedule.LastRestart.Add(RestartWindow)
-	}
+	deadline := model.Later(schedule.LastRestart, schedule.Last).Add(RestartWindow)
 	p.recheckAt(in, warnFrom, schedule.Next)
 	remaining := readyBefore(in, held, schedule.Last)
 	if len(remaining) > 0 && schedule.InProgress && (schedule.OnlyWhenEmpty || in.Now.Before(deadline)) {

@@ -106,16 +106,9 @@ func (g *group) candidates() []*model.Server {
 		return s.FirstStart() || (g.Update.Strategy == v1alpha1.UpdateWhenEmpty && s.MayHavePlayers(g.Now))
 	})
 	slices.SortFunc(found, func(a, b *model.Server) int {
-		return cmp.Or(g.occupancyRank(a)-g.occupancyRank(b), a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(model.FalseFirst(a.MayHavePlayers(g.Now), b.MayHavePlayers(g.Now)), a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Name, b.Name))
 	})
 	return found
-}
-
-func (g *group) occupancyRank(s *model.Server) int {
-	if s.MayHavePlayers(g.Now) {
-		return 1
-	}
-	return 0
 }
 
 // capacity counts joinable servers and their free seats.

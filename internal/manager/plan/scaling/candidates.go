@@ -18,7 +18,7 @@ import (
 func SelectDeletionCandidates(servers []*model.Server, now time.Time) []*model.Server {
 	empty := slices.DeleteFunc(slices.Clone(servers), func(s *model.Server) bool { return s.MayHavePlayers(now) })
 	slices.SortFunc(empty, func(a, b *model.Server) int {
-		return cmp.Or(servedRank(a)-servedRank(b), b.CreatedAt.Compare(a.CreatedAt), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(model.FalseFirst(!a.ServedAt.IsZero(), !b.ServedAt.IsZero()), b.CreatedAt.Compare(a.CreatedAt), cmp.Compare(a.Name, b.Name))
 	})
 	return empty
 }
@@ -29,13 +29,6 @@ func (g *group) candidates() []*model.Server {
 	candidates := SelectDeletionCandidates(g.alive, g.Now)
 	slices.SortStableFunc(candidates, func(a, b *model.Server) int { return int(b.Spec) - int(a.Spec) })
 	return candidates
-}
-
-func servedRank(s *model.Server) int {
-	if s.ServedAt.IsZero() {
-		return 0
-	}
-	return 1
 }
 
 // removeAboveCeiling deletes the empty servers that exceed a lowered ceiling or a pin. It deletes

@@ -22,18 +22,18 @@ func (g *group) consolidationTimers() ConsolidationTimers {
 	free, lastRetirement := g.uncommittedSeats(), time.Time{}
 	for i := range g.Servers {
 		if s := &g.Servers[i]; s.Retire == v1alpha1.RetireConsolidation {
-			lastRetirement = later(lastRetirement, s.RetiringSince)
+			lastRetirement = model.Later(lastRetirement, s.RetiringSince)
 		}
 	}
 	timers := ConsolidationTimers{}
 	for _, s := range g.alive {
-		occupied := s.Phase == v1alpha1.ServerReady && freshRank(s) == 1 && s.Counts.Players() > 0
+		occupied := s.Phase == v1alpha1.ServerReady && s.Counts.State() == model.CountsFresh && s.Counts.Players() > 0
 		if !occupied || freeSeatsWithout(s, free) < g.minFree {
 			continue
 		}
 		timers[s.Name] = g.Now
 		if since, ok := g.ConsolidationTimers[s.Name]; ok {
-			timers[s.Name] = later(since, lastRetirement)
+			timers[s.Name] = model.Later(since, lastRetirement)
 		}
 	}
 	return timers
@@ -50,13 +50,6 @@ func (g *group) uncommittedSeats() int {
 		}
 	}
 	return free
-}
-
-func later(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
 }
 
 // freeSeatsWithout returns how many of the free seats remain if the server is removed and its

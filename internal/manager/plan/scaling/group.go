@@ -176,9 +176,7 @@ func (g *group) outage() (time.Time, bool) {
 			return time.Time{}, false
 		}
 		noCounts = true
-		if sampled := s.Counts.Sampled(); sampled.After(since) {
-			since = sampled
-		}
+		since = model.Later(s.Counts.Sampled(), since)
 	}
 	return since, noCounts
 }

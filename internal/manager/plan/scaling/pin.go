@@ -38,19 +38,12 @@ func (g *group) retireAbovePin(removed int) []model.Action {
 // equal, a server with an old spec comes first, and then the younger server.
 func compareEmptiest(a, b *model.Server) int {
 	return cmp.Or(
-		freshRank(b)-freshRank(a),
+		model.FalseFirst(a.Counts.State() != model.CountsFresh, b.Counts.State() != model.CountsFresh),
 		a.Counts.Players()-b.Counts.Players(),
 		int(b.Spec)-int(a.Spec),
 		b.CreatedAt.Compare(a.CreatedAt),
 		cmp.Compare(a.Name, b.Name),
 	)
-}
-
-func freshRank(s *model.Server) int {
-	if s.Counts.State() == model.CountsFresh {
-		return 1
-	}
-	return 0
 }
 
 // selectUnretired selects the servers to unretire and counts them as alive again. If the pin has
