@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -72,8 +71,5 @@ func (r *Reconciler) updateService(ctx context.Context, existing, desired *corev
 		return nil
 	}
 	err := r.Client.Patch(ctx, updated, client.MergeFromWithOptions(existing, client.MergeFromWithOptimisticLock{}), fieldOwner)
-	if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
-		return fmt.Errorf("patch service %s: %w", existing.Name, err)
-	}
-	return nil
+	return kube.Wrap(kube.IgnoreStale(err), "patch service %s", existing.Name)
 }

@@ -78,7 +78,8 @@ func (d *Driver) Observe(ctx context.Context, reader client.Reader, run *Run, re
 }
 
 func list(ctx context.Context, reader client.Reader, run *Run, into client.ObjectList, options ...client.ListOption) error {
-	return kube.Wrap(reader.List(ctx, into, append(options, client.InNamespace(run.GetNamespace()), client.UnsafeDisableDeepCopy)...), "read the %T of namespace %s", into, run.GetNamespace())
+	err := reader.List(ctx, into, append(options, client.InNamespace(run.GetNamespace()), client.UnsafeDisableDeepCopy)...)
+	return kube.Wrap(err, "read the %T of namespace %s", into, run.GetNamespace())
 }
 
 // readPod returns the run's pod, or nil. A pod with that name and another owner is not the run's.

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
@@ -68,7 +67,7 @@ func (a Adopter) Adopt(ctx context.Context, children ...client.Object) result.Ou
 		case RejectionReason(err) != "":
 			logger.Error(err, "Could not adopt an object that has no owner")
 			continue
-		case !apierrors.IsConflict(err) && !apierrors.IsNotFound(err):
+		case IgnoreStale(err) != nil:
 			outcome = result.Join(outcome, result.Retry(fmt.Errorf("adopt %T %s: %w", child, child.GetName(), err)))
 		}
 		outcome = result.Join(outcome, waitForCache)

@@ -27,12 +27,16 @@ func ApplyStatus[S any](ctx context.Context, c client.Client, owner client.Field
 	if err != nil {
 		return fmt.Errorf("render the status of %s: %w", client.ObjectKeyFromObject(object), err)
 	}
-	applied, err := newApplyObject(c, object)
+	kind, err := apiutil.GVKForObject(object, c.Scheme())
 	if err != nil {
-		return err
+		return fmt.Errorf("find the kind of %s: %w", client.ObjectKeyFromObject(object), err)
 	}
+	applied := &unstructured.Unstructured{Object: map[string]any{"status": fields}}
+	applied.SetGroupVersionKind(kind)
+	applied.SetNamespace(object.GetNamespace())
+	applied.SetName(object.GetName())
+	applied.SetUID(object.GetUID())
 	applied.SetResourceVersion(object.GetResourceVersion())
-	applied.Object["status"] = fields
 	err = c.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(applied), owner, client.ForceOwnership)
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("apply the status of %s: %w", client.ObjectKeyFromObject(object), err)
@@ -59,19 +63,6 @@ func ApplyChild(ctx context.Context, c client.Client, owner client.FieldOwner, c
 	unstructured.RemoveNestedField(applied.Object, "status")
 	err = c.Apply(ctx, client.ApplyConfigurationFromUnstructured(applied), owner, client.ForceOwnership)
 	return Wrap(err, "apply %s", client.ObjectKeyFromObject(wanted))
-}
-
-func newApplyObject(c client.Client, object client.Object) (*unstructured.Unstructured, error) {
-	kind, err := apiutil.GVKForObject(object, c.Scheme())
-	if err != nil {
-		return nil, fmt.Errorf("find the kind of %s: %w", client.ObjectKeyFromObject(object), err)
-	}
-	applied := &unstructured.Unstructured{Object: map[string]any{}}
-	applied.SetGroupVersionKind(kind)
-	applied.SetNamespace(object.GetNamespace())
-	applied.SetName(object.GetName())
-	applied.SetUID(object.GetUID())
-	return applied, nil
 }
 
 // MergePatch is a client.Patch with the content of a JSON merge patch. A nil value removes a field.

@@ -119,8 +119,5 @@ func DeleteChild(ctx context.Context, c client.Writer, child client.Object, opti
 	uid := child.GetUID()
 	options = append(options, client.Preconditions{UID: &uid})
 	err := c.Delete(ctx, child, options...)
-	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
-		return fmt.Errorf("delete %T %s: %w", child, client.ObjectKeyFromObject(child), err)
-	}
-	return nil
+	return Wrap(IgnoreStale(err), "delete %T %s", child, client.ObjectKeyFromObject(child))
 }

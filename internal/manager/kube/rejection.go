@@ -56,6 +56,15 @@ func IsSCCRefusal(err error) bool {
 	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "unable to validate against any security context constraint")
 }
 
+// IgnoreStale ignores the errors that mean that an object was deleted, replaced or changed since it
+// was read.
+func IgnoreStale(err error) error {
+	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
+		return nil
+	}
+	return err
+}
+
 // Wrap puts a description of the failed call before err. It returns nil if err is nil.
 func Wrap(err error, format string, args ...any) error {
 	if err == nil {

@@ -5,6 +5,7 @@ package rpc
 import (
 	"context"
 	"errors"
+	"maps"
 	"net"
 	"strings"
 	"sync"
@@ -113,11 +114,7 @@ func (o *sessionLimiter) allow(pod types.UID) bool {
 	defer o.mu.Unlock()
 	now := o.clock.Now()
 	if len(o.pods) >= maxTrackedPods {
-		for uid, limiter := range o.pods {
-			if limiter.TokensAt(now) >= float64(o.burst) {
-				delete(o.pods, uid)
-			}
-		}
+		maps.DeleteFunc(o.pods, func(_ types.UID, limiter *rate.Limiter) bool { return limiter.TokensAt(now) >= float64(o.burst) })
 	}
 	limiter, ok := o.pods[pod]
 	if !ok {

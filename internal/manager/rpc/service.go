@@ -30,9 +30,8 @@ func (s *service) ServerSession(stream grpc.BidiStreamingServer[agentv1alpha1.Se
 	return handleStream(s, stream, sessionKind[sessions.ServerPod, agentv1alpha1.ServerMessage, agentv1alpha1.ServerOrder]{
 		resolve: s.cfg.Pods.ResolveServer,
 		hello:   (*agentv1alpha1.ServerMessage).GetHello,
-		open: func(pod sessions.ServerPod, hello *agentv1alpha1.Hello) (session[agentv1alpha1.ServerMessage, agentv1alpha1.ServerOrder], func()) {
-			opened := s.cfg.Store.OpenServer(pod, hello)
-			return opened, opened.Close
+		open: func(pod sessions.ServerPod, hello *agentv1alpha1.Hello) session[agentv1alpha1.ServerMessage, agentv1alpha1.ServerOrder] {
+			return s.cfg.Store.OpenServer(pod, hello)
 		},
 	})
 }
@@ -42,9 +41,8 @@ func (s *service) ProxySession(stream grpc.BidiStreamingServer[agentv1alpha1.Pro
 	return handleStream(s, stream, sessionKind[sessions.ProxyPod, agentv1alpha1.ProxyMessage, agentv1alpha1.ProxyOrder]{
 		resolve: s.cfg.Pods.ResolveProxy,
 		hello:   (*agentv1alpha1.ProxyMessage).GetHello,
-		open: func(pod sessions.ProxyPod, hello *agentv1alpha1.Hello) (session[agentv1alpha1.ProxyMessage, agentv1alpha1.ProxyOrder], func()) {
-			opened := s.cfg.Store.OpenProxy(pod, hello)
-			return opened, opened.Close
+		open: func(pod sessions.ProxyPod, hello *agentv1alpha1.Hello) session[agentv1alpha1.ProxyMessage, agentv1alpha1.ProxyOrder] {
+			return s.cfg.Store.OpenProxy(pod, hello)
 		},
 	})
 }
@@ -53,7 +51,7 @@ func (s *service) ProxySession(stream grpc.BidiStreamingServer[agentv1alpha1.Pro
 type sessionKind[Pod, In, Out any] struct {
 	resolve func(context.Context, auth.Identity) (Pod, error)
 	hello   func(*In) *agentv1alpha1.Hello
-	open    func(Pod, *agentv1alpha1.Hello) (session[In, Out], func())
+	open    func(Pod, *agentv1alpha1.Hello) session[In, Out]
 }
 
 // handleStream resolves the caller's pod, waits for its Hello, and then serves the session.
@@ -69,8 +67,8 @@ func handleStream[Pod, In, Out any](s *service, stream grpc.BidiStreamingServer[
 	if err != nil {
 		return err
 	}
-	sess, closeSession := kind.open(pod, hello)
-	defer closeSession()
+	sess := kind.open(pod, hello)
+	defer sess.Close()
 	log := s.log.WithValues("pod", klog.KRef(identity.Namespace, identity.Pod), "version", hello.GetVersion())
 	return serve(logr.NewContext(ctx, log), stream, sess)
 }
@@ -108,6 +106,7 @@ type session[In, Out any] interface {
 	Next(ctx context.Context) (*Out, error)
 	Receive(message *In) error
 	Done() <-chan struct{}
+	Close()
 }
 
 // serve passes messages in both directions until the peer disconnects or the store terminates the

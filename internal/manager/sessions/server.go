@@ -341,9 +341,7 @@ func (s *Store) RequestSave(uid types.UID) (SaveState, error) {
 	defer s.mu.Unlock()
 	srv, ok := s.servers[uid]
 	switch {
-	case !ok:
-		return SaveFailed, ErrNotConnected
-	case srv.save == nil && !srv.connected():
+	case !ok, srv.save == nil && !srv.connected():
 		return SaveFailed, ErrNotConnected
 	case srv.save == nil:
 		srv.save = &saveOrder{id: uuid.NewString(), requestedAt: s.clock.Now()}

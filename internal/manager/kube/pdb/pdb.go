@@ -218,17 +218,9 @@ func (p *groupSync) markPods(ctx context.Context) error {
 		// change a newer pod with the same name.
 		base := pod.DeepCopy()
 		base.UID = ""
-		if err := p.Client.Patch(ctx, marked, client.MergeFrom(base), p.Owner); ignoreGone(err) != nil {
+		if err := p.Client.Patch(ctx, marked, client.MergeFrom(base), p.Owner); kube.IgnoreStale(err) != nil {
 			errs = append(errs, fmt.Errorf("mark pod %s: %w", pod.Name, err))
 		}
 	}
 	return errors.Join(errs...)
-}
-
-// ignoreGone ignores the errors that mean that the pod was deleted or replaced.
-func ignoreGone(err error) error {
-	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
-		return nil
-	}
-	return err
 }
