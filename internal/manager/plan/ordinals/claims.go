@@ -43,7 +43,7 @@ func (p *Plan) changeClaim(in *Input, held map[int]int) string {
 			note = blocker
 		case s.Node == model.NodeDepartingVolumeBound:
 			note = s.Name + noteVolumeBound
-		case next == nil || !s.MayHavePlayers(in.Now) || next.MayHavePlayers(in.Now):
+		case next == nil || model.FalseFirst(s.MayHavePlayers(in.Now), next.MayHavePlayers(in.Now)) <= 0:
 			next = s
 		}
 	}
