@@ -32,9 +32,6 @@ var errNoCertificate = errors.New("the manager has no certificate yet")
 // it.
 var errUnmanaged = errors.New("the operator does not manage it")
 
-// rejectedRetryDelay is the delay before a rejected write is retried.
-const rejectedRetryDelay = 30 * time.Second
-
 // certificateRetryDelay is the delay between checks for the manager's certificate.
 const certificateRetryDelay = time.Second
 
@@ -87,7 +84,7 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 	case errors.Is(acted.prepareErr, errNoCertificate):
 		acted.recheck = certificateRetryDelay
 	case errors.Is(acted.prepareErr, errUnmanaged), kube.RejectionReason(acted.prepareErr) != "":
-		acted.recheck = result.Soonest(acted.recheck, rejectedRetryDelay)
+		acted.recheck = result.Soonest(acted.recheck, kube.RejectedRetryDelay)
 	}
 	return acted
 }
@@ -153,7 +150,7 @@ type secretBuilder func(namespace, network string, value []byte) *corev1.Secret
 // check for the Secret first, because it has no permission to read it.
 func (r *Reconciler) ensureSecret(ctx context.Context, network *v1alpha1.Network, observed observation, build secretBuilder) error {
 	id := networkSecret{network: network.UID, name: build(network.Namespace, network.Name, nil).Name}
-	last, tried := r.secrets.get(id)
+	last, tried := r.secretAttempts.Get(id)
 	if tried && (!observed.volumesOverdue || observed.now.Sub(last) < secretRetryInterval) {
 		return nil
 	}
@@ -166,7 +163,7 @@ func (r *Reconciler) ensureSecret(ctx context.Context, network *v1alpha1.Network
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("create secret %s: %w", id.name, err)
 	}
-	r.secrets.record(id, observed.now)
+	r.secretAttempts.Set(id, observed.now)
 	return nil
 }
 

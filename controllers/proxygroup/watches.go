@@ -4,7 +4,6 @@ package proxygroup
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -47,14 +46,12 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		WithOptions(kube.ControllerOptions()).
 		Named("proxygroup").
 		Complete(r.spacer.Reconciler(reconcile.AsReconciler(mgr.GetClient(), r)))
-	if err != nil {
-		return fmt.Errorf("set up the proxygroup controller: %w", err)
-	}
-	return nil
+	return kube.Wrap(err, "set up the proxygroup controller")
 }
 
 func (r *Reconciler) groupsForNetwork(ctx context.Context, network client.Object) []reconcile.Request {
-	return r.groupsIn(ctx, client.ObjectKeyFromObject(network))
+	groups, err := kube.ListProxyGroups(ctx, r.Client, network.GetNamespace(), network.GetName())
+	return kube.RequestsFor(ctx, groups, err)
 }
 
 // groupsForServerGroup enqueues the ProxyGroups whose routing may reference the ServerGroup.
@@ -63,11 +60,7 @@ func (r *Reconciler) groupsForServerGroup(ctx context.Context, group client.Obje
 	if !ok {
 		return nil
 	}
-	return r.groupsIn(ctx, client.ObjectKey{Namespace: serverGroup.Namespace, Name: serverGroup.Spec.NetworkRef.Name})
-}
-
-func (r *Reconciler) groupsIn(ctx context.Context, network client.ObjectKey) []reconcile.Request {
-	groups, err := kube.ListProxyGroups(ctx, r.Client, network.Namespace, network.Name)
+	groups, err := kube.ListProxyGroups(ctx, r.Client, serverGroup.Namespace, serverGroup.Spec.NetworkRef.Name)
 	return kube.RequestsFor(ctx, groups, err)
 }
 

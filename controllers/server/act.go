@@ -5,7 +5,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -27,11 +26,7 @@ import (
 )
 
 const (
-	// rejectedRetryDelay is the delay before a rejected write is retried. A timed retry is needed,
-	// because a change to a quota, a policy or a permission triggers no reconcile.
-	rejectedRetryDelay = 30 * time.Second
-	// shortRetryDelay is the delay for states that pass quickly, such as a stale cache or a
-	// namespace that is being prepared.
+	// shortRetryDelay is the delay for states that pass quickly, such as a stale cache.
 	shortRetryDelay = time.Second
 	// savePollInterval is the delay between checks whether the agent has saved the world. The
 	// agent's confirmation also triggers a reconcile.
@@ -145,13 +140,13 @@ func (r *Reconciler) accept(_ context.Context, rs *reconcileState) result.Outcom
 		return result.Block("", "")
 	case rs.observed.group == nil:
 		return result.Block(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("ServerGroup %s no longer exists", rs.server.Spec.GroupRef.Name))
-	case rs.observed.unreadable != "":
-		return result.Block(v1alpha1.ReasonPodRefused, rs.observed.unreadable)
-	case rs.observed.network == nil:
+	case rs.observed.Unreadable != "":
+		return result.Block(v1alpha1.ReasonPodRefused, rs.observed.Unreadable)
+	case rs.observed.Network == nil:
 		return result.Block(v1alpha1.ReasonNetworkNotFound, fmt.Sprintf(
 			"Network %s is missing or not accepted in namespace %s", rs.server.Spec.NetworkRef.Name, rs.server.Namespace))
 	case rs.observed.duplicate != "":
-		return result.Wait(rejectedRetryDelay, v1alpha1.ReasonDuplicateOrdinal, fmt.Sprintf(
+		return result.Wait(kube.RejectedRetryDelay, v1alpha1.ReasonDuplicateOrdinal, fmt.Sprintf(
 			"Server %s also has ordinal %d, and only one server can use a world; delete one of the two",
 			rs.observed.duplicate, *rs.server.Spec.Ordinal))
 	}
@@ -164,7 +159,7 @@ func (r *Reconciler) createPod(ctx context.Context, rs *reconcileState) result.O
 	}
 	switch rs.observed.podState {
 	case phase.PodNameTerminating, phase.PodNameTaken:
-		return result.Wait(nameConflictPollInterval, nameConflictReason(rs.observed.podState), nameConflictMessage(rs.observed))
+		return waitForName(rs.observed)
 	case phase.PodNotCreated:
 		return r.createPodOnFreeClaim(ctx, rs)
 	case phase.PodClaimUnavailable, phase.PodNotObserved, phase.PodWaiting, phase.PodRunning, phase.PodReady, phase.PodFinished, phase.PodGameExited,
@@ -181,7 +176,7 @@ func (r *Reconciler) buildAndCreatePod(ctx context.Context, rs *reconcileState) 
 	if err := r.syncPodHash(ctx, rs); err != nil {
 		return result.Retry(err)
 	}
-	inputs := podspec.ResolveServer(rs.observed.network.DeepCopy(), rs.observed.group.DeepCopy())
+	inputs := podspec.ResolveServer(rs.observed.Network.DeepCopy(), rs.observed.group.DeepCopy())
 	pod, err := podspec.BuildServerPod(inputs, r.runtime(rs))
 	if err != nil {
 		return result.Block(v1alpha1.ReasonPodRefused, err.Error())
@@ -190,43 +185,26 @@ func (r *Reconciler) buildAndCreatePod(ctx context.Context, rs *reconcileState) 
 	r.anchorNewPod(ctx, pod)
 	outcome, err := r.createWithAllowedUser(ctx, inputs, pod)
 	if err != nil {
-		return outcomeOfWrite(err)
+		return kube.OutcomeOfCreate(err)
 	}
 	if outcome == kube.NameTaken {
 		rs.observed.conflictingPod, rs.observed.podState = pod, nameConflictState(pod)
-		return result.Wait(nameConflictPollInterval, nameConflictReason(rs.observed.podState), nameConflictMessage(rs.observed))
+		return waitForName(rs.observed)
 	}
 	rs.podName, rs.podUID = pod.Name, pod.UID
 	return result.Continue()
 }
 
-// outcomeOfWrite decides how to retry after a write failed. A rejection by the API server is
-// reported and retried after a fixed delay. Other errors are retried with backoff.
-func outcomeOfWrite(err error) result.Outcome {
-	switch reason := kube.RejectionReason(err); reason {
-	case "":
-		return result.Retry(err)
-	case v1alpha1.ReasonNamespaceNotPrepared:
-		return result.Wait(shortRetryDelay, reason, err.Error())
-	default:
-		return result.Wait(rejectedRetryDelay, reason, err.Error())
-	}
-}
-
-func nameConflictReason(state phase.Pod) string {
-	if state == phase.PodNameTerminating {
-		return v1alpha1.ReasonPodNameTerminating
-	}
-	return v1alpha1.ReasonPodNameConflict
-}
-
-func nameConflictMessage(observed observation) string {
+// waitForName reports the other pod that has the Server's name.
+func waitForName(observed observation) result.Outcome {
 	holder := observed.conflictingPod
 	if observed.podState != phase.PodNameTerminating {
-		return fmt.Sprintf("pod %s exists and does not belong to this Server; delete it, or wait until it is gone", holder.Name)
+		return result.Wait(nameConflictPollInterval, v1alpha1.ReasonPodNameConflict,
+			fmt.Sprintf("pod %s exists and does not belong to this Server; delete it, or wait until it is gone", holder.Name))
 	}
-	return fmt.Sprintf("pod %s is still terminating on node %q. If that node is permanently gone, run: kubectl delete pod "+
-		"%s -n %s --force --grace-period=0. If the node is only unreachable, the game server may still be running and using the volume", holder.Name, holder.Spec.NodeName, holder.Name, holder.Namespace)
+	return result.Wait(nameConflictPollInterval, v1alpha1.ReasonPodNameTerminating, fmt.Sprintf(
+		"pod %s is still terminating on node %q. If that node is permanently gone, run: kubectl delete pod "+
+			"%s -n %s --force --grace-period=0. If the node is only unreachable, the game server may still be running and using the volume", holder.Name, holder.Spec.NodeName, holder.Name, holder.Namespace))
 }
 
 // syncPodHash updates spec.podHash and spec.claimName if the group was edited between the creation of
@@ -244,12 +222,9 @@ func (r *Reconciler) syncPodHash(ctx context.Context, rs *reconcileState) error 
 	if claim != "" {
 		spec["claimName"] = claim
 	}
-	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"uid": rs.server.UID}, "spec": spec})
-	if err != nil {
-		return fmt.Errorf("encode the podHash patch: %w", err)
-	}
+	patch := kube.MergePatch{"metadata": map[string]any{"uid": rs.server.UID}, "spec": spec}
 	target := rs.server.DeepCopy()
-	if err := r.Client.Patch(ctx, target, client.RawPatch(types.MergePatchType, patch), fieldOwner); err != nil {
+	if err := r.Client.Patch(ctx, target, patch, fieldOwner); err != nil {
 		return fmt.Errorf("patch podHash: %w", err)
 	}
 	rs.server.Spec, rs.server.ResourceVersion = target.Spec, target.ResourceVersion

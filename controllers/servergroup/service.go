@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -24,10 +23,10 @@ import (
 // written is reported and does not block servers. Without an accepted Network, the existing Service
 // is kept.
 func (r *Reconciler) reconcileService(ctx context.Context, group *v1alpha1.ServerGroup, observed observation) result.Outcome {
-	if observed.network == nil {
+	if observed.Network == nil {
 		return result.Continue()
 	}
-	return kube.OutcomeOfWrite(r.syncService(ctx, group, podspec.BuildServerService(group)), v1alpha1.ReasonServiceRefused, rejectedRetryDelay)
+	return kube.OutcomeOfWrite(r.syncService(ctx, group, podspec.BuildServerService(group)), v1alpha1.ReasonServiceRefused)
 }
 
 // syncService creates, updates or deletes the Service. A nil Service means that none should exist.
@@ -72,8 +71,5 @@ func (r *Reconciler) updateService(ctx context.Context, existing, desired *corev
 		return nil
 	}
 	err := r.Client.Patch(ctx, updated, client.MergeFromWithOptions(existing, client.MergeFromWithOptimisticLock{}), fieldOwner)
-	if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
-		return fmt.Errorf("patch service %s: %w", existing.Name, err)
-	}
-	return nil
+	return kube.Wrap(kube.IgnoreStale(err), "patch service %s", existing.Name)
 }

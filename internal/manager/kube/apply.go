@@ -4,11 +4,13 @@ package kube
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 )
@@ -25,12 +27,16 @@ func ApplyStatus[S any](ctx context.Context, c client.Client, owner client.Field
 	if err != nil {
 		return fmt.Errorf("render the status of %s: %w", client.ObjectKeyFromObject(object), err)
 	}
-	applied, err := newApplyObject(c, object)
+	kind, err := apiutil.GVKForObject(object, c.Scheme())
 	if err != nil {
-		return err
+		return fmt.Errorf("find the kind of %s: %w", client.ObjectKeyFromObject(object), err)
 	}
+	applied := &unstructured.Unstructured{Object: map[string]any{"status": fields}}
+	applied.SetGroupVersionKind(kind)
+	applied.SetNamespace(object.GetNamespace())
+	applied.SetName(object.GetName())
+	applied.SetUID(object.GetUID())
 	applied.SetResourceVersion(object.GetResourceVersion())
-	applied.Object["status"] = fields
 	err = c.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(applied), owner, client.ForceOwnership)
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("apply the status of %s: %w", client.ObjectKeyFromObject(object), err)
@@ -56,21 +62,14 @@ func ApplyChild(ctx context.Context, c client.Client, owner client.FieldOwner, c
 	unstructured.RemoveNestedField(applied.Object, "metadata", "creationTimestamp")
 	unstructured.RemoveNestedField(applied.Object, "status")
 	err = c.Apply(ctx, client.ApplyConfigurationFromUnstructured(applied), owner, client.ForceOwnership)
-	if err != nil {
-		return fmt.Errorf("apply %s: %w", client.ObjectKeyFromObject(wanted), err)
-	}
-	return nil
+	return Wrap(err, "apply %s", client.ObjectKeyFromObject(wanted))
 }
 
-func newApplyObject(c client.Client, object client.Object) (*unstructured.Unstructured, error) {
-	kind, err := apiutil.GVKForObject(object, c.Scheme())
-	if err != nil {
-		return nil, fmt.Errorf("find the kind of %s: %w", client.ObjectKeyFromObject(object), err)
-	}
-	applied := &unstructured.Unstructured{Object: map[string]any{}}
-	applied.SetGroupVersionKind(kind)
-	applied.SetNamespace(object.GetNamespace())
-	applied.SetName(object.GetName())
-	applied.SetUID(object.GetUID())
-	return applied, nil
-}
+// MergePatch is a client.Patch with the content of a JSON merge patch. A nil value removes a field.
+type MergePatch map[string]any
+
+// Type implements client.Patch.
+func (MergePatch) Type() types.PatchType { return types.MergePatchType }
+
+// Data implements client.Patch.
+func (p MergePatch) Data(client.Object) ([]byte, error) { return json.Marshal(p) }
