@@ -50,7 +50,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	cmd.Flags().Var(&o.ordinal, "ordinal", "back up only this ordinal of GROUP, which may be stopped")
 	cmd.Flags().StringVar(&o.claim, "claim", "", "back up the world on this claim, such as an orphan, instead of GROUP or SERVER")
 	o.repository.addTo(cmd)
-	o.addTo(cmd)
+	o.AddFlags(cmd)
 	return cmd
 }
 
@@ -73,18 +73,20 @@ func (o *backupOptions) run(cmd *cobra.Command, connection *cluster.Connection, 
 	if err != nil {
 		return err
 	}
-	backups := make([]*v1alpha1.Backup, len(specs))
+	backups, runs := make([]*v1alpha1.Backup, len(specs)), make([]*run, len(specs))
 	for i := range specs {
 		backups[i] = &v1alpha1.Backup{ObjectMeta: o.metadata(specs[i].GroupRef.Name, specs[i].Ordinal, "manual"), Spec: specs[i]}
-		if err := o.client.Create(ctx, backups[i]); err != nil {
+		if err := o.Client.Create(ctx, backups[i]); err != nil {
 			return fmt.Errorf("creating the Backup of %s: %w", worldOf(&specs[i]), explainRefusal(err))
 		}
-		o.say("Created Backup %s of %s.", backups[i].Name, worldOf(&specs[i]))
+		o.Say("Created Backup %s of %s.", backups[i].Name, worldOf(&specs[i]))
+		runs[i] = backupRun(backups[i])
 	}
-	if !o.wait {
-		return nil
-	}
-	return o.followAll(ctx, backups)
+	return o.followAll(ctx, runs, func(i int) {
+		status := &backups[i].Status
+		o.Say("Backed up %s as snapshot %s: %s, %s added to the repository.", worldOf(&backups[i].Spec),
+			shortID(status.SnapshotID), describeFiles(status.Files, status.SizeBytes), describeSize(status.AddedBytes))
+	})
 }
 
 // plan returns the spec of each Backup to create.
@@ -94,7 +96,7 @@ func (o *backupOptions) plan(ctx context.Context, args []string) ([]v1alpha1.Bac
 		return nil, err
 	}
 	name := spec.GroupRef.Name
-	group, err := readGroup(ctx, o.client, name)
+	group, err := readGroup(ctx, o.Client, name)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +130,7 @@ func (o *backupOptions) findWorld(ctx context.Context, args []string) (v1alpha1.
 		spec.GroupRef.Name, err = o.groupOfClaim(ctx)
 		return spec, err
 	}
-	object, err := o.client.Find(ctx, args[0], cluster.ServerGroup, cluster.Server)
+	object, err := o.Client.Find(ctx, args[0], cluster.ServerGroup, cluster.Server)
 	if err != nil {
 		return spec, err
 	}
@@ -147,7 +149,7 @@ func (o *backupOptions) findWorld(ctx context.Context, args []string) (v1alpha1.
 
 func (o *backupOptions) groupOfClaim(ctx context.Context) (string, error) {
 	var claim corev1.PersistentVolumeClaim
-	if err := o.client.Get(ctx, client.ObjectKey{Namespace: o.client.Namespace, Name: o.claim}, &claim); err != nil {
+	if err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Client.Namespace, Name: o.claim}, &claim); err != nil {
 		return "", fmt.Errorf("reading the claim of --claim: %w", explainRefusal(err))
 	}
 	group := podspec.GroupOfClaim(&claim)
@@ -158,32 +160,13 @@ func (o *backupOptions) groupOfClaim(ctx context.Context) (string, error) {
 	return group, nil
 }
 
-// followAll waits for one backup after the other. A failed backup does not end the wait for the rest.
-func (o *backupOptions) followAll(ctx context.Context, backups []*v1alpha1.Backup) error {
-	var failures []error
-	for _, backup := range backups {
-		run := backupRun(backup)
-		if err := o.follow(ctx, run); err != nil {
-			return errors.Join(append(failures, err)...)
-		}
-		if err := run.failure(); err != nil {
-			failures = append(failures, err)
-			continue
-		}
-		status := &backup.Status
-		o.say("Backed up %s as snapshot %s: %s, %s added to the repository.", worldOf(&backup.Spec),
-			shortID(status.SnapshotID), describeFiles(status.Files, status.SizeBytes), describeSize(status.AddedBytes))
-	}
-	return errors.Join(failures...)
-}
-
 // metadata returns the metadata of a new run. The run has no owner, so that it outlives its group.
 func (f *follower) metadata(group string, ordinal *int32, word string) metav1.ObjectMeta {
 	prefix := group + "-"
 	if ordinal != nil {
 		prefix += strconv.Itoa(int(*ordinal)) + "-"
 	}
-	return metav1.ObjectMeta{Namespace: f.client.Namespace, GenerateName: prefix + word + "-", Labels: map[string]string{podspec.LabelGroup: group}}
+	return metav1.ObjectMeta{Namespace: f.Client.Namespace, GenerateName: prefix + word + "-", Labels: map[string]string{podspec.LabelGroup: group}}
 }
 
 func explainRefusal(err error) error { return cluster.NameRole(cluster.Explain(err), "spawnery-admin") }

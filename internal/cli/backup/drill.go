@@ -4,7 +4,6 @@ package backup
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -37,7 +36,7 @@ func NewDrillCommand(connection *cluster.Connection) *cobra.Command {
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), connection, args) },
 	}
 	cmd.Flags().Var(&o.ordinal, "ordinal", "test only this ordinal of GROUP, which may be stopped")
-	o.addTo(cmd)
+	o.AddFlags(cmd)
 	return cmd
 }
 
@@ -49,17 +48,20 @@ func (o *drillOptions) run(ctx context.Context, connection *cluster.Connection, 
 	if err != nil {
 		return err
 	}
-	for _, drill := range drills {
+	runs := make([]*run, len(drills))
+	for i, drill := range drills {
 		// The CRD of an earlier release would otherwise drop spec.drill, and make this a real restore.
-		if err := o.client.Create(ctx, drill, client.FieldValidation(metav1.FieldValidationStrict)); err != nil {
+		if err := o.Client.Create(ctx, drill, client.FieldValidation(metav1.FieldValidationStrict)); err != nil {
 			return fmt.Errorf("creating the drill of %s: %w", drilledWorld(drill), explainRefusal(err))
 		}
-		o.say("Created drill %s of %s.", drill.Name, drilledWorld(drill))
+		o.Say("Created drill %s of %s.", drill.Name, drilledWorld(drill))
+		runs[i] = drillRun(drill)
 	}
-	if !o.wait {
-		return nil
-	}
-	return o.followDrills(ctx, drills)
+	return o.followAll(ctx, runs, func(i int) {
+		status := &drills[i].Status
+		o.Say("The drill of %s passed: snapshot %s%s can be restored, with %s.",
+			drilledWorld(drills[i]), shortID(status.SnapshotID), madeAt(status.SnapshotTime), describeFiles(status.Files, status.SizeBytes))
+	})
 }
 
 func (o *drillOptions) build(ctx context.Context, args []string) ([]*v1alpha1.Restore, error) {
@@ -68,12 +70,12 @@ func (o *drillOptions) build(ctx context.Context, args []string) ([]*v1alpha1.Re
 		return nil, err
 	}
 	name := world.GroupRef.Name
-	group, err := readGroup(ctx, o.client, name)
+	group, err := readGroup(ctx, o.Client, name)
 	if err != nil {
 		return nil, err
 	}
 	if group == nil || group.Spec.Backup.Repository.SecretRef.Name == "" {
-		return nil, fmt.Errorf("ServerGroup %s has no repository; set spec.backup.repository, and then make a backup: %s", name, cluster.Hint(o.cmd, "backup", name))
+		return nil, fmt.Errorf("ServerGroup %s has no repository; set spec.backup.repository, and then make a backup: %s", name, cluster.Hint(o.Cmd, "backup", name))
 	}
 	worlds, err := eachWorld(world, group)
 	drills := make([]*v1alpha1.Restore, len(worlds))
@@ -82,25 +84,6 @@ func (o *drillOptions) build(ctx context.Context, args []string) ([]*v1alpha1.Re
 		drills[i].GenerateName = o.metadata(name, worlds[i].Ordinal, "drill").GenerateName
 	}
 	return drills, err
-}
-
-// followDrills waits for one drill after the other. A failed drill does not end the wait for the rest.
-func (o *drillOptions) followDrills(ctx context.Context, drills []*v1alpha1.Restore) error {
-	var failures []error
-	for _, drill := range drills {
-		run := drillRun(drill)
-		if err := o.follow(ctx, run); err != nil {
-			return errors.Join(append(failures, err)...)
-		}
-		if err := run.failure(); err != nil {
-			failures = append(failures, err)
-			continue
-		}
-		status := &drill.Status
-		o.say("The drill of %s passed: snapshot %s%s can be restored, with %s.",
-			drilledWorld(drill), shortID(status.SnapshotID), madeAt(status.SnapshotTime), describeFiles(status.Files, status.SizeBytes))
-	}
-	return errors.Join(failures...)
 }
 
 func drilledWorld(drill *v1alpha1.Restore) string {

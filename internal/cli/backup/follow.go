@@ -4,31 +4,26 @@ package backup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
 
-	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/cli/waiting"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-const (
-	pollInterval = 500 * time.Millisecond
-	// managerTimeout is how long the manager may take to react. It covers a change of the leader.
-	managerTimeout = 30 * time.Second
-	// logLines is the number of a pod's newest lines that each poll reads.
-	logLines int64 = 20
-)
+// logLines is the number of a pod's newest lines that each poll reads.
+const logLines int64 = 20
 
 // run is a Backup or a Restore. The pointers lead into the status of its object.
 type run struct {
@@ -86,77 +81,61 @@ func explain(conditions []metav1.Condition) string {
 
 // follower waits for runs, and prints their progress to stderr.
 type follower struct {
-	wait    bool
-	timeout time.Duration
+	waiting.Command
 
-	cmd     *cobra.Command
-	client  *cluster.Client
-	clock   clock.Clock
 	started time.Time
 	// logsDenied is true if the caller may not read pods or their logs.
 	logsDenied bool
 }
 
-func (f *follower) addTo(cmd *cobra.Command) {
-	f.cmd, f.clock = cmd, clock.RealClock{}
-	cmd.Flags().BoolVar(&f.wait, "wait", true, "show the progress until it is done")
-	cmd.Flags().DurationVar(&f.timeout, "timeout", 0, "stop waiting and fail after this time; 0 means no limit")
-}
-
 // connect also starts the time of --timeout.
 func (f *follower) connect(connection *cluster.Connection) error {
-	if f.timeout < 0 {
-		return fmt.Errorf("--timeout is %s; use a positive duration, or 0 for no limit", f.timeout)
-	}
-	var err error
-	f.client, err = connection.Connect()
-	f.started = f.clock.Now()
+	err := f.Connect(connection)
+	f.started = time.Now()
 	return err
-}
-
-// say prints a result.
-func (f *follower) say(format string, arguments ...any) {
-	_, _ = fmt.Fprintln(f.cmd.OutOrStdout(), terminal.Clean(fmt.Sprintf(format, arguments...)))
 }
 
 // command returns a kubectl command line for the caller's namespace.
 func (f *follower) command(arguments string) string {
-	return cluster.HintsOf(f.cmd.Flags()).Command(f.client.Namespace, arguments)
+	return cluster.HintsOf(f.Cmd.Flags()).Command(f.Client.Namespace, arguments)
 }
 
 // follow updates a run's object until the run has ended. It returns an error only if it stops earlier.
 func (f *follower) follow(ctx context.Context, r *run) error {
-	since, limited := f.clock.Now(), ctx
-	if f.timeout > 0 {
-		var cancel context.CancelFunc
-		limited, cancel = context.WithDeadline(ctx, f.started.Add(f.timeout))
-		defer cancel()
+	return f.FollowAccepted(ctx, waiting.Task{
+		Name: r.String(), Started: f.started,
+		Watch: f.command(fmt.Sprintf("get mc%s %s --watch", strings.ToLower(r.kind), r.object.GetName())),
+		Poll: func(ctx context.Context) (bool, error) {
+			err := f.poll(ctx, r)
+			return r.phase.Ended(), err
+		},
+		Reacted: func() bool { return *r.phase != "" },
+	})
+}
+
+// followAll waits for one run after the other, and calls succeeded with the index of each that does. A
+// failed run does not end the wait for the rest.
+func (f *follower) followAll(ctx context.Context, runs []*run, succeeded func(int)) error {
+	if !f.Wait {
+		return nil
 	}
-	for limited.Err() == nil {
-		if err := f.poll(limited, r); err != nil || r.phase.Ended() {
-			return err
+	var failures []error
+	for i, r := range runs {
+		if err := f.follow(ctx, r); err != nil {
+			return errors.Join(append(failures, err)...)
 		}
-		if *r.phase == "" && f.clock.Since(since) >= managerTimeout {
-			break
-		}
-		select {
-		case <-limited.Done():
-		case <-f.clock.After(pollInterval):
+		if err := r.failure(); err != nil {
+			failures = append(failures, err)
+		} else {
+			succeeded(i)
 		}
 	}
-	hint := "to follow it: " + f.command(fmt.Sprintf("get mc%s %s --watch", strings.ToLower(r.kind), r.object.GetName()))
-	switch {
-	case ctx.Err() != nil:
-		return fmt.Errorf("stopped waiting, but %s goes on; %s", r, hint)
-	case *r.phase == "":
-		return fmt.Errorf("the manager has not reacted, and %s starts when it does; to check the manager: %s", r, cluster.Hint(f.cmd, "doctor"))
-	}
-	return fmt.Errorf("timed out after %s, but %s goes on; %s", f.timeout, r, hint)
+	return errors.Join(failures...)
 }
 
 // poll reads a run once, and prints what is new. It returns only errors that another poll would repeat.
 func (f *follower) poll(ctx context.Context, r *run) error {
-	err := f.client.Get(ctx, client.ObjectKeyFromObject(r.object), r.object)
+	err := f.Client.Get(ctx, client.ObjectKeyFromObject(r.object), r.object)
 	switch {
 	case apierrors.IsNotFound(err):
 		return fmt.Errorf("%s was deleted before it ended", r)
@@ -165,7 +144,7 @@ func (f *follower) poll(ctx context.Context, r *run) error {
 	case err == nil:
 		// The message of a success may hold a warning. That of a failure becomes the command's error.
 		if *r.phase != v1alpha1.RunFailed {
-			f.show(r, cluster.HintsOf(f.cmd.Flags()).Complete(explain(*r.conditions)))
+			f.show(r, cluster.HintsOf(f.Cmd.Flags()).Complete(explain(*r.conditions)))
 		}
 		f.showLog(ctx, r)
 	case ctx.Err() == nil:
@@ -176,7 +155,7 @@ func (f *follower) poll(ctx context.Context, r *run) error {
 
 func (f *follower) show(r *run, state string) {
 	if state != "" && state != r.shown {
-		f.cmd.PrintErrln("  " + terminal.Clean(state))
+		f.Cmd.PrintErrln("  " + terminal.Clean(state))
 	}
 	r.shown = state
 }
@@ -189,18 +168,18 @@ func (f *follower) showLog(ctx context.Context, r *run) {
 	log, err := f.readLog(ctx, r)
 	f.logsDenied = apierrors.IsForbidden(err)
 	for _, line := range r.newLines(log) {
-		f.cmd.PrintErrln("    " + terminal.Plain(line))
+		f.Cmd.PrintErrln("    " + terminal.Plain(line))
 	}
 }
 
 func (f *follower) readLog(ctx context.Context, r *run) (string, error) {
-	api := f.client.Kube.CoreV1().Pods(f.client.Namespace)
+	api := f.Client.Kube.CoreV1().Pods(f.Client.Namespace)
 	pods, err := api.List(ctx, metav1.ListOptions{LabelSelector: r.podLabel + "=" + r.object.GetName()})
 	if err != nil || len(pods.Items) == 0 {
 		return "", err
 	}
 	// A node that does not answer must not hold up the next poll for long.
-	ctx, cancel := context.WithTimeout(ctx, 10*pollInterval)
+	ctx, cancel := context.WithTimeout(ctx, 10*waiting.PollInterval)
 	defer cancel()
 	log, err := api.GetLogs(pods.Items[0].Name, &corev1.PodLogOptions{Container: podspec.ContainerRestic, Timestamps: true, TailLines: new(logLines)}).Do(ctx).Raw()
 	return string(log), err

@@ -15,7 +15,6 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
-	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -40,12 +39,10 @@ func NewListCommand(connection *cluster.Connection) *cobra.Command {
 		Long: "Lists the Backup objects of a namespace, a group or one world, the newest last. A Backup\n" +
 			"is shown as Removed once backup.keep has removed its snapshot. The command does not read the\n" +
 			"repository, so it misses what you change there yourself. The role spawnery-viewer is enough.",
-		Example: "  kubectl spawnery backups\n  kubectl spawnery backups survival-0\n  kubectl spawnery backups -A -o json",
-		Args: func(cmd *cobra.Command, args []string) error {
-			return cluster.Arguments()(cmd, args[min(1, len(args)):])
-		},
+		Example:           "  kubectl spawnery backups\n  kubectl spawnery backups survival-0\n  kubectl spawnery backups -A -o json",
+		Args:              cluster.OptionalArgument,
 		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Server),
-		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, strings.Join(args, "")) },
+		RunE:              connection.Run(o.run),
 	}
 	cmd.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "list the backups of all namespaces")
 	o.format.AddFlag(cmd)
@@ -53,11 +50,7 @@ func NewListCommand(connection *cluster.Connection) *cobra.Command {
 }
 
 // run compares the name as text, because a Backup outlives its group and its server.
-func (o *listOptions) run(cmd *cobra.Command, connection *cluster.Connection, name string) error {
-	c, err := connection.Connect()
-	if err != nil {
-		return err
-	}
+func (o *listOptions) run(cmd *cobra.Command, c *cluster.Client, args []string) error {
 	namespace, scope := c.Namespace, "Namespace "+c.Namespace+" has no Backup"
 	if o.allNamespaces {
 		namespace, scope = "", "The cluster has no Backup"
@@ -66,7 +59,7 @@ func (o *listOptions) run(cmd *cobra.Command, connection *cluster.Connection, na
 	if err := c.List(cmd.Context(), &list, client.InNamespace(namespace)); err != nil {
 		return fmt.Errorf("listing the backups: %w", cluster.NameRole(cluster.Explain(err), "spawnery-viewer"))
 	}
-	if name != "" {
+	if name := strings.Join(args, ""); name != "" {
 		scope += " of " + name
 		list.Items = slices.DeleteFunc(list.Items, func(b v1alpha1.Backup) bool { return b.Spec.GroupRef.Name != name && worldOf(&b.Spec) != name })
 	}
@@ -76,7 +69,7 @@ func (o *listOptions) run(cmd *cobra.Command, connection *cluster.Connection, na
 	}
 	arrange(&list)
 	return o.format.Print(cmd.OutOrStdout(), &list, func() string {
-		return cluster.HintsOf(cmd.Flags()).Complete(o.table(list.Items, clock.RealClock{}.Now()))
+		return cluster.HintsOf(cmd.Flags()).Complete(o.table(list.Items, time.Now()))
 	})
 }
 

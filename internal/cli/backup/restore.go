@@ -62,13 +62,13 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	flags.StringVar(&o.size, "size", "", "the size of the new claim, such as 10Gi; the default is the group's")
 	flags.StringVar(&o.storageClass, "storage-class", "", "the storage class of the new claim; the default is the group's")
 	o.repository.addTo(cmd)
-	o.addTo(cmd)
+	o.AddFlags(cmd)
 	return cmd
 }
 
 func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection, name string) error {
 	ctx := cmd.Context()
-	spec, err := o.parse(o.clock.Now())
+	spec, err := o.parse(time.Now())
 	if err != nil {
 		return err
 	}
@@ -79,11 +79,11 @@ func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection,
 		return err
 	}
 	restore := &v1alpha1.Restore{ObjectMeta: o.metadata(spec.GroupRef.Name, o.ordinal.value, "restored"), Spec: spec}
-	if err := o.client.Create(ctx, restore); err != nil {
+	if err := o.Client.Create(ctx, restore); err != nil {
 		return fmt.Errorf("creating the Restore: %w", explainRefusal(err))
 	}
-	o.say("Created Restore %s, which fills the new claim %s.", restore.Name, cmp.Or(spec.ClaimName, restore.Name))
-	if !o.wait {
+	o.Say("Created Restore %s, which fills the new claim %s.", restore.Name, cmp.Or(spec.ClaimName, restore.Name))
+	if !o.Wait {
 		return nil
 	}
 	run := restoreRun(restore)
@@ -106,7 +106,7 @@ func (o *restoreOptions) parse(now time.Time) (v1alpha1.RestoreSpec, error) {
 		return spec, fmt.Errorf("--new-claim is %q, but a server creates the claims named GROUP-ORDINAL-data itself; "+
 			"choose another name, or leave the flag out. After the restore, the command shows how to give the claim to a server", o.claim)
 	}
-	if o.cmd.Flags().Changed("storage-class") {
+	if o.Cmd.Flags().Changed("storage-class") {
 		spec.StorageClassName = &o.storageClass
 	}
 	if o.size != "" {
@@ -168,7 +168,7 @@ func (o *restoreOptions) resolve(ctx context.Context, name string, spec *v1alpha
 		spec.GroupRef, spec.Source.SnapshotID, spec.Repository = backup.Spec.GroupRef, backup.Status.SnapshotID, backup.Spec.Repository
 		o.ordinal.value = backup.Spec.Ordinal
 	}
-	group, err := readGroup(ctx, o.client, spec.GroupRef.Name)
+	group, err := readGroup(ctx, o.Client, spec.GroupRef.Name)
 	if err != nil {
 		return err
 	}
@@ -186,18 +186,18 @@ func (o *restoreOptions) resolve(ctx context.Context, name string, spec *v1alpha
 // readBackup returns a Backup that has a snapshot.
 func (o *restoreOptions) readBackup(ctx context.Context, name string) (*v1alpha1.Backup, error) {
 	backup := &v1alpha1.Backup{}
-	switch err := o.client.Get(ctx, client.ObjectKey{Namespace: o.client.Namespace, Name: name}, backup); {
+	switch err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Client.Namespace, Name: name}, backup); {
 	case apierrors.IsNotFound(err):
 		return nil, fmt.Errorf("namespace %s has no Backup named %q; name a group with --ordinal or --snapshot, or list the Backups: %s",
-			o.client.Namespace, name, cluster.Hint(o.cmd, "backups"))
+			o.Client.Namespace, name, cluster.Hint(o.Cmd, "backups"))
 	case err != nil:
 		return nil, fmt.Errorf("reading Backup %s: %w", name, explainRefusal(err))
 	case backup.Status.Phase != v1alpha1.RunSucceeded:
 		return nil, fmt.Errorf("the phase of Backup %s is %s, so it has no snapshot; choose one that has succeeded: %s",
-			name, cmp.Or(backup.Status.Phase, v1alpha1.RunPending), cluster.Hint(o.cmd, "backups"))
+			name, cmp.Or(backup.Status.Phase, v1alpha1.RunPending), cluster.Hint(o.Cmd, "backups"))
 	case isRemoved(backup):
 		return nil, fmt.Errorf("a later backup has removed the snapshot of Backup %s because of backup.keep, so it cannot be restored; "+
-			"choose a Backup that is listed as Succeeded: %s", name, cluster.Hint(o.cmd, "backups", backup.Spec.GroupRef.Name))
+			"choose a Backup that is listed as Succeeded: %s", name, cluster.Hint(o.Cmd, "backups", backup.Spec.GroupRef.Name))
 	}
 	return backup, nil
 }
@@ -206,13 +206,13 @@ func (o *restoreOptions) readBackup(ctx context.Context, name string) (*v1alpha1
 // entries may have changed during the restore.
 func (o *restoreOptions) report(ctx context.Context, restore *v1alpha1.Restore) error {
 	status := &restore.Status
-	o.say("Restored snapshot %s%s to claim %s: %s.", shortID(status.SnapshotID), madeAt(status.SnapshotTime), status.ClaimName, describeFiles(status.Files, status.SizeBytes))
-	group, err := readGroup(ctx, o.client, restore.Spec.GroupRef.Name)
+	o.Say("Restored snapshot %s%s to claim %s: %s.", shortID(status.SnapshotID), madeAt(status.SnapshotTime), status.ClaimName, describeFiles(status.Files, status.SizeBytes))
+	group, err := readGroup(ctx, o.Client, restore.Spec.GroupRef.Name)
 	if err != nil {
 		return fmt.Errorf("the restore is complete; to use it, name the claim in storage.existingClaims. The entry cannot be shown: %w", err)
 	}
 	next := nextStep{name: restore.Spec.GroupRef.Name, group: group, ordinal: o.ordinal.value, claim: status.ClaimName, command: o.command}
-	_, err = fmt.Fprint(o.cmd.OutOrStdout(), "\n", terminal.CleanLines(next.text()))
+	_, err = fmt.Fprint(o.Cmd.OutOrStdout(), "\n", terminal.CleanLines(next.text()))
 	return err
 }
 

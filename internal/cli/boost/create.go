@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -73,7 +72,7 @@ func (o *createOptions) parse(servers string) (request, error) {
 	if !ok {
 		return request{}, fmt.Errorf("--for is %q; use a duration such as 90m, 3h or 2d", o.duration)
 	}
-	return request{mode: o.mode, replicas: int(replicas), duration: duration, now: clock.RealClock{}.Now()}, nil
+	return request{mode: o.mode, replicas: int(replicas), duration: duration, now: time.Now()}, nil
 }
 
 func (o *createOptions) run(cmd *cobra.Command, connection *cluster.Connection, args []string) error {

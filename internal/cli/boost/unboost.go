@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -49,7 +48,7 @@ func NewUnboostCommand(connection *cluster.Connection) *cobra.Command {
 		Example:           "  kubectl spawnery unboost hub\n  kubectl spawnery unboost hub-friday",
 		Args:              cluster.Arguments("GROUP or BOOST"),
 		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.ScaleBoost),
-		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args[0]) },
+		RunE:              connection.Run(o.run),
 	}
 	cmd.Flags().BoolVar(&o.force, "force", false, "also delete boosts that a GitOps tool tracks")
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "show the effect, but delete nothing")
@@ -57,13 +56,9 @@ func NewUnboostCommand(connection *cluster.Connection) *cobra.Command {
 	return cmd
 }
 
-func (o *unboostOptions) run(cmd *cobra.Command, connection *cluster.Connection, argument string) error {
-	ctx, now := cmd.Context(), clock.RealClock{}.Now()
-	c, err := connection.Connect()
-	if err != nil {
-		return err
-	}
-	object, err := c.Find(ctx, argument, cluster.ServerGroup, cluster.ScaleBoost)
+func (o *unboostOptions) run(cmd *cobra.Command, c *cluster.Client, args []string) error {
+	ctx, now := cmd.Context(), time.Now()
+	object, err := c.Find(ctx, args[0], cluster.ServerGroup, cluster.ScaleBoost)
 	if err != nil {
 		return err
 	}

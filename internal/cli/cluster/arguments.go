@@ -20,3 +20,8 @@ func Arguments(names ...string) cobra.PositionalArgs {
 		return nil
 	}
 }
+
+// OptionalArgument allows one argument or none.
+func OptionalArgument(cmd *cobra.Command, args []string) error {
+	return Arguments()(cmd, args[min(1, len(args)):])
+}

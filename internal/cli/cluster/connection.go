@@ -39,15 +39,6 @@ func (c *Connection) AddFlags(root *cobra.Command) {
 	cobra.CheckErr(root.RegisterFlagCompletionFunc("namespace", c.completeNamespaces))
 }
 
-// Namespace returns the namespace from --namespace or from the kubeconfig.
-func (c *Connection) Namespace() (string, error) {
-	namespace, _, err := c.flags.ToRawKubeConfigLoader().Namespace()
-	if err != nil {
-		return "", fmt.Errorf("finding the namespace: %w", err)
-	}
-	return namespace, nil
-}
-
 // Client reaches the cluster as the caller. It has no cache.
 type Client struct {
 	client.WithWatch
@@ -72,9 +63,9 @@ func (c *Connection) Connect() (*Client, error) {
 	// The API server's priority and fairness limits the requests instead.
 	config.QPS = -1
 	config.Wrap(decoding.Transport)
-	namespace, err := c.Namespace()
+	namespace, _, err := c.flags.ToRawKubeConfigLoader().Namespace()
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("finding the namespace: %w", err)
 	}
 	scheme := runtime.NewScheme()
 	kinds := runtime.NewSchemeBuilder(clientgoscheme.AddToScheme, apiextensionsv1.AddToScheme, v1alpha1.AddToScheme)
@@ -90,4 +81,15 @@ func (c *Connection) Connect() (*Client, error) {
 		return nil, fmt.Errorf("creating a client: %w", err)
 	}
 	return &Client{WithWatch: generic, Namespace: namespace, Kube: kube, Config: config}, nil
+}
+
+// Run returns the RunE of a command that needs a client and has nothing to check before it connects.
+func (c *Connection) Run(run func(*cobra.Command, *Client, []string) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		cluster, err := c.Connect()
+		if err != nil {
+			return err
+		}
+		return run(cmd, cluster, args)
+	}
 }

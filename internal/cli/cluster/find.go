@@ -84,17 +84,9 @@ func parseArgument(argument string, kinds []Kind) (string, []Kind, error) {
 }
 
 func (c *Client) get(ctx context.Context, kind Kind, name string) (client.Object, error) {
-	var object client.Object
-	switch kind {
-	case ServerGroup:
-		object = &v1alpha1.ServerGroup{}
-	case ProxyGroup:
-		object = &v1alpha1.ProxyGroup{}
-	case Server:
-		object = &v1alpha1.Server{}
-	case ScaleBoost:
-		object = &v1alpha1.ScaleBoost{}
-	}
+	object := map[Kind]client.Object{
+		ServerGroup: &v1alpha1.ServerGroup{}, ProxyGroup: &v1alpha1.ProxyGroup{}, Server: &v1alpha1.Server{}, ScaleBoost: &v1alpha1.ScaleBoost{},
+	}[kind]
 	if err := c.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, object); err != nil {
 		return nil, fmt.Errorf("reading %s %s: %w", kind, name, err)
 	}

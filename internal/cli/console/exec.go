@@ -7,12 +7,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
-	"golang.org/x/sync/errgroup"
+	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -171,21 +172,16 @@ func findGames(ctx context.Context, c *cluster.Client, target client.Object) (re
 
 // askAll fills in the results. A server that fails does not stop the others.
 func (o *execOptions) askAll(ctx context.Context, results []result, command string) {
-	var requests errgroup.Group
-	requests.SetLimit(o.concurrency)
-	for i := range results {
-		requests.Go(func() error {
-			err := errors.New("interrupted before the command was sent")
-			if ctx.Err() == nil {
-				results[i].Answer, err = o.ask(ctx, results[i].Server, command)
-			}
-			if err != nil {
-				results[i].Error = err.Error()
-			}
-			return nil
-		})
-	}
-	_ = requests.Wait() // The errors are in the results.
+	// Each result must be filled in, also after an interrupt.
+	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), o.concurrency, len(results), func(i int) {
+		err := errors.New("interrupted before the command was sent")
+		if ctx.Err() == nil {
+			results[i].Answer, err = o.ask(ctx, results[i].Server, command)
+		}
+		if err != nil {
+			results[i].Error = err.Error()
+		}
+	})
 }
 
 // text puts each answer under its server's name. The indentation keeps an answer from posing as a name.
@@ -207,12 +203,7 @@ func (r report) text(colours terminal.Colours) string {
 
 // failure returns an error if any server did not answer.
 func (r report) failure() error {
-	var failed []result
-	for _, server := range r.Servers {
-		if server.Error != "" {
-			failed = append(failed, server)
-		}
-	}
+	failed := slices.DeleteFunc(slices.Clone(r.Servers), func(server result) bool { return server.Error == "" })
 	switch {
 	case len(failed) == 0:
 		return nil

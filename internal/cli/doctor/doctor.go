@@ -59,7 +59,7 @@ func perNamespace(check func(*Facts, *Namespace, *findings)) func(*Facts, *findi
 
 // NewCommand returns the doctor command.
 func NewCommand(connection *cluster.Connection) *cobra.Command {
-	var scope Scope
+	var allNamespaces bool
 	var format terminal.Format
 	cmd := &cobra.Command{
 		Use:   "doctor [-n NAMESPACE | -A]",
@@ -70,12 +70,8 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Example:           "  kubectl spawnery doctor -n minecraft\n  kubectl spawnery doctor -A -o json",
 		Args:              cluster.Arguments(),
 		ValidArgsFunction: cobra.NoFileCompletions,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			client, err := connection.Connect()
-			if err != nil {
-				return err
-			}
-			facts, err := Gather(cmd.Context(), client, scope)
+		RunE: connection.Run(func(cmd *cobra.Command, client *cluster.Client, _ []string) error {
+			facts, err := Gather(cmd.Context(), client, allNamespaces)
 			if err != nil {
 				return err
 			}
@@ -90,9 +86,9 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 				return errors.New("a check failed")
 			}
 			return err
-		},
+		}),
 	}
-	cmd.Flags().BoolVarP(&scope.AllNamespaces, "all-namespaces", "A", false, "check the networks of all namespaces")
+	cmd.Flags().BoolVarP(&allNamespaces, "all-namespaces", "A", false, "check the networks of all namespaces")
 	format.AddFlag(cmd)
 	return cmd
 }

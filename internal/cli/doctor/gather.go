@@ -22,11 +22,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// Scope selects the networks to check. The zero value selects the client's namespace.
-type Scope struct {
-	AllNamespaces bool
-}
-
 // Facts is everything that the checks know.
 type Facts struct {
 	*installation.Installation
@@ -71,7 +66,7 @@ type Namespace struct {
 
 // Gather reads the cluster. It fails only if the cluster cannot be reached or the namespace does
 // not exist, and notes what else it could not read.
-func Gather(ctx context.Context, c *cluster.Client, scope Scope) (*Facts, error) {
+func Gather(ctx context.Context, c *cluster.Client, allNamespaces bool) (*Facts, error) {
 	found, err := installation.Find(ctx, c)
 	if err != nil {
 		return nil, err
@@ -87,7 +82,7 @@ func Gather(ctx context.Context, c *cluster.Client, scope Scope) (*Facts, error)
 	}
 	facts.StorageClasses = installation.List[storagev1.StorageClass, storagev1.StorageClassList](ctx, c, "storageclasses", "")
 	selected := c.Namespace
-	if scope.AllNamespaces {
+	if allNamespaces {
 		selected = ""
 	}
 	facts.gatherNamespaces(ctx, c, selected)

@@ -36,21 +36,21 @@ func (o *operation) drain(ctx context.Context, object client.Object) error {
 	if err := o.startDrain(ctx, server); err != nil {
 		return err
 	}
-	return o.followAccepted(ctx, "the drain of "+server.Name, func(ctx context.Context) (progress, error) { return o.checkDrain(ctx, server) })
+	return o.follow(ctx, "the drain of "+server.Name, func(ctx context.Context) (progress, error) { return o.checkDrain(ctx, server) })
 }
 
 func (o *operation) startDrain(ctx context.Context, server *v1alpha1.Server) error {
 	if server.DeletionTimestamp != nil {
-		o.say("%s is already being drained.", server.Name)
+		o.Say("%s is already being drained.", server.Name)
 		return nil
 	}
 	if err := o.confirmDrains(ctx, *server); err != nil {
 		return err
 	}
-	if err := o.client.Delete(ctx, server, client.Preconditions{UID: &server.UID}); client.IgnoreNotFound(err) != nil {
+	if err := o.Client.Delete(ctx, server, client.Preconditions{UID: &server.UID}); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("deleting server %s: %w", server.Name, cluster.NameRole(err, "spawnery-admin"))
 	}
-	o.say("Draining %s. Its players are moved to the fallback groups, and then it stops.", server.Name)
+	o.Say("Draining %s. Its players are moved to the fallback groups, and then it stops.", server.Name)
 	return nil
 }
 
@@ -72,7 +72,7 @@ func (o *operation) restartServer(ctx context.Context, server *v1alpha1.Server) 
 	if err := o.startDrain(ctx, server); err != nil {
 		return err
 	}
-	return o.followAccepted(ctx, "the restart of "+server.Name, func(ctx context.Context) (progress, error) {
+	return o.follow(ctx, "the restart of "+server.Name, func(ctx context.Context) (progress, error) {
 		if drain, err := o.checkDrain(ctx, server); err != nil || drain.stage != done {
 			return drain, err
 		}

@@ -5,7 +5,6 @@
 package lifecycle
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -14,29 +13,18 @@ import (
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/cli/waiting"
 )
-
-const (
-	pollInterval = 500 * time.Millisecond
-	// managerTimeout is how long the manager may take to react. It covers a change of the leader.
-	managerTimeout = 30 * time.Second
-)
-
-var errNoManager = errors.New("the manager has not reacted")
 
 // operation is one run of a command.
 type operation struct {
-	wait, yes bool
-	timeout   time.Duration
+	waiting.Command
 
-	cmd    *cobra.Command
-	client *cluster.Client
-	clock  clock.Clock
+	yes bool
 }
 
 // action carries out a command for the object that its argument names.
@@ -44,19 +32,13 @@ type action func(*operation, context.Context, client.Object) error
 
 // bind completes a command that takes one object of the given kinds.
 func (o *operation) bind(cmd *cobra.Command, connection *cluster.Connection, act action, kinds ...cluster.Kind) *cobra.Command {
-	o.cmd, o.clock = cmd, clock.RealClock{}
-	cmd.Flags().BoolVar(&o.wait, "wait", true, "show the progress until it is done")
-	cmd.Flags().DurationVar(&o.timeout, "timeout", 0, "stop waiting and fail after this time; 0 means no limit")
+	o.AddFlags(cmd)
 	cmd.ValidArgsFunction = connection.CompleteNames(0, kinds...)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if o.timeout < 0 {
-			return fmt.Errorf("--timeout is %s; use a positive duration, or 0 for no limit", o.timeout)
-		}
-		var err error
-		if o.client, err = connection.Connect(); err != nil {
+		if err := o.Connect(connection); err != nil {
 			return err
 		}
-		object, err := o.client.Find(cmd.Context(), args[0], kinds...)
+		object, err := o.Client.Find(cmd.Context(), args[0], kinds...)
 		if err != nil {
 			return err
 		}
@@ -69,31 +51,17 @@ func (o *operation) addYesFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "do not ask if players may be disconnected")
 }
 
-// say prints a result.
-func (o *operation) say(format string, arguments ...any) {
-	_, _ = fmt.Fprintln(o.cmd.OutOrStdout(), terminal.Clean(fmt.Sprintf(format, arguments...)))
-}
-
 // confirm asks whether to go on despite a risk. An empty risk needs no confirmation.
 func (o *operation) confirm(ctx context.Context, risk string) error {
 	if risk == "" || o.yes {
 		return nil
 	}
-	if !terminal.IsTerminal(o.cmd.InOrStdin()) {
+	if !terminal.IsTerminal(o.Cmd.InOrStdin()) {
 		return fmt.Errorf("%s Nothing was changed; add --yes to go on anyway", risk)
 	}
-	o.cmd.PrintErrf("%s\nGo on? [y/N] ", terminal.ColoursFor(o.cmd.ErrOrStderr()).Yellow(terminal.Clean(risk)))
-	answers := make(chan string, 1)
-	go func() {
-		line, _ := bufio.NewReader(o.cmd.InOrStdin()).ReadString('\n')
-		answers <- strings.ToLower(strings.TrimSpace(line))
-	}()
-	select {
-	case answer := <-answers:
-		if answer == "y" || answer == "yes" {
-			return nil
-		}
-	case <-ctx.Done():
+	o.Cmd.PrintErrf("%s\nGo on? [y/N] ", terminal.ColoursFor(o.Cmd.ErrOrStderr()).Yellow(terminal.Clean(risk)))
+	if answer := strings.ToLower(terminal.ReadAnswer(ctx, o.Cmd.InOrStdin())); answer == "y" || answer == "yes" {
+		return nil
 	}
 	return errors.New("canceled; nothing was changed")
 }
@@ -116,69 +84,37 @@ type progress struct {
 	text  string
 }
 
-// follow polls until the operation is done, and prints each change. The name says what is followed,
-// such as "the drain of hub-x7k2". The error is errNoManager if the manager never reacted.
-func (o *operation) follow(ctx context.Context, name string, check func(context.Context) (progress, error)) error {
-	start, limited := o.clock.Now(), ctx
-	if o.timeout > 0 {
-		var cancel context.CancelFunc
-		limited, cancel = context.WithTimeout(ctx, o.timeout)
-		defer cancel()
-	}
+// task returns a task that prints each change of the progress. The name says what is followed.
+func (o *operation) task(name string, check func(context.Context) (progress, error)) waiting.Task {
 	var last progress
-	for limited.Err() == nil {
-		current, err := check(limited)
+	poll := func(ctx context.Context) (bool, error) {
+		current, err := check(ctx)
 		if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) {
-			return fmt.Errorf("%w; %s goes on", err, name)
+			return true, fmt.Errorf("%w; %s goes on", err, name)
 		} else if err != nil {
 			current = progress{last.stage, "Retrying after an error: " + err.Error()}
 		}
-		if finished, err := o.show(limited, last, current); finished {
-			return err
+		switch {
+		case current.stage == undone:
+			return true, errors.New(current.text)
+		case current.stage == done && current.text != "":
+			o.Say("%s", current.text)
+		case current.text != "" && current.text != last.text && ctx.Err() == nil:
+			o.Cmd.PrintErrln("  " + terminal.Clean(cluster.HintsOf(o.Cmd.Flags()).Complete(current.text)))
 		}
 		last.stage, last.text = max(last.stage, current.stage), current.text
-		if last.stage == requested && o.clock.Since(start) >= managerTimeout {
-			break
-		}
-		select {
-		case <-limited.Done():
-		case <-o.clock.After(pollInterval):
-		}
+		return current.stage == done, nil
 	}
-	return o.explainStop(ctx, name, last.stage)
+	return waiting.Task{
+		Name: name, Watch: cluster.Hint(o.Cmd, "status", "--watch"), Started: time.Now(),
+		Poll: poll, Reacted: func() bool { return last.stage != requested },
+	}
 }
 
-// show prints a change of the progress. It reports whether the operation has ended, and how.
-func (o *operation) show(ctx context.Context, last, current progress) (bool, error) {
-	switch {
-	case current.stage == undone:
-		return true, errors.New(current.text)
-	case current.stage == done && current.text != "":
-		o.say("%s", current.text)
-	case current.text != "" && current.text != last.text && ctx.Err() == nil:
-		o.cmd.PrintErrln("  " + terminal.Clean(cluster.HintsOf(o.cmd.Flags()).Complete(current.text)))
-	}
-	return current.stage == done, nil
-}
-
-func (o *operation) explainStop(ctx context.Context, name string, reached stage) error {
-	switch {
-	case ctx.Err() != nil:
-		return fmt.Errorf("stopped waiting, but %s goes on; to follow it: %s", name, cluster.Hint(o.cmd, "status", "--watch"))
-	case reached == requested:
-		return errNoManager
-	}
-	return fmt.Errorf("timed out after %s, but %s goes on; to follow it: %s", o.timeout, name, cluster.Hint(o.cmd, "status", "--watch"))
-}
-
-// followAccepted is follow for a request that stays in force while no manager runs.
-func (o *operation) followAccepted(ctx context.Context, name string, check func(context.Context) (progress, error)) error {
-	if !o.wait {
+// follow waits for a request that stays in force while no manager runs, unless --wait is false.
+func (o *operation) follow(ctx context.Context, name string, check func(context.Context) (progress, error)) error {
+	if !o.Wait {
 		return nil
 	}
-	err := o.follow(ctx, name, check)
-	if errors.Is(err, errNoManager) {
-		return fmt.Errorf("%w, and %s starts when it does; to check the manager: %s", err, name, cluster.Hint(o.cmd, "doctor"))
-	}
-	return err
+	return o.FollowAccepted(ctx, o.task(name, check))
 }

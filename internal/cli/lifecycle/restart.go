@@ -97,15 +97,15 @@ func (o *operation) restartGroup(ctx context.Context, group client.Object, read 
 	}
 	// With the fraction of the second, every restart has a new value.
 	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:%q}}}`,
-		group.GetUID(), v1alpha1.AnnotationRestartedAt, o.clock.Now().UTC().Format(time.RFC3339Nano))
-	if err := o.client.Patch(ctx, group, client.RawPatch(types.MergePatchType, patch), restartOwner); err != nil {
+		group.GetUID(), v1alpha1.AnnotationRestartedAt, time.Now().UTC().Format(time.RFC3339Nano))
+	if err := o.Client.Patch(ctx, group, client.RawPatch(types.MergePatchType, patch), restartOwner); err != nil {
 		return fmt.Errorf("annotating group %s: %w", name, cluster.NameRole(err, "spawnery-admin"))
 	}
-	o.say("Restarting the %s of %s.", before.noun, name)
+	o.Say("Restarting the %s of %s.", before.noun, name)
 	if servers, ok := group.(*v1alpha1.ServerGroup); ok && servers.IsEphemeral() && ptr.Deref(servers.Status.OnlinePlayers, 0) > 0 {
-		o.say("An old server stays until its players leave. To move them now: %s", cluster.Hint(o.cmd, "drain", "SERVER"))
+		o.Say("An old server stays until its players leave. To move them now: %s", cluster.Hint(o.Cmd, "drain", "SERVER"))
 	}
-	return o.followAccepted(ctx, "the restart of "+name, func(ctx context.Context) (progress, error) {
+	return o.follow(ctx, "the restart of "+name, func(ctx context.Context) (progress, error) {
 		current, err := read(ctx, name)
 		if apierrors.IsNotFound(err) {
 			return progress{undone, "group " + name + " was deleted"}, nil
@@ -173,12 +173,12 @@ func (o *operation) readServers(ctx context.Context, name string) (groupState, e
 
 func (o *operation) readProxies(ctx context.Context, name string) (groupState, error) {
 	group := &v1alpha1.ProxyGroup{}
-	if err := o.client.Get(ctx, client.ObjectKey{Namespace: o.client.Namespace, Name: name}, group); err != nil {
+	if err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Client.Namespace, Name: name}, group); err != nil {
 		return groupState{}, fmt.Errorf("reading group %s: %w", name, err)
 	}
 	var pods corev1.PodList
 	selector := client.MatchingLabels{podspec.LabelRole: string(podspec.RoleProxy), podspec.LabelGroup: name}
-	if err := o.client.List(ctx, &pods, client.InNamespace(o.client.Namespace), selector); err != nil {
+	if err := o.Client.List(ctx, &pods, client.InNamespace(o.Client.Namespace), selector); err != nil {
 		return groupState{}, fmt.Errorf("listing the proxies of %s: %w", name, err)
 	}
 	state := groupState{object: group, noun: "proxies", minimum: int(group.Spec.Replicas), conditions: group.Status.Conditions}

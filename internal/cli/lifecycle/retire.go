@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/waiting"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 )
 
@@ -68,26 +69,21 @@ func (r *retirementChange) run(ctx context.Context) error {
 	}
 	// The manager decides by the same rules, but can report a refusal only as an event.
 	decision := retirement.Decide(r.request, r.server, r.group)
-	if decision.Denial != nil {
-		return r.explain(decision)
+	if decision.Denial != nil && r.request == retirement.Retire {
+		return fmt.Errorf("%s; to stop it and start it again: %s", decision.Denial.Message, cluster.Hint(r.Cmd, "restart", r.server.Name))
+	} else if decision.Denial != nil {
+		return errors.New(decision.Denial.Message)
 	}
 	r.note = decision.Note
 	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:%q}}}`, r.server.UID, v1alpha1.AnnotationRetire, r.request)
-	if err := r.client.Patch(ctx, r.server, client.RawPatch(types.MergePatchType, patch)); err != nil {
+	if err := r.Client.Patch(ctx, r.server, client.RawPatch(types.MergePatchType, patch)); err != nil {
 		return fmt.Errorf("annotating server %s: %w", r.server.Name, cluster.NameRole(err, "spawnery-admin"))
 	}
-	err = r.follow(ctx, "the request to "+r.cmd.Name()+" "+r.server.Name, r.check)
-	if errors.Is(err, errNoManager) {
+	err = r.Follow(ctx, r.task("the request to "+r.Cmd.Name()+" "+r.server.Name, r.check))
+	if errors.Is(err, waiting.ErrNoManager) {
 		return r.withdraw(ctx)
 	}
 	return err
-}
-
-func (r *retirementChange) explain(decision retirement.Decision) error {
-	if r.request == retirement.Retire {
-		return fmt.Errorf("%s; to stop it and start it again: %s", decision.Denial.Message, cluster.Hint(r.cmd, "restart", r.server.Name))
-	}
-	return errors.New(decision.Denial.Message)
 }
 
 func (r *retirementChange) check(ctx context.Context) (progress, error) {
@@ -120,7 +116,7 @@ func (r *retirementChange) report(server *v1alpha1.Server) progress {
 		r.announce()
 	}
 	switch {
-	case !r.wait, r.request == retirement.Unretire && r.note != "":
+	case !r.Wait, r.request == retirement.Unretire && r.note != "":
 		return progress{stage: done}
 	case r.request == retirement.Unretire && isReady(server):
 		return progress{done, server.Name + " accepts players again."}
@@ -132,11 +128,11 @@ func (r *retirementChange) announce() {
 	name := r.server.Name
 	switch {
 	case r.note != "":
-		r.say("%s.", r.note)
+		r.Say("%s.", r.note)
 	case r.request == retirement.Retire:
-		r.say("%s is closed to new players and stops when it is empty. To undo: %s", name, cluster.Hint(r.cmd, "unretire", name))
+		r.Say("%s is closed to new players and stops when it is empty. To undo: %s", name, cluster.Hint(r.Cmd, "unretire", name))
 	default:
-		r.say("The retirement of %s is canceled.", name)
+		r.Say("The retirement of %s is canceled.", name)
 	}
 }
 
@@ -151,16 +147,16 @@ func (r *retirementChange) withdraw(ctx context.Context) error {
 		}
 		patch := client.MergeFromWithOptions(server.DeepCopy(), client.MergeFromWithOptimisticLock{})
 		delete(server.Annotations, v1alpha1.AnnotationRetire)
-		err = r.client.Patch(ctx, server, patch)
+		err = r.Client.Patch(ctx, server, patch)
 		withdrawn = err == nil
 		return err
 	})
 	switch {
 	case err != nil:
-		return fmt.Errorf("%w, and the request could not be withdrawn: %w", errNoManager, err)
+		return fmt.Errorf("%w, and the request could not be withdrawn: %w", waiting.ErrNoManager, err)
 	case !withdrawn:
-		return fmt.Errorf("timed out just as the request was handled; to see the result: %s", cluster.Hint(r.cmd, "status"))
+		return fmt.Errorf("timed out just as the request was handled; to see the result: %s", cluster.Hint(r.Cmd, "status"))
 	}
 	return fmt.Errorf("%w, so the request was withdrawn and %s is unchanged. The manager is not running, or is too old for this command; to check it: %s",
-		errNoManager, r.server.Name, cluster.Hint(r.cmd, "doctor"))
+		waiting.ErrNoManager, r.server.Name, cluster.Hint(r.Cmd, "doctor"))
 }

@@ -31,7 +31,7 @@ func (o *operation) confirmDrains(ctx context.Context, drained ...v1alpha1.Serve
 	}
 	var n network
 	for _, list := range []client.ObjectList{&n.proxies, &n.groups, &n.servers} {
-		if err := o.client.List(ctx, list, client.InNamespace(o.client.Namespace)); err != nil {
+		if err := o.Client.List(ctx, list, client.InNamespace(o.Client.Namespace)); err != nil {
 			return fmt.Errorf("counting the free seats: %w", err)
 		}
 	}

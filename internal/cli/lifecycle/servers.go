@@ -22,7 +22,7 @@ import (
 // another one has its name.
 func (o *operation) reread(ctx context.Context, server *v1alpha1.Server) (*v1alpha1.Server, error) {
 	current := &v1alpha1.Server{}
-	err := o.client.Get(ctx, client.ObjectKeyFromObject(server), current)
+	err := o.Client.Get(ctx, client.ObjectKeyFromObject(server), current)
 	if err != nil && !apierrors.IsNotFound(err) {
 		return nil, fmt.Errorf("reading server %s: %w", server.Name, err)
 	}
@@ -34,7 +34,7 @@ func (o *operation) reread(ctx context.Context, server *v1alpha1.Server) (*v1alp
 
 func (o *operation) readGroup(ctx context.Context, name string) (*v1alpha1.ServerGroup, error) {
 	group := &v1alpha1.ServerGroup{}
-	if err := o.client.Get(ctx, client.ObjectKey{Namespace: o.client.Namespace, Name: name}, group); err != nil {
+	if err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Client.Namespace, Name: name}, group); err != nil {
 		return nil, fmt.Errorf("reading group %s: %w", name, err)
 	}
 	return group, nil
@@ -42,7 +42,7 @@ func (o *operation) readGroup(ctx context.Context, name string) (*v1alpha1.Serve
 
 func (o *operation) listServers(ctx context.Context, group string) ([]v1alpha1.Server, error) {
 	var list v1alpha1.ServerList
-	if err := o.client.List(ctx, &list, client.InNamespace(o.client.Namespace), client.MatchingLabels{podspec.LabelGroup: group}); err != nil {
+	if err := o.Client.List(ctx, &list, client.InNamespace(o.Client.Namespace), client.MatchingLabels{podspec.LabelGroup: group}); err != nil {
 		return nil, fmt.Errorf("listing the servers of %s: %w", group, err)
 	}
 	return list.Items, nil

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -76,9 +77,7 @@ func (o *options) validate() error {
 	if o.allNamespaces && o.format == "name" {
 		return errors.New("-o name cannot be combined with -A, because a claim of the same name may be in use in another namespace; use -n, or -o json")
 	}
-	switch o.format {
-	case "", "json", "yaml", "name":
-	default:
+	if !slices.Contains([]string{"", "json", "yaml", "name"}, o.format) {
 		return fmt.Errorf("-o %s is unknown; use json, yaml or name", o.format)
 	}
 	return nil

@@ -134,7 +134,8 @@ func (b *builder) addBoosts(objects []v1alpha1.ScaleBoost, now time.Time) {
 		switch boost := observe.BoostsOf(objects[i : i+1]); {
 		case len(boost) == 0 || !boost[0].Live(now):
 		case b.groups[id] == nil:
-			b.report(KindScaleBoost, &objects[i], id.name, ofBoostWithoutGroup(id.name))
+			b.report(KindScaleBoost, &objects[i], id.name, warning(v1alpha1.ReasonGroupNotFound,
+				"The boost has no effect, because ServerGroup "+id.name+" does not exist. Create the group, or delete the boost."))
 		default:
 			live[id] = append(live[id], boost[0])
 		}

@@ -19,10 +19,7 @@ import (
 
 // Describe returns the state of the Network in a few words.
 func (n *Network) Describe() string {
-	var accepted string
-	if !n.Accepted && n.State != Missing && n.State != NoStatus {
-		accepted = "not accepted"
-	}
+	accepted := when(!n.Accepted && n.State != Missing && n.State != NoStatus, "not accepted")
 	return phrases(n.State.describe(), accepted, when(n.Maintenance, "under maintenance"), when(n.AllowlistOnly, "allowlist on"), n.describe())
 }
 
@@ -80,19 +77,22 @@ func (b *Boost) Describe() string {
 // Describe returns the age of the last good backup and the time of the next. If now is zero, it
 // returns a time instead of the age.
 func (b *Backups) Describe(now time.Time) string {
-	var last, next string
-	switch {
-	case b.LastSuccessfulTime == nil:
-		last = "not every world has one"
-	case now.IsZero():
-		last = "last good one at " + model.FormatTime(b.LastSuccessfulTime.Time)
-	default:
-		last = "last good one " + duration.HumanDuration(max(0, now.Sub(b.LastSuccessfulTime.Time))) + " ago"
+	last, next := "not every world has one", ""
+	if b.LastSuccessfulTime != nil {
+		last = "last good one " + describeAge(b.LastSuccessfulTime.Time, now)
 	}
 	if b.NextScheduleTime != nil {
 		next = "next at " + model.FormatTime(b.NextScheduleTime.Time)
 	}
 	return phrases(last, next)
+}
+
+// describeAge returns the age of an event, or its time if now is zero.
+func describeAge(event, now time.Time) string {
+	if now.IsZero() {
+		return "at " + model.FormatTime(event)
+	}
+	return duration.HumanDuration(max(0, now.Sub(event))) + " ago"
 }
 
 // Label returns "boost NAME" or "pin NAME".
@@ -113,18 +113,7 @@ func (p *Problem) Title(colours terminal.Colours) string {
 }
 
 func (s State) describe() string {
-	switch s {
-	case Outdated:
-		return "status outdated"
-	case NoStatus:
-		return "no status yet"
-	case Deleting:
-		return "being deleted"
-	case Missing:
-		return "does not exist"
-	case Current:
-	}
-	return ""
+	return map[State]string{Outdated: "status outdated", NoStatus: "no status yet", Deleting: "being deleted", Missing: "does not exist"}[s]
 }
 
 func (c Count) describe() string {

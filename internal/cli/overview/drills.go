@@ -7,7 +7,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -59,10 +58,7 @@ func (d *Drill) Describe(now time.Time) string {
 	if d.CompletedAt == nil {
 		return "none yet"
 	}
-	age := "at " + model.FormatTime(d.CompletedAt.Time)
-	if !now.IsZero() {
-		age = duration.HumanDuration(max(0, now.Sub(d.CompletedAt.Time))) + " ago"
-	}
+	age := describeAge(d.CompletedAt.Time, now)
 	switch d.Result {
 	case v1alpha1.DrillPassed:
 		return "passed " + age

@@ -15,10 +15,8 @@ func (b *builder) addJoinRule(rule *v1alpha1.JoinRule, now time.Time) {
 	switch {
 	case spec.ExpiresAt != nil && !now.Before(spec.ExpiresAt.Time):
 	case network == nil || network.State == Missing:
-		b.report(KindJoinRule, rule, spec.GroupRef.Name, []Problem{{
-			Severity: Warning, Reason: v1alpha1.ReasonNetworkNotFound,
-			Message: "The rule has no effect, because Network " + spec.NetworkRef.Name + " does not exist. Correct spec.networkRef, or delete the rule.",
-		}})
+		b.report(KindJoinRule, rule, spec.GroupRef.Name, warning(v1alpha1.ReasonNetworkNotFound,
+			"The rule has no effect, because Network "+spec.NetworkRef.Name+" does not exist. Correct spec.networkRef, or delete the rule."))
 	case spec.Type == v1alpha1.JoinRuleAllowlistOnly:
 		network.AllowlistOnly = true
 	case spec.Type != v1alpha1.JoinRuleMaintenance:

@@ -102,9 +102,9 @@ func ofState(state State) []Problem {
 	const cause = " If this lasts, no manager is running, or the manager does not watch this namespace."
 	switch state {
 	case NoStatus:
-		return []Problem{{Severity: Warning, Reason: ReasonNoStatus, Message: "The manager has not written a status yet." + cause}}
+		return warning(ReasonNoStatus, "The manager has not written a status yet."+cause)
 	case Outdated:
-		return []Problem{{Severity: Warning, Reason: reasonStatusOutdated, Message: "The status describes an earlier spec." + cause}}
+		return warning(reasonStatusOutdated, "The status describes an earlier spec."+cause)
 	case Current, Deleting, Missing:
 	}
 	return nil
@@ -147,10 +147,7 @@ func ofDeletion(server *v1alpha1.Server, now time.Time) []Problem {
 	if !serving || server.DeletionTimestamp == nil || now.Sub(server.DeletionTimestamp.Time) < reactionTime {
 		return nil
 	}
-	return []Problem{{
-		Severity: Warning, Reason: ReasonDeletionPending,
-		Message: "The Server is deleted, but no manager has reacted. It is drained and stopped as soon as a manager runs.",
-	}}
+	return warning(ReasonDeletionPending, "The Server is deleted, but no manager has reacted. It is drained and stopped as soon as a manager runs.")
 }
 
 // ofServer leaves out a server that is Terminating, because it keeps the conditions of its last phase.
@@ -166,7 +163,7 @@ func ofAddress(group *v1alpha1.ProxyGroupStatus) []Problem {
 	if group.Address != "" || ptr.Deref(group.ReadyReplicas, 0) == 0 || available == nil {
 		return nil
 	}
-	return []Problem{{Severity: Warning, Reason: reasonNoAddress, Message: "Players have no address to connect to: " + available.Message}}
+	return warning(reasonNoAddress, "Players have no address to connect to: "+available.Message)
 }
 
 // ofRouting reports routes to groups that the Network does not have. The ProxyGroup is accepted anyway.
@@ -182,16 +179,11 @@ func ofRouting(routing *v1alpha1.Routing, network *Network) []Problem {
 		return nil
 	}
 	slices.Sort(missing)
-	return []Problem{{
-		Severity: Warning, Reason: v1alpha1.ReasonGroupNotFound,
-		Message: "spec.routing names ServerGroups that this Network does not have: " + strings.Join(slices.Compact(missing), ", ") +
-			". Create them, or correct the names.",
-	}}
+	return warning(v1alpha1.ReasonGroupNotFound, "spec.routing names ServerGroups that this Network does not have: "+strings.Join(slices.Compact(missing), ", ")+
+		". Create them, or correct the names.")
 }
 
-func ofBoostWithoutGroup(group string) []Problem {
-	return []Problem{{
-		Severity: Warning, Reason: v1alpha1.ReasonGroupNotFound,
-		Message: "The boost has no effect, because ServerGroup " + group + " does not exist. Create the group, or delete the boost.",
-	}}
+// warning returns a list of one problem.
+func warning(reason, message string) []Problem {
+	return []Problem{{Severity: Warning, Reason: reason, Message: message}}
 }

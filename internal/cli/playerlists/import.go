@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -19,7 +18,6 @@ import (
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/validation"
-	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -83,7 +81,7 @@ func (o *options) run(cmd *cobra.Command, connection *cluster.Connection, paths 
 	if err := o.check(); err != nil {
 		return err
 	}
-	lists := &converter{now: clock.RealClock{}.Now(), uuidOnly: o.uuidOnly}
+	lists := &converter{now: time.Now(), uuidOnly: o.uuidOnly}
 	for _, path := range paths {
 		if err := o.read(cmd.InOrStdin(), path, lists); err != nil {
 			return err
@@ -114,13 +112,7 @@ func (o *options) read(stdin io.Reader, path string, lists *converter) error {
 	if implied != "" && implied != listType {
 		return fmt.Errorf("the name of %s contradicts --type %s; leave out --type, or rename the file", path, listType)
 	}
-	var content []byte
-	var err error
-	if path == "-" {
-		content, err = io.ReadAll(stdin)
-	} else {
-		content, err = os.ReadFile(path)
-	}
+	content, err := terminal.ReadFile(path, stdin)
 	if err != nil {
 		return fmt.Errorf("reading the list: %w", err)
 	}

@@ -14,23 +14,12 @@ import (
 // coverage holds the rule that ends last for each type and entry.
 type coverage map[string]*v1alpha1.JoinRule
 
-func keysOf(rule *v1alpha1.JoinRule) []string {
-	var keys []string
-	for _, entry := range joinrules.Entries(&rule.Spec) {
-		keys = append(keys, string(joinrules.Kind(&rule.Spec))+" "+strings.ToLower(entry))
-	}
-	return keys
-}
-
-func (c coverage) lacks(key string, rule *v1alpha1.JoinRule) bool {
-	return c[key] == nil || rule.Outlasts(c[key])
-}
-
 // add reports whether the rule adds an entry, or makes one last longer.
 func (c coverage) add(rule *v1alpha1.JoinRule) bool {
 	added := false
-	for _, key := range keysOf(rule) {
-		if c.lacks(key, rule) {
+	for _, entry := range joinrules.Entries(&rule.Spec) {
+		key := string(joinrules.Kind(&rule.Spec)) + " " + strings.ToLower(entry)
+		if c[key] == nil || rule.Outlasts(c[key]) {
 			c[key], added = rule, true
 		}
 	}

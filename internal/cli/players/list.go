@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
+	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -75,15 +75,10 @@ func findProxies(ctx context.Context, c *cluster.Client, scope client.Object) (p
 func (p proxies) list(ctx context.Context, request admin.Request) list {
 	request.Verb = admin.ListPlayers
 	answers, errs := make([][]admin.Player, len(p.names)), make([]error, len(p.names))
-	var requests errgroup.Group
-	requests.SetLimit(concurrency)
-	for i, name := range p.names {
-		requests.Go(func() error {
-			answers[i], errs[i] = p.run.AskProxy(ctx, name, request)
-			return nil
-		})
-	}
-	_ = requests.Wait() // The errors are in errs.
+	// After an interrupt, each remaining request fails, so that its proxy counts as unreachable.
+	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, len(p.names), func(i int) {
+		answers[i], errs[i] = p.run.AskProxy(ctx, p.names[i], request)
+	})
 	result := list{Players: []player{}}
 	for i, name := range p.names {
 		if errs[i] != nil {

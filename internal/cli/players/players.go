@@ -36,12 +36,9 @@ it prints the players of the others, names that proxy, and exits with code 1.`,
   kubectl spawnery players --name Ada`,
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: connection.CompleteNames(0, kinds...),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := connection.Connect()
-			if err != nil {
-				return err
-			}
+		RunE: connection.Run(func(cmd *cobra.Command, c *cluster.Client, args []string) error {
 			var scope client.Object
+			var err error
 			if len(args) > 0 {
 				if scope, err = c.Find(cmd.Context(), args[0], kinds...); err != nil {
 					return err
@@ -60,7 +57,7 @@ it prints the players of the others, names that proxy, and exits with code 1.`,
 				cmd.PrintErrln("No players found.")
 			}
 			return err
-		},
+		}),
 	}
 	cmd.Flags().StringVar(&request.Player, "name", "", "find the player with this name or UUID; exit with code 1 if there is none")
 	cmd.Flags().BoolVar(&request.Addresses, "show-addresses", false, "also print the players' IP addresses")

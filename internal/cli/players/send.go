@@ -44,11 +44,7 @@ sleeps, the player keeps playing and is moved when a server is ready.`,
 			}
 			return connection.CompleteNames(1, cluster.Server, cluster.ServerGroup)(cmd, args, prefix)
 		},
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := connection.Connect()
-			if err != nil {
-				return err
-			}
+		RunE: connection.Run(func(cmd *cobra.Command, c *cluster.Client, args []string) error {
 			to, err := findDestination(cmd.Context(), c, args[1])
 			if err != nil {
 				return err
@@ -62,7 +58,7 @@ sleeps, the player keeps playing and is moved when a server is ready.`,
 				return err
 			}
 			return format.Print(cmd.OutOrStdout(), moved, func() string { return moved.outcome(to) })
-		},
+		}),
 	}
 	format.AddFlag(cmd)
 	return cmd

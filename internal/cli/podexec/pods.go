@@ -9,10 +9,12 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -39,12 +41,8 @@ func Pods(ctx context.Context, c *cluster.Client, selector client.MatchingLabels
 
 // Status returns the status of a container or a sidecar. It is empty if the pod reports none.
 func Status(pod *corev1.Pod, container string) corev1.ContainerStatus {
-	for _, status := range slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses) {
-		if status.Name == container {
-			return status
-		}
-	}
-	return corev1.ContainerStatus{}
+	statuses := slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses)
+	return ptr.Deref(podstatus.Container(statuses, container), corev1.ContainerStatus{})
 }
 
 // IsRunning reports whether a container runs. It may still run in a pod that is being deleted.

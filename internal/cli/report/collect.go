@@ -40,7 +40,7 @@ type collection struct {
 }
 
 func collect(ctx context.Context, c *cluster.Client, o *options) (*collection, error) {
-	facts, err := doctor.Gather(ctx, c, o.scope)
+	facts, err := doctor.Gather(ctx, c, o.allNamespaces)
 	if err != nil {
 		return nil, err
 	}

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/util/workqueue"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
@@ -98,15 +98,7 @@ func belongsTo(pod *corev1.Pod, container string) bool {
 
 func (c *collection) readLogs(ctx context.Context, pods []corev1.Pod) {
 	logs := c.chooseLogs(pods)
-	var reads errgroup.Group
-	reads.SetLimit(parallelLogs)
-	for _, log := range logs {
-		reads.Go(func() error {
-			log.text, log.err = c.readLog(ctx, log)
-			return nil
-		})
-	}
-	_ = reads.Wait()
+	workqueue.ParallelizeUntil(ctx, parallelLogs, len(logs), func(i int) { logs[i].text, logs[i].err = c.readLog(ctx, logs[i]) })
 	for _, log := range logs {
 		if log.err != nil {
 			c.leaveOut(log.path(), string(cmp.Or(installation.GapOf(log.err, "get pods/log", log.pod.Namespace), "the pod is gone")))

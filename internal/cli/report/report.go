@@ -21,7 +21,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
-	"github.com/spawnery/spawnery-operator/internal/cli/doctor"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
 
@@ -31,11 +30,11 @@ const (
 )
 
 type options struct {
-	scope    doctor.Scope
-	file     string
-	tail     int64
-	maxPods  int
-	gameLogs bool
+	allNamespaces bool
+	file          string
+	tail          int64
+	maxPods       int
+	gameLogs      bool
 }
 
 // NewCommand returns the report command.
@@ -54,7 +53,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		RunE:              func(cmd *cobra.Command, _ []string) error { return o.run(cmd, connection) },
 	}
 	flags := cmd.Flags()
-	flags.BoolVarP(&o.scope.AllNamespaces, "all-namespaces", "A", false, "report the networks of all namespaces")
+	flags.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "report the networks of all namespaces")
 	flags.StringVarP(&o.file, "file", "f", "", "the archive to create; the default is spawnery-report-TIME.tar.gz")
 	flags.Int64Var(&o.tail, "tail", 1000, "how many of the last lines of each log to include")
 	flags.IntVar(&o.maxPods, "max-pods", 50, "of how many pods to include the logs; pods that are not ready come first")

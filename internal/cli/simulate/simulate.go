@@ -4,7 +4,6 @@
 package simulate
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -35,54 +34,44 @@ type options struct {
 	peak                      int
 	request                   whatif.Request
 	traceOptions              whatif.TraceOptions
-	in                        io.Reader
-	// err receives notes and progress, so that out contains only the report.
-	out, err io.Writer
 }
 
 // NewCommand returns the simulate command.
 func NewCommand() *cobra.Command {
 	var o options
-	var shapes strings.Builder
-	for _, shape := range whatif.Shapes() {
-		fmt.Fprintf(&shapes, "\n  %-9s %s", shape[0], shape[1])
-	}
+
 	cmd := &cobra.Command{
 		Use:   "simulate -f MANIFEST (--shape NAME | --trace FILE)",
 		Short: "Compare the scaling settings of a group on a day or week of players",
 		Long: "Shows how minReplicas, maxReplicas and spareSlots of a ServerGroup affect its players and its cost.\n" +
-			"It needs no cluster.\n\nShapes:" + shapes.String(),
+			"It needs no cluster.\n\nShapes:" + whatif.DescribeShapes(),
 		Example: "  kubectl spawnery simulate -f lobby.yaml --shape friday --peak 400",
 		Args:    cluster.Arguments(),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			o.in, o.out, o.err = cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()
-			return o.run(cmd.Context())
-		},
+		RunE:    func(cmd *cobra.Command, _ []string) error { return o.run(cmd) },
 	}
 	o.addFlags(cmd.Flags())
 	return cmd
 }
 
-func (o *options) run(ctx context.Context) error {
+func (o *options) run(cmd *cobra.Command) error {
 	// A simulation does not watch its context, so an interrupt must end the program.
 	signal.Reset(os.Interrupt, syscall.SIGTERM)
 	debug.SetGCPercent(gcPercent)
-	if err := o.loadInputs(ctx); err != nil {
+	if err := o.loadInputs(cmd); err != nil {
 		return err
 	}
+	// Notes and progress go to stderr, so that stdout contains only the report.
 	for _, note := range o.request.Trace.Notes {
-		if _, err := fmt.Fprintf(o.err, "note: %s\n", note); err != nil {
-			return err
-		}
+		cmd.PrintErrln("note:", note)
 	}
-	if terminal.IsTerminal(o.err) {
-		o.request.Progress = progressLine(o.err)
+	if terminal.IsTerminal(cmd.ErrOrStderr()) {
+		o.request.Progress = progressLine(cmd.ErrOrStderr())
 	}
 	report, err := whatif.Simulate(&o.request)
 	if err != nil {
 		return err
 	}
-	_, err = io.WriteString(o.out, report.String())
+	_, err = io.WriteString(cmd.OutOrStdout(), report.String())
 	return err
 }
 
@@ -119,7 +108,7 @@ func (o *options) addFlags(flags *pflag.FlagSet) {
 }
 
 // loadInputs reads the manifest and the trace that the flags name.
-func (o *options) loadInputs(ctx context.Context) error {
+func (o *options) loadInputs(cmd *cobra.Command) error {
 	if o.file == "" {
 		return errors.New("-f is required; set it to the manifest of the ServerGroup")
 	}
@@ -129,32 +118,25 @@ func (o *options) loadInputs(ctx context.Context) error {
 	if o.file == "-" && o.trace == "-" {
 		return errors.New("only one of -f and --trace can read from stdin")
 	}
-	content, err := o.readFile(o.file)
+	content, err := terminal.ReadFile(o.file, cmd.InOrStdin())
 	if err != nil {
 		return fmt.Errorf("reading the manifest: %w", err)
 	}
-	if o.request.Group, err = whatif.ReadGroup(ctx, o.file, content, o.group); err != nil {
+	if o.request.Group, err = whatif.ReadGroup(cmd.Context(), o.file, content, o.group); err != nil {
 		return err
 	}
 	if o.request.Width == 0 {
-		o.request.Width = terminalWidth(o.out)
+		o.request.Width = terminalWidth(cmd.OutOrStdout())
 	}
 	if o.shape != "" {
 		o.request.Trace, err = whatif.ReadShape(o.shape, o.peak)
 		return err
 	}
-	if content, err = o.readFile(o.trace); err != nil {
+	if content, err = terminal.ReadFile(o.trace, cmd.InOrStdin()); err != nil {
 		return fmt.Errorf("reading the trace: %w", err)
 	}
 	o.request.Trace, err = whatif.ReadTrace(o.trace, content, o.traceOptions)
 	return err
-}
-
-func (o *options) readFile(file string) ([]byte, error) {
-	if file == "-" {
-		return io.ReadAll(o.in)
-	}
-	return os.ReadFile(file)
 }
 
 // terminalWidth returns the width of the report. It uses the terminal's width if that is known,

@@ -39,11 +39,9 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Example: "  kubectl spawnery status -n minecraft\n" +
 			"  kubectl spawnery status lobby --watch\n" +
 			"  kubectl spawnery status -A -o json",
-		Args: func(cmd *cobra.Command, args []string) error {
-			return cluster.Arguments()(cmd, args[min(1, len(args)):])
-		},
+		Args:              cluster.OptionalArgument,
 		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.ProxyGroup),
-		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args) },
+		RunE:              connection.Run(o.run),
 	}
 	flags := cmd.Flags()
 	flags.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "show the networks of all namespaces")
@@ -53,11 +51,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	return cmd
 }
 
-func (o *options) run(cmd *cobra.Command, connection *cluster.Connection, args []string) error {
-	client, err := connection.Connect()
-	if err != nil {
-		return err
-	}
+func (o *options) run(cmd *cobra.Command, client *cluster.Client, args []string) error {
 	if len(args) > 0 {
 		o.group = args[0]
 	}

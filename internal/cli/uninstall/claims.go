@@ -29,7 +29,7 @@ func checkClaims(ctx context.Context, c client.Reader, s *survey, p plan) error 
 	for _, o := range slices.Concat(p.networks, p.operator) {
 		gc.deleted[o.UID], gc.namespaces[o.Namespace] = o, true
 	}
-	kind := []schema.GroupVersionKind{core("PersistentVolumeClaim")}
+	kind := core("PersistentVolumeClaim")
 	claims, err := list(ctx, c, nil, kind)
 	if apierrors.IsForbidden(err) && !gc.namespaces[""] {
 		claims, err = list(ctx, c, append([]string{s.namespace}, s.watched...), kind)

@@ -26,14 +26,6 @@ func builtin(group, kind string) schema.GroupVersionKind {
 	return schema.GroupVersionKind{Group: group, Version: "v1", Kind: kind}
 }
 
-func ours(kinds ...string) []schema.GroupVersionKind {
-	all := make([]schema.GroupVersionKind, len(kinds))
-	for i, kind := range kinds {
-		all[i] = v1alpha1.GroupVersion.WithKind(kind)
-	}
-	return all
-}
-
 func reference(kind schema.GroupVersionKind, namespace, name string) object {
 	o := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 	o.SetGroupVersionKind(kind)
@@ -62,23 +54,21 @@ func ofKind(objects []object, kinds ...string) []object {
 
 // list returns the objects in some namespaces, or in all if none is named. A kind whose CRD is
 // already removed has no objects.
-func list(ctx context.Context, c client.Reader, namespaces []string, kinds []schema.GroupVersionKind, options ...client.ListOption) ([]object, error) {
+func list(ctx context.Context, c client.Reader, namespaces []string, kind schema.GroupVersionKind, options ...client.ListOption) ([]object, error) {
 	if len(namespaces) == 0 {
 		namespaces = []string{""}
 	}
 	var objects []object
-	for _, kind := range kinds {
-		for _, namespace := range namespaces {
-			found := &metav1.PartialObjectMetadataList{}
-			found.SetGroupVersionKind(kind)
-			err := c.List(ctx, found, append(options, client.InNamespace(namespace))...)
-			if ignoreAbsent(err) != nil {
-				return nil, fmt.Errorf("listing objects of kind %s: %w", kind.Kind, err)
-			}
-			for i := range found.Items {
-				found.Items[i].SetGroupVersionKind(kind)
-				objects = append(objects, &found.Items[i])
-			}
+	for _, namespace := range namespaces {
+		found := &metav1.PartialObjectMetadataList{}
+		found.SetGroupVersionKind(kind)
+		err := c.List(ctx, found, append(options, client.InNamespace(namespace))...)
+		if ignoreAbsent(err) != nil {
+			return nil, fmt.Errorf("listing objects of kind %s: %w", kind.Kind, err)
+		}
+		for i := range found.Items {
+			found.Items[i].SetGroupVersionKind(kind)
+			objects = append(objects, &found.Items[i])
 		}
 	}
 	return objects, nil
@@ -93,11 +83,15 @@ func ignoreAbsent(err error) error {
 
 // listNetworks returns Spawnery's objects and the pods of servers and proxies.
 func listNetworks(ctx context.Context, c client.Reader, namespaces []string) ([]object, error) {
-	objects, err := list(ctx, c, namespaces, ours("ServerGroup", "ProxyGroup", "Server", "ScaleBoost", "JoinRule", "Backup", "Restore", "Network"))
-	if err != nil {
-		return nil, err
+	var objects []object
+	for _, kind := range []string{"ServerGroup", "ProxyGroup", "Server", "ScaleBoost", "JoinRule", "Backup", "Restore", "Network"} {
+		found, err := list(ctx, c, namespaces, v1alpha1.GroupVersion.WithKind(kind))
+		if err != nil {
+			return nil, err
+		}
+		objects = append(objects, found...)
 	}
-	pods, err := list(ctx, c, namespaces, []schema.GroupVersionKind{core("Pod")}, client.MatchingLabels(podspec.ManagedLabels()))
+	pods, err := list(ctx, c, namespaces, core("Pod"), client.MatchingLabels(podspec.ManagedLabels()))
 	// The label alone does not prove that the operator created a pod.
 	return append(objects, where(pods, func(pod object) bool {
 		return podspec.IsAnchored(pod) || slices.ContainsFunc(pod.OwnerReferences, isSpawnery)

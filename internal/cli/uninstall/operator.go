@@ -101,7 +101,7 @@ func (s *survey) readShared(ctx context.Context, c *cluster.Client) error {
 	if s.sharedWith = s.otherUsers(ctx, c); s.sharedWith != "" {
 		return nil
 	}
-	crds, err := list(ctx, c, nil, []schema.GroupVersionKind{builtin("apiextensions.k8s.io", crdKind)})
+	crds, err := list(ctx, c, nil, builtin("apiextensions.k8s.io", crdKind))
 	if err := s.optional(err, crdKind); err != nil {
 		return err
 	}

@@ -87,13 +87,10 @@ func checkNetworks(s *survey) error {
 
 // addOperator deletes nothing of the operator while its manager stays.
 func (p *plan) addOperator(s *survey) {
-	if s.manager != nil {
-		deployment := deploymentOf(s.manager)
-		if !p.mayDelete(s, deployment) {
-			p.stays = append(p.stays, "the rest of the operator, while its manager exists")
-			p.next = append(p.next, "kubectl spawnery uninstall -n "+s.namespace+" (again, for what is left then)")
-			return
-		}
+	if s.manager != nil && !p.mayDelete(s, deploymentOf(s.manager)) {
+		p.stays = append(p.stays, "the rest of the operator, while its manager exists")
+		p.next = append(p.next, "kubectl spawnery uninstall -n "+s.namespace+" (again, for what is left then)")
+		return
 	}
 	// The Deployment comes last, so that a repeated command still knows the watched namespaces.
 	p.operator = where(slices.Concat(s.shared, s.own), func(o object) bool { return p.mayDelete(s, o) })

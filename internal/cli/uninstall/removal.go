@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -145,7 +144,7 @@ func (r *removal) stopManager(ctx context.Context, deployment object) error {
 	return r.waitFor(ctx, func(ctx context.Context) (string, error) {
 		// A pod that was evicted earlier stays until its ReplicaSet is deleted.
 		running := client.MatchingFieldsSelector{Selector: notFinished}
-		pods, err := list(ctx, r.client, []string{deployment.Namespace}, []schema.GroupVersionKind{core("Pod")}, installation.ManagerLabels(), running)
+		pods, err := list(ctx, r.client, []string{deployment.Namespace}, core("Pod"), installation.ManagerLabels(), running)
 		return waitingFor(pods, "The manager is stopping."), err
 	})
 }

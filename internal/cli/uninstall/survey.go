@@ -12,7 +12,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -110,7 +109,7 @@ func (s *survey) readKept(ctx context.Context, c *cluster.Client) error {
 		namespaces = append([]string{s.namespace}, namespaces...)
 	}
 	for _, kind := range []string{"PersistentVolumeClaim", "Secret", "ConfigMap", "ServiceAccount"} {
-		objects, err := list(ctx, c, namespaces, []schema.GroupVersionKind{core(kind)}, client.MatchingLabels(podspec.ManagedLabels()))
+		objects, err := list(ctx, c, namespaces, core(kind), client.MatchingLabels(podspec.ManagedLabels()))
 		if err := s.optional(err, kind); err != nil {
 			return err
 		}

@@ -4,12 +4,10 @@
 package uninstall
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -90,18 +88,8 @@ func confirm(ctx context.Context, in io.Reader, out io.Writer, host string) erro
 	if _, err := fmt.Fprintf(out, "Type yes to do this in the cluster at %s: ", terminal.Clean(host)); err != nil {
 		return err
 	}
-	answer := make(chan string, 1)
-	go func() {
-		// The end of the input is an answer too.
-		line, _ := bufio.NewReader(in).ReadString('\n')
-		answer <- strings.TrimSpace(line)
-	}()
-	select {
-	case <-ctx.Done():
-	case line := <-answer:
-		if line == "yes" {
-			return nil
-		}
+	if terminal.ReadAnswer(ctx, in) == "yes" {
+		return nil
 	}
 	return errors.New("not confirmed, so nothing was deleted; type yes, or add --yes")
 }

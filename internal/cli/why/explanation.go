@@ -11,6 +11,7 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
+	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
@@ -63,13 +64,14 @@ func explain(objects *overview.Objects, about target, now time.Time, hints clust
 	e.explanation = explanation{
 		target: about, Problems: []overview.Problem{}, Reasons: []string{}, Changes: []change{}, Events: []event{}, Omitted: []string{},
 	}
-	switch about.Kind {
-	case overview.KindServerGroup:
-		e.explainServerGroup(named(objects.ServerGroups.Items, about.Name))
-	case overview.KindProxyGroup:
-		e.explainProxyGroup(named(objects.ProxyGroups.Items, about.Name))
-	case overview.KindServer:
-		e.explainServer(named(objects.Servers.Items, about.Name))
+	group, proxies := named(objects.ServerGroups.Items, about.Name), named(objects.ProxyGroups.Items, about.Name)
+	switch server := named(objects.Servers.Items, about.Name); {
+	case about.Kind == overview.KindServerGroup && group != nil:
+		e.explainServerGroup(group)
+	case about.Kind == overview.KindProxyGroup && proxies != nil:
+		e.explainProxyGroup(proxies)
+	case about.Kind == overview.KindServer && server != nil:
+		e.explainServer(server)
 	}
 	if e.Summary == "" {
 		return nil
@@ -148,10 +150,7 @@ func (e *explainer) at(instant time.Time) string {
 
 // conditionOf returns the zero value if there is no condition of the type.
 func conditionOf(conditions []metav1.Condition, conditionType string) metav1.Condition {
-	if condition := apimeta.FindStatusCondition(conditions, conditionType); condition != nil {
-		return *condition
-	}
-	return metav1.Condition{}
+	return ptr.Deref(apimeta.FindStatusCondition(conditions, conditionType), metav1.Condition{})
 }
 
 // sentence ends a message of the manager with a full stop.

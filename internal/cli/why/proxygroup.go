@@ -14,9 +14,6 @@ import (
 )
 
 func (e *explainer) explainProxyGroup(object *v1alpha1.ProxyGroup) {
-	if object == nil {
-		return
-	}
 	network := e.view.Networks[slices.IndexFunc(e.view.Networks, func(n *overview.Network) bool { return n.Name == object.Spec.NetworkRef.Name })]
 	group := network.ProxyGroups[slices.IndexFunc(network.ProxyGroups, func(g *overview.ProxyGroup) bool { return g.Name == object.Name })]
 	e.Summary = group.Describe()

@@ -40,9 +40,6 @@ type serverExplainer struct {
 }
 
 func (e *explainer) explainServer(object *v1alpha1.Server) {
-	if object == nil {
-		return
-	}
 	members := e.serverGroup(object.Spec.GroupRef.Name).Servers
 	server := members[slices.IndexFunc(members, func(server overview.Server) bool { return server.Name == object.Name })]
 	e.Summary = server.Describe()

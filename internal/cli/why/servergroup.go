@@ -24,9 +24,6 @@ type groupExplainer struct {
 }
 
 func (e *explainer) explainServerGroup(object *v1alpha1.ServerGroup) {
-	if object == nil {
-		return
-	}
 	g := groupExplainer{e, object, e.serverGroup(object.Name)}
 	e.Summary = g.group.Describe()
 	e.addProblemsOf(overview.KindNetwork, object.Spec.NetworkRef.Name)

@@ -33,18 +33,14 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 			"  kubectl spawnery why proxygroup/edge -o json",
 		Args:              cluster.Arguments("GROUP or SERVER"),
 		ValidArgsFunction: connection.CompleteNames(0, kinds...),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			client, err := connection.Connect()
-			if err != nil {
-				return err
-			}
+		RunE: connection.Run(func(cmd *cobra.Command, client *cluster.Client, args []string) error {
 			answer, err := ask(cmd.Context(), client, args[0], cluster.HintsOf(cmd.Flags()))
 			if err != nil {
 				return err
 			}
 			out := cmd.OutOrStdout()
 			return format.Print(out, answer, func() string { return answer.text(terminal.ColoursFor(out)) })
-		},
+		}),
 	}
 	format.AddFlag(cmd)
 	return cmd

@@ -94,13 +94,13 @@ func sevenDays() []point {
 	return append(all, point{24 * float64(len(weights)), dayCurve[0].share * weights[0]})
 }
 
-// Shapes returns the name and the description of each built-in trace.
-func Shapes() [][2]string {
-	var all [][2]string
+// DescribeShapes returns the name and the description of each built-in trace, each after a line break.
+func DescribeShapes() string {
+	var text strings.Builder
 	for _, s := range shapes {
-		all = append(all, [2]string{s.name, s.description})
+		fmt.Fprintf(&text, "\n  %-9s %s", s.name, s.description)
 	}
-	return all
+	return text.String()
 }
 
 // ReadShape returns the trace of a built-in shape, scaled to peak players.

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package terminal
+
+import (
+	"bufio"
+	"context"
+	"io"
+	"os"
+	"strings"
+)
+
+// ReadAnswer reads a line, without the space around it. It returns "" if ctx ends first.
+func ReadAnswer(ctx context.Context, in io.Reader) string {
+	answer := make(chan string, 1)
+	go func() {
+		// The end of the input is an answer too.
+		line, _ := bufio.NewReader(in).ReadString('\n')
+		answer <- strings.TrimSpace(line)
+	}()
+	select {
+	case line := <-answer:
+		return line
+	case <-ctx.Done():
+		return ""
+	}
+}
+
+// ReadFile reads the file that an argument names. The name - means stdin.
+func ReadFile(name string, stdin io.Reader) ([]byte, error) {
+	if name == "-" {
+		return io.ReadAll(stdin)
+	}
+	return os.ReadFile(name)
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package waiting holds what the commands share that ask the manager for something and wait for it.
+package waiting
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+)
+
+const (
+	// PollInterval is the time between two polls.
+	PollInterval = 500 * time.Millisecond
+	// managerTimeout is how long the manager may take to react. It covers a change of the leader.
+	managerTimeout = 30 * time.Second
+)
+
+// ErrNoManager ends a wait during which the manager did nothing.
+var ErrNoManager = errors.New("the manager has not reacted")
+
+// Command is one run of a command with the flags --wait and --timeout.
+type Command struct {
+	Cmd     *cobra.Command
+	Client  *cluster.Client
+	Wait    bool
+	timeout time.Duration
+}
+
+// AddFlags adds --wait and --timeout.
+func (c *Command) AddFlags(cmd *cobra.Command) {
+	c.Cmd = cmd
+	cmd.Flags().BoolVar(&c.Wait, "wait", true, "show the progress until it is done")
+	cmd.Flags().DurationVar(&c.timeout, "timeout", 0, "stop waiting and fail after this time; 0 means no limit")
+}
+
+// Connect checks the flags and sets Client.
+func (c *Command) Connect(connection *cluster.Connection) error {
+	if c.timeout < 0 {
+		return fmt.Errorf("--timeout is %s; use a positive duration, or 0 for no limit", c.timeout)
+	}
+	var err error
+	c.Client, err = connection.Connect()
+	return err
+}
+
+// Say prints a result.
+func (c *Command) Say(format string, arguments ...any) {
+	_, _ = fmt.Fprintln(c.Cmd.OutOrStdout(), terminal.Clean(fmt.Sprintf(format, arguments...)))
+}
+
+// Task is something that the manager was asked to do.
+type Task struct {
+	// Name is a phrase such as "the drain of hub-x7k2". Watch is a command that shows the progress.
+	Name, Watch string
+	// Started is the time from which --timeout counts.
+	Started time.Time
+	// Poll prints what is new, and reports whether the task has ended. An error ends the wait.
+	Poll func(context.Context) (bool, error)
+	// Reacted reports whether a poll has seen the manager act.
+	Reacted func() bool
+}
+
+// Follow polls a task until it has ended. The error is ErrNoManager if the manager never reacted.
+func (c *Command) Follow(ctx context.Context, task Task) error {
+	since, limited := time.Now(), ctx
+	if c.timeout > 0 {
+		var cancel context.CancelFunc
+		limited, cancel = context.WithDeadline(ctx, task.Started.Add(c.timeout))
+		defer cancel()
+	}
+	for limited.Err() == nil {
+		if ended, err := task.Poll(limited); ended || err != nil {
+			return err
+		}
+		if !task.Reacted() && time.Since(since) >= managerTimeout {
+			break
+		}
+		select {
+		case <-limited.Done():
+		case <-time.After(PollInterval):
+		}
+	}
+	switch {
+	case ctx.Err() != nil:
+		return fmt.Errorf("stopped waiting, but %s goes on; to follow it: %s", task.Name, task.Watch)
+	case !task.Reacted():
+		return ErrNoManager
+	}
+	return fmt.Errorf("timed out after %s, but %s goes on; to follow it: %s", c.timeout, task.Name, task.Watch)
+}
+
+// FollowAccepted is Follow for a request that stays in force while no manager runs.
+func (c *Command) FollowAccepted(ctx context.Context, task Task) error {
+	err := c.Follow(ctx, task)
+	if errors.Is(err, ErrNoManager) {
+		return fmt.Errorf("%w, and %s starts when it does; to check the manager: %s", err, task.Name, cluster.Hint(c.Cmd, "doctor"))
+	}
+	return err
+}
