@@ -24,7 +24,6 @@ import (
 // group is a ServerGroup in the API server and in the manager's cache.
 type group struct {
 	w      *World
-	index  int
 	config *Group
 	// stored is the object in the API server. cached is the object in the manager's cache.
 	stored, cached *v1alpha1.ServerGroup
@@ -83,8 +82,7 @@ const (
 	ImageMissing
 )
 
-func newGroup(w *World, index int) *group {
-	config := &w.scenario.Groups[index]
+func newGroup(w *World, config *Group) *group {
 	object := &v1alpha1.ServerGroup{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: namespace, Name: config.Name, UID: types.UID(config.Name), Generation: 1,
@@ -93,7 +91,7 @@ func newGroup(w *World, index int) *group {
 		Spec: *config.Spec.DeepCopy(),
 	}
 	g := &group{
-		w: w, index: index, config: config, stored: object, cached: object, podHash: podDigest(object), images: map[string]Image{},
+		w: w, config: config, stored: object, cached: object, podHash: podDigest(object), images: map[string]Image{},
 	}
 	g.onAlarm = func() {
 		if g.alarm.fire(w.queue.now) && w.manager.leading {

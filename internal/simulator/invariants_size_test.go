@@ -8,6 +8,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 )
 
 const (
@@ -174,7 +175,7 @@ func checkLostPodIsNoFailure(_ *groupChecker, e *event) string {
 	if e.kind != phaseChanged || !e.server.failed() || e.server.pod == nil {
 		return ""
 	}
-	if e.server.pod.status == podEvicted || e.server.pod.deleting {
+	if e.server.pod.status == phase.PodEvicted || e.server.pod.deleting {
 		return e.server.name + " is Failed, but its pod was evicted or deleted"
 	}
 	return ""

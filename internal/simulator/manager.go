@@ -3,6 +3,7 @@
 package simulator
 
 import (
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -10,6 +11,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/forecast"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
@@ -36,8 +38,6 @@ type manager struct {
 
 var proxyPods = []types.UID{"proxy"}
 
-func (m *manager) proxies() []types.UID { return proxyPods }
-
 // becomeLeader starts a new leader, with a freshly synced cache and no reports.
 func (m *manager) becomeLeader() {
 	m.leading, m.leaderSince, m.resyncOrigin = true, m.w.now, m.w.queue.now
@@ -54,7 +54,7 @@ func (m *manager) becomeLeader() {
 		g.cached, g.cachedBoosts, g.podHash = g.stored, g.boosts, podDigest(g.stored)
 		g.invalidateViews()
 		g.waitingKnown, g.consolidatable, g.history = 0, nil, forecast.History{}
-		for _, s := range append([]*server(nil), g.servers...) {
+		for _, s := range slices.Clone(g.servers) {
 			m.syncServer(s)
 		}
 		m.enqueueGroup(g)
@@ -66,10 +66,7 @@ func (m *manager) becomeLeader() {
 func (m *manager) syncServer(s *server) {
 	s.presence, s.lastOccupied = sessions.Presence{}, time.Time{}
 	if p := s.pod; p != nil {
-		p.cachedStatus, p.cachedGraceEnds, p.inCache = p.status, p.graceEnds, !p.gone
-		if p.deleting {
-			p.cachedStatus = terminatingState(p.status)
-		}
+		p.cachedStatus, p.cachedGraceEnds, p.inCache = p.visibleStatus(), p.graceEnds, !p.gone
 		if p.agent.reporting {
 			p.agent.reporting = false
 			p.agent.startReporting(p)
@@ -152,7 +149,7 @@ func (m *manager) reconcileNetwork() {
 		if s.cached == nil {
 			continue
 		}
-		if status, _ := s.podState(); status == podReady {
+		if status, _ := s.podState(); status == phase.PodReady {
 			health.Add(&s.cached.Status, m.Server(types.UID(s.cached.Status.PodUID)).Freshness)
 		}
 	}

@@ -148,9 +148,7 @@ func (p *pod) run(image Image) {
 }
 
 // up returns true while the game is running and ready for players.
-func (p *pod) up() bool {
-	return !p.gone && !p.deleting && (p.status == phase.PodReady || p.status == phase.PodRunning) && p.state == ready
-}
+func (p *pod) up() bool { return p.upOrHung() && p.state == ready }
 
 // upOrHung is like up, but also returns true for a hung game.
 func (p *pod) upOrHung() bool {
@@ -173,13 +171,18 @@ func (p *pod) setStatus(status phase.Pod, note string) {
 	p.syncToCache()
 }
 
+// visibleStatus returns the status that the cache will show.
+func (p *pod) visibleStatus() phase.Pod {
+	if p.deleting && p.status != phase.PodEvicted {
+		return phase.PodTerminating
+	}
+	return p.status
+}
+
 func (p *pod) syncToCache() {
 	p.server.group.revision++
 	w := p.server.group.w
-	status, ends, gone := p.status, p.graceEnds, p.gone
-	if p.deleting && status != phase.PodEvicted {
-		status = phase.PodTerminating
-	}
+	status, ends, gone := p.visibleStatus(), p.graceEnds, p.gone
 	w.updateCache(func() {
 		p.cachedStatus, p.cachedGraceEnds, p.inCache = status, ends, !gone
 		p.server.viewValid = false

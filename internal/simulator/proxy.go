@@ -54,12 +54,21 @@ type player struct {
 	claim           routing.JoinKind
 	excluded        []string
 	// heldFor is the group for which the player is held, or nil.
-	heldFor  *group
-	deadline time.Time
+	heldFor *group
 	// epoch increases whenever the player changes server or leaves. A task that was scheduled in an
 	// earlier epoch does nothing.
 	epoch int
 	left  bool
+}
+
+// later schedules a task that does nothing if the player's epoch has changed by then.
+func (p *proxy) later(pl *player, wait time.Duration, task func()) {
+	epoch := pl.epoch
+	p.w.after(wait, func() {
+		if pl.epoch == epoch {
+			task()
+		}
+	})
 }
 
 func (p *proxy) connect() {
@@ -110,7 +119,7 @@ func (p *proxy) receiveDirectoryUpdate(s *server) {
 }
 
 func (p *proxy) updateEntry(s *server) {
-	if s.cached == nil || s.cached.Status.WasRegistered == nil || !*s.cached.Status.WasRegistered {
+	if s.cached == nil || !isTrue(s.cached.Status.WasRegistered) {
 		s.entry = directoryEntry{}
 		return
 	}
@@ -164,16 +173,11 @@ func (p *proxy) routingServer(s *server) (routing.Server, bool) {
 	described := routing.Server{
 		Name: s.name, Seats: s.entry.seats, Players: len(s.pod.players), InFlight: s.pod.incoming, Counts: s.entry.counts,
 	}
-	switch s.entry.door {
-	case agentv1alpha1.DoorState_DOOR_STATE_OPEN:
-		return described, true
-	case agentv1alpha1.DoorState_DOOR_STATE_BY_NAME:
+	if s.entry.door == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME {
 		described.Door = model.DoorClosed
 		return described, true
-	case agentv1alpha1.DoorState_DOOR_STATE_CLOSED, agentv1alpha1.DoorState_DOOR_STATE_MOVING,
-		agentv1alpha1.DoorState_DOOR_STATE_UNSPECIFIED:
 	}
-	return routing.Server{}, false
+	return described, s.entry.door == agentv1alpha1.DoorState_DOOR_STATE_OPEN
 }
 
 func (p *proxy) fallback() *group { return p.w.groups[p.w.scenario.Fallback] }
@@ -206,12 +210,11 @@ func (p *proxy) placeOrHold(pl *player) {
 		return
 	}
 	p.held = append(p.held, pl)
-	pl.heldFor, pl.deadline = groups[0], p.w.now.Add(p.w.scenario.Hold)
+	pl.heldFor = groups[0]
 	p.addWaiting(groups[0], 1)
 	p.w.emit(&event{kind: playerHeld, group: groups[0], player: pl})
-	epoch := pl.epoch
-	p.w.at(pl.deadline, func() {
-		if pl.epoch == epoch && pl.heldFor != nil {
+	p.later(pl, p.w.scenario.Hold, func() {
+		if pl.heldFor != nil {
 			p.expireHold(pl)
 		}
 	})
@@ -286,14 +289,17 @@ func (p *proxy) retryHeld() {
 // player stays on the current server.
 func (p *proxy) connectPlayer(pl *player, pod *pod) {
 	pl.epoch++
-	epoch := pl.epoch
 	pl.target = pod
 	pod.incoming++
 	pod.lastSeatAt = p.w.now
 	pod.scheduleReport()
 	p.w.emit(&event{kind: playerSeated, group: pod.server.group, server: pod.server, player: pl})
-	p.w.after(p.w.latency.Join.draw(p.w.rng), func() {
-		if pl.epoch == epoch && pl.target == pod {
+	p.scheduleJoin(pl, pod)
+}
+
+func (p *proxy) scheduleJoin(pl *player, pod *pod) {
+	p.later(pl, p.w.latency.Join.draw(p.w.rng), func() {
+		if pl.target == pod {
 			p.completeJoin(pl, pod)
 		}
 	})
@@ -330,12 +336,7 @@ func (p *proxy) scheduleNextStop(pl *player) {
 	if pl.stop >= len(pl.visit.Stops) || len(pl.visit.Stops) == 1 {
 		return
 	}
-	epoch := pl.epoch
-	p.w.after(pl.visit.Stops[pl.stop].Stay, func() {
-		if pl.epoch == epoch {
-			p.nextStop(pl)
-		}
-	})
+	p.later(pl, pl.visit.Stops[pl.stop].Stay, func() { p.nextStop(pl) })
 }
 
 // nextStop starts a voluntary switch to the player's next group. If no seat is free, the player
@@ -363,12 +364,7 @@ func (p *proxy) switchGroup(pl *player, attempts int) {
 		p.scheduleNextStop(pl)
 		return
 	}
-	epoch := pl.epoch
-	p.w.after(switchRetryDelay, func() {
-		if pl.epoch == epoch {
-			p.switchGroup(pl, attempts-1)
-		}
-	})
+	p.later(pl, switchRetryDelay, func() { p.switchGroup(pl, attempts-1) })
 }
 
 // drain moves players off a draining server, and repeats until the server is empty.
@@ -400,13 +396,7 @@ func (p *proxy) handleLostServer(pl *player, pod *pod) {
 	if pl.target != nil {
 		// The player is already connecting to another server. The new epoch cancelled that join, so
 		// schedule it again.
-		to := pl.target
-		epoch := pl.epoch
-		p.w.after(p.w.latency.Join.draw(p.w.rng), func() {
-			if pl.epoch == epoch && pl.target == to {
-				p.completeJoin(pl, to)
-			}
-		})
+		p.scheduleJoin(pl, pl.target)
 		return
 	}
 	p.placeOrHold(pl)

@@ -6,14 +6,13 @@ import (
 	"fmt"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
@@ -25,8 +24,6 @@ const (
 	// createRetryDelay is the delay before the manager retries after the response to a Server
 	// creation was lost.
 	createRetryDelay = time.Second
-
-	podReady, podEvicted = phase.PodReady, phase.PodEvicted
 )
 
 // groupReconcile is the input and the result of one reconcile of a group.
@@ -214,20 +211,6 @@ func (m *manager) updateGroupStatus(g *group, rec *groupReconcile) {
 }
 
 func sameGroupStatus(a, b *v1alpha1.ServerGroupStatus) bool {
-	return sameValue(a.ConsecutiveFailures, b.ConsecutiveFailures) && sameValue(a.ObservedGeneration, b.ObservedGeneration) &&
-		sameTime(a.LastFailureAt, b.LastFailureAt) && sameTime(a.FirstRegisteredAt, b.FirstRegisteredAt)
-}
-
-func sameValue[T comparable](a, b *T) bool {
-	if a == nil || b == nil {
-		return a == b
-	}
-	return *a == *b
-}
-
-func sameTime(a, b *metav1.Time) bool {
-	if a == nil || b == nil {
-		return a == b
-	}
-	return a.Equal(b)
+	return ptr.Equal(a.ConsecutiveFailures, b.ConsecutiveFailures) && ptr.Equal(a.ObservedGeneration, b.ObservedGeneration) &&
+		a.LastFailureAt.Equal(b.LastFailureAt) && a.FirstRegisteredAt.Equal(b.FirstRegisteredAt)
 }

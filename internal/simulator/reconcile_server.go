@@ -35,7 +35,7 @@ func (m *manager) decideServer(s *server) time.Time {
 		Group:           s.group.cached,
 		PodHash:         s.group.podHash,
 		Agent:           m.Server(types.UID(s.cached.Status.PodUID)),
-		Presence:        observe.PresenceOf(s.cached, m, m.proxies()),
+		Presence:        observe.PresenceOf(s.cached, m, proxyPods),
 		LeaderSince:     m.leaderSince,
 		StartupDeadline: startupDeadline,
 		Node:            s.nodeState(),
@@ -134,12 +134,4 @@ func (m *manager) deletePod(s *server) {
 	}
 	m.w.emit(&event{kind: podDeleted, group: s.group, server: s})
 	p.stop()
-}
-
-// terminatingState returns the cached state of a pod that is being deleted.
-func terminatingState(status phase.Pod) phase.Pod {
-	if status == phase.PodEvicted {
-		return status
-	}
-	return phase.PodTerminating
 }

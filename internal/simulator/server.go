@@ -148,7 +148,7 @@ func (s *server) currentView(m *manager) *model.Server {
 	if !s.viewValid {
 		spec := &s.group.cached.Spec
 		group := observe.Group{PodHash: s.group.podHash, PlayableSlots: spec.PlayableSlots, MaxPlayers: spec.MaxPlayers}
-		view := observe.ServerOf(s.cached, group, s.podView(), observe.PresenceOf(s.cached, m, m.proxies()))
+		view := observe.ServerOf(s.cached, group, s.podView(), observe.PresenceOf(s.cached, m, proxyPods))
 		view.Counts = view.Counts.WithSeated(s.seated(m))
 		view.Node = s.nodeState()
 		s.setView(&view)
@@ -159,10 +159,8 @@ func (s *server) currentView(m *manager) *model.Server {
 // nodeState returns the state of the server's node according to the cache. A drained node is
 // NodeDeparting only while another node could take the server.
 func (s *server) nodeState() model.NodeState {
-	if s.pod == nil || s.pod.node == nil || !s.pod.node.cachedDraining {
-		return model.NodeStaying
-	}
-	if slices.ContainsFunc(s.group.w.nodes, func(n *node) bool { return !n.cachedDraining }) {
+	drained := s.pod != nil && s.pod.node != nil && s.pod.node.cachedDraining
+	if drained && slices.ContainsFunc(s.group.w.nodes, func(n *node) bool { return !n.cachedDraining }) {
 		return model.NodeDeparting
 	}
 	return model.NodeStaying

@@ -27,16 +27,13 @@ func (g *group) hasFreeSeats(wanted int) bool {
 
 func (p *pod) freeSeats() int { return max(0, p.seats().Playable-len(p.players)-p.incoming) }
 
+var leavingPhases = []v1alpha1.ServerPhase{v1alpha1.ServerRetiring, v1alpha1.ServerDraining, v1alpha1.ServerTerminating, v1alpha1.ServerFailed}
+
 func (s *server) leaving() bool {
 	if s.departing() || s.stored.DeletionTimestamp != nil || s.stored.Spec.RetireReason != v1alpha1.RetireNone {
 		return true
 	}
-	switch s.stored.Status.Phase {
-	case v1alpha1.ServerRetiring, v1alpha1.ServerDraining, v1alpha1.ServerTerminating, v1alpha1.ServerFailed:
-		return true
-	case v1alpha1.ServerPending, v1alpha1.ServerStarting, v1alpha1.ServerReady:
-	}
-	return false
+	return slices.Contains(leavingPhases, s.stored.Status.Phase)
 }
 
 // departing returns true if the server's node is drained and another node could take the server.

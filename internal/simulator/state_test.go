@@ -7,6 +7,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 )
 
 // propagationDelay is the longest time that a change needs to reach all parts of a healthy network.
@@ -118,7 +119,7 @@ func (w *World) mostAgentsSilent() bool {
 	}
 	agents, silent := 0, 0
 	for _, s := range w.servers {
-		if s.stored == nil || s.pod == nil || s.pod.status != podReady || s.pod.deleting || !isTrue(s.stored.Status.WasRegistered) {
+		if s.stored == nil || s.pod == nil || s.pod.status != phase.PodReady || s.pod.deleting || !isTrue(s.stored.Status.WasRegistered) {
 			continue
 		}
 		agents++

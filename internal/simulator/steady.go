@@ -46,7 +46,7 @@ func (s *server) inputs() (serverInputs, bool) {
 	inputs := serverInputs{object: s.cached, group: s.group.cached, node: s.nodeState(), report: p.agent.lastValues, leaderSince: w.manager.leaderSince}
 	inputs.pod, _ = s.podState()
 	inputs.report.online, inputs.report.pending = 0, 0
-	return inputs, inputs.pod == podReady && p.hasFreshReport() && p.agent.connected && inputs.report.state == ready
+	return inputs, inputs.pod == phase.PodReady && p.hasFreshReport() && p.agent.connected && inputs.report.state == ready
 }
 
 // isSteady reports whether a reconcile of the server would change nothing.

@@ -39,7 +39,7 @@ type World struct {
 	manager manager
 	// lastCacheUpdate is the time of the latest scheduled cache update. No new update is scheduled
 	// before it, so updates keep the order of their writes.
-	lastCacheUpdate time.Time
+	lastCacheUpdate time.Duration
 	lastID          int
 	// disruptedUntil is the time until which a fault disrupts the manager.
 	disruptedUntil time.Time
@@ -114,10 +114,12 @@ func New(scenario *Scenario) *World {
 	w.proxy = proxy{w: w}
 	w.manager = manager{w: w}
 	for i := range scenario.Groups {
-		w.groups = append(w.groups, newGroup(w, i))
+		w.groups = append(w.groups, newGroup(w, &scenario.Groups[i]))
 	}
 	w.at(scenario.Start, w.manager.becomeLeader)
-	w.scheduleFaults()
+	for _, fault := range scenario.Faults {
+		w.at(fault.At, func() { fault.Inject(w) })
+	}
 	w.scheduleVisits(0)
 	return w
 }
@@ -178,19 +180,8 @@ func (w *World) markDisrupted(length time.Duration) {
 
 // updateCache runs an update of the manager's cache after the cache lag. Updates keep their order.
 func (w *World) updateCache(task func()) {
-	when := w.now.Add(w.latency.Cache.draw(w.rng))
-	if when.Before(w.lastCacheUpdate) {
-		when = w.lastCacheUpdate
-	}
-	w.lastCacheUpdate = when
-	w.at(when, task)
-}
-
-func (w *World) scheduleFaults() {
-	for i := range w.scenario.Faults {
-		fault := &w.scenario.Faults[i]
-		w.at(fault.At, func() { fault.Inject(w) })
-	}
+	w.lastCacheUpdate = max(w.lastCacheUpdate, w.queue.now+w.latency.Cache.draw(w.rng))
+	w.queue.add(w.lastCacheUpdate, task)
 }
 
 // scheduleVisits schedules one visit at a time, which keeps the queue short.

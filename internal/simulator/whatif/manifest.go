@@ -141,10 +141,7 @@ func parseObject(text []byte) (map[string]any, error) {
 	if err != nil {
 		return nil, fmt.Errorf("invalid YAML: %s%s", strings.TrimPrefix(err.Error(), "yaml: "), likelyCause(text))
 	}
-	if string(asJSON) == "null" {
-		return map[string]any{}, nil
-	}
-	object := map[string]any{}
+	var object map[string]any
 	if err := utiljson.Unmarshal(asJSON, &object); err != nil {
 		return nil, errors.New("not a Kubernetes object: the document is not a map")
 	}

@@ -3,6 +3,7 @@
 package whatif
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -108,26 +109,18 @@ func (r *Report) writeTable(out *strings.Builder) {
 	}
 }
 
-// abbreviate shortens a cell for a narrow table.
-func abbreviate(cell string) string {
-	switch cell {
-	case "consolidation":
-		return "cons"
-	case "strategy":
-		return "mode"
-	case "refused":
-		return "ref."
-	case string(v1alpha1.ConsolidationEnabled):
-		return "on"
-	case string(v1alpha1.ConsolidationDisabled):
-		return "off"
-	case string(v1alpha1.ConsolidationReversible):
-		return "rev."
-	case string(v1alpha1.RoutingAdaptive):
-		return "Adapt."
-	}
-	return cell
+// abbreviations shorten the cells of a narrow table.
+var abbreviations = map[string]string{
+	"consolidation":                          "cons",
+	"strategy":                               "mode",
+	"refused":                                "ref.",
+	string(v1alpha1.ConsolidationEnabled):    "on",
+	string(v1alpha1.ConsolidationDisabled):   "off",
+	string(v1alpha1.ConsolidationReversible): "rev.",
+	string(v1alpha1.RoutingAdaptive):         "Adapt.",
 }
+
+func abbreviate(cell string) string { return cmp.Or(abbreviations[cell], cell) }
 
 func formatLongestHold(result *simulator.Result) string {
 	if result.LongestHold == 0 {

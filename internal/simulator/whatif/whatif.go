@@ -127,10 +127,9 @@ func Simulate(req *Request) (*Report, error) {
 	scaling := &req.Group.Spec.Scaling
 	base := settings{*scaling.MinReplicas, scaling.MaxReplicas, *scaling.SpareSlots, scaling.Consolidation, req.strategy()}
 	for _, s := range variations(base) {
-		if s.maxReplicas <= req.Group.Spec.Update.MinAvailable {
-			continue
+		if s.maxReplicas > req.Group.Spec.Update.MinAvailable {
+			r.variants = append(r.variants, variant{settings: s})
 		}
-		r.variants = append(r.variants, variant{settings: s})
 	}
 	progress := sharedProgress(req.Progress, len(r.variants))
 	runs := errgroup.Group{}
@@ -193,17 +192,15 @@ func (r *Report) run(s settings, visits []simulator.Visit, progress func()) *sim
 // changes two, because Adaptive saves most together with Reversible.
 func variations(base settings) []settings {
 	all := []settings{base}
-	add := func(s settings) {
+	with := func(change func(*settings)) {
+		s := base
+		change(&s)
 		s.minReplicas, s.maxReplicas = max(0, s.minReplicas), min(1000, max(1, s.maxReplicas))
 		if s.minReplicas <= s.maxReplicas && !slices.Contains(all, s) {
 			all = append(all, s)
 		}
 	}
-	with := func(change func(*settings)) {
-		s := base
-		change(&s)
-		add(s)
-	}
+
 	quarter := max(1, base.maxReplicas/4)
 	with(func(s *settings) { s.spare = 0 })
 	with(func(s *settings) { s.spare /= 2 })
