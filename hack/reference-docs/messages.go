@@ -29,11 +29,8 @@ func messagesPage() string {
 	var page strings.Builder
 	page.WriteString(messagesHead)
 	for _, message := range messages.All() {
-		arguments := make([]string, 0, len(message.Arguments))
-		for _, argument := range message.Arguments {
-			arguments = append(arguments, strings.ReplaceAll(argument, "|", `\|`))
-		}
-		fmt.Fprintf(&page, "| `%s` | %s | %s |\n", message.Key, strings.Join(arguments, ", "),
+		arguments := strings.ReplaceAll(strings.Join(message.Arguments, ", "), "|", `\|`)
+		fmt.Fprintf(&page, "| `%s` | %s | %s |\n", message.Key, arguments,
 			strings.NewReplacer("|", `\|`, "\n", " ").Replace(message.Fallback))
 	}
 	return page.String()

@@ -79,10 +79,7 @@ var errUsage = errors.New("invalid command or arguments; see the usage at the to
 
 // checkRelease returns an error if version cannot be released from this tree.
 func checkRelease(ctx context.Context, version string) error {
-	if err := checkCommitted(ctx); err != nil {
-		return err
-	}
-	if err := checkNewest(version); err != nil {
+	if err := checkReleasable(ctx, version); err != nil {
 		return err
 	}
 	changelog, err := os.ReadFile(changelogFile)
@@ -93,13 +90,16 @@ func checkRelease(ctx context.Context, version string) error {
 	return err
 }
 
-// checkCommitted returns an error if the tree has uncommitted changes.
-func checkCommitted(ctx context.Context) error {
+// checkReleasable returns an error if the tree has uncommitted changes, or version is not the newest.
+func checkReleasable(ctx context.Context, version string) error {
 	status, err := git(ctx, "status", "--porcelain")
-	if err != nil || status == "" {
+	if err != nil {
 		return err
 	}
-	return fmt.Errorf("the tree has changes that are not committed; commit or stash them first:\n%s", strings.TrimRight(status, "\n"))
+	if status != "" {
+		return fmt.Errorf("the tree has changes that are not committed; commit or stash them first:\n%s", strings.TrimRight(status, "\n"))
+	}
+	return checkNewest(version)
 }
 
 // checkNewest returns an error unless version is higher than every stored version.
@@ -148,10 +148,7 @@ func storeBaseline(ctx context.Context, version, tree string) error {
 
 // checkCommit returns an error if the bundle of commit cannot be stored as version.
 func checkCommit(ctx context.Context, version, commit string) error {
-	if err := checkCommitted(ctx); err != nil {
-		return err
-	}
-	if err := checkNewest(version); err != nil {
+	if err := checkReleasable(ctx, version); err != nil {
 		return err
 	}
 	changelog, err := git(ctx, "show", commit+":"+changelogFile)

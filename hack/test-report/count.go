@@ -51,24 +51,18 @@ func count(report io.Reader) (counts, error) {
 	}
 	var counted counts
 	for t, outcome := range outcomes {
-		counted.add(outcomes.contribution(t, outcome))
+		switch {
+		case t.name == "" && (outcome != "fail" || outcomes.anyFailed(t.pkg)):
+		case outcome == "fail":
+			counted.failed++
+		case outcomes.isParent(t):
+		case outcome == "skip":
+			counted.skipped++
+		default:
+			counted.passed++
+		}
 	}
 	return counted, nil
-}
-
-// contribution returns the amount that one test adds to the totals.
-func (o outcomes) contribution(t test, outcome string) counts {
-	switch {
-	case t.name == "" && (outcome != "fail" || o.anyFailed(t.pkg)):
-		return counts{}
-	case outcome == "fail":
-		return counts{failed: 1}
-	case o.isParent(t):
-		return counts{}
-	case outcome == "skip":
-		return counts{skipped: 1}
-	}
-	return counts{passed: 1}
 }
 
 func (o outcomes) anyFailed(pkg string) bool {

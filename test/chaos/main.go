@@ -51,7 +51,7 @@ func run(ctx context.Context, bin string, minutes int, seed uint64) (err error) 
 	}
 	log.Printf("make chaos MINUTES=%d SEED=%d", minutes, seed)
 	bed := &testbed{TestCluster: framework.TestCluster{Bin: bin, Folder: filepath.Join(bin, "chaos")}}
-	defer func() { err = errors.Join(err, bed.stop(context.WithoutCancel(ctx))) }()
+	defer func() { err = errors.Join(err, bed.Control(context.WithoutCancel(ctx), "down")) }()
 	if err := bed.start(ctx); err != nil {
 		return err
 	}

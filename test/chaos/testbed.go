@@ -54,8 +54,6 @@ func (b *testbed) start(ctx context.Context) error {
 	return nil
 }
 
-func (b *testbed) stop(ctx context.Context) error { return b.Control(ctx, "down") }
-
 // evidenceFolder has the logs of all pods and the state after a failed round.
 func (b *testbed) evidenceFolder() string { return b.Folder + "-logs" }
 

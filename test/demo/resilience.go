@@ -61,17 +61,6 @@ func (d *demo) waitForPlayerCount(ctx context.Context) error {
 	})
 }
 
-// joinGroup connects a bot to a group and returns its server. The routing must already send new
-// players to that group.
-func (d *demo) joinGroup(ctx context.Context, name, group string) (string, error) {
-	server, err := d.players.JoinGroup(ctx, d.timeout, name, group)
-	if err != nil {
-		return "", err
-	}
-	d.progress(fmt.Sprintf("%s is on %s", name, server))
-	return server, nil
-}
-
 func keepWorld(ctx context.Context, d *demo) (string, error) {
 	d.line("A routing change takes effect at once and restarts no pod. New players are now sent to the world:")
 	if err := d.runKubectl(ctx, "", framework.FallbackGroupsArgs(edge, survival, hub)...); err != nil {
@@ -106,11 +95,13 @@ func keepWorld(ctx context.Context, d *demo) (string, error) {
 }
 
 // visitWorld connects a bot to the persistent world and waits for the chat line with the world's
-// join count.
+// join count. The routing must already send new players to the world.
 func (d *demo) visitWorld(ctx context.Context, bot string, joins int) error {
-	if _, err := d.joinGroup(ctx, bot, survival); err != nil {
+	server, err := d.players.JoinGroup(ctx, d.timeout, bot, survival)
+	if err != nil {
 		return err
 	}
+	d.progress(bot + " is on " + server)
 	ctx, cancel := context.WithTimeout(ctx, d.timeout)
 	defer cancel()
 	want := fmt.Sprintf("This world has seen %d joins", joins)

@@ -68,10 +68,7 @@ func describe(name, tag string, image *store.Image) (*cdx.BOM, error) {
 		dependencies = append(dependencies, cdx.Dependency{Ref: program, Dependencies: &refs})
 	}
 
-	var sorted []cdx.Component
-	for _, ref := range slices.Sorted(maps.Keys(components)) {
-		sorted = append(sorted, components[ref])
-	}
+	sorted := slices.SortedFunc(maps.Values(components), func(a, b cdx.Component) int { return strings.Compare(a.BOMRef, b.BOMRef) })
 	bom := cdx.NewBOM()
 	bom.SerialNumber = uuid.NewSHA1(uuid.NameSpaceURL, []byte(imageURL)).URN()
 	bom.Metadata = &cdx.Metadata{Component: &cdx.Component{

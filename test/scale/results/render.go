@@ -3,7 +3,6 @@
 package results
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -94,9 +93,9 @@ func (r Run) Describe(name string) string {
 	line("cores: %.3f manager, %.2f benchmark, %.2f machine", phase.Cores, phase.HarnessCores, phase.MachineCores)
 	line("MiB: %.0f resident (peak %.0f), %.0f anonymous (peak %.0f), %.0f heap; %.0f goroutines",
 		phase.ResidentMiB, phase.PeakResidentMiB, phase.AnonymousMiB, phase.PeakAnonymousMiB, phase.HeapMiB, phase.Goroutines)
-	line("writes: %s", cmp.Or(strings.Join(listCounts(phase.Writes), ", "), "none"))
-	line("other calls: %s", cmp.Or(strings.Join(listCounts(phase.OtherCalls), ", "), "none"))
-	line("reconciles: %s", cmp.Or(strings.Join(listCounts(phase.Reconciles), ", "), "none"))
+	line("writes: %s", listCounts(phase.Writes))
+	line("other calls: %s", listCounts(phase.OtherCalls))
+	line("reconciles: %s", listCounts(phase.Reconciles))
 	line("%d moves, %d KiB from proxies, %d KiB to proxies, %d new Servers", phase.Moves, phase.BytesFromProxies>>10, phase.BytesToProxies>>10, phase.ServersCreated)
 	for _, warning := range r.warnings(name) {
 		line("WARNING: %s", warning)

@@ -9,6 +9,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // row is one figure of the table.
@@ -156,11 +157,11 @@ func byCount(counts map[string]int) []string {
 	return slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) })
 }
 
-// listCounts formats counts as "3 a", "1 b".
-func listCounts(counts map[string]int) []string {
+// listCounts formats counts as "3 a, 1 b", or "none".
+func listCounts(counts map[string]int) string {
 	var list []string
 	for _, key := range byCount(counts) {
 		list = append(list, fmt.Sprint(counts[key], " ", key))
 	}
-	return list
+	return cmp.Or(strings.Join(list, ", "), "none")
 }

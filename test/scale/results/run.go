@@ -70,11 +70,9 @@ type Phase struct {
 }
 
 // TotalWrites returns the sum of Writes.
-func (p Phase) TotalWrites() int { return sum(p.Writes) }
-
-func sum(counts map[string]int) int {
+func (p Phase) TotalWrites() int {
 	total := 0
-	for _, count := range counts {
+	for _, count := range p.Writes {
 		total += count
 	}
 	return total
