@@ -3,7 +3,12 @@
 package commands
 
 import (
+	"regexp"
+	"strings"
+	"time"
+
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
@@ -17,7 +22,7 @@ const (
 	addWord, removeWord, listWord = "add", "remove", "list"
 )
 
-func (c *Console) ban(caller Caller, arguments []string) Reply {
+func (c *ruleCommands) ban(caller Caller, arguments []string) Reply {
 	if len(arguments) == 0 {
 		return usage(usageBan)
 	}
@@ -32,7 +37,40 @@ func (c *Console) ban(caller Caller, arguments []string) Reply {
 	return c.addRule(caller, change, messages.Text(messages.CommandBanned, protocol.Plain(player)), "/cloud unban "+player)
 }
 
-func (c *Console) unban(caller Caller, arguments []string) Reply {
+// foreverWord is the duration of a permanent ban. After it, the reason may contain any word.
+const foreverWord = "forever"
+
+// durationLike matches what staff may mean as a duration, also in forms that a ban does not accept.
+var durationLike = regexp.MustCompile(`(?i)\b(\d+([.,]\d+)? ?(s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|weeks?|mo|months?|y|years?))+\b`)
+
+// parseBanTerms reads the duration and the reason that follow the first argument. It returns a
+// refusal if a typing error or a duration in another place would make the ban permanent.
+func parseBanTerms(change *agentv1alpha1.RuleChange, arguments []string, syntax string) *Reply {
+	rest := arguments[1:]
+	switch {
+	case len(rest) == 0:
+	case strings.EqualFold(rest[0], foreverWord):
+		rest = rest[1:]
+	case '0' <= rest[0][0] && rest[0][0] <= '9':
+		length, ok := requestrules.ParseDuration(rest[0])
+		if !ok {
+			return new(usage(syntax))
+		}
+		change.Seconds, rest = int64(length/time.Second), rest[1:]
+	default:
+		misplaced := durationLike.FindString(strings.Join(rest, " "))
+		if _, first := requestrules.ParseDuration(arguments[0]); first {
+			misplaced = arguments[0]
+		}
+		if misplaced != "" {
+			return new(replyWith(append(refuse(messages.CommandBanDuration, protocol.Plain(misplaced)).Lines, usage(syntax).Lines...)...))
+		}
+	}
+	change.Reason = strings.Join(rest, " ")
+	return nil
+}
+
+func (c *ruleCommands) unban(caller Caller, arguments []string) Reply {
 	if len(arguments) != 1 {
 		return usage(usageUnban)
 	}
@@ -40,14 +78,14 @@ func (c *Console) unban(caller Caller, arguments []string) Reply {
 	return c.removeRule(caller, change, messages.Text(messages.CommandUnbanned, protocol.Plain(arguments[0])))
 }
 
-func (c *Console) bans(_ Caller, arguments []string) Reply {
+func (c *ruleCommands) bans(_ Caller, arguments []string) Reply {
 	entries := joinPairs(c.entries(joinrules.Ban))
 	return listEntries(messages.Text(messages.CommandBans, number(len(entries))), entries, "/cloud bans", arguments)
 }
 
-func (c *Console) bannedPlayers() []string { return c.listedTexts(joinrules.Ban) }
+func (c *ruleCommands) bannedPlayers() []string { return c.listedTexts(joinrules.Ban) }
 
-func (c *Console) suggestBan(before []string) []string {
+func (c *ruleCommands) suggestBan(before []string) []string {
 	switch len(before) {
 	case 0:
 		return c.manager.Names()
@@ -57,7 +95,7 @@ func (c *Console) suggestBan(before []string) []string {
 	return nil
 }
 
-func (c *Console) allowlist(caller Caller, arguments []string) Reply {
+func (c *ruleCommands) allowlist(caller Caller, arguments []string) Reply {
 	switch {
 	case len(arguments) > 0 && arguments[0] == listWord:
 		return c.showAllowlist(arguments[1:])
@@ -69,7 +107,7 @@ func (c *Console) allowlist(caller Caller, arguments []string) Reply {
 	return usage(usageAllowlist)
 }
 
-func (c *Console) showAllowlist(arguments []string) Reply {
+func (c *ruleCommands) showAllowlist(arguments []string) Reply {
 	heading, entries := messages.Text(messages.CommandAllowlistOff), joinPairs(c.entries(joinrules.Allow))
 	if c.store.View().Rules.Allowlist(c.clock.Now()) != nil {
 		heading = messages.Text(messages.CommandAllowlistOn)
@@ -78,7 +116,7 @@ func (c *Console) showAllowlist(arguments []string) Reply {
 	return listEntries(heading, entries, "/cloud allowlist list", arguments)
 }
 
-func (c *Console) switchAllowlist(caller Caller, word string) Reply {
+func (c *ruleCommands) switchAllowlist(caller Caller, word string) Reply {
 	change := &agentv1alpha1.RuleChange{Type: joinrules.AllowlistOnly}
 	switch {
 	case word == offWord:
@@ -91,7 +129,7 @@ func (c *Console) switchAllowlist(caller Caller, word string) Reply {
 	return c.addRule(caller, change, messages.Text(messages.CommandAllowlistOn), "/cloud allowlist off")
 }
 
-func (c *Console) editAllowlist(caller Caller, word, player string) Reply {
+func (c *ruleCommands) editAllowlist(caller Caller, word, player string) Reply {
 	change := &agentv1alpha1.RuleChange{Type: joinrules.Allow, Player: player}
 	switch {
 	case word == addWord:
@@ -104,7 +142,7 @@ func (c *Console) editAllowlist(caller Caller, word, player string) Reply {
 	return c.removeRule(caller, change, messages.Text(messages.CommandDisallowed, protocol.Plain(player)))
 }
 
-func (c *Console) suggestAllowlist(before []string) []string {
+func (c *ruleCommands) suggestAllowlist(before []string) []string {
 	switch {
 	case len(before) == 0:
 		return []string{onWord, offWord, addWord, removeWord, listWord}
