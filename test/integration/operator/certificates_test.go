@@ -67,7 +67,7 @@ var _ = Describe("The manager's CA", Ordered, Label("certificates"), func() {
 			g.Expect(c.publishedCAs()).To(holdCAs(1))
 		}).Should(Succeed())
 		firstCA = c.publishedCAs()
-		updated, stale = c.startRenewingProxy(&pods.Items[0]), c.startRenewingProxy(&pods.Items[1])
+		updated, stale = startRenewingProxy(c, &pods.Items[0]), startRenewingProxy(c, &pods.Items[1])
 		expectBothConnect()
 	})
 
@@ -139,7 +139,7 @@ type renewingProxy struct {
 	sessions, disconnects atomic.Int32
 }
 
-func (c *cluster) startRenewingProxy(pod *corev1.Pod) *renewingProxy {
+func startRenewingProxy(c *cluster, pod *corev1.Pod) *renewingProxy {
 	GinkgoHelper()
 	directory := GinkgoTB().TempDir()
 	Expect(kubelet.MountChannel(ctx, c.Client, pod, managerNamespace, directory)).To(Succeed())

@@ -11,7 +11,6 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -60,12 +59,8 @@ type cluster struct {
 	metrics *prometheus.Registry
 
 	// startDocsCluster sets the remaining fields.
-	workDir  string
-	shellEnv []string
-	pages    map[string]*page
-
-	// lastCommand is the last command that the shell ran.
-	lastCommand atomic.Value
+	shell *shell
+	pages map[string]*page
 }
 
 // startCluster resets the API server, and starts a fake kubelet for a namespace. It does not start
@@ -243,9 +238,4 @@ func (c *cluster) claim(name string) corev1.PersistentVolumeClaim {
 	var claim corev1.PersistentVolumeClaim
 	Expect(c.Client.Get(ctx, c.key(name), &claim)).To(Succeed())
 	return claim
-}
-
-// setPlayers sets the player count that the agent of a server reports.
-func (c *cluster) setPlayers(server string, players int32) {
-	c.kubelet.updateGame(server, func(game *gameState) { game.players = players })
 }

@@ -45,7 +45,7 @@ var _ = Describe("A server with players, under Kubernetes' garbage collector", O
 		Expect(c.server(pod.Name)).To(drainingServer)
 
 		serverUID := c.server(pod.Name).UID
-		c.setPlayers(pod.Name, 0)
+		c.kubelet.setPlayers(pod.Name, 0)
 		Eventually(c.server).WithArguments(pod.Name).ShouldNot(HaveField("UID", serverUID))
 		if found, err := current(); !apierrors.IsNotFound(err) {
 			Expect(found.UID).NotTo(Equal(pod.UID), "the pod outlived its Server")
@@ -94,7 +94,7 @@ func (c *cluster) startOccupiedWorld(name string) *corev1.Pod {
 	group.Name = name
 	group.Spec.Drain.TimeoutSeconds = 600
 	server := podspec.PersistentServerName(name, 0)
-	c.setPlayers(server, 1)
+	c.kubelet.setPlayers(server, 1)
 	c.create(group)
 	Eventually(c.server).WithArguments(server).Should(And(
 		HaveField("Status.Phase", v1alpha1.ServerReady), HaveField("Status.Players", HaveValue(BeEquivalentTo(1)))))

@@ -18,34 +18,34 @@ import (
 var _ = Describe("docs/guides/server-content.md", Label("docs"), func() {
 	It("creates a server that copies its content from an image and a claim", func() {
 		c := startDocsCluster()
-		c.applySamples("network.yaml")
+		c.shell.applySamples("network.yaml")
 		page := c.page("docs/guides/server-content.md")
-		c.writeFile("creative.yaml", page.block("kind: ServerGroup"))
-		Expect(c.run(page.block("apply -f creative.yaml"))).To(ContainSubstring("creative created"))
+		c.shell.writeFile("creative.yaml", page.block("kind: ServerGroup"))
+		Expect(c.shell.run(page.block("apply -f creative.yaml"))).To(ContainSubstring("creative created"))
 		if c.MinorVersion(GinkgoTB()) < 35 {
 			By("removing the image layer, which needs Kubernetes 1.35")
-			Eventually(c.run).WithArguments("kubectl get servergroup creative -n minecraft -o yaml").Should(ContainSubstring("reason: TemplateUnsupported"))
-			c.run(`kubectl patch servergroup creative -n minecraft --type json -p '[{"op":"remove","path":"/spec/server/template/2"}]'`)
+			Eventually(c.shell.run).WithArguments("kubectl get servergroup creative -n minecraft -o yaml").Should(ContainSubstring("reason: TemplateUnsupported"))
+			c.shell.run(`kubectl patch servergroup creative -n minecraft --type json -p '[{"op":"remove","path":"/spec/server/template/2"}]'`)
 		}
-		c.waitForRow("kubectl get servergroup creative -n minecraft", row{"PHASE": "Ready", "READY": "1"})
-		Expect(c.describePods()).To(Equal([]string{"creative-0 install template prepare agent: maps"}))
+		c.shell.waitForRow("kubectl get servergroup creative -n minecraft", row{"PHASE": "Ready", "READY": "1"})
+		Expect(describePods(c)).To(Equal([]string{"creative-0 install template prepare agent: maps"}))
 		before := c.podUID("creative-0")
-		c.run(page.block("restartedAt"))
+		c.shell.run(page.block("restartedAt"))
 		Eventually(func() string { return c.podUID("creative-0") }).ShouldNot(BeElementOf("", before))
-		c.waitForRow(page.block("kubectl get servers"), row{"NAME": "creative-0", "PHASE": "Ready"})
-		Expect(c.run(page.block(`@.type=="Accepted"`))).To(HavePrefix("Accepted: "))
+		c.shell.waitForRow(page.block("kubectl get servers"), row{"NAME": "creative-0", "PHASE": "Ready"})
+		Expect(c.shell.run(page.block(`@.type=="Accepted"`))).To(HavePrefix("Accepted: "))
 		page.expectAllUsedInOrder()
 
 		By("using the group's own world as a layer")
 		const patch = `{"spec":{"server":{"template":[{"persistentVolumeClaim":{"name":"creative-0-data"}}]}}}`
-		_, stderr := c.tryRun("kubectl patch servergroup creative -n minecraft --type merge -p '" + patch + "'")
+		_, stderr := c.shell.tryRun("kubectl patch servergroup creative -n minecraft --type merge -p '" + patch + "'")
 		Expect(stderr).To(ContainSubstring("a layer must not be a claim of the group's own worlds"))
 	})
 })
 
 // describePods returns a line for each pod with its name, its init containers and the claims from
 // which it copies files.
-func (c *cluster) describePods() []string {
+func describePods(c *cluster) []string {
 	GinkgoHelper()
 	var pods corev1.PodList
 	Expect(c.Client.List(ctx, &pods, client.InNamespace(c.namespace))).To(Succeed())

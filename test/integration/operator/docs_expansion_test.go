@@ -23,30 +23,30 @@ var _ = Describe("docs/operations/volume-expansion.md", Label("docs", "storage")
 		}, Provisioner: "example.test/none"}
 		Expect(c.Client.Create(ctx, class)).To(Succeed())
 		runPeriodically(c.provisionAndResize)
-		c.applySamples("network.yaml", "servergroup_survival.yaml")
-		c.waitForRow(getSurvival, row{"PHASE": "Ready", "READY": "2"})
+		c.shell.applySamples("network.yaml", "servergroup_survival.yaml")
+		c.shell.waitForRow(getSurvival, row{"PHASE": "Ready", "READY": "2"})
 		page := c.page("docs/operations/volume-expansion.md")
 		showSizes := page.block("kubectl get pvc")
-		c.waitForSizes(showSizes, "10Gi", "10Gi")
-		Expect(c.run(showSizes)).To(MatchRegexp(`standard +<none>|standard +false`), "the class does not allow expansion")
+		waitForSizes(c, showSizes, "10Gi", "10Gi")
+		Expect(c.shell.run(showSizes)).To(MatchRegexp(`standard +<none>|standard +false`), "the class does not allow expansion")
 
 		By("requesting more than the class allows")
-		c.run(page.block("patch servergroup"))
-		resize := func() string { return c.run(page.block("StorageResize")) }
+		c.shell.run(page.block("patch servergroup"))
+		resize := func() string { return c.shell.run(page.block("StorageResize")) }
 		Eventually(resize).Should(And(
 			HavePrefix("StorageResizeRefused: "), ContainSubstring("survival-"), ContainSubstring("allowVolumeExpansion")))
-		c.waitForRow(getSurvival, row{"PHASE": "Ready", "READY": "2"})
+		c.shell.waitForRow(getSurvival, row{"PHASE": "Ready", "READY": "2"})
 
 		By("allowing expansion")
-		c.run(page.block("patch storageclass"))
+		c.shell.run(page.block("patch storageclass"))
 		Eventually(resize).Should(HavePrefix("StorageResized: "))
-		c.waitForSizes(showSizes, "20Gi", "20Gi")
+		waitForSizes(c, showSizes, "20Gi", "20Gi")
 
 		By("expanding one claim")
-		c.run(page.block("patch pvc"))
-		c.waitForSizes(showSizes, "50Gi", "20Gi")
+		c.shell.run(page.block("patch pvc"))
+		waitForSizes(c, showSizes, "50Gi", "20Gi")
 
-		c.run(page.block("annotate pvc"))
+		c.shell.run(page.block("annotate pvc"))
 		var claims corev1.PersistentVolumeClaimList
 		Expect(c.Client.List(ctx, &claims, client.InNamespace(c.namespace))).To(Succeed())
 		Expect(claims.Items).To(HaveEach(
@@ -55,17 +55,17 @@ var _ = Describe("docs/operations/volume-expansion.md", Label("docs", "storage")
 
 		By("trying to shrink the claims")
 		smaller := `kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"storage":{"size":"15Gi"}}}'`
-		_, stderr := c.tryRun(smaller)
+		_, stderr := c.shell.tryRun(smaller)
 		Expect(stderr).To(ContainSubstring("size must not shrink"))
 		c.expectClaimsOnlyCreatedAndExpanded()
-		Expect(c.countClaimPatches()).To(BeNumerically(">=", 2), "the manager patched both claims")
+		Expect(countClaimPatches(c)).To(BeNumerically(">=", 2), "the manager patched both claims")
 	})
 })
 
 // waitForSizes waits until the command shows the given sizes for survival-0 and survival-1.
-func (c *cluster) waitForSizes(command, first, second string) {
+func waitForSizes(c *cluster, command, first, second string) {
 	GinkgoHelper()
-	Eventually(func() string { return c.run(command) }).Should(And(
+	Eventually(func() string { return c.shell.run(command) }).Should(And(
 		MatchRegexp(`survival-0-data +standard +`+first+` +`+first), MatchRegexp(`survival-1-data +standard +`+second+` +`+second)))
 }
 
@@ -92,7 +92,7 @@ func (c *cluster) provisionAndResize(ctx context.Context) {
 }
 
 // countClaimPatches returns how many patches of claims the manager has sent.
-func (c *cluster) countClaimPatches() int {
+func countClaimPatches(c *cluster) int {
 	patches := 0
 	for _, call := range c.managerCalls() {
 		if call.Resource == "persistentvolumeclaims" && call.Verb == "patch" {

@@ -20,18 +20,18 @@ import (
 var _ = Describe("docs/guides/server-files.md", Label("docs"), func() {
 	It("merges an overlay into the files of a server", func() {
 		c := startDocsCluster()
-		c.applySamples("network.yaml", "servergroup_hub.yaml")
-		c.waitForRow(getHub, row{"PHASE": "Ready", "READY": "2"})
+		c.shell.applySamples("network.yaml", "servergroup_hub.yaml")
+		c.shell.waitForRow(getHub, row{"PHASE": "Ready", "READY": "2"})
 		page := c.page("docs/guides/server-files.md")
-		c.writeFile("hub-files.yaml", page.block("kind: ConfigMap"))
-		c.run(page.block("apply -f hub-files.yaml"))
-		c.writeFile("hub-overlay.yaml", page.block("configOverlay:"))
-		c.run(page.block("--patch-file hub-overlay.yaml"))
+		c.shell.writeFile("hub-files.yaml", page.block("kind: ConfigMap"))
+		c.shell.run(page.block("apply -f hub-files.yaml"))
+		c.shell.writeFile("hub-overlay.yaml", page.block("configOverlay:"))
+		c.shell.run(page.block("--patch-file hub-overlay.yaml"))
 		var overlaid []*corev1.Pod
-		Eventually(func() []*corev1.Pod { overlaid = c.podsWithOverlay(); return overlaid }).Should(HaveLen(2))
+		Eventually(func() []*corev1.Pod { overlaid = podsWithOverlay(c); return overlaid }).Should(HaveLen(2))
 
 		By("preparing the files of a server")
-		data := c.runPrepare(overlaid[0], map[string]string{"plugins/Shop/config.yml": page.block("currency: emerald")})
+		data := runPrepare(c, overlaid[0], map[string]string{"plugins/Shop/config.yml": page.block("currency: emerald")})
 		name := overlaid[0].Name
 		for file, want := range map[string]OmegaMatcher{
 			"plugins/Shop/config.yml": Equal(page.block("table: shop_hub")),
@@ -45,24 +45,24 @@ var _ = Describe("docs/guides/server-files.md", Label("docs"), func() {
 		}
 
 		By("restarting the servers")
-		c.run(page.block("restartedAt"))
+		c.shell.run(page.block("restartedAt"))
 		Eventually(func() []string {
 			var kept []string
-			for _, pod := range c.podsWithOverlay() {
+			for _, pod := range podsWithOverlay(c) {
 				if pod.UID == overlaid[0].UID || pod.UID == overlaid[1].UID {
 					kept = append(kept, pod.Name)
 				}
 			}
 			return kept
 		}).Should(BeEmpty())
-		Expect(c.run(page.block("kubectl get servers"))).To(ContainSubstring("WHY"))
+		Expect(c.shell.run(page.block("kubectl get servers"))).To(ContainSubstring("WHY"))
 		page.expectAllUsedInOrder()
 	})
 })
 
 // podsWithOverlay returns the pods of the group "hub" that mount the ConfigMap hub-files and are
 // not being deleted.
-func (c *cluster) podsWithOverlay() []*corev1.Pod {
+func podsWithOverlay(c *cluster) []*corev1.Pod {
 	GinkgoHelper()
 	var pods corev1.PodList
 	Expect(c.Client.List(ctx, &pods, client.InNamespace(c.namespace), client.MatchingLabels{podspec.LabelGroup: "hub"})).To(Succeed())
@@ -80,7 +80,7 @@ func (c *cluster) podsWithOverlay() []*corev1.Pod {
 // runPrepare runs the code of the init container "prepare", with the pod's environment variables
 // and mounts. It first writes the given files into a new data directory, and returns that
 // directory.
-func (c *cluster) runPrepare(pod *corev1.Pod, files map[string]string) string {
+func runPrepare(c *cluster, pod *corev1.Pod, files map[string]string) string {
 	GinkgoHelper()
 	var configMap corev1.ConfigMap
 	Expect(c.Client.Get(ctx, c.key("hub-files"), &configMap)).To(Succeed())

@@ -56,41 +56,41 @@ var _ = Describe("Moving in, as the manual describes it,", Ordered, Label("docs"
 	BeforeAll(func() {
 		c = startDocsCluster()
 		guide = c.page(migrationPage)
-		c.applySamples("network.yaml")
-		c.apply("release.yaml", formerRelease)
+		c.shell.applySamples("network.yaml")
+		c.shell.apply("release.yaml", formerRelease)
 	})
 
 	It("waits until Helm keeps the claim and the user hands it over", func() {
-		Expect(c.run(guide.block("-l release=mc"))).To(ContainSubstring("mc-minecraft-datadir"))
-		c.apply("survival.yaml", guide.block("kind: ServerGroup"))
-		Eventually(func() string { out, _ := c.tryRun(guide.block(showAccepted)); return out }).Should(HavePrefix("ClaimNotRetained: "))
+		Expect(c.shell.run(guide.block("-l release=mc"))).To(ContainSubstring("mc-minecraft-datadir"))
+		c.shell.apply("survival.yaml", guide.block("kind: ServerGroup"))
+		Eventually(func() string { out, _ := c.shell.tryRun(guide.block(showAccepted)); return out }).Should(HavePrefix("ClaimNotRetained: "))
 
 		Expect(guide.block("helm upgrade")).To(ContainSubstring(`persistence.annotations.helm\.sh/resource-policy=keep`))
-		c.run("kubectl annotate pvc mc-minecraft-datadir -n minecraft helm.sh/resource-policy=keep")
+		c.shell.run("kubectl annotate pvc mc-minecraft-datadir -n minecraft helm.sh/resource-policy=keep")
 		guide.block("helm uninstall")
-		c.run(guide.block("label pvc mc-minecraft-datadir"))
+		c.shell.run(guide.block("label pvc mc-minecraft-datadir"))
 		c.waitForSurvivalReady("1")
 		Expect(mountedClaim()).To(Equal("mc-minecraft-datadir"))
-		Expect(c.run("kubectl get pvc -n minecraft -o name")).To(Equal("persistentvolumeclaim/mc-minecraft-datadir\n"))
+		Expect(c.shell.run("kubectl get pvc -n minecraft -o name")).To(Equal("persistentvolumeclaim/mc-minecraft-datadir\n"))
 	})
 
 	It("makes a StatefulSet retain its claims", func() {
-		c.run(guide.block("patch statefulset"))
-		Expect(c.run("kubectl get statefulset mc -n minecraft -o jsonpath='{.spec.persistentVolumeClaimRetentionPolicy.*}'")).To(Equal("Retain Retain"))
-		Expect(c.run(guide.block("ownerReferences"))).To(ContainSubstring("<none>"))
-		c.run(guide.block("delete statefulset"))
+		c.shell.run(guide.block("patch statefulset"))
+		Expect(c.shell.run("kubectl get statefulset mc -n minecraft -o jsonpath='{.spec.persistentVolumeClaimRetentionPolicy.*}'")).To(Equal("Retain Retain"))
+		Expect(c.shell.run(guide.block("ownerReferences"))).To(ContainSubstring("<none>"))
+		c.shell.run(guide.block("delete statefulset"))
 	})
 
 	It("moves the ordinal to a claim that was filled with a directory", func() {
-		c.run("kubectl create serviceaccount default -n minecraft")
-		c.apply("copy.yaml", guide.block("kind: Pod"))
+		c.shell.run("kubectl create serviceaccount default -n minecraft")
+		c.shell.apply("copy.yaml", guide.block("kind: Pod"))
 		for line := range strings.Lines(guide.block("kubectl cp")) {
 			if !strings.HasPrefix(line, "kubectl cp") {
-				c.run(line)
+				c.shell.run(line)
 			}
 		}
-		c.run(guide.block("label pvc survival-import"))
-		c.run(guide.block("patch servergroup"))
+		c.shell.run(guide.block("label pvc survival-import"))
+		c.shell.run(guide.block("patch servergroup"))
 		Eventually(mountedClaim).Should(Equal("survival-import"))
 		Eventually(c.orphanSeries).Should(MatchRegexp(`survival.* 1\b`), "the first claim is an orphan")
 		guide.expectAllUsed()

@@ -18,103 +18,103 @@ const alertsPage = "docs/operations/monitoring.md"
 var _ = Describe(alertsPage, Label("docs"), func() {
 	It("diagnoses and recovers a failed persistent server", func() {
 		c := startDocsCluster()
-		c.installPlugin()
-		c.applySamples("network.yaml", "servergroup_survival.yaml")
+		c.shell.installPlugin()
+		c.shell.applySamples("network.yaml", "servergroup_survival.yaml")
 		Eventually(func() *int32 { return c.group("survival").Status.ReadyReplicas }).Should(HaveValue(BeEquivalentTo(2)))
 		Expect(c.gaugeSeries("spawnery_servergroup_consecutive_failures")).To(Equal(`{group="survival",namespace="minecraft",type="Persistent"} 0`))
-		c.crashGame("survival-1")
+		crashGame(c, "survival-1")
 		Eventually(func() string { return c.gaugeSeries("spawnery_servergroup_consecutive_failures") }).
 			Should(Equal(`{group="survival",namespace="minecraft",type="Persistent"} 1`), "the first failure is counted")
 
 		page := c.page(alertsPage)
 
 		By("diagnosing the failure")
-		c.diagnoseFailedServer(page)
+		diagnoseFailedServer(c, page)
 
 		By("recovering")
 		failures := func() string { return c.gaugeSeries("spawnery_servergroup_consecutive_failures") }
 		const deleteServer, retry, noOrphans = "delete server", "spawnery.cloud/retry", "no orphans in namespace minecraft\n"
-		c.run(page.block(deleteServer))
+		c.shell.run(page.block(deleteServer))
 		Eventually(func() v1alpha1.ServerPhase { return c.server("survival-1").Status.Phase }).Should(Equal(v1alpha1.ServerReady))
 		Eventually(failures).Should(HaveSuffix(" 0"), "every required ordinal is Ready")
-		c.crashGame("survival-1")
+		crashGame(c, "survival-1")
 		Eventually(failures).Should(HaveSuffix(" 1"))
-		Expect(c.run(page.blockAfter(deleteServer, listOrphans))).To(Equal(noOrphans))
-		c.run(page.block(retry))
+		Expect(c.shell.run(page.blockAfter(deleteServer, listOrphans))).To(Equal(noOrphans))
+		c.shell.run(page.block(retry))
 		Eventually(failures).Should(HaveSuffix(" 0"), "a retry resets the count")
-		Expect(c.run(page.blockAfter(retry, listOrphans))).To(Equal(noOrphans))
+		Expect(c.shell.run(page.blockAfter(retry, listOrphans))).To(Equal(noOrphans))
 
 		By("running the commands for the other alerts")
-		c.expectKnownFlags(page.block("spawnery_proxy_logins_total"))
-		Expect(parseTable(c.run(page.block("get servergroups")))).To(ContainElement(HaveKeyWithValue("NAME", "survival")))
-		Expect(c.run(page.block("lastDecision"))).To(MatchRegexp(`\S`))
-		Expect(c.run(page.block("describe servergroup"))).To(ContainSubstring("MinimumReplicas"))
-		c.diagnoseOperator(page)
-		c.diagnoseBackups(page)
+		expectKnownFlags(c, page.block("spawnery_proxy_logins_total"))
+		Expect(parseTable(c.shell.run(page.block("get servergroups")))).To(ContainElement(HaveKeyWithValue("NAME", "survival")))
+		Expect(c.shell.run(page.block("lastDecision"))).To(MatchRegexp(`\S`))
+		Expect(c.shell.run(page.block("describe servergroup"))).To(ContainSubstring("MinimumReplicas"))
+		diagnoseOperator(c, page)
+		diagnoseBackups(c, page)
 		page.expectAllUsedInOrder()
 	})
 })
 
 // diagnoseFailedServer runs the page's commands that show why survival-1 failed.
-func (c *cluster) diagnoseFailedServer(page *page) {
+func diagnoseFailedServer(c *cluster, page *page) {
 	GinkgoHelper()
-	Expect(c.run(page.block("consecutiveFailures"))).To(MatchRegexp(`^1 \d{4}-\d\d-\d\dT`))
-	Expect(parseTable(c.run(page.block("get servers ")))).To(
+	Expect(c.shell.run(page.block("consecutiveFailures"))).To(MatchRegexp(`^1 \d{4}-\d\d-\d\dT`))
+	Expect(parseTable(c.shell.run(page.block("get servers ")))).To(
 		ContainElement(SatisfyAll(hasCells(row{"NAME": "survival-1", "PHASE": "Failed"})...)))
-	Expect(c.run(page.block("get server survival-1"))).To(MatchRegexp(`(?m)^Ready=False GameExited: `))
-	Expect(c.run(page.block("describe pod/"))).To(
+	Expect(c.shell.run(page.block("get server survival-1"))).To(MatchRegexp(`(?m)^Ready=False GameExited: `))
+	Expect(c.shell.run(page.block("describe pod/"))).To(
 		And(ContainSubstring("survival-1-data"), MatchRegexp(`Status:\s+Failed`)))
-	c.expectKnownFlags(page.block("kubectl logs survival-1"))
+	expectKnownFlags(c, page.block("kubectl logs survival-1"))
 }
 
 // diagnoseOperator runs the page's commands for the manager, the ceiling, drains, JoinRules and certificates.
-func (c *cluster) diagnoseOperator(page *page) {
+func diagnoseOperator(c *cluster, page *page) {
 	GinkgoHelper()
-	c.run(page.block("get pods,lease"))
-	c.expectKnownFlags(page.block("component=manager"))
+	c.shell.run(page.block("get pods,lease"))
+	expectKnownFlags(c, page.block("component=manager"))
 
-	c.applySamples("servergroup_hub.yaml")
+	c.shell.applySamples("servergroup_hub.yaml")
 	c.patchGroup("hub", func(hub *v1alpha1.ServerGroup) {
 		hub.Spec.Scaling.MinReplicas, hub.Spec.Scaling.MaxReplicas, hub.Spec.Scaling.SpareSlots = new(int32(1)), 1, new(int32(10000))
 	})
-	Eventually(c.run).WithArguments(page.block("ScalingLimited")).Should(ContainSubstring("maxReplicas"))
+	Eventually(c.shell.run).WithArguments(page.block("ScalingLimited")).Should(ContainSubstring("maxReplicas"))
 	Eventually(c.gaugeSeries).WithArguments("spawnery_servergroup_withheld_servers").Should(MatchRegexp(`"demand",group="hub".* [1-9]`))
 
-	Expect(c.run(page.block("get events"))).To(ContainSubstring("ServerCreated"))
-	Expect(c.run(page.block("drainStartedAt"))).To(MatchRegexp(`^(\S+ since \S+\n)*$`))
-	c.run(`kubectl create -n minecraft -f - <<'END'
+	Expect(c.shell.run(page.block("get events"))).To(ContainSubstring("ServerCreated"))
+	Expect(c.shell.run(page.block("drainStartedAt"))).To(MatchRegexp(`^(\S+ since \S+\n)*$`))
+	c.shell.run(`kubectl create -n minecraft -f - <<'END'
 ---
 {apiVersion: spawnery.cloud/v1alpha1, kind: JoinRule, metadata: {name: typo}, spec: {networkRef: {name: production}, type: Queue, groupRef: {name: hbu}}}
 END`)
-	Eventually(c.run).WithArguments(page.block("JoinRulesEnforced")).Should(HavePrefix("GroupNotFound: "))
-	Expect(c.run(page.block("auth can-i"))).To(Equal("yes\n"))
+	Eventually(c.shell.run).WithArguments(page.block("JoinRulesEnforced")).Should(HavePrefix("GroupNotFound: "))
+	Expect(c.shell.run(page.block("auth can-i"))).To(Equal("yes\n"))
 	Expect(c.gaugeSeries("spawnery_certificate_expiration_timestamp_seconds")).To(MatchRegexp(`"ca"} \d{10}\n.*"serving"} \d{10}$`))
 }
 
 // diagnoseBackups runs the page's commands for backups and schedules.
-func (c *cluster) diagnoseBackups(page *page) {
+func diagnoseBackups(c *cluster, page *page) {
 	GinkgoHelper()
 	c.patchGroup("survival", func(survival *v1alpha1.ServerGroup) {
 		survival.Spec.Backup = v1alpha1.BackupPolicy{Repository: v1alpha1.BackupRepository{SecretRef: v1alpha1.LocalReference{Name: "restic"}}}
 		survival.Spec.Backup.DrillSchedule, survival.Spec.ScheduledRestart.Schedule = "0 6 29 2 *", "nightly"
 	})
-	Eventually(c.run).WithArguments(page.block("BackedUp")).Should(HavePrefix("NoBackupYet: survival-0"))
-	Expect(c.run(page.block("lastSuccessfulTime"))).To(Equal("survival-0-data: \nsurvival-1-data: \n"))
-	Expect(c.run(page.block("Restorable"))).To(HavePrefix("NoDrillYet: survival-0"))
-	c.run(page.block("get mcrestore"))
-	Expect(c.run(page.block("InvalidSchedule"))).To(HavePrefix(`spec.scheduledRestart.schedule "nightly" is invalid`))
+	Eventually(c.shell.run).WithArguments(page.block("BackedUp")).Should(HavePrefix("NoBackupYet: survival-0"))
+	Expect(c.shell.run(page.block("lastSuccessfulTime"))).To(Equal("survival-0-data: \nsurvival-1-data: \n"))
+	Expect(c.shell.run(page.block("Restorable"))).To(HavePrefix("NoDrillYet: survival-0"))
+	c.shell.run(page.block("get mcrestore"))
+	Expect(c.shell.run(page.block("InvalidSchedule"))).To(HavePrefix(`spec.scheduledRestart.schedule "nightly" is invalid`))
 }
 
 // expectKnownFlags runs a command that needs the logs or metrics of a pod. No kubelet serves them
 // here, so the command may fail, but not because of an unknown flag.
-func (c *cluster) expectKnownFlags(command string) {
+func expectKnownFlags(c *cluster, command string) {
 	GinkgoHelper()
-	_, stderr := c.tryRun(command)
+	_, stderr := c.shell.tryRun(command)
 	Expect(stderr).NotTo(ContainSubstring("unknown"), "kubectl must know the flags")
 }
 
 // crashGame marks a server's pod as failed, and waits until the Server is Failed.
-func (c *cluster) crashGame(name string) {
+func crashGame(c *cluster, name string) {
 	GinkgoHelper()
 	Eventually(func() error {
 		var pod corev1.Pod

@@ -29,17 +29,17 @@ const (
 var _ = Describe(orphansPage, Label("docs", "storage"), func() {
 	It("lists, reuses and deletes an orphaned claim", func() {
 		c := startDocsCluster()
-		c.installPlugin()
+		c.shell.installPlugin()
 		c.StartControllers(GinkgoTB(), "persistentvolumeclaim-protection-controller")
-		c.applySamples("network.yaml", "servergroup_survival.yaml")
+		c.shell.applySamples("network.yaml", "servergroup_survival.yaml")
 		Eventually(c.survivalServers).Should(Equal([]string{"survival-0", "survival-1"}))
-		c.markBound("survival-0-data", "survival-1-data")
-		c.waitForUnused("survival-1-data", "False")
+		markBound(c, "survival-0-data", "survival-1-data")
+		waitForUnused(c, "survival-1-data", "False")
 
 		page := readConsolePage(orphansPage)
 		run := func(earlier, name string) string {
 			i := page.use(earlier, name)
-			page.printed[i] = c.run(page.blocks[i])
+			page.printed[i] = c.shell.run(page.blocks[i])
 			return page.printed[i]
 		}
 		const scaleDown, scaleUp, remove = `"replicas":1`, `"replicas":2`, "delete pvc"
@@ -47,10 +47,10 @@ var _ = Describe(orphansPage, Label("docs", "storage"), func() {
 		By("scaling down, which leaves an orphan")
 		run("", scaleDown)
 		Eventually(c.survivalServers).Should(Equal([]string{"survival-0"}))
-		c.waitForUnused("survival-1-data", "True")
+		waitForUnused(c, "survival-1-data", "True")
 		Eventually(c.orphanSeries).Should(Equal(`{group="survival",namespace="minecraft"} 1`))
 		run(scaleDown, listOrphans)
-		c.expectOrphanInAllFormats()
+		expectOrphanInAllFormats(c)
 
 		By("scaling up, which uses the claim again")
 		run("", scaleUp)
@@ -59,9 +59,9 @@ var _ = Describe(orphansPage, Label("docs", "storage"), func() {
 		run(scaleUp, listOrphans)
 
 		By("deleting an orphan")
-		c.run(page.block(scaleDown))
+		c.shell.run(page.block(scaleDown))
 		Eventually(c.survivalServers).Should(Equal([]string{"survival-0"}))
-		c.waitForUnused("survival-1-data", "True")
+		waitForUnused(c, "survival-1-data", "True")
 		suggested := run("", "--commands")
 		Expect(suggested).To(ContainSubstring(page.block(remove)+"\n"), "the plugin prints the page's next command")
 		run("", remove)
@@ -71,16 +71,16 @@ var _ = Describe(orphansPage, Label("docs", "storage"), func() {
 		page.expectOutputMatches()
 
 		By("listing without permission, in a missing namespace and in all namespaces")
-		_, stderr := c.tryRun(listOrphans + " --as anna")
+		_, stderr := c.shell.tryRun(listOrphans + " --as anna")
 		Expect(stderr).To(ContainSubstring("error: missing permissions; bind the ClusterRole view with a RoleBinding in namespace minecraft"))
-		_, stderr = c.tryRun("kubectl spawnery orphans -n nowhere")
+		_, stderr = c.shell.tryRun("kubectl spawnery orphans -n nowhere")
 		Expect(stderr).To(ContainSubstring("error: namespace nowhere does not exist\n"))
-		Expect(c.run("kubectl spawnery orphans -A")).To(Equal("no orphans in any namespace\n"))
+		Expect(c.shell.run("kubectl spawnery orphans -A")).To(Equal("no orphans in any namespace\n"))
 	})
 })
 
 // markBound simulates a provisioner. It sets each claim to Bound with its requested capacity.
-func (c *cluster) markBound(names ...string) {
+func markBound(c *cluster, names ...string) {
 	GinkgoHelper()
 	for _, name := range names {
 		Eventually(func() error {
@@ -99,7 +99,7 @@ func tracksClaimUse() bool { return env.MinorVersion(GinkgoTB()) >= 37 }
 
 // waitForUnused waits until a claim's Unused condition has the given status. If Kubernetes does not
 // set that condition, it waits for a pod that uses the claim, or until there is none.
-func (c *cluster) waitForUnused(name string, unused corev1.ConditionStatus) {
+func waitForUnused(c *cluster, name string, unused corev1.ConditionStatus) {
 	GinkgoHelper()
 	if !tracksClaimUse() {
 		Eventually(func() bool { return c.podUID(strings.TrimSuffix(name, "-data")) == "" }).Should(Equal(unused == corev1.ConditionTrue))
@@ -117,17 +117,17 @@ func (c *cluster) orphanSeries() string { return c.gaugeSeries("spawnery_orphane
 
 // expectOrphanInAllFormats checks that -o json, -o yaml and -o name each list survival-1-data as an
 // orphaned claim.
-func (c *cluster) expectOrphanInAllFormats() {
+func expectOrphanInAllFormats(c *cluster) {
 	GinkgoHelper()
 	var listing struct {
 		Orphans []struct{ Claim, Group, Capacity string }
 	}
-	Expect(json.Unmarshal([]byte(c.run(listOrphans+" -o json")), &listing)).To(Succeed())
+	Expect(json.Unmarshal([]byte(c.shell.run(listOrphans+" -o json")), &listing)).To(Succeed())
 	Expect(listing.Orphans).To(HaveLen(1))
 	Expect(listing.Orphans[0]).To(HaveField("Claim", "survival-1-data"))
 	Expect(listing.Orphans[0]).To(HaveField("Capacity", "10Gi"))
-	Expect(c.run(listOrphans + " -o yaml")).To(ContainSubstring("- capacity: 10Gi\n  claim: survival-1-data\n"))
-	Expect(c.run(listOrphans + " -o name")).To(Equal("persistentvolumeclaim/survival-1-data\n"))
+	Expect(c.shell.run(listOrphans + " -o yaml")).To(ContainSubstring("- capacity: 10Gi\n  claim: survival-1-data\n"))
+	Expect(c.shell.run(listOrphans + " -o name")).To(Equal("persistentvolumeclaim/survival-1-data\n"))
 }
 
 // consolePage is a page of the manual whose code blocks show a prompt, a command and its output.

@@ -13,15 +13,15 @@ import (
 var _ = Describe("docs/guides/network-policies.md", Label("docs"), func() {
 	It("opens ports and changes the policy mode", func() {
 		c := startDocsCluster()
-		c.applySamples("network.yaml", "servergroup_hub.yaml")
-		c.waitForRow("kubectl get servergroup hub -n minecraft", row{"PHASE": "Ready"})
+		c.shell.applySamples("network.yaml", "servergroup_hub.yaml")
+		c.shell.waitForRow("kubectl get servergroup hub -n minecraft", row{"PHASE": "Ready"})
 		page := c.page("docs/guides/network-policies.md")
 		describe := page.block("describe networkpolicy")
-		Expect(c.run(describe)).To(And(
+		Expect(c.shell.run(describe)).To(And(
 			ContainSubstring("To Port: minecraft/TCP"), ContainSubstring("To Port: 9357/TCP"),
 			ContainSubstring("spawnery.cloud/network=production"), ContainSubstring("Not affecting egress traffic")))
-		c.run(page.block("patch servergroup hub"))
-		Eventually(func() string { return c.run(describe) }).Should(And(
+		c.shell.run(page.block("patch servergroup hub"))
+		Eventually(func() string { return c.shell.run(describe) }).Should(And(
 			ContainSubstring("To Port: metrics/TCP"), ContainSubstring("To Port: voice/UDP")))
 		Eventually(func() bool {
 			group := c.group("hub")
@@ -31,10 +31,10 @@ var _ = Describe("docs/guides/network-policies.md", Label("docs"), func() {
 				ptr.Deref(status.UpdatedReplicas, 0) > 0 && ptr.Deref(status.UpdatedReplicas, 0) == ptr.Deref(status.Replicas, 0)
 		}).Should(BeTrue(), "servers declare the ports")
 		before := c.serverNames("hub")
-		c.run(page.block(`"Strict"`))
-		Eventually(func() string { return c.run(describe) }).Should(And(
+		c.shell.run(page.block(`"Strict"`))
+		Eventually(func() string { return c.shell.run(describe) }).Should(And(
 			ContainSubstring("CIDR: 10.20.0.0/16"), ContainSubstring("Policy Types: Ingress, Egress")))
-		c.run(page.block(`"Disabled"`))
+		c.shell.run(page.block(`"Disabled"`))
 		Eventually(func() bool {
 			err := c.Client.Get(ctx, c.key("hub-server"), &networkingv1.NetworkPolicy{})
 			return apierrors.IsNotFound(err)

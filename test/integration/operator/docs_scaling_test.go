@@ -26,18 +26,8 @@ var _ = Describe("Scaling, as the manual describes it,", Ordered, orderLong, Lab
 	BeforeAll(func() { c = startDocsCluster() })
 
 	It("starts a group at its floor", func() {
-		c.applySamples("network.yaml")
-		c.apply("hub.yaml", `
-apiVersion: spawnery.cloud/v1alpha1
-kind: ServerGroup
-metadata:
-  name: hub
-  namespace: minecraft
-spec:
-  networkRef:
-    name: production
-  type: Ephemeral
-  image: ghcr.io/spawnery/purpur:26.3-0.34.0
+		c.shell.applySamples("network.yaml")
+		c.shell.apply("hub.yaml", groupManifest("hub", "Ephemeral", `
   maxPlayers: 50
   drain:
     timeoutSeconds: 60
@@ -46,8 +36,8 @@ spec:
     maxReplicas: 8
     spareSlots: 30
     scaleDownStabilizationSeconds: 300
-`)
-		c.waitForRow(getHub, row{
+`))
+		c.shell.waitForRow(getHub, row{
 			"NAME": "hub", "TYPE": "Ephemeral", "PHASE": "Ready", "READY": "2", "REPLICAS": "2",
 			"PLAYERS": "0", "FREE SLOTS": "100", "BOOSTED": "0",
 		})
@@ -58,130 +48,120 @@ spec:
 		// are in whole seconds, so wait for the next second.
 		Eventually(time.Now).Should(BeTemporally(">", c.server(c.hubServers()[1]).CreationTimestamp.Add(time.Second)))
 		expires := fromNow(time.Hour)
-		c.apply("boost.yaml", boostManifest("hub-friday", "hub", 2, expires))
-		c.waitForRow("kubectl get boosts -n minecraft", row{
+		c.shell.apply("boost.yaml", boostManifest("hub-friday", "hub", 2, expires))
+		c.shell.waitForRow("kubectl get boosts -n minecraft", row{
 			"NAME": "hub-friday", "GROUP": "hub", "REPLICAS": "2", "EXPIRES": expires,
 		})
-		c.waitForRow(getHub, row{"READY": "4", "REPLICAS": "4", "PLAYERS": "0", "FREE SLOTS": "200", "BOOSTED": "2"})
-		Expect(c.run("kubectl get boost hub-friday -n minecraft -o jsonpath='{.status}'")).To(BeEmpty())
-		_, stderr := c.tryRun("kubectl explain scaleboost.status")
+		c.shell.waitForRow(getHub, row{"READY": "4", "REPLICAS": "4", "PLAYERS": "0", "FREE SLOTS": "200", "BOOSTED": "2"})
+		Expect(c.shell.run("kubectl get boost hub-friday -n minecraft -o jsonpath='{.status}'")).To(BeEmpty())
+		_, stderr := c.shell.tryRun("kubectl explain scaleboost.status")
 		Expect(stderr).To(ContainSubstring("does not exist"), "the group's status shows the effect of a boost")
 	})
 
 	It("adds up boosts, including a boost without an expiry", func() {
-		c.apply("march.yaml", boostManifest("march", "hub", 1, ""))
-		c.waitForRow(getHub, row{"REPLICAS": "5", "BOOSTED": "3"})
-		c.run("kubectl delete boost march -n minecraft")
-		c.waitForRow(getHub, row{"BOOSTED": "2"})
+		c.shell.apply("march.yaml", boostManifest("march", "hub", 1, ""))
+		c.shell.waitForRow(getHub, row{"REPLICAS": "5", "BOOSTED": "3"})
+		c.shell.run("kubectl delete boost march -n minecraft")
+		c.shell.waitForRow(getHub, row{"BOOSTED": "2"})
 	})
 
 	It("limits boosts to the ceiling", func() {
-		c.apply("many.yaml", boostManifest("many", "hub", 20, fromNow(time.Hour)))
-		c.waitForRow(getHub, row{"READY": "8", "REPLICAS": "8", "BOOSTED": "22"})
-		limited := c.waitForScalingLimited("hub", "True")
+		c.shell.apply("many.yaml", boostManifest("many", "hub", 20, fromNow(time.Hour)))
+		c.shell.waitForRow(getHub, row{"READY": "8", "REPLICAS": "8", "BOOSTED": "22"})
+		limited := waitForScalingLimited(c, "hub", "True")
 		Expect(limited.Reason).To(Equal("MaxReplicasReached"))
 		Expect(limited.Message).To(And(ContainSubstring("boosts require 24 servers"), ContainSubstring("allows 8")))
-		c.run("kubectl delete boost many -n minecraft")
-		Expect(c.waitForScalingLimited("hub", "False").Reason).To(Equal("WithinLimits"))
+		c.shell.run("kubectl delete boost many -n minecraft")
+		Expect(waitForScalingLimited(c, "hub", "False").Reason).To(Equal("WithinLimits"))
 	})
 
 	It("scales down one server at a time after a boost is deleted", func() {
 		oldest := c.hubServers()[:2]
-		c.run("kubectl delete boost hub-friday -n minecraft")
-		c.waitForRow(getHub, row{"BOOSTED": "0", "REPLICAS": "8"})
+		c.shell.run("kubectl delete boost hub-friday -n minecraft")
+		c.shell.waitForRow(getHub, row{"BOOSTED": "0", "REPLICAS": "8"})
 		Consistently(c.hubServers).Should(HaveLen(8), "the stabilization time of five minutes has not passed")
-		c.waitUntilEmptyForASecond(c.hubServers()...)
+		waitUntilEmptyForASecond(c, c.hubServers()...)
 		start := time.Now()
-		c.setStabilization("hub", 1)
+		setStabilization(c, "hub", 1)
 		Eventually(c.hubServers).Should(HaveLen(2))
 		Eventually(c.serverDeletions).Should(HaveLen(6))
 		for i, deletedAt := range c.serverDeletions() {
 			Expect(deletedAt).To(BeTemporally(">=", start.Add(time.Duration(i)*resyncInterval)), "each resync deletes one server")
 		}
 		Expect(c.hubServers()).To(Equal(oldest), "the youngest servers are deleted first")
-		c.setStabilization("hub", 300)
+		setStabilization(c, "hub", 300)
 	})
 
 	It("adds one server for 75 players", func() {
 		servers := c.hubServers()
 		c.kubelet.holdPending.Store(true)
-		c.setPlayers(servers[0], 50)
-		c.setPlayers(servers[1], 25)
+		c.kubelet.setPlayers(servers[0], 50)
+		c.kubelet.setPlayers(servers[1], 25)
 		Eventually(c.hubServers).Should(HaveLen(3), "5 of the 30 spare seats are missing, and one server adds 50")
-		c.waitForRow(getHub, row{"REPLICAS": "3", "READY": "2", "PLAYERS": "75", "FREE SLOTS": "25"})
-		c.waitForDecision("hub", "provisional 75,", "spare 30,", "wanted 0,")
+		c.shell.waitForRow(getHub, row{"REPLICAS": "3", "READY": "2", "PLAYERS": "75", "FREE SLOTS": "25"})
+		waitForDecision(c, "hub", "provisional 75,", "spare 30,", "wanted 0,")
 		Consistently(c.hubServers).Should(HaveLen(3), "the seats of a starting server count as capacity")
 		c.kubelet.holdPending.Store(false)
-		c.waitForRow(getHub, row{"READY": "3", "PLAYERS": "75", "FREE SLOTS": "75"})
+		c.shell.waitForRow(getHub, row{"READY": "3", "PLAYERS": "75", "FREE SLOTS": "75"})
 	})
 
 	It("limits demand to the ceiling and reports the limit", func() {
-		c.run(`kubectl patch servergroup hub -n minecraft --type merge -p '{"spec":{"scaling":{"maxReplicas":3}}}'`)
-		c.setPlayers(c.hubServers()[2], 48)
-		limited := c.waitForScalingLimited("hub", "True")
+		c.shell.run(`kubectl patch servergroup hub -n minecraft --type merge -p '{"spec":{"scaling":{"maxReplicas":3}}}'`)
+		c.kubelet.setPlayers(c.hubServers()[2], 48)
+		limited := waitForScalingLimited(c, "hub", "True")
 		Expect(limited.Reason).To(Equal("MaxReplicasReached"))
 		Expect(limited.Message).To(Equal("demand requires 4 servers, maxReplicas allows 3"))
-		c.run(`kubectl patch servergroup hub -n minecraft --type merge -p '{"spec":{"scaling":{"maxReplicas":8}}}'`)
+		c.shell.run(`kubectl patch servergroup hub -n minecraft --type merge -p '{"spec":{"scaling":{"maxReplicas":8}}}'`)
 		Eventually(c.hubServers).Should(HaveLen(4))
-		Expect(c.waitForScalingLimited("hub", "False").Reason).To(Equal("WithinLimits"))
+		Expect(waitForScalingLimited(c, "hub", "False").Reason).To(Equal("WithinLimits"))
 	})
 
 	It("first deletes a server that never had players", func() {
 		servers := c.hubServers()
-		c.setPlayers(servers[0], 0)
-		c.waitUntilEmptyForASecond(servers[0], servers[3])
-		c.setStabilization("hub", 1)
+		c.kubelet.setPlayers(servers[0], 0)
+		waitUntilEmptyForASecond(c, servers[0], servers[3])
+		setStabilization(c, "hub", 1)
 		// The four servers now have 50, 25, 2 and 50 free seats, and the group must keep 30 free.
 		Eventually(c.hubServers).Should(Equal(servers[:3]), "the fourth server never had a player, so it is deleted first")
 		Consistently(c.hubServers).Should(HaveLen(3), "without the first server, only 27 of the 30 spare seats would be free")
-		c.setStabilization("hub", 300)
+		setStabilization(c, "hub", 300)
 		Eventually(func() *int64 { return c.group("hub").Status.ObservedGeneration }).Should(HaveValue(Equal(c.group("hub").Generation)))
-		c.setPlayers(servers[1], 0)
-		c.setPlayers(servers[2], 0)
-		c.waitUntilEmptyForASecond(servers[1], servers[2])
-		c.setStabilization("hub", 1)
+		c.kubelet.setPlayers(servers[1], 0)
+		c.kubelet.setPlayers(servers[2], 0)
+		waitUntilEmptyForASecond(c, servers[1], servers[2])
+		setStabilization(c, "hub", 1)
 		Eventually(c.hubServers).Should(Equal(servers[:2]), "all servers had players, so the youngest is deleted")
 		Consistently(c.hubServers).Should(HaveLen(2), "the group stays at its floor")
 	})
 
 	It("ends a boost at its expiry time", func() {
-		c.apply("boost.yaml", boostManifest("hub-friday", "hub", 2, fromNow(time.Hour)))
+		c.shell.apply("boost.yaml", boostManifest("hub-friday", "hub", 2, fromNow(time.Hour)))
 		Eventually(c.hubServers).Should(HaveLen(4))
-		c.waitForRow(getHub, row{"BOOSTED": "2"})
+		c.shell.waitForRow(getHub, row{"BOOSTED": "2"})
 		// The expiry comes close only now, so that it does not race with the start of the servers.
 		expires := time.Now().Add(3 * time.Second).Truncate(time.Second)
-		c.apply("boost.yaml", boostManifest("hub-friday", "hub", 2, expires.UTC().Format(time.RFC3339)))
-		c.waitForRow(getHub, row{"BOOSTED": "0"})
+		c.shell.apply("boost.yaml", boostManifest("hub-friday", "hub", 2, expires.UTC().Format(time.RFC3339)))
+		c.shell.waitForRow(getHub, row{"BOOSTED": "0"})
 		Expect(time.Now()).To(BeTemporally(">=", expires))
-		c.run("kubectl get boost hub-friday -n minecraft")
+		c.shell.run("kubectl get boost hub-friday -n minecraft")
 		Eventually(c.hubServers).Should(HaveLen(2))
 	})
 
 	It("reports a rollout that the ceiling blocks", func() {
 		old := c.hubServers()
-		c.run(`kubectl patch servergroup hub -n minecraft --type merge \
+		c.shell.run(`kubectl patch servergroup hub -n minecraft --type merge \
   -p '{"spec":{"image":"ghcr.io/spawnery/purpur:26.4-0.1.0","scaling":{"maxReplicas":2}}}'`)
-		limited := c.waitForScalingLimited("hub", "True")
+		limited := waitForScalingLimited(c, "hub", "True")
 		Expect(limited.Reason).To(Equal("MaxReplicasReached"))
 		Expect(limited.Message).To(And(ContainSubstring("the rollout needs 3 servers"), ContainSubstring("allows 2")))
 		Consistently(c.hubServers).Should(Equal(old))
-		c.run(`kubectl patch servergroup hub -n minecraft --type merge -p '{"spec":{"scaling":{"maxReplicas":3}}}'`)
+		c.shell.run(`kubectl patch servergroup hub -n minecraft --type merge -p '{"spec":{"scaling":{"maxReplicas":3}}}'`)
 		Eventually(c.hubServers).Should(And(HaveLen(2), Not(ContainElements(BeElementOf(old)))))
-		Expect(c.waitForScalingLimited("hub", "False").Reason).To(Equal("WithinLimits"))
+		Expect(waitForScalingLimited(c, "hub", "False").Reason).To(Equal("WithinLimits"))
 	})
 
 	It("deletes empty servers and retires occupied servers for a pin to 0", func() {
-		c.apply("lobby.yaml", `
-apiVersion: spawnery.cloud/v1alpha1
-kind: ServerGroup
-metadata:
-  name: lobby
-  namespace: minecraft
-spec:
-  networkRef:
-    name: production
-  type: Ephemeral
-  image: ghcr.io/spawnery/purpur:26.3-0.34.0
+		c.shell.apply("lobby.yaml", groupManifest("lobby", "Ephemeral", `
   maxPlayers: 50
   drain:
     timeoutSeconds: 3
@@ -189,20 +169,20 @@ spec:
     minReplicas: 2
     maxReplicas: 8
     spareSlots: 30
-`)
-		c.apply("more.yaml", boostManifest("more", "lobby", 2, fromNow(time.Hour)))
-		c.waitForRow(getLobby, row{"READY": "4", "BOOSTED": "2"})
+`))
+		c.shell.apply("more.yaml", boostManifest("more", "lobby", 2, fromNow(time.Hour)))
+		c.shell.waitForRow(getLobby, row{"READY": "4", "BOOSTED": "2"})
 		occupied := c.lobbyServers()[0]
-		c.setPlayers(occupied, 5)
-		c.waitForRow("kubectl get server "+occupied+" -n minecraft", row{"PHASE": "Ready", "PLAYERS": "5"})
+		c.kubelet.setPlayers(occupied, 5)
+		c.shell.waitForRow("kubectl get server "+occupied+" -n minecraft", row{"PHASE": "Ready", "PLAYERS": "5"})
 
 		expires := fromNow(time.Hour)
-		c.apply("none.yaml", pinManifest("none", 0, expires))
-		c.waitForRow("kubectl get boosts -n minecraft", row{"NAME": "none", "MODE": "Exact", "REPLICAS": "0", "EXPIRES": expires})
-		c.waitForPin("0", expires)
+		c.shell.apply("none.yaml", pinManifest("none", 0, expires))
+		c.shell.waitForRow("kubectl get boosts -n minecraft", row{"NAME": "none", "MODE": "Exact", "REPLICAS": "0", "EXPIRES": expires})
+		waitForPin(c, "0", expires)
 		Eventually(c.lobbyServers).Should(Equal([]string{occupied}), "empty servers are deleted without waiting for the stabilization time")
-		c.waitForRow("kubectl get server "+occupied+" -n minecraft", row{"PHASE": "Retiring", "PLAYERS": "5", "REGISTERED": "false"})
-		c.waitForRow(getLobby, row{"PHASE": "Ready", "PLAYERS": "5", "FREE SLOTS": "0", "BOOSTED": "0"})
+		c.shell.waitForRow("kubectl get server "+occupied+" -n minecraft", row{"PHASE": "Retiring", "PLAYERS": "5", "REGISTERED": "false"})
+		c.shell.waitForRow(getLobby, row{"PHASE": "Ready", "PLAYERS": "5", "FREE SLOTS": "0", "BOOSTED": "0"})
 		Consistently(c.lobbyServers).Should(Equal([]string{occupied}), "the server stays until its players leave")
 	})
 
@@ -210,102 +190,92 @@ spec:
 	// instead of the latest creation time, this spec would fail.
 	It("applies the newer of two pins", func() {
 		occupied := c.lobbyServers()[0]
-		older := c.run("kubectl get boost none -n minecraft -o jsonpath='{.metadata.creationTimestamp}'")
+		older := c.shell.run("kubectl get boost none -n minecraft -o jsonpath='{.metadata.creationTimestamp}'")
 		Eventually(func() string { return fromNow(0) }).ShouldNot(Equal(older), "creation times are in whole seconds")
 		expires := fromNow(2 * time.Hour)
-		c.apply("exactly.yaml", pinManifest("exactly-two", 2, expires))
-		c.waitForPin("2", expires)
-		c.waitForRow(getLobby, row{"READY": "2", "REPLICAS": "2", "BOOSTED": "0"})
+		c.shell.apply("exactly.yaml", pinManifest("exactly-two", 2, expires))
+		waitForPin(c, "2", expires)
+		c.shell.waitForRow(getLobby, row{"READY": "2", "REPLICAS": "2", "BOOSTED": "0"})
 		Expect(c.server(occupied).Status.Phase).To(Equal(v1alpha1.ServerReady), "the server is unretired")
 		for _, name := range c.lobbyServers() {
-			c.setPlayers(name, 50)
+			c.kubelet.setPlayers(name, 50)
 		}
-		limited := c.waitForScalingLimited("lobby", "True")
+		limited := waitForScalingLimited(c, "lobby", "True")
 		Expect(limited.Reason).To(Equal("Pinned"))
 		Expect(limited.Message).To(And(ContainSubstring("exactly-two"), ContainSubstring("3 servers"), ContainSubstring("2")))
 		Consistently(c.lobbyServers).Should(HaveLen(2), "a pin is also the ceiling")
 
 		for _, name := range c.lobbyServers() {
-			c.setPlayers(name, 5)
+			c.kubelet.setPlayers(name, 5)
 		}
-		Expect(c.waitForScalingLimited("lobby", "False").Reason).To(Equal("WithinLimits"))
-		c.run(`kubectl patch servergroup lobby -n minecraft --type merge -p '{"spec":{"image":"ghcr.io/spawnery/purpur:26.4-0.1.0"}}'`)
-		limited = c.waitForScalingLimited("lobby", "True")
+		Expect(waitForScalingLimited(c, "lobby", "False").Reason).To(Equal("WithinLimits"))
+		c.shell.run(`kubectl patch servergroup lobby -n minecraft --type merge -p '{"spec":{"image":"ghcr.io/spawnery/purpur:26.4-0.1.0"}}'`)
+		limited = waitForScalingLimited(c, "lobby", "True")
 		Expect(limited.Reason).To(Equal("Pinned"))
 		Expect(limited.Message).To(ContainSubstring("the rollout needs 3 servers"))
 	})
 
 	It("returns to the older pin and then to the floor when the pins are deleted", func() {
-		c.run("kubectl delete boost exactly-two -n minecraft")
-		c.waitForPin("0", c.run("kubectl get boost none -n minecraft -o jsonpath='{.spec.expiresAt}'"))
+		c.shell.run("kubectl delete boost exactly-two -n minecraft")
+		waitForPin(c, "0", c.shell.run("kubectl get boost none -n minecraft -o jsonpath='{.spec.expiresAt}'"))
 		retiring := c.lobbyServers()
 		for _, name := range retiring {
-			c.waitForRow("kubectl get server "+name+" -n minecraft", row{"PHASE": "Retiring"})
+			c.shell.waitForRow("kubectl get server "+name+" -n minecraft", row{"PHASE": "Retiring"})
 		}
-		c.setPlayers(retiring[0], 0)
+		c.kubelet.setPlayers(retiring[0], 0)
 		Eventually(c.lobbyServers).Should(Equal(retiring[1:]), "the last player has left the first server")
-		c.run(`kubectl patch servergroup lobby -n minecraft --type merge -p '{"spec":{"update":{"maxStaleSeconds":2}}}'`)
+		c.shell.run(`kubectl patch servergroup lobby -n minecraft --type merge -p '{"spec":{"update":{"maxStaleSeconds":2}}}'`)
 		Eventually(c.lobbyServers).Should(BeEmpty(), "after maxStaleSeconds the server is drained and deleted")
-		c.waitForRow(getLobby, row{"PHASE": "Ready", "REPLICAS": "0", "READY": "0"})
-		c.run("kubectl delete boost none -n minecraft")
-		c.waitForPin("", "")
-		c.waitForRow(getLobby, row{"READY": "4", "BOOSTED": "2"})
-		c.run("kubectl delete servergroup lobby -n minecraft")
+		c.shell.waitForRow(getLobby, row{"PHASE": "Ready", "REPLICAS": "0", "READY": "0"})
+		c.shell.run("kubectl delete boost none -n minecraft")
+		waitForPin(c, "", "")
+		c.shell.waitForRow(getLobby, row{"READY": "4", "BOOSTED": "2"})
+		c.shell.run("kubectl delete servergroup lobby -n minecraft")
 	})
 
 	It("counts only the playable seats of a server", func() {
-		c.apply("rounds.yaml", `
-apiVersion: spawnery.cloud/v1alpha1
-kind: ServerGroup
-metadata:
-  name: rounds
-  namespace: minecraft
-spec:
-  networkRef:
-    name: production
-  type: Ephemeral
-  image: ghcr.io/spawnery/purpur:26.3-0.34.0
+		c.shell.apply("rounds.yaml", groupManifest("rounds", "Ephemeral", `
   maxPlayers: 100
   playableSlots: 12
   scaling:
     minReplicas: 1
     maxReplicas: 8
     spareSlots: 12
-`)
+`))
 		const getGroup = "kubectl get servergroup rounds -n minecraft"
-		c.waitForRow(getGroup, row{"READY": "2", "FREE SLOTS": "24"})
+		c.shell.waitForRow(getGroup, row{"READY": "2", "FREE SLOTS": "24"})
 		rounds := func() []string { return c.serverNames("rounds") }
 		Consistently(rounds).Should(HaveLen(2), "a new group starts with only one extra server")
-		c.setStabilization("rounds", 1)
+		setStabilization(c, "rounds", 1)
 		Eventually(rounds).Should(HaveLen(1), "normal scale-down deletes the extra server")
-		c.setStabilization("rounds", 300)
-		c.waitForRow(getGroup, row{"FREE SLOTS": "12"})
+		setStabilization(c, "rounds", 300)
+		c.shell.waitForRow(getGroup, row{"FREE SLOTS": "12"})
 		first := rounds()[0]
 		c.kubelet.holdPending.Store(true)
-		c.setPlayers(first, 12)
+		c.kubelet.setPlayers(first, 12)
 		Eventually(rounds).Should(HaveLen(2), "twelve players fill the server, so the next server is created")
-		c.waitForRow(getGroup, row{"PLAYERS": "12", "FREE SLOTS": "0", "READY": "1"})
+		c.shell.waitForRow(getGroup, row{"PLAYERS": "12", "FREE SLOTS": "0", "READY": "1"})
 		c.kubelet.holdPending.Store(false)
-		c.setPlayers(first, 40)
-		c.waitForRow(getGroup, row{"PLAYERS": "40", "FREE SLOTS": "12", "READY": "2"})
+		c.kubelet.setPlayers(first, 40)
+		c.shell.waitForRow(getGroup, row{"PLAYERS": "40", "FREE SLOTS": "12", "READY": "2"})
 		Consistently(rounds).Should(HaveLen(2), "spectators do not add demand")
 		c.kubelet.updateGame(rounds()[1], func(game *gameState) { game.closed = true })
 		Eventually(rounds).Should(HaveLen(3), "the seats behind a closed door are not free")
-		c.run("kubectl delete servergroup rounds -n minecraft --wait=false")
+		c.shell.run("kubectl delete servergroup rounds -n minecraft --wait=false")
 	})
 
 	It("shows a boost on a Persistent group without scaling the group", func() {
-		c.applySamples("servergroup_survival.yaml")
+		c.shell.applySamples("servergroup_survival.yaml")
 		const getGroup = "kubectl get servergroup survival -n minecraft"
-		c.waitForRow(getGroup, row{"TYPE": "Persistent", "READY": "2", "REPLICAS": "2", "BOOSTED": "0"})
-		c.apply("worlds.yaml", boostManifest("worlds", "survival", 3, fromNow(time.Hour)))
-		c.waitForRow(getGroup, row{"REPLICAS": "2", "BOOSTED": "3"})
+		c.shell.waitForRow(getGroup, row{"TYPE": "Persistent", "READY": "2", "REPLICAS": "2", "BOOSTED": "0"})
+		c.shell.apply("worlds.yaml", boostManifest("worlds", "survival", 3, fromNow(time.Hour)))
+		c.shell.waitForRow(getGroup, row{"REPLICAS": "2", "BOOSTED": "3"})
 		Consistently(c.survivalServers).Should(HaveLen(2))
 	})
 
 	It("never writes the spec of a group", func() {
 		for _, verb := range []string{"create", "update", "patch", "delete"} {
-			out, _ := c.tryRun("kubectl auth can-i " + verb + " servergroups.spawnery.cloud -n minecraft" +
+			out, _ := c.shell.tryRun("kubectl auth can-i " + verb + " servergroups.spawnery.cloud -n minecraft" +
 				" --as=" + managerUser)
 			Expect(strings.TrimSpace(out)).To(Equal("no"), verb)
 		}
@@ -317,8 +287,8 @@ spec:
 	})
 
 	It("keeps a boost after its group is deleted", func() {
-		c.run("kubectl delete servergroup hub -n minecraft")
-		c.waitForRow("kubectl get boosts -n minecraft", row{"NAME": "hub-friday", "GROUP": "hub"})
+		c.shell.run("kubectl delete servergroup hub -n minecraft")
+		c.shell.waitForRow("kubectl get boosts -n minecraft", row{"NAME": "hub-friday", "GROUP": "hub"})
 	})
 })
 
@@ -374,11 +344,11 @@ func (c *cluster) lobbyServers() []string { return c.serverNames("lobby") }
 
 // waitForScalingLimited waits until a group's ScalingLimited condition has the given status, and
 // returns the condition.
-func (c *cluster) waitForScalingLimited(group string, status metav1.ConditionStatus) metav1.Condition {
+func waitForScalingLimited(c *cluster, group string, status metav1.ConditionStatus) metav1.Condition {
 	GinkgoHelper()
 	var found metav1.Condition
 	Eventually(func(g Gomega) {
-		out := c.run(`kubectl get servergroup ` + group + ` -n minecraft \
+		out := c.shell.run(`kubectl get servergroup ` + group + ` -n minecraft \
   -o jsonpath='{.status.conditions[?(@.type=="ScalingLimited")]}'`)
 		g.Expect(json.Unmarshal([]byte(out), &found)).To(Succeed(), out)
 		g.Expect(found.Status).To(Equal(status), found.Message)
@@ -387,29 +357,29 @@ func (c *cluster) waitForScalingLimited(group string, status metav1.ConditionSta
 }
 
 // waitForDecision waits until a group's status.lastDecision contains all parts.
-func (c *cluster) waitForDecision(group string, parts ...string) {
+func waitForDecision(c *cluster, group string, parts ...string) {
 	GinkgoHelper()
 	var all []OmegaMatcher
 	for _, part := range parts {
 		all = append(all, ContainSubstring(part))
 	}
 	Eventually(func() string {
-		return c.run("kubectl get servergroup " + group + " -n minecraft -o jsonpath='{.status.lastDecision}'")
+		return c.shell.run("kubectl get servergroup " + group + " -n minecraft -o jsonpath='{.status.lastDecision}'")
 	}).Should(And(all...))
 }
 
 // waitForPin waits until the group "lobby" has these values in status.pinnedReplicas and
 // status.pinnedUntil.
-func (c *cluster) waitForPin(replicas, until string) {
+func waitForPin(c *cluster, replicas, until string) {
 	GinkgoHelper()
 	Eventually(func() string {
-		return c.run(getLobby + " -o jsonpath='{.status.pinnedReplicas} {.status.pinnedUntil}'")
+		return c.shell.run(getLobby + " -o jsonpath='{.status.pinnedReplicas} {.status.pinnedUntil}'")
 	}).Should(Equal(replicas + " " + until))
 }
 
 // waitUntilEmptyForASecond waits until a stabilization time of one second has passed for all of these
 // servers, so that a scale-down may choose any of them.
-func (c *cluster) waitUntilEmptyForASecond(servers ...string) {
+func waitUntilEmptyForASecond(c *cluster, servers ...string) {
 	GinkgoHelper()
 	for _, name := range servers {
 		Eventually(func(g Gomega) {
@@ -422,8 +392,8 @@ func (c *cluster) waitUntilEmptyForASecond(servers ...string) {
 }
 
 // setStabilization sets how long a server must be empty before a scale-down deletes it.
-func (c *cluster) setStabilization(group string, seconds int) {
+func setStabilization(c *cluster, group string, seconds int) {
 	GinkgoHelper()
-	c.run(fmt.Sprintf(`kubectl patch servergroup %s -n minecraft --type merge \
+	c.shell.run(fmt.Sprintf(`kubectl patch servergroup %s -n minecraft --type merge \
   -p '{"spec":{"scaling":{"scaleDownStabilizationSeconds":%d}}}'`, group, seconds))
 }

@@ -49,11 +49,11 @@ var _ = Describe("Persistent storage, as the manual describes it,", Ordered, ord
 	})
 
 	It("labels each claim with its network, group and server", func() {
-		c.applySamples("network.yaml")
-		c.apply("survival.yaml", survivalManifest(3))
+		c.shell.applySamples("network.yaml")
+		c.shell.apply("survival.yaml", survivalManifest(3))
 		c.waitForSurvivalReady("3")
 		var names []string
-		for _, row := range parseTable(c.runStorageCommand(findClaims)) {
+		for _, row := range parseTable(runStorageCommand(c, findClaims)) {
 			names = append(names, row["NAME"])
 		}
 		Expect(names).To(Equal([]string{"survival-0-data", "survival-1-data", "survival-2-data"}))
@@ -65,15 +65,15 @@ var _ = Describe("Persistent storage, as the manual describes it,", Ordered, ord
 				"spawnery.cloud/group": "survival", "spawnery.cloud/server": strings.TrimSuffix(name, "-data"),
 			}))
 		}
-		Expect(c.runStorageCommand(compareClaims)).To(And(
+		Expect(runStorageCommand(c, compareClaims)).To(And(
 			MatchRegexp(`persistentvolumeclaim/survival-2-data .* survival-2\n`), MatchRegexp(`server.spawnery.cloud/survival-2 `)))
-		defaults := c.run(getSurvival + ` -o jsonpath='{.spec.drain.timeoutSeconds} {.spec.failedRetentionSeconds} {.spec.terminationGracePeriodSeconds}'`)
+		defaults := c.shell.run(getSurvival + ` -o jsonpath='{.spec.drain.timeoutSeconds} {.spec.failedRetentionSeconds} {.spec.terminationGracePeriodSeconds}'`)
 		Expect(defaults).To(Equal("60 3600 60"))
 	})
 
 	It("does not allow the operator to delete or update a claim", func() {
 		canI := func(verb string) string {
-			out, _ := c.tryRun("kubectl auth can-i " + verb + " persistentvolumeclaims -n minecraft" +
+			out, _ := c.shell.tryRun("kubectl auth can-i " + verb + " persistentvolumeclaims -n minecraft" +
 				" --as=" + managerUser)
 			return strings.TrimSpace(out)
 		}
@@ -87,40 +87,40 @@ var _ = Describe("Persistent storage, as the manual describes it,", Ordered, ord
 
 	It("mounts the same claim after a Server is deleted", func() {
 		before, serverUID := c.claim("survival-1-data"), c.server("survival-1").UID
-		c.run("kubectl delete server survival-1 -n minecraft")
+		c.shell.run("kubectl delete server survival-1 -n minecraft")
 		Eventually(func(g Gomega) {
 			recreated := c.server("survival-1")
 			g.Expect(recreated.UID).NotTo(Or(Equal(serverUID), BeEmpty()))
 			g.Expect(recreated.Status.Phase).To(Equal(v1alpha1.ServerReady))
 		}).Should(Succeed())
 		Expect(c.claim("survival-1-data").UID).To(Equal(before.UID))
-		mounted := c.run(`kubectl get pod survival-1 -n minecraft -o jsonpath='{.spec.volumes[*].persistentVolumeClaim.claimName}'`)
+		mounted := c.shell.run(`kubectl get pod survival-1 -n minecraft -o jsonpath='{.spec.volumes[*].persistentVolumeClaim.claimName}'`)
 		Expect(mounted).To(Equal("survival-1-data"))
 	})
 
 	// The spec raises drain.timeoutSeconds so that it can observe the drain, and then lowers it to
 	// end the drain.
 	It("removes the highest ordinal first, even if it has players", func() {
-		c.setPlayers("survival-2", 3)
-		c.waitForRow("kubectl get server survival-2 -n minecraft", row{"PLAYERS": "3"})
-		c.runStorageCommand(raiseDeadline)
-		c.run(`kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"replicas":1}}'`)
+		c.kubelet.setPlayers("survival-2", 3)
+		c.shell.waitForRow("kubectl get server survival-2 -n minecraft", row{"PLAYERS": "3"})
+		runStorageCommand(c, raiseDeadline)
+		c.shell.run(`kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"replicas":1}}'`)
 		Eventually(func() string {
-			return c.run(`kubectl get server survival-2 -n minecraft -o jsonpath='{.status.phase} {.status.conditions[?(@.type=="Ready")].reason}'`)
+			return c.shell.run(`kubectl get server survival-2 -n minecraft -o jsonpath='{.status.phase} {.status.conditions[?(@.type=="Ready")].reason}'`)
 		}).Should(Equal("Draining SurplusOrdinal"), "the highest ordinal is drained although it has players")
 		Consistently(c.survivalServers).
 			Should(ConsistOf("survival-0", "survival-1"), "survival-1 waits for survival-2 although it is empty")
-		c.run(`kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"drain":{"timeoutSeconds":1}}}'`)
+		c.shell.run(`kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"drain":{"timeoutSeconds":1}}}'`)
 		Eventually(c.survivalServers).Should(Equal([]string{"survival-0"}))
 		c.waitForSurvivalReady("1")
-		Expect(parseTable(c.runStorageCommand(findClaims))).To(HaveLen(3), "all claims remain")
-		Expect(c.runStorageCommand(compareClaims)).NotTo(ContainSubstring("server.spawnery.cloud/survival-2"), "the claim of survival-2 is an orphan")
+		Expect(parseTable(runStorageCommand(c, findClaims))).To(HaveLen(3), "all claims remain")
+		Expect(runStorageCommand(c, compareClaims)).NotTo(ContainSubstring("server.spawnery.cloud/survival-2"), "the claim of survival-2 is an orphan")
 	})
 
 	It("lets the user delete an orphaned claim", func() {
 		before := c.claim("survival-1-data").UID
-		Expect(c.runStorageCommand(deleteClaim)).To(ContainSubstring(`"survival-2-data" deleted`))
-		c.run(`kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"replicas":2}}'`)
+		Expect(runStorageCommand(c, deleteClaim)).To(ContainSubstring(`"survival-2-data" deleted`))
+		c.shell.run(`kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"replicas":2}}'`)
 		c.waitForSurvivalReady("2")
 		Expect(c.claim("survival-1-data").UID).To(Equal(before), "survival-1 uses its existing claim")
 	})
@@ -129,20 +129,20 @@ var _ = Describe("Persistent storage, as the manual describes it,", Ordered, ord
 		claim := podspec.BuildDataClaim(c.group("survival"), 2)
 		claim.Labels = nil
 		c.create(claim)
-		c.run(`kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"replicas":3}}'`)
+		c.shell.run(`kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"replicas":3}}'`)
 		Eventually(func() string {
-			return c.run(`kubectl get server survival-2 -n minecraft --ignore-not-found -o jsonpath='{.status.conditions[?(@.type=="Accepted")].reason}'`)
+			return c.shell.run(`kubectl get server survival-2 -n minecraft --ignore-not-found -o jsonpath='{.status.conditions[?(@.type=="Accepted")].reason}'`)
 		}).Should(Equal("ClaimNotOurs"))
-		c.run("kubectl label pvc survival-2-data -n minecraft spawnery.cloud/managed-by=spawnery-operator")
+		c.shell.run("kubectl label pvc survival-2-data -n minecraft spawnery.cloud/managed-by=spawnery-operator")
 		c.waitForSurvivalReady("3")
 	})
 
 	It("rolls out a new image one ordinal at a time", func() {
 		const image = "ghcr.io/spawnery/purpur:26.4-0.1.0"
-		outages := c.recordOutages()
+		outages := recordOutages(c)
 		c.kubelet.holdPending.Store(true)
-		c.run(`kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"image":"` + image + `"}}'`)
-		Eventually(func() string { return c.runStorageCommand(showAvailable) }).Should(
+		c.shell.run(`kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"image":"` + image + `"}}'`)
+		Eventually(func() string { return runStorageCommand(c, showAvailable) }).Should(
 			HavePrefix("MinimumReplicasUnready: ready servers: 2, minimum: 3; survival-2 has been starting since "))
 		Eventually(outages).Should(HaveLen(2))
 		Consistently(outages).Should(Equal([]string{"", "survival-2"}))
@@ -154,7 +154,7 @@ var _ = Describe("Persistent storage, as the manual describes it,", Ordered, ord
 		}).Should(Succeed())
 		Eventually(outages).Should(Equal([]string{"", "survival-2", "", "survival-1", "", "survival-0", ""}), "the highest ordinal is replaced first")
 		for _, name := range []string{"survival-0", "survival-1", "survival-2"} {
-			Expect(c.run("kubectl get pod " + name + " -n minecraft -o jsonpath='{.spec.containers[0].image}'")).To(Equal(image))
+			Expect(c.shell.run("kubectl get pod " + name + " -n minecraft -o jsonpath='{.spec.containers[0].image}'")).To(Equal(image))
 		}
 	})
 
@@ -165,35 +165,35 @@ var _ = Describe("Persistent storage, as the manual describes it,", Ordered, ord
 		guide := c.page(deadNodePage)
 		before := c.server("survival-0").UID
 		c.kubelet.holdTerminating.Store(true)
-		c.run("kubectl delete pod survival-0 -n minecraft --grace-period=1 --wait=false")
+		c.shell.run("kubectl delete pod survival-0 -n minecraft --grace-period=1 --wait=false")
 		c.advanceClock(29 * time.Second) // The manager's own timer covers the rest of the wait.
 		Eventually(func(g Gomega) {
 			g.Expect(c.server("survival-0").UID).NotTo(Or(Equal(before), BeEmpty()))
-			g.Expect(c.runStorageCommand(showAccepted)).To(HavePrefix(`PodNameTerminating: pod survival-0 is still terminating on node "` + nodeName + `".`))
+			g.Expect(runStorageCommand(c, showAccepted)).To(HavePrefix(`PodNameTerminating: pod survival-0 is still terminating on node "` + nodeName + `".`))
 		}).Should(Succeed(), "the operator stops waiting for the pod 30 seconds after its grace period")
-		Expect(c.run(guide.block(showAccepted))).To(Equal(c.runStorageCommand(showAccepted)))
+		Expect(c.shell.run(guide.block(showAccepted))).To(Equal(runStorageCommand(c, showAccepted)))
 		c.advanceClock(6 * time.Second) // The manager checks the pod every five seconds.
 		Consistently(func(g Gomega) {
-			state := c.run(`kubectl get server survival-0 -n minecraft -o jsonpath='{.status.phase}{.status.startedAt}{.status.failedAt}'`)
+			state := c.shell.run(`kubectl get server survival-0 -n minecraft -o jsonpath='{.status.phase}{.status.startedAt}{.status.failedAt}'`)
 			g.Expect(state).To(Equal("Pending"), "the server has not failed, and its startup deadline has not started")
-			g.Expect(c.runStorageCommand(showFailures)).To(HavePrefix("0 "))
+			g.Expect(runStorageCommand(c, showFailures)).To(HavePrefix("0 "))
 		}).WithPolling(resyncInterval).Should(Succeed())
-		Expect(c.run(guide.block("get volumeattachments"))).To(ContainSubstring(nodeName))
-		Expect(c.runStorageCommand(showAccepted)).To(ContainSubstring(strings.TrimSpace(c.page(storagePage).block(forceDeletePod))), "the message contains the page's command")
+		Expect(c.shell.run(guide.block("get volumeattachments"))).To(ContainSubstring(nodeName))
+		Expect(runStorageCommand(c, showAccepted)).To(ContainSubstring(strings.TrimSpace(c.page(storagePage).block(forceDeletePod))), "the message contains the page's command")
 		Expect(strings.TrimSpace(guide.block(forceDeletePod))).To(Equal(strings.TrimSpace(c.page(storagePage).block(forceDeletePod))))
-		_, _ = c.tryRun(guide.block(forceDeletePod)) // The error is ignored. kubectl warns about the forced deletion, as the page does.
+		_, _ = c.shell.tryRun(guide.block(forceDeletePod)) // The error is ignored. kubectl warns about the forced deletion, as the page does.
 		c.kubelet.holdTerminating.Store(false)
-		Expect(c.run(guide.block("kubectl wait"))).To(ContainSubstring("condition met"))
+		Expect(c.shell.run(guide.block("kubectl wait"))).To(ContainSubstring("condition met"))
 		guide.expectAllUsedInOrder()
 		c.waitForSurvivalReady("3")
 	})
 
 	It("keeps the claims after their group is deleted", func() {
-		c.run("kubectl delete servergroup survival -n minecraft")
-		c.run("kubectl delete servers -n minecraft -l spawnery.cloud/group=survival")
-		c.run("kubectl delete network production -n minecraft")
+		c.shell.run("kubectl delete servergroup survival -n minecraft")
+		c.shell.run("kubectl delete servers -n minecraft -l spawnery.cloud/group=survival")
+		c.shell.run("kubectl delete network production -n minecraft")
 		Expect(c.servers()).To(BeEmpty())
-		Expect(parseTable(c.runStorageCommand(findClaims))).To(HaveLen(3))
+		Expect(parseTable(runStorageCommand(c, findClaims))).To(HaveLen(3))
 	})
 
 	It("shows only commands that the previous specs have run", func() {
@@ -206,87 +206,78 @@ var _ = Describe(stalledPage, Label("docs", "storage"), func() {
 	It("recovers a world after six failed starts", func() {
 		c := startDocsCluster(func(c *cluster) { c.startupDeadline = 300 * time.Second })
 		c.kubelet.holdPending.Store(true) // The pod stays Pending, as it does if its claim is never bound.
-		c.applySamples("network.yaml")
-		c.apply("survival.yaml", survivalManifest(1))
+		c.shell.applySamples("network.yaml")
+		c.shell.apply("survival.yaml", survivalManifest(1))
 
 		By("failing six starts")
 		var failures []time.Time
 		for n := 1; n <= 6; n++ {
-			failures = append(failures, c.failStartup(n))
+			failures = append(failures, failStartup(c, n))
 			if n < 6 {
-				Expect(c.survivalCondition("Degraded")).To(HavePrefix("False NoRecentFailures"), "the group is not Degraded before the sixth failure")
+				Expect(survivalCondition(c, "Degraded")).To(HavePrefix("False NoRecentFailures"), "the group is not Degraded before the sixth failure")
 				c.advanceClock(160 * time.Second)
-				Eventually(func() string { return c.survivalCondition("BackingOff") }).Should(And(
+				Eventually(func() string { return survivalCondition(c, "BackingOff") }).Should(And(
 					HavePrefix("False NoRecentFailures no server has failed to start recently"),
 					ContainSubstring(fmt.Sprintf("%d of 6 attempts failed", n))))
-				c.expireRetention()
+				expireRetention(c)
 			}
 		}
 		for n := 1; n < 6; n++ {
 			Expect(failures[n].Sub(failures[n-1])).To(BeNumerically("~", 3900*time.Second, time.Minute))
 		}
 		Expect(failures[5].Sub(failures[0])).To(BeNumerically("~", 19500*time.Second, 3*time.Minute), "about five and a half hours")
-		Eventually(func() string { return c.survivalCondition("Degraded") }).Should(HavePrefix("True CrashLoopBackoff 6 attempts in a row failed"))
-		Expect(c.survivalCondition("BackingOff")).To(HavePrefix("False GaveUp"))
+		Eventually(func() string { return survivalCondition(c, "Degraded") }).Should(HavePrefix("True CrashLoopBackoff 6 attempts in a row failed"))
+		Expect(survivalCondition(c, "BackingOff")).To(HavePrefix("False GaveUp"))
 
 		By("diagnosing the failure")
 		guide := c.page(stalledPage)
-		Expect(c.run(guide.block(showFailures))).To(Equal("6 " + failures[5].Format(time.RFC3339) + "\n"))
-		Expect(c.run(guide.block(showAvailable))).To(HavePrefix("ready servers: 0, minimum: 1; survival-0 failed at " + failures[5].Format(time.RFC3339)))
-		Expect(c.run(guide.block("describe pvc"))).To(And(HavePrefix("StartupTimeout: The server did not become Ready within 5m0s"),
+		Expect(c.shell.run(guide.block(showFailures))).To(Equal("6 " + failures[5].Format(time.RFC3339) + "\n"))
+		Expect(c.shell.run(guide.block(showAvailable))).To(HavePrefix("ready servers: 0, minimum: 1; survival-0 failed at " + failures[5].Format(time.RFC3339)))
+		Expect(c.shell.run(guide.block("describe pvc"))).To(And(HavePrefix("StartupTimeout: The server did not become Ready within 5m0s"),
 			ContainSubstring("survival-0-data")))
 		claim := c.claim("survival-0-data")
 		c.advanceClock(3600 * time.Second)
 		Eventually(c.servers).Should(BeEmpty(), "the failed server is deleted after its retention time")
-		Eventually(func() string { return c.run(guide.block(showAvailable)) }).Should(ContainSubstring("ordinal 0 is waiting because too many starts have failed"))
+		Eventually(func() string { return c.shell.run(guide.block(showAvailable)) }).Should(ContainSubstring("ordinal 0 is waiting because too many starts have failed"))
 		c.kubelet.holdPending.Store(false)
 		c.advanceClock(24 * time.Hour)
 		Consistently(c.servers).Should(BeEmpty(), "the group waits for a manual retry")
 
 		By("retrying")
-		c.run(guide.block("spawnery.cloud/retry"))
+		c.shell.run(guide.block("spawnery.cloud/retry"))
 		Eventually(c.servers).Should(HaveLen(1))
-		c.run(guide.block("delete server"))
-		Expect(c.run(guide.block("kubectl wait"))).To(ContainSubstring("condition met"))
+		c.shell.run(guide.block("delete server"))
+		Expect(c.shell.run(guide.block("kubectl wait"))).To(ContainSubstring("condition met"))
 		guide.expectAllUsedInOrder()
 		Expect(c.claim("survival-0-data").UID).To(Equal(claim.UID))
-		Expect(c.runStorageCommand(showFailures)).To(Equal("0 " + failures[5].Format(time.RFC3339)))
+		Expect(runStorageCommand(c, showFailures)).To(Equal("0 " + failures[5].Format(time.RFC3339)))
 	})
 })
 
 // runStorageCommand runs the command of storagePage that contains the given text.
-func (c *cluster) runStorageCommand(command string) string {
+func runStorageCommand(c *cluster, command string) string {
 	GinkgoHelper()
-	return c.run(c.page(storagePage).block(command))
+	return c.shell.run(c.page(storagePage).block(command))
 }
 
 // survivalManifest returns a Persistent group that omits every field that has a default.
 func survivalManifest(replicas int) string {
-	return fmt.Sprintf(`
-apiVersion: spawnery.cloud/v1alpha1
-kind: ServerGroup
-metadata:
-  name: survival
-  namespace: minecraft
-spec:
-  networkRef: {name: production}
-  type: Persistent
-  image: ghcr.io/spawnery/purpur:26.3-0.34.0
+	return groupManifest("survival", "Persistent", fmt.Sprintf(`
   maxPlayers: 30
   replicas: %d
   storage: {size: 1Gi}
-`, replicas)
+`, replicas))
 }
 
 func (c *cluster) waitForSurvivalReady(replicas string) {
 	GinkgoHelper()
-	c.waitForRow(getSurvival, row{"PHASE": "Ready", "READY": replicas, "REPLICAS": replicas})
+	c.shell.waitForRow(getSurvival, row{"PHASE": "Ready", "READY": replicas, "REPLICAS": replicas})
 }
 
 // recordOutages watches the first three ordinals until the spec ends. The returned function lists
 // each state so far: the names of the servers that are missing, deleted or not Ready. Polling could
 // miss a short outage.
-func (c *cluster) recordOutages() func() []string {
+func recordOutages(c *cluster) func() []string {
 	GinkgoHelper()
 	watcher, err := client.NewWithWatch(c.Config, client.Options{Scheme: c.Scheme})
 	Expect(err).NotTo(HaveOccurred())
@@ -323,14 +314,14 @@ func (c *cluster) recordOutages() func() []string {
 }
 
 // survivalCondition returns the status, reason and message of a condition of the group survival.
-func (c *cluster) survivalCondition(condition string) string {
+func survivalCondition(c *cluster, condition string) string {
 	GinkgoHelper()
-	return c.run(getSurvival + ` -o jsonpath='{range .status.conditions[?(@.type=="` + condition + `")]}{.status} {.reason} {.message}{end}'`)
+	return c.shell.run(getSurvival + ` -o jsonpath='{range .status.conditions[?(@.type=="` + condition + `")]}{.status} {.reason} {.message}{end}'`)
 }
 
 // failStartup advances the clock past the startup deadline of survival-0. It returns the time of
 // the failure from the group's status.
-func (c *cluster) failStartup(attempt int) time.Time {
+func failStartup(c *cluster, attempt int) time.Time {
 	GinkgoHelper()
 	Eventually(func(g Gomega) {
 		server := c.server("survival-0")
@@ -341,7 +332,7 @@ func (c *cluster) failStartup(attempt int) time.Time {
 	c.advanceClock(300 * time.Second)
 	var failedAt time.Time
 	Eventually(func(g Gomega) {
-		count, last, _ := strings.Cut(c.runStorageCommand(showFailures), " ")
+		count, last, _ := strings.Cut(runStorageCommand(c, showFailures), " ")
 		g.Expect(count).To(Equal(strconv.Itoa(attempt)))
 		var err error
 		failedAt, err = time.Parse(time.RFC3339, last)
@@ -353,7 +344,7 @@ func (c *cluster) failStartup(attempt int) time.Time {
 
 // expireRetention advances the clock until failedRetentionSeconds (3600) have passed for
 // survival-0, and waits until it is recreated. The caller has already advanced 160 seconds.
-func (c *cluster) expireRetention() {
+func expireRetention(c *cluster) {
 	GinkgoHelper()
 	failedUID := c.server("survival-0").UID
 	c.advanceClock(3440 * time.Second)

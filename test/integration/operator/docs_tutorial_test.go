@@ -24,13 +24,13 @@ var _ = Describe("docs/getting-started/first-paper-network.md", Label("docs"), f
 		Expect(steps).To(HaveLen(strings.Count(page, "```")/2), "every code block must be a step")
 		for _, step := range steps {
 			if file, manifest, commands := step[1], step[2], step[3]; file != "" {
-				c.writeFile(file, manifest)
+				c.shell.writeFile(file, manifest)
 			} else {
-				c.run("set -e\n" + commands)
+				c.shell.run("set -e\n" + commands)
 			}
 		}
-		c.waitForRow(getHub, row{"PHASE": "Ready", "READY": "2"})
-		c.waitForRow("kubectl get servers -n minecraft", row{"NAME": "survival-0", "PHASE": "Ready"})
-		c.waitForRow("kubectl get proxygroup edge -n minecraft", row{"ADDRESS": "203.0.113.7:30565"})
+		c.shell.waitForRow(getHub, row{"PHASE": "Ready", "READY": "2"})
+		c.shell.waitForRow("kubectl get servers -n minecraft", row{"NAME": "survival-0", "PHASE": "Ready"})
+		c.shell.waitForRow("kubectl get proxygroup edge -n minecraft", row{"ADDRESS": "203.0.113.7:30565"})
 	})
 })

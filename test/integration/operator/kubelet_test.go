@@ -102,6 +102,11 @@ func (k *fakeKubelet) updateGame(server string, change func(*gameState)) {
 	}
 }
 
+// setPlayers sets the player count that the agent of a server reports.
+func (k *fakeKubelet) setPlayers(server string, players int32) {
+	k.updateGame(server, func(game *gameState) { game.players = players })
+}
+
 func (k *fakeKubelet) startAgent(ctx context.Context, pod *corev1.Pod) {
 	k.mu.Lock()
 	defer k.mu.Unlock()

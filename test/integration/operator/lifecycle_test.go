@@ -79,12 +79,12 @@ var _ = Describe("The operator", Ordered, orderLong, Label("lifecycle"), func() 
 	It("scales a full group up and an empty group down", func() {
 		Eventually(c.readyHubs).Should(HaveLen(2), "the extra server from the start is deleted after the stabilization time")
 		for _, name := range c.readyHubs() {
-			c.setPlayers(name, 40)
+			c.kubelet.setPlayers(name, 40)
 		}
 		Eventually(c.readyHubs).Should(HaveLen(3), "20 free seats are fewer than the 30 spare seats")
 		Eventually(func() *int32 { return c.group("hub").Status.FreeSlots }).Should(HaveValue(BeEquivalentTo(70)))
 		for _, name := range c.readyHubs() {
-			c.setPlayers(name, 0)
+			c.kubelet.setPlayers(name, 0)
 		}
 		Eventually(c.readyHubs).Should(HaveLen(2))
 	})
@@ -119,31 +119,31 @@ var _ = Describe("The operator", Ordered, orderLong, Label("lifecycle"), func() 
 	It("allows the eviction of empty servers only", func() {
 		Eventually(c.readyHubs).Should(HaveLen(2))
 		occupied, empty := c.readyHubs()[0], c.readyHubs()[1]
-		c.setPlayers(occupied, 1)
-		c.waitForProtection(occupied, 1)
-		c.expectEvictionRefused(occupied)
+		c.kubelet.setPlayers(occupied, 1)
+		waitForProtection(c, occupied, 1)
+		expectEvictionRefused(c, occupied)
 
 		By("evicting the empty server")
-		Expect(c.evict(empty)).To(Succeed(), "an empty server must not block a node drain")
+		Expect(evict(c, empty)).To(Succeed(), "an empty server must not block a node drain")
 		Eventually(c.readyHubs).Should(And(HaveLen(2), ContainElement(occupied), Not(ContainElement(empty))))
-		c.expectEvictionRefused(occupied)
+		expectEvictionRefused(c, occupied)
 
 		By("occupying a second server")
 		second := c.readyHubs()[0]
 		if second == occupied {
 			second = c.readyHubs()[1]
 		}
-		c.setPlayers(second, 1)
-		c.waitForProtection(second, 2)
-		c.expectEvictionRefused(occupied)
-		c.expectEvictionRefused(second)
+		c.kubelet.setPlayers(second, 1)
+		waitForProtection(c, second, 2)
+		expectEvictionRefused(c, occupied)
+		expectEvictionRefused(c, second)
 
 		By("emptying the servers")
-		c.setPlayers(second, 0)
-		Eventually(func() error { return c.evict(second) }).Should(Succeed(), "its player has left")
-		c.expectEvictionRefused(occupied)
-		c.setPlayers(occupied, 0)
-		Eventually(func() error { return c.evict(occupied) }).Should(Succeed())
+		c.kubelet.setPlayers(second, 0)
+		Eventually(func() error { return evict(c, second) }).Should(Succeed(), "its player has left")
+		expectEvictionRefused(c, occupied)
+		c.kubelet.setPlayers(occupied, 0)
+		Eventually(func() error { return evict(c, occupied) }).Should(Succeed())
 		Eventually(c.readyHubs).Should(HaveLen(2))
 	})
 
@@ -151,7 +151,7 @@ var _ = Describe("The operator", Ordered, orderLong, Label("lifecycle"), func() 
 	// drain.timeoutSeconds. The spec lowers that field after it has observed the drain.
 	It("drains and replaces a deleted server", func() {
 		name := c.readyHubs()[0]
-		c.setPlayers(name, 1)
+		c.kubelet.setPlayers(name, 1)
 		Eventually(func() *int32 { return c.server(name).Status.Players }).Should(HaveValue(BeEquivalentTo(1)))
 		Expect(c.Client.Delete(ctx, c.server(name))).To(Succeed())
 		Eventually(func() v1alpha1.ServerPhase { return c.server(name).Status.Phase }).Should(Equal(v1alpha1.ServerDraining))
@@ -180,7 +180,7 @@ var _ = Describe("The operator", Ordered, orderLong, Label("lifecycle"), func() 
 
 	// The claim has no StorageClass, so the API server refuses to expand it.
 	It("reports a claim that cannot be expanded", func() {
-		c.bindClaim("survival-0-data")
+		bindClaim(c, "survival-0-data")
 		c.patchGroup("survival", func(group *v1alpha1.ServerGroup) { group.Spec.Storage.Size = new(resource.MustParse("2Gi")) })
 		Eventually(func(g Gomega) {
 			refused := apimeta.FindStatusCondition(c.group("survival").Status.Conditions, v1alpha1.ConditionStorageResize)
@@ -194,10 +194,10 @@ var _ = Describe("The operator", Ordered, orderLong, Label("lifecycle"), func() 
 	It("applies the replicas and the node port of a ProxyGroup", func() {
 		Eventually(func() string { return c.proxyGroup().Status.Address }).Should(Equal("203.0.113.7:30565"))
 		for _, replicas := range []int32{2, 1} {
-			c.patchProxyGroup(func(group *v1alpha1.ProxyGroup) { group.Spec.Replicas = replicas })
+			patchProxyGroup(c, func(group *v1alpha1.ProxyGroup) { group.Spec.Replicas = replicas })
 			Eventually(func() *int32 { return c.proxyGroup().Status.ReadyReplicas }).Should(HaveValue(Equal(replicas)))
 		}
-		c.patchProxyGroup(func(group *v1alpha1.ProxyGroup) { group.Spec.Expose.NodePort.Port = 30566 })
+		patchProxyGroup(c, func(group *v1alpha1.ProxyGroup) { group.Spec.Expose.NodePort.Port = 30566 })
 		Eventually(func() string { return c.proxyGroup().Status.Address }).Should(Equal("203.0.113.7:30566"))
 		Eventually(func(g Gomega) {
 			var service corev1.Service
@@ -224,9 +224,9 @@ var _ = Describe("The operator", Ordered, orderLong, Label("lifecycle"), func() 
 
 	It("keeps the servers when the only node is cordoned", func() {
 		Eventually(c.readyHubs).Should(HaveLen(2))
-		c.setPlayers(c.readyHubs()[0], 1)
+		c.kubelet.setPlayers(c.readyHubs()[0], 1)
 		before := c.serverUIDs()
-		c.cordon(nodeName)
+		cordon(c, nodeName)
 		for _, name := range []string{"hub", "survival"} {
 			Eventually(func(g Gomega) {
 				draining := apimeta.FindStatusCondition(c.group(name).Status.Conditions, v1alpha1.ConditionNodeDraining)
@@ -252,7 +252,7 @@ var _ = Describe("The operator", Ordered, orderLong, Label("lifecycle"), func() 
 		Expect(occupied).NotTo(BeEmpty())
 		c.addNode(secondNode, "203.0.113.8")
 		Eventually(func(g Gomega) {
-			podNodes := c.nodesByPod()
+			podNodes := nodesByPod(c)
 			g.Expect(podNodes).To(HaveLen(4))
 			g.Expect(c.servers()).To(HaveLen(4))
 			g.Expect(podNodes).To(HaveEach(secondNode))
@@ -371,7 +371,7 @@ func (c *cluster) proxyGroup() *v1alpha1.ProxyGroup {
 	return group
 }
 
-func (c *cluster) patchProxyGroup(change func(*v1alpha1.ProxyGroup)) {
+func patchProxyGroup(c *cluster, change func(*v1alpha1.ProxyGroup)) {
 	GinkgoHelper()
 	before := c.proxyGroup()
 	after := before.DeepCopy()
@@ -402,7 +402,7 @@ func (c *cluster) serverUIDs() []string {
 }
 
 // evict requests the eviction of a pod, like kubectl drain or a node autoscaler.
-func (c *cluster) evict(name string) error {
+func evict(c *cluster, name string) error {
 	return c.kube.PolicyV1().Evictions(c.namespace).Evict(ctx, &policyv1.Eviction{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name},
 	})
@@ -410,7 +410,7 @@ func (c *cluster) evict(name string) error {
 
 // waitForProtection waits until a server's pod is labelled as occupied and the hub's
 // PodDisruptionBudget has status.currentHealthy equal to count.
-func (c *cluster) waitForProtection(name string, count int32) {
+func waitForProtection(c *cluster, name string, count int32) {
 	GinkgoHelper()
 	Eventually(func(g Gomega) {
 		var pod corev1.Pod
@@ -423,9 +423,9 @@ func (c *cluster) waitForProtection(name string, count int32) {
 	}).Should(Succeed())
 }
 
-func (c *cluster) expectEvictionRefused(name string) {
+func expectEvictionRefused(c *cluster, name string) {
 	GinkgoHelper()
-	err := c.evict(name)
+	err := evict(c, name)
 	Expect(apierrors.IsTooManyRequests(err)).To(BeTrue(), "%v", err)
 	Expect(apierrors.HasStatusCause(err, policyv1.DisruptionBudgetCause)).To(BeTrue(), "%v", err)
 	Expect(err).To(MatchError(ContainSubstring("disruption budget")))
@@ -443,7 +443,7 @@ func (c *cluster) hubPolicyTypes() []networkingv1.PolicyType {
 	return policy.Spec.PolicyTypes
 }
 
-func (c *cluster) cordon(name string) {
+func cordon(c *cluster, name string) {
 	GinkgoHelper()
 	var node corev1.Node
 	Expect(c.Client.Get(ctx, client.ObjectKey{Name: name}, &node)).To(Succeed())
@@ -453,7 +453,7 @@ func (c *cluster) cordon(name string) {
 }
 
 // nodesByPod returns the node of each server pod that is not being deleted.
-func (c *cluster) nodesByPod() map[string]string {
+func nodesByPod(c *cluster) map[string]string {
 	GinkgoHelper()
 	var pods corev1.PodList
 	Expect(c.Client.List(ctx, &pods, client.InNamespace(c.namespace),
@@ -468,7 +468,7 @@ func (c *cluster) nodesByPod() map[string]string {
 }
 
 // bindClaim simulates a provisioner. It binds a claim to a new volume.
-func (c *cluster) bindClaim(claim string) {
+func bindClaim(c *cluster, claim string) {
 	GinkgoHelper()
 	volume := &corev1.PersistentVolume{}
 	volume.Name = "volume-0"

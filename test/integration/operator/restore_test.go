@@ -49,7 +49,7 @@ var _ = Describe("A namespace that has lost its owner references", Ordered, Cont
 		c = startCluster((*testenv.Env).Namespace)
 		c.StartControllers(GinkgoTB(), "garbage-collector-controller")
 		c.startManager()
-		c.setPlayers("survival-0", 1)
+		c.kubelet.setPlayers("survival-0", 1)
 		c.create(newNetwork())
 		createGroups()
 		c.waitForRecovery()

@@ -8,11 +8,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	"k8s.io/client-go/rest"
 
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
@@ -35,42 +37,49 @@ func startDocsCluster(options ...func(*cluster)) *cluster {
 		option(c)
 	}
 	c.startManager()
-	c.workDir, c.pages = GinkgoTB().TempDir(), map[string]*page{}
-	c.prepareShell()
+	c.shell, c.pages = newShell(c.Config), map[string]*page{}
 	return c
 }
 
 // sampleNamespace returns the name of the namespace in config/samples, which BeforeSuite creates.
 func sampleNamespace(*testenv.Env, testing.TB) string { return "minecraft" }
 
-// prepareShell gives the shell kubectl and an administrator's kubeconfig.
-func (c *cluster) prepareShell() {
+// shell runs the commands of the manual.
+type shell struct {
+	workDir string
+	env     []string
+	// lastCommand is the last command that the shell ran.
+	lastCommand atomic.Value
+}
+
+// newShell returns a shell with an empty working directory, kubectl and a kubeconfig for this user.
+func newShell(user *rest.Config) *shell {
 	GinkgoHelper()
 	assets := testenv.Assets(GinkgoTB())
 	Expect(filepath.Join(assets, "kubectl")).To(BeAnExistingFile(), "run make kube-api-binaries")
-	c.shellEnv = append(os.Environ(), "KUBECONFIG="+testenv.Kubeconfig(GinkgoTB(), c.Config), "KUBECACHEDIR="+kubectlCache,
-		"PATH="+assets+string(os.PathListSeparator)+os.Getenv("PATH"))
+	return &shell{workDir: GinkgoTB().TempDir(), env: append(os.Environ(), "KUBECONFIG="+testenv.Kubeconfig(GinkgoTB(), user),
+		"KUBECACHEDIR="+kubectlCache, "PATH="+assets+string(os.PathListSeparator)+os.Getenv("PATH"))}
 }
 
 // run runs a shell command that must succeed, and returns its standard output.
-func (c *cluster) run(command string) string {
+func (s *shell) run(command string) string {
 	GinkgoHelper()
-	stdout, stderr := c.tryRun(command)
+	stdout, stderr := s.tryRun(command)
 	Expect(stderr).To(BeEmpty(), "running %s", command)
 	return stdout
 }
 
 // tryRun runs a shell command and returns its standard output. If the command fails, the second
 // result contains its standard error and exit status. Otherwise the second result is empty.
-func (c *cluster) tryRun(command string) (string, string) {
-	if c.lastCommand.Swap(command) == command {
+func (s *shell) tryRun(command string) (string, string) {
+	if s.lastCommand.Swap(command) == command {
 		time.Sleep(repeatDelay)
 	}
-	shell := exec.CommandContext(ctx, "sh", "-c", command)
-	shell.Dir, shell.Env = c.workDir, c.shellEnv
+	process := exec.CommandContext(ctx, "sh", "-c", command)
+	process.Dir, process.Env = s.workDir, s.env
 	var stdout, stderr strings.Builder
-	shell.Stdout, shell.Stderr = &stdout, &stderr
-	if err := shell.Run(); err != nil {
+	process.Stdout, process.Stderr = &stdout, &stderr
+	if err := process.Run(); err != nil {
 		fmt.Fprintf(&stderr, "%s: %v", command, err)
 		return stdout.String(), stderr.String()
 	}
@@ -78,40 +87,52 @@ func (c *cluster) tryRun(command string) (string, string) {
 }
 
 // writeFile writes a file into the shell's working directory.
-func (c *cluster) writeFile(name, content string) {
+func (s *shell) writeFile(name, content string) {
 	GinkgoHelper()
-	Expect(os.WriteFile(filepath.Join(c.workDir, name), []byte(content), 0o600)).To(Succeed())
+	Expect(os.WriteFile(filepath.Join(s.workDir, name), []byte(content), 0o600)).To(Succeed())
 }
 
 // apply writes a manifest to a file and applies it.
-func (c *cluster) apply(name, content string) {
+func (s *shell) apply(name, content string) {
 	GinkgoHelper()
-	c.writeFile(name, content)
-	c.run("kubectl apply -f " + name)
+	s.writeFile(name, content)
+	s.run("kubectl apply -f " + name)
 }
 
 // applySamples applies files from config/samples.
-func (c *cluster) applySamples(files ...string) {
+func (s *shell) applySamples(files ...string) {
 	GinkgoHelper()
 	for _, file := range files {
-		c.run("kubectl apply -f " + testenv.Path(GinkgoTB(), "config/samples", file))
+		s.run("kubectl apply -f " + testenv.Path(GinkgoTB(), "config/samples", file))
 	}
 }
 
+// groupManifest returns a ServerGroup of the Network "production". more has the other lines of its spec.
+func groupManifest(name, groupType, more string) string {
+	return fmt.Sprintf(`
+apiVersion: spawnery.cloud/v1alpha1
+kind: ServerGroup
+metadata: {name: %s, namespace: minecraft}
+spec:
+  networkRef: {name: production}
+  type: %s
+  image: ghcr.io/spawnery/purpur:26.3-0.34.0%s`, name, groupType, more)
+}
+
 // installPlugin builds the kubectl plugin and adds it to the shell's PATH.
-func (c *cluster) installPlugin() {
+func (s *shell) installPlugin() {
 	GinkgoHelper()
 	folder := filepath.Dir(testenv.Build(GinkgoTB(), "kubectl-spawnery", "./cmd/kubectl-spawnery"))
-	c.shellEnv = append(c.shellEnv, "PATH="+folder+string(os.PathListSeparator)+testenv.Assets(GinkgoTB())+string(os.PathListSeparator)+os.Getenv("PATH"))
+	s.env = append(s.env, "PATH="+folder+string(os.PathListSeparator)+testenv.Assets(GinkgoTB())+string(os.PathListSeparator)+os.Getenv("PATH"))
 }
 
 // row holds the cells of a table row by column name.
 type row map[string]string
 
 // waitForRow repeats a command until its table has a row with the given cells.
-func (c *cluster) waitForRow(command string, cells row) {
+func (s *shell) waitForRow(command string, cells row) {
 	GinkgoHelper()
-	Eventually(func() []row { return parseTable(c.run(command)) }).
+	Eventually(func() []row { return parseTable(s.run(command)) }).
 		Should(ContainElement(SatisfyAll(hasCells(cells)...)), command)
 }
 

@@ -27,11 +27,11 @@ var _ = Describe("Removing the operator", Ordered, orderUndeploy, Label("undeplo
 	BeforeAll(func() {
 		c = startCluster(sampleNamespace)
 		c.StartControllers(GinkgoTB(), "garbage-collector-controller", "namespace-controller")
-		c.workDir = testenv.Path(GinkgoTB())
-		c.prepareShell()
-		c.shellEnv = append(c.shellEnv, "MAKEFLAGS=", "KUBECTL=kubectl")
+		c.shell = newShell(c.Config)
+		c.shell.workDir = testenv.Path(GinkgoTB())
+		c.shell.env = append(c.shell.env, "MAKEFLAGS=", "KUBECTL=kubectl")
 		c.create(newNetwork())
-		crds = c.run(listCRDs)
+		crds = c.shell.run(listCRDs)
 
 		lookalike := &corev1.Pod{}
 		lookalike.Name, lookalike.Labels = "lookalike", map[string]string{"spawnery.cloud/managed-by": "spawnery-operator"}
@@ -46,7 +46,7 @@ var _ = Describe("Removing the operator", Ordered, orderUndeploy, Label("undeplo
 
 	expectOnlyClaimsAndOtherPods := func(claims ...string) {
 		GinkgoHelper()
-		Expect(c.run("kubectl get pods -n minecraft -o name")).To(Equal("pod/lookalike\n"))
+		Expect(c.shell.run("kubectl get pods -n minecraft -o name")).To(Equal("pod/lookalike\n"))
 		for _, name := range claims {
 			Expect(c.claim(name).DeletionTimestamp).To(BeNil())
 		}
@@ -57,11 +57,11 @@ var _ = Describe("Removing the operator", Ordered, orderUndeploy, Label("undeplo
 		c.startOccupiedWorld("alpha")
 		stopManager()
 
-		_, stderr := c.tryRun(runMake + "uninstall DRAIN_TIMEOUT=1")
+		_, stderr := c.shell.tryRun(runMake + "uninstall DRAIN_TIMEOUT=1")
 		Expect(stderr).To(And(ContainSubstring("No manager is draining these Servers:\nminecraft alpha-0"), ContainSubstring("SKIP_DRAIN=1")))
-		Expect(c.run(listCRDs)).To(Equal(crds))
+		Expect(c.shell.run(listCRDs)).To(Equal(crds))
 
-		c.run("SKIP_DRAIN=1 DRAIN_TIMEOUT=300 hack/remove-servers.sh")
+		c.shell.run("SKIP_DRAIN=1 DRAIN_TIMEOUT=300 hack/remove-servers.sh")
 		Expect(c.servers()).To(BeEmpty())
 		expectOnlyClaimsAndOtherPods("alpha-0-data")
 	})
@@ -73,22 +73,22 @@ var _ = Describe("Removing the operator", Ordered, orderUndeploy, Label("undeplo
 
 		ended := make(chan string, 1)
 		go func() {
-			_, stderr := c.tryRun(runMake + "undeploy DRAIN_TIMEOUT=300")
+			_, stderr := c.shell.tryRun(runMake + "undeploy DRAIN_TIMEOUT=300")
 			ended <- stderr
 		}()
 		Eventually(c.server).WithArguments(pod.Name).Should(HaveField("Status.Phase", v1alpha1.ServerDraining))
 		Consistently(ended, time.Second).ShouldNot(Receive())
-		Expect(c.run(listCRDs)).To(Equal(crds), "the CRDs must outlive the drain")
+		Expect(c.shell.run(listCRDs)).To(Equal(crds), "the CRDs must outlive the drain")
 		Expect(c.Client.Get(ctx, c.key(pod.Name), pod)).To(Succeed())
 		Expect(pod.DeletionTimestamp).To(BeNil())
 
-		c.setPlayers(pod.Name, 0)
+		c.kubelet.setPlayers(pod.Name, 0)
 		Eventually(ended).Should(Receive(BeEmpty()))
-		Expect(c.run(listCRDs)).To(BeEmpty())
-		Expect(c.run("kubectl get namespace " + managerNamespace + " --ignore-not-found")).To(BeEmpty())
+		Expect(c.shell.run(listCRDs)).To(BeEmpty())
+		Expect(c.shell.run("kubectl get namespace " + managerNamespace + " --ignore-not-found")).To(BeEmpty())
 		expectOnlyClaimsAndOtherPods("alpha-0-data", "beta-0-data")
 
 		By("repeating the removal")
-		c.run(runMake + "uninstall")
+		c.shell.run(runMake + "uninstall")
 	})
 })

@@ -24,7 +24,7 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 		f.reconcileUntilStable(serverKind, name)
 		saved := get[corev1.Pod](name)
 		f.forceDelete(get[v1alpha1.Server](name))
-		f.removePod(name)
+		f.kubelet.removePod(name)
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: saved.Labels, Annotations: saved.Annotations}, Spec: saved.Spec}
 		change(pod)
 		f.create(pod)
@@ -53,7 +53,7 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 		func(change func(*corev1.Pod), wantReplaced bool) {
 			pod := restoreWorld(change)
 			f.startServer("survival-0", 0)
-			Expect(f.serverStatus("survival-0").PodUID).To(BeEquivalentTo(pod.UID))
+			Expect(f.get.serverStatus("survival-0").PodUID).To(BeEquivalentTo(pod.UID))
 			f.reconcileUntilStable(serverGroupKind, "survival")
 			Expect(f.isDeleted(serverKind, "survival-0")).To(Equal(wantReplaced))
 		},
@@ -64,21 +64,20 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 	)
 
 	It("is adopted and replaced if it is a proxy of another Network", func() {
-		f.createProxyGroup(1, exposeClusterIP())
-		f.runProxies()
-		old := f.proxyNames()[0]
-		f.reportSyncedProxy(old, 5)
+		f.startProxies(1)
+		old := f.get.proxyNames()[0]
+		f.proxies.reportSynced(old, 5)
 		edit(old, func(p *corev1.Pod) { p.OwnerReferences, p.Labels[podspec.LabelNetwork] = nil, "earlier" })
 		f.reconcile(proxyGroupKind, "front")
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		Expect(metav1.GetControllerOf(get[corev1.Pod](old))).To(HaveField("Name", "front"))
-		Expect(f.proxyNames()).To(HaveLen(2))
+		Expect(f.get.proxyNames()).To(HaveLen(2))
 	})
 
 	DescribeTable("is refused as a world's pod",
 		func(change func(*corev1.Pod)) {
 			pod := restoreWorld(change)
-			Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("False PodNameConflict"))
+			Expect(f.get.serverCondition("survival-0", "Accepted")).To(HavePrefix("False PodNameConflict"))
 			Expect(get[corev1.Pod](pod.Name).ResourceVersion).To(Equal(pod.ResourceVersion))
 		},
 		Entry("without the managed-by label", func(p *corev1.Pod) { delete(p.Labels, podspec.LabelManagedBy) }),
@@ -91,9 +90,8 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 
 	It("is drained if it is an occupied pod whose new Server was never Ready", func() {
 		restoreWorld(func(p *corev1.Pod) { podspec.SetOccupancy(p, podspec.Occupied) })
-		f.delete(get[v1alpha1.Server]("survival-0"))
-		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerDraining))
+		f.deleteServer("survival-0")
+		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerDraining))
 		Expect(f.isDeleted(&corev1.Pod{}, "survival-0")).To(BeFalse())
 	})
 
@@ -106,7 +104,7 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 		}
 		f.cache.unfreeze()
 		f.resyncHub()
-		Expect(f.serverNames()).To(Equal(names))
+		Expect(f.get.serverNames()).To(Equal(names))
 		Expect(get[v1alpha1.Server](names[0])).To(And(
 			HaveField("OwnerReferences", ConsistOf(podspec.ControlledBy(podspec.KindServerGroup, get[v1alpha1.ServerGroup]("hub")))),
 			HaveField("Finalizers", ConsistOf(v1alpha1.FinalizerDrain))))
@@ -119,15 +117,14 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 		Expect(f.Client.Delete(f.ctx, group.DeepCopy(), client.PropagationPolicy(metav1.DeletePropagationOrphan))).To(Succeed())
 		edit(name, func(s *v1alpha1.Server) { s.OwnerReferences = nil })
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.servers()).To(ConsistOf(HaveField("OwnerReferences", BeEmpty())))
+		Expect(f.get.servers()).To(ConsistOf(HaveField("OwnerReferences", BeEmpty())))
 	})
 
 	It("is left alone if it is a Server without the operator's labels", func() {
 		f.createPersistentGroup()
 		edit("survival-0", func(s *v1alpha1.Server) { s.OwnerReferences, s.Labels = nil, nil })
 		f.restartManager()
-		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupCondition("survival", "Accepted")).To(HavePrefix("False ServerNameTaken"))
+		f.reconcileAndExpect(serverGroupKind, "survival", "Accepted", "False ServerNameTaken")
 		sweepAfterWait()
 		Expect(f.isDeleted(serverKind, "survival-0")).To(BeFalse())
 	})
@@ -138,23 +135,21 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 		f.delete(get[v1alpha1.ServerGroup]("hub"))
 		group := newPersistentGroup(1)
 		group.Name = "hub"
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "hub")
+		f.createGroup(group)
 		Expect(get[v1alpha1.Server](name).OwnerReferences).To(BeEmpty())
 		sweepAfterWait()
-		Expect(f.activeServers()).To(ConsistOf("hub-0"))
+		Expect(f.get.activeServers()).To(ConsistOf("hub-0"))
 		Expect(f.isDeleted(&corev1.Pod{}, name)).To(BeFalse(), "the Server is drained first")
 	})
 
 	It("is deleted if it is a pod that has had no Server and no players for five minutes", func() {
 		f.createProxyGroup(1, exposeClusterIP())
-		f.create(newEphemeralGroup())
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		name := restorePod(f.serverNames()[0], unchanged).Name
-		f.reportRoster(&agentv1alpha1.RosterEntry{Server: name})
+		f.createGroup(newEphemeralGroup())
+		name := restorePod(f.get.serverNames()[0], unchanged).Name
+		f.proxies.reportRoster(&agentv1alpha1.RosterEntry{Server: name})
 		sweepAfterWait()
 		Expect(f.isDeleted(&corev1.Pod{}, name)).To(BeFalse(), "a player is on it")
-		f.reportRoster()
+		f.proxies.reportRoster()
 		Expect(f.sweepOrphans(f.cache)).To(Succeed())
 		Expect(f.isDeleted(&corev1.Pod{}, name)).To(BeFalse(), "the five minutes have just begun")
 		sweepAfterWait()
@@ -166,7 +161,7 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 		restorePod("survival-0", unchanged)
 		sweepAfterWait()
 		Expect(f.isDeleted(&corev1.Pod{}, "survival-0")).To(BeFalse(), "a backup tool may be filling the claim")
-		f.runPod("survival-0")
+		f.kubelet.runPod("survival-0")
 		f.delete(get[v1alpha1.ServerGroup]("survival"))
 		sweepAfterWait()
 		Expect(f.isDeleted(&corev1.Pod{}, "survival-0")).To(BeFalse(), "the group may still be restored")
@@ -175,10 +170,10 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 	It("can be ended by its plugin if it is a boost", func() {
 		server := f.startRequester()
 		f.sendRequest(server, addBoostRequest("add", 1, time.Hour))
-		name := f.boosts()[0].Name
+		name := f.get.boosts()[0].Name
 		edit(name, func(b *v1alpha1.ScaleBoost) { b.OwnerReferences = nil })
 		f.clock.Step(time.Minute)
 		f.sendRequest(server, endBoostRequest("end", name))
-		Expect(f.boosts()).To(BeEmpty())
+		Expect(f.get.boosts()).To(BeEmpty())
 	})
 })

@@ -17,7 +17,7 @@ import (
 var _ = Describe("The health checks for Argo CD", Label("health"), func() {
 	It("wait for the first status of an object", func() {
 		f.create(newEphemeralGroup())
-		Expect(runArgoCheck(f.getUnstructured(serverGroupKind, "hub")).status).To(Equal("Progressing"))
+		Expect(runArgoCheck(f.get.unstructured(serverGroupKind, "hub")).status).To(Equal("Progressing"))
 	})
 })
 

@@ -26,7 +26,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 	BeforeEach(createStoppedWorld)
 
 	It("waits for a starting server, copies its world beside it, and records the snapshot", func() {
-		f.enforcePodSecurity("restricted")
+		f.admission.enforcePodSecurity("restricted")
 		r := createBackup("nightly")
 		Expect(r.succeeded()).To(HavePrefix("Unknown WaitingForServer: server survival-0 is about to start"))
 		f.reconcileUntilStable(serverKind, "survival-0")
@@ -39,7 +39,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		Expect(r.job()).To(Equal(job.Spec{
 			Name: "nightly", World: job.World{Namespace: f.namespace, Group: "survival", Ordinal: new(int32(0)), Claim: claimName},
 			Agent: &job.Agent{Address: "10.0.0.9:9357", Token: job.AgentToken("hook")}, Keep: 3, Exclude: []string{"logs"},
-			ClaimUID: string(f.claim().UID), DataDir: "/data",
+			ClaimUID: string(f.get.claim().UID), DataDir: "/data",
 		}))
 
 		r.exit(goodResult)
@@ -72,8 +72,8 @@ var _ = Describe("A Backup", Label("backup"), func() {
 	It("ends when its server is gone, so that the server can move", func() {
 		f.startServer("survival-0", 0)
 		r := createBackup("nightly")
-		f.runPod(r.podName())
-		f.removePod("survival-0")
+		f.kubelet.runPod(r.podName())
+		f.kubelet.removePod("survival-0")
 		r.expect("False Interrupted: a server stopped or started")
 		Expect(r.hasPod()).To(BeFalse())
 	})
@@ -120,18 +120,18 @@ var _ = Describe("A Backup", Label("backup"), func() {
 
 		outdated := get[v1alpha1.Backup]("nightly")
 		r.expect("Unknown PodStarting")
-		f.removePod(r.podName())
+		f.kubelet.removePod(r.podName())
 		reconciler.ClaimLocks.Unlock(mount, time.Time{})
 		Expect(reconciler.Reconcile(f.ctx, outdated)).Error().NotTo(HaveOccurred())
 		Expect(r.hasPod()).To(BeFalse())
 	})
 
 	It("copies an orphaned claim without its group, once no other pod can write to it", func() {
-		f.createExistingClaim("old", "gone")
-		pod := f.createPodOnClaim("files", "old")
+		f.foreign.createClaim("old", "gone")
+		pod := f.foreign.createPodOnClaim("files", "old")
 		r := createBackup("orphan", ofClaim("old"), func(b *v1alpha1.Backup) { b.Spec.GroupRef.Name, b.Spec.Repository = "gone", testRepository })
 		Expect(r.succeeded()).To(HavePrefix("Unknown ClaimInUse: claim old is mounted by pod files"))
-		f.releasePod(pod)
+		f.kubelet.releasePod(pod)
 		Expect(r.reconcile().job()).To(Equal(job.Spec{
 			Name: "orphan", World: job.World{Namespace: f.namespace, Group: "gone", Claim: "old"}, ClaimUID: string(get[corev1.PersistentVolumeClaim]("old").UID),
 			DataDir: "/data",
@@ -145,8 +145,8 @@ var _ = Describe("A Backup", Label("backup"), func() {
 	})
 
 	It("fails at once if there is nothing to copy, or if it is a copy of an earlier Backup", func() {
-		f.createExistingClaim("theirs", "creative")
-		f.createExistingClaim("survival-1-data", "survival")
+		f.foreign.createClaim("theirs", "creative")
+		f.foreign.createClaim("survival-1-data", "survival")
 		earlier := createBackup("earlier", ofClaim("missing"))
 		Expect(earlier.succeeded()).To(HavePrefix("False ClaimNotFound"))
 		for name, tt := range map[string]struct {
@@ -163,6 +163,6 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		} {
 			Expect(createBackup(name, tt.change).succeeded()).To(HavePrefix(tt.want))
 		}
-		Expect(f.pods(podspec.RunRoleBackup)).To(BeEmpty())
+		Expect(f.get.pods(podspec.RunRoleBackup)).To(BeEmpty())
 	})
 })

@@ -36,7 +36,7 @@ var _ = Describe("The periodic cleanup", Label("cleanup"), func() {
 
 	It("deletes a proxy without a group", func() {
 		f.createProxyGroup(1, exposeClusterIP())
-		name := f.proxyNames()[0]
+		name := f.get.proxyNames()[0]
 		f.clock.Step(6 * time.Minute)
 		Expect(f.sweepOrphans(f.cache)).To(Succeed())
 		Expect(f.isDeleted(&corev1.Pod{}, name)).To(BeFalse())
@@ -120,24 +120,24 @@ var _ = Describe("The periodic cleanup", Label("cleanup"), func() {
 	})
 
 	It("keeps a boost that is extended during the cleanup", func() {
-		f.createExpiringBoost("friday", "hub", -time.Minute)
-		f.createExpiringBoost("saturday", "hub", -time.Minute)
-		f.createExpiringBoost("sunday", "hub", -time.Minute)
+		createExpiringBoost("friday", "hub", -time.Minute)
+		createExpiringBoost("saturday", "hub", -time.Minute)
+		createExpiringBoost("sunday", "hub", -time.Minute)
 		faulty := &faultyClient{Client: f.cache, undeletable: "sunday", afterList: func() {
 			edit("friday", func(b *v1alpha1.ScaleBoost) { b.Spec.ExpiresAt = new(metav1.NewTime(f.clock.Now().Add(time.Hour))) })
 		}}
-		Expect(f.sweepBoosts(faulty)).To(MatchError(errUndeletable))
+		Expect(sweepBoosts(faulty)).To(MatchError(errUndeletable))
 		Expect(f.isGone(&v1alpha1.ScaleBoost{}, "friday")).To(BeFalse())
 		Expect(f.isGone(&v1alpha1.ScaleBoost{}, "saturday")).To(BeTrue())
 		Expect(f.isGone(&v1alpha1.ScaleBoost{}, "sunday")).To(BeFalse())
 	})
 
 	It("deletes a boost without a group only when it expires", func() {
-		f.createExpiringBoost("friday", "gone", time.Minute)
-		Expect(f.sweepBoosts(f.cache)).To(Succeed())
+		createExpiringBoost("friday", "gone", time.Minute)
+		Expect(sweepBoosts(f.cache)).To(Succeed())
 		Expect(f.isGone(&v1alpha1.ScaleBoost{}, "friday")).To(BeFalse(), "the boost has not expired")
 		f.clock.Step(time.Minute)
-		Expect(f.sweepBoosts(f.cache)).To(Succeed())
+		Expect(sweepBoosts(f.cache)).To(Succeed())
 		Expect(f.isGone(&v1alpha1.ScaleBoost{}, "friday")).To(BeTrue())
 	})
 })
@@ -177,12 +177,7 @@ func (c namespacedClient) List(ctx context.Context, list client.ObjectList, opti
 	return c.Client.List(ctx, list, append(options, client.InNamespace(c.namespace))...)
 }
 
-func (f *fixture) sweepOrphans(c client.Client) error {
-	f.sweeper.Client = namespacedClient{c, f.namespace}
-	return f.sweeper.Sweep(f.ctx)
-}
-
-func (f *fixture) sweepBoosts(c client.Client) error {
+func sweepBoosts(c client.Client) error {
 	sweeper := scaleboost.Sweeper{Client: namespacedClient{c, f.namespace}, Clock: f.clock}
 	return sweeper.Sweep(f.ctx)
 }
@@ -200,7 +195,7 @@ func (c *emptyCacheClient) Get(ctx context.Context, key client.ObjectKey, object
 }
 
 // createExpiringBoost creates a boost. If expiresIn is negative, the boost has already expired.
-func (f *fixture) createExpiringBoost(name, group string, expiresIn time.Duration) {
+func createExpiringBoost(name, group string, expiresIn time.Duration) {
 	GinkgoHelper()
 	boost := &v1alpha1.ScaleBoost{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: podspec.ManagedLabels()}}
 	boost.Spec = v1alpha1.ScaleBoostSpec{

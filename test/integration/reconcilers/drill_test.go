@@ -32,7 +32,7 @@ func endDrill(drill run, result job.Result) v1alpha1.WorldDrillStatus {
 	drill.exit(result)
 	drill.reconcile()
 	f.reconcileUntilStable(serverGroupKind, "survival")
-	return f.groupStatus("survival").Backup.Worlds[0].Drill
+	return f.get.groupStatus("survival").Backup.Worlds[0].Drill
 }
 
 func restoreNames() []string {
@@ -50,7 +50,7 @@ var _ = Describe("A drill", Label("backup"), func() {
 	BeforeEach(createStoppedWorld)
 
 	It("mounts no claim, and lets a server, a Backup and a Restore start beside it", func() {
-		f.enforcePodSecurity("restricted")
+		f.admission.enforcePodSecurity("restricted")
 		drill := createDrill("first")
 		pod := get[corev1.Pod](drill.podName())
 		Expect(pod.Spec.Volumes).To(HaveEach(HaveField("PersistentVolumeClaim", BeNil())))
@@ -80,7 +80,7 @@ var _ = Describe("A drill", Label("backup"), func() {
 	})
 
 	It("gives a repository's claim to a Backup, and then has no result", func() {
-		f.createExistingClaim("repository", "")
+		f.foreign.createClaim("repository", "")
 		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Backup.Repository.ClaimName = "repository" })
 		expectNoServerPod()
 		drill := createDrill("early")
@@ -91,7 +91,7 @@ var _ = Describe("A drill", Label("backup"), func() {
 		drill.expect("False Interrupted: the drill has no result, because it gave way to pod backup-nightly")
 		Expect(drill.hasPod()).To(BeFalse())
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupCondition("survival", "Restorable")).To(BeEmpty())
+		Expect(f.get.groupCondition("survival", "Restorable")).To(BeEmpty())
 	})
 
 	It("runs beside a Backup if the repository's claim is ReadWriteMany", func() {
@@ -111,29 +111,29 @@ var _ = Describe("A drill", Label("backup"), func() {
 		}).exit(goodResult)
 		run{get[v1alpha1.Restore]("real")}.expect("True Completed")
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Backup.DrillSchedule = "weekly" })
-		Expect(f.groupCondition("survival", "Restorable")).To(HavePrefix(`False InvalidSchedule: spec.backup.drillSchedule "weekly" is invalid`))
+		Expect(f.get.groupCondition("survival", "Restorable")).To(HavePrefix(`False InvalidSchedule: spec.backup.drillSchedule "weekly" is invalid`))
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Backup.DrillSchedule = "0 6 * * 0" })
-		Expect(f.groupCondition("survival", "Restorable")).To(Equal("False NoDrillYet: survival-0 has had no drill yet"))
+		Expect(f.get.groupCondition("survival", "Restorable")).To(Equal("False NoDrillYet: survival-0 has had no drill yet"))
 
-		due := f.groupStatus("survival").Backup.NextDrillScheduleTime.UTC()
+		due := f.get.groupStatus("survival").Backup.NextDrillScheduleTime.UTC()
 		f.clock.SetTime(due.Add(13 * time.Hour))
 		f.restartManager()
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		name := "survival-0-drill-" + due.Format("0601021504")
 		Expect(f.takeEvents()).To(ContainSubstring("DrillCreated " + name))
-		Expect(f.groupCondition("survival", "Restorable")).To(HavePrefix("False DrillOverdue"))
+		Expect(f.get.groupCondition("survival", "Restorable")).To(HavePrefix("False DrillOverdue"))
 
 		scheduled := run{get[v1alpha1.Restore](name)}.reconcile()
 		Expect(endDrill(scheduled, job.Result{Failure: job.SnapshotNotFound})).To(And(HaveField("Result", v1alpha1.DrillNoSnapshot), HaveField("DueSince", BeNil())))
 		Expect(endDrill(createDrill("damaged"), job.Result{Failure: job.RepositoryDamaged, Message: "repair it"})).To(HaveField("Result", v1alpha1.DrillFailed))
-		Expect(f.groupCondition("survival", "Restorable")).To(MatchRegexp("^False DrillFailed: .* with RepositoryDamaged. Drill damaged reports: repair it$"))
-		Expect(f.groupCondition("survival", "Stalled")).To(BeEmpty())
+		Expect(f.get.groupCondition("survival", "Restorable")).To(MatchRegexp("^False DrillFailed: .* with RepositoryDamaged. Drill damaged reports: repair it$"))
+		Expect(f.get.groupCondition("survival", "Stalled")).To(BeEmpty())
 		for i := range 2 {
 			Expect(endDrill(createDrill("good-"+strconv.Itoa(i)), goodResult)).To(And(
 				HaveField("Result", v1alpha1.DrillPassed), HaveField("CompletedAt.Time", BeTemporally("==", f.clock.Now()))))
 		}
-		Expect(f.groupCondition("survival", "Restorable")).To(HavePrefix("True DrillPassed"))
-		Expect(f.groupCondition("survival", "BackedUp")).To(HavePrefix("False NoBackupYet"))
+		Expect(f.get.groupCondition("survival", "Restorable")).To(HavePrefix("True DrillPassed"))
+		Expect(f.get.groupCondition("survival", "BackedUp")).To(HavePrefix("False NoBackupYet"))
 		Expect(restoreNames()).To(ConsistOf("real", "damaged", "good-0", "good-1"))
 	})
 })

@@ -18,16 +18,14 @@ import (
 
 var _ = Describe("An existing claim", Label("server", "storage", "import"), func() {
 	It("is waited for until it exists, is safe, is handed over and is free", func() {
-		f.createNetwork()
 		group := newPersistentGroup(1)
 		group.Spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(0)), Name: "old", SubPath: "games/mc"}}
 		group.Spec.VolumeMounts = []v1alpha1.VolumeMount{{Name: "data", MountPath: "/logs", SubPathExpr: "logs/$(SPAWNERY_SERVER)"}}
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.createNetworkWith(group)
 		f.expectWaitForClaim("survival-0", "ClaimNotFound: claim old does not exist")
-		Expect(f.claimStates()).To(BeEmpty(), "the operator creates no claim")
+		Expect(claimStates()).To(BeEmpty(), "the operator creates no claim")
 
-		f.createExistingClaim("old", "")
+		f.foreign.createClaim("old", "")
 		edit("old", func(c *corev1.PersistentVolumeClaim) {
 			c.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: "mc", UID: "1"}}
 		})
@@ -35,16 +33,16 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 		edit("old", func(c *corev1.PersistentVolumeClaim) { c.OwnerReferences = nil })
 		f.expectWaitForClaim("survival-0", "ClaimNotOurs: claim old has not been handed over")
 
-		pod := f.createPodOnClaim("mc-0", "old")
+		pod := f.foreign.createPodOnClaim("mc-0", "old")
 		edit("old", func(c *corev1.PersistentVolumeClaim) { c.Labels = worldLabels("survival") })
 		f.expectWaitForClaim("survival-0", "ClaimInUse: claim old is mounted by pod mc-0, which can write")
 		f.delete(pod)
 		f.expectWaitForClaim("survival-0", "ClaimInUse: claim old is mounted by pod mc-0, which is still terminating")
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupCondition("survival", "StartBlocked")).To(ContainSubstring("claim old is mounted by pod mc-0"))
+		Expect(f.get.groupCondition("survival", "StartBlocked")).To(ContainSubstring("claim old is mounted by pod mc-0"))
 
 		before := get[corev1.PersistentVolumeClaim]("old")
-		f.releasePod(pod)
+		f.kubelet.releasePod(pod)
 		f.startServer("survival-0", 0)
 		started := get[corev1.Pod]("survival-0")
 		Expect(podspec.WorldClaim(started)).To(Equal("old"))
@@ -53,31 +51,31 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 		}
 		Expect(started.Spec.Containers[0].VolumeMounts).To(ContainElement(HaveField("SubPathExpr", "games/mc/logs/$(SPAWNERY_SERVER)")))
 		Expect(get[corev1.PersistentVolumeClaim]("old")).To(Equal(before), "the operator does not change the claim")
-		Expect(f.claimStates()).To(Equal(map[string]claims.State{"old": claims.InService}))
+		Expect(claimStates()).To(Equal(map[string]claims.State{"old": claims.InService}))
 	})
 
 	It("replaces the claim of one running ordinal, once it is usable", func() {
 		f.startOrdinals(2)
 		f.assignClaims("survival", map[int32]string{0: "restored"})
-		Expect(f.terminatingServers()).To(BeEmpty(), "a wrong name stops no server")
-		Expect(f.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is not recreated yet: claim restored does not exist"))
+		Expect(f.get.terminatingServers()).To(BeEmpty(), "a wrong name stops no server")
+		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is not recreated yet: claim restored does not exist"))
 		Expect(f.reconcile(serverGroupKind, "survival").RequeueAfter).To(Equal(5 * time.Second))
 
-		f.createExistingClaim("restored", "survival")
-		pod := f.createPodOnClaim("restore", "restored")
+		f.foreign.createClaim("restored", "survival")
+		pod := f.foreign.createPodOnClaim("restore", "restored")
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupCondition("survival", "Progressing")).To(ContainSubstring("claim restored is mounted by pod restore"))
-		f.setPodStatus(pod.Name, func(p *corev1.Pod) { p.Status.Phase = corev1.PodSucceeded })
+		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("claim restored is mounted by pod restore"))
+		f.kubelet.setPodStatus(pod.Name, func(p *corev1.Pod) { p.Status.Phase = corev1.PodSucceeded })
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.terminatingServers()).To(Equal([]string{"survival-0"}))
-		Expect(f.claimStates()).To(HaveEach(claims.InService))
+		Expect(f.get.terminatingServers()).To(Equal([]string{"survival-0"}))
+		Expect(claimStates()).To(HaveEach(claims.InService))
 
 		f.finishDrain("survival-0")
 		f.startServer("survival-0", 0)
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		Expect(podspec.WorldClaim(get[corev1.Pod]("survival-0"))).To(Equal("restored"))
-		Expect(f.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
-		Expect(f.claimStates()).To(Equal(map[string]claims.State{
+		Expect(f.get.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
+		Expect(claimStates()).To(Equal(map[string]claims.State{
 			"restored": claims.InService, "survival-0-data": claims.Orphaned, "survival-1-data": claims.InService,
 		}))
 	})
@@ -85,17 +83,17 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 	It("replaces no server if it is the ordinal's default claim", func() {
 		f.startOrdinals(1)
 		f.assignClaims("survival", map[int32]string{0: "survival-0-data"})
-		Expect(f.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
+		Expect(f.get.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
 	})
 
 	It("can be swapped between two ordinals, also with a stale cache and a new manager", func() {
 		f.startOrdinals(2)
 		f.assignClaims("survival", map[int32]string{0: "survival-1-data", 1: "survival-0-data"})
-		Expect(f.terminatingServers()).To(Equal([]string{"survival-1"}))
+		Expect(f.get.terminatingServers()).To(Equal([]string{"survival-1"}))
 		f.finishDrain("survival-1")
 		f.reconcileUntilStable(serverKind, "survival-1")
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.terminatingServers()).To(Equal([]string{"survival-0"}))
+		Expect(f.get.terminatingServers()).To(Equal([]string{"survival-0"}))
 		f.expectWaitForClaim("survival-1", "ClaimInUse: claim survival-0-data is mounted by pod survival-0 of ServerGroup survival")
 		f.finishDrain("survival-0")
 		f.reconcileUntilStable(serverKind, "survival-1")
@@ -111,8 +109,8 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 	It("stops no ordinal for the claim of an ordinal that cannot leave it", func() {
 		f.startOrdinals(2)
 		f.assignClaims("survival", map[int32]string{0: "missing", 1: "survival-0-data"})
-		Expect(f.terminatingServers()).To(BeEmpty())
-		Expect(f.groupCondition("survival", "Progressing")).To(ContainSubstring("claim survival-0-data is mounted by pod survival-0"))
+		Expect(f.get.terminatingServers()).To(BeEmpty())
+		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("claim survival-0-data is mounted by pod survival-0"))
 	})
 
 	It("belongs to one group, and is not mounted twice when it changes the group", func() {
@@ -125,8 +123,7 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 		edit(claimName, func(c *corev1.PersistentVolumeClaim) { c.Labels = worldLabels("creative") })
 		f.expectWaitForClaim("creative-0", "ClaimInUse: claim survival-0-data is mounted by pod survival-0")
 
-		f.removePod("survival-0")
-		f.reconcileUntilStable(serverKind, "survival-0")
+		f.removeServerPod("survival-0")
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		f.expectWaitForClaim("survival-0", "ClaimNotOurs: claim survival-0-data belongs to ServerGroup creative")
 		f.reconcileUntilStable(serverKind, "creative-0")
@@ -135,7 +132,7 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 
 	It("is waited for while a server of another group can write to it", func() {
 		f.createNetwork()
-		f.createExistingClaim("shared", "survival")
+		f.foreign.createClaim("shared", "survival")
 		other := newPersistentGroup(1)
 		other.Name = "creative"
 		shareClaim(other, "shared")
@@ -150,15 +147,15 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 		f.cache.hidePods = true
 		f.expectWaitForClaim("survival-0", "ClaimInUse: claim shared is mounted by pod creative-0")
 		f.cache.hidePods = false
-		f.removePod("creative-0")
+		f.kubelet.removePod("creative-0")
 		f.reconcileUntilStable(serverKind, "survival-0")
 		Expect(podspec.WorldClaim(get[corev1.Pod]("survival-0"))).To(Equal("shared"))
 	})
 
 	DescribeTable("moves out of the group's volumes after the other ordinals have let go of it", func(before, after map[int32]string, order []string) {
 		f.createNetwork()
-		f.createExistingClaim("shared", "survival")
-		f.createExistingClaim("own", "survival")
+		f.foreign.createClaim("shared", "survival")
+		f.foreign.createClaim("own", "survival")
 		group := newPersistentGroup(2)
 		shareClaim(group, "shared")
 		f.create(group)
@@ -169,13 +166,13 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Volumes, g.Spec.VolumeMounts = nil, nil })
 		f.assignClaims("survival", after)
 		for _, name := range order {
-			Expect(f.terminatingServers()).To(Equal([]string{name}))
+			Expect(f.get.terminatingServers()).To(Equal([]string{name}))
 			f.finishDrain(name)
 			f.startServer(name, 0)
 			f.reconcileUntilStable(serverGroupKind, "survival")
 		}
 		Expect(podspec.WorldClaim(get[corev1.Pod](order[1]))).To(Equal("shared"))
-		Expect(f.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
+		Expect(f.get.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
 	},
 		Entry("to the lowest ordinal", nil, map[int32]string{0: "shared"}, []string{"survival-1", "survival-0"}),
 		Entry("to the highest ordinal", nil, map[int32]string{1: "shared"}, []string{"survival-0", "survival-1"}),
@@ -193,8 +190,8 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 		Expect(f.Client.Status().Update(f.ctx, claim)).To(Succeed())
 
 		f.assignClaims("survival", map[int32]string{0: "broken"})
-		Expect(f.terminatingServers()).To(BeEmpty())
-		Expect(f.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is not recreated yet: claim broken " + cause))
+		Expect(f.get.terminatingServers()).To(BeEmpty())
+		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is not recreated yet: claim broken " + cause))
 
 		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Replicas = new(int32(2)) })
 		f.assignClaims("survival", map[int32]string{1: "broken"})
@@ -207,9 +204,8 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 
 	It("is expanded, and is adopted with a restored pod", func() {
 		f.startOrdinals(1)
-		f.bindClaim("1Gi")
-		f.removePod("survival-0")
-		f.reconcileUntilStable(serverKind, "survival-0")
+		f.storage.bindClaim("1Gi")
+		f.removeServerPod("survival-0")
 		f.delete(get[v1alpha1.ServerGroup]("survival"))
 		edit(claimName, func(c *corev1.PersistentVolumeClaim) { c.Labels = worldLabels("creative") })
 		other := newPersistentGroup(1)
@@ -217,7 +213,7 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 		f.create(other)
 		f.assignClaims("creative", map[int32]string{0: claimName})
 		f.startServer("creative-0", 0)
-		Expect(f.serverStatus("creative-0").StorageResizeError).To(
+		Expect(f.get.serverStatus("creative-0").StorageResizeError).To(
 			ContainSubstring(`"survival-0-data" is forbidden`), "the claim has no class that allows the expansion")
 
 		By("replacing the Server with one that expects another claim")
@@ -226,7 +222,7 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 		f.assignClaims("creative", map[int32]string{0: "missing"})
 		f.reconcileUntilStable(serverKind, "creative-0")
 		Expect(get[v1alpha1.Server]("creative-0").Spec.ClaimName).To(Equal(claimName))
-		Expect(f.claimStates()).To(Equal(map[string]claims.State{claimName: claims.InService}))
+		Expect(claimStates()).To(Equal(map[string]claims.State{claimName: claims.InService}))
 	})
 })
 
@@ -240,53 +236,7 @@ func shareClaim(group *v1alpha1.ServerGroup, claim string) {
 	group.Spec.VolumeMounts = []v1alpha1.VolumeMount{{Name: "shared", MountPath: "/shared"}}
 }
 
-// createExistingClaim creates a claim and hands it to a group, unless group is empty.
-func (f *fixture) createExistingClaim(name, group string) {
-	GinkgoHelper()
-	claim := podspec.BuildDataClaim(newPersistentGroup(1), 0)
-	claim.ObjectMeta = metav1.ObjectMeta{Name: name}
-	if group != "" {
-		claim.Labels = worldLabels(group)
-	}
-	f.create(claim)
-}
-
-// createPodOnClaim creates a foreign pod that mounts a claim. A finalizer keeps it until releasePod
-// is called.
-func (f *fixture) createPodOnClaim(name, claim string) *corev1.Pod {
-	GinkgoHelper()
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Finalizers: []string{"example.test/held"}}}
-	pod.Spec.Volumes = []corev1.Volume{{Name: "world"}}
-	pod.Spec.Volumes[0].PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim}
-	pod.Spec.Containers = []corev1.Container{{
-		Name: "game", Image: "example.test/other", VolumeMounts: []corev1.VolumeMount{{Name: "world", MountPath: "/data"}},
-	}}
-	f.create(pod)
-	return pod
-}
-
-// assignClaims sets a group's storage.existingClaims and reconciles the group.
-func (f *fixture) assignClaims(group string, names map[int32]string) {
-	GinkgoHelper()
-	edit(group, func(g *v1alpha1.ServerGroup) {
-		g.Spec.Storage.ExistingClaims = nil
-		for ordinal, name := range names {
-			g.Spec.Storage.ExistingClaims = append(g.Spec.Storage.ExistingClaims, v1alpha1.ExistingClaim{Ordinal: &ordinal, Name: name})
-		}
-	})
-	f.reconcileUntilStable(serverGroupKind, group)
-}
-
-// expectWaitForClaim checks that a Server reports a problem, and has no pod and no deadline.
-func (f *fixture) expectWaitForClaim(server, problem string) {
-	GinkgoHelper()
-	f.reconcileUntilStable(serverKind, server)
-	Expect(f.serverCondition(server, "Accepted")).To(HavePrefix("False " + problem))
-	Expect(f.serverStatus(server).StartedAt).To(BeNil(), "the startup deadline has not started")
-	Expect(f.isGone(&corev1.Pod{}, server)).To(BeTrue(), "the Server has no pod")
-}
-
-func (f *fixture) claimStates() map[string]claims.State {
+func claimStates() map[string]claims.State {
 	GinkgoHelper()
 	inventory, err := live.Inventory(f.ctx, f.Client, f.namespace)
 	Expect(err).NotTo(HaveOccurred())

@@ -10,6 +10,7 @@ import (
 	. "github.com/onsi/gomega"
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -17,45 +18,57 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
-// These helpers act as a server's agent. They call the manager's sessions.Store directly, without
+// fakeAgents acts as the agents of all servers. It calls the manager's sessions.Store directly, without
 // gRPC.
+type fakeAgents struct {
+	api      *apiServer
+	clock    clock.PassiveClock
+	store    *sessions.Store
+	sessions map[types.UID]*sessions.ServerSession
+}
 
-// reportPlayers sends an agent report of a ready game with the given player count.
-func (f *fixture) reportPlayers(name string, players int32) {
+// session returns the session of a server's current pod, or nil if its agent has not reported.
+func (a *fakeAgents) session(name string) *sessions.ServerSession {
 	GinkgoHelper()
-	f.sendReport(name, &agentv1alpha1.ServerReport{
+	return a.sessions[types.UID(read[v1alpha1.Server](a.api, name).Status.PodUID)]
+}
+
+// report sends an agent report of a ready game with the given player count.
+func (a *fakeAgents) report(name string, players int32) {
+	GinkgoHelper()
+	a.send(name, &agentv1alpha1.ServerReport{
 		GameState:  agentv1alpha1.GameState_GAME_STATE_READY,
 		Forwarding: agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE, Online: players, Slots: 50, JoinsOpen: true,
 	})
 }
 
-func (f *fixture) sendReport(name string, report *agentv1alpha1.ServerReport) {
+func (a *fakeAgents) send(name string, report *agentv1alpha1.ServerReport) {
 	GinkgoHelper()
-	f.sendReportSampledAt(name, report, f.clock.Now())
+	a.sendSampledAt(name, report, a.clock.Now())
 }
 
-// sendReportSampledAt sends a report from a server's agent, and opens the session if necessary.
-func (f *fixture) sendReportSampledAt(name string, report *agentv1alpha1.ServerReport, sampled time.Time) {
+// sendSampledAt sends a report from a server's agent, and opens the session if necessary.
+func (a *fakeAgents) sendSampledAt(name string, report *agentv1alpha1.ServerReport, sampled time.Time) {
 	GinkgoHelper()
-	server := get[v1alpha1.Server](name)
+	server := read[v1alpha1.Server](a.api, name)
 	uid := types.UID(server.Status.PodUID)
-	if f.agents[uid] == nil {
-		f.agents[uid] = f.store.OpenServer(sessions.ServerPod{
+	if a.sessions[uid] == nil {
+		a.sessions[uid] = a.store.OpenServer(sessions.ServerPod{
 			UID: uid, Server: client.ObjectKeyFromObject(server), Group: server.Spec.GroupRef.Name, Network: "production",
 		}, &agentv1alpha1.Hello{Version: podRelease})
 	}
 	report.SampledAt = timestamppb.New(sampled)
-	Expect(f.agents[uid].Receive(&agentv1alpha1.ServerMessage{
+	Expect(a.sessions[uid].Receive(&agentv1alpha1.ServerMessage{
 		Message: &agentv1alpha1.ServerMessage_Report{Report: report},
 	})).To(Succeed())
 }
 
 // confirmSave waits for the order to save the world and confirms it.
-func (f *fixture) confirmSave(name string) {
+func (a *fakeAgents) confirmSave(name string) {
 	GinkgoHelper()
-	session := f.agents[types.UID(f.serverStatus(name).PodUID)]
+	session := a.session(name)
 	for {
-		ctx, cancel := context.WithTimeout(f.ctx, time.Minute)
+		ctx, cancel := context.WithTimeout(a.api.ctx, time.Minute)
 		order, err := session.Next(ctx)
 		cancel()
 		Expect(err).NotTo(HaveOccurred(), "the agent received no order to save")
@@ -66,16 +79,4 @@ func (f *fixture) confirmSave(name string) {
 			return
 		}
 	}
-}
-
-// startServer creates and runs a Server's pod, reports the player count, and expects the phase
-// Ready.
-func (f *fixture) startServer(name string, players int32) {
-	GinkgoHelper()
-	f.reconcileUntilStable(serverKind, name)
-	f.runPod(name)
-	f.reconcileUntilStable(serverKind, name)
-	f.reportPlayers(name, players)
-	f.reconcileUntilStable(serverKind, name)
-	Expect(f.serverStatus(name).Phase).To(Equal(v1alpha1.ServerReady))
 }

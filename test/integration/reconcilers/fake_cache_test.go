@@ -191,32 +191,18 @@ func (c *fakeCache) freeze(kinds ...client.Object) {
 	GinkgoHelper()
 	c.frozen = map[reflect.Type]map[client.ObjectKey]client.Object{}
 	for _, kind := range kinds {
-		c.frozen[reflect.TypeOf(kind)] = map[client.ObjectKey]client.Object{}
-		var all []runtime.Object
-		switch kind.(type) {
-		case *v1alpha1.Server:
-			servers := f.servers()
-			for i := range servers {
-				all = append(all, &servers[i])
-			}
-		case *corev1.Pod:
-			pods := f.pods(podspec.RoleServer)
-			for i := range pods {
-				all = append(all, &pods[i])
-			}
-		case *policyv1.PodDisruptionBudget:
-			var budgets policyv1.PodDisruptionBudgetList
-			Expect(f.Client.List(f.ctx, &budgets, client.InNamespace(f.namespace))).To(Succeed())
-			for i := range budgets.Items {
-				all = append(all, &budgets.Items[i])
-			}
-		default:
-			Fail(fmt.Sprintf("freeze does not support %T", kind))
-		}
-		for _, item := range all {
+		gvk, err := f.Client.GroupVersionKindFor(kind)
+		Expect(err).NotTo(HaveOccurred())
+		list, err := f.Scheme.New(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
+		Expect(err).NotTo(HaveOccurred())
+		Expect(f.Client.List(f.ctx, list.(client.ObjectList), client.InNamespace(f.namespace))).To(Succeed())
+		snapshot := map[client.ObjectKey]client.Object{}
+		Expect(apimeta.EachListItem(list, func(item runtime.Object) error {
 			object := item.(client.Object)
-			c.frozen[reflect.TypeOf(kind)][client.ObjectKeyFromObject(object)] = object
-		}
+			snapshot[client.ObjectKeyFromObject(object)] = object
+			return nil
+		})).To(Succeed())
+		c.frozen[reflect.TypeOf(kind)] = snapshot
 	}
 }
 

@@ -3,6 +3,7 @@
 package reconcilers
 
 import (
+	"fmt"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -12,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 // The specs use four fixed names: the Network "production", the Ephemeral group "hub", the
@@ -51,40 +53,51 @@ func newPersistentGroup(replicas int32) *v1alpha1.ServerGroup {
 	return group
 }
 
+// createGroup creates and reconciles a group. Its Servers have no pods yet.
+func (f *fixture) createGroup(group *v1alpha1.ServerGroup) {
+	GinkgoHelper()
+	f.create(group)
+	f.reconcileUntilStable(serverGroupKind, group.Name)
+}
+
+// createNetworkWith creates and reconciles the Network and then a group.
+func (f *fixture) createNetworkWith(group *v1alpha1.ServerGroup) {
+	GinkgoHelper()
+	f.createNetwork()
+	f.createGroup(group)
+}
+
+// startSurvival creates the Network and the group "survival", and starts survival-0 with these players.
+func (f *fixture) startSurvival(players int32) {
+	GinkgoHelper()
+	f.createPersistentGroup()
+	f.startServer("survival-0", players)
+}
+
 // createPersistentGroup creates the Network and the group "survival". Its only Server, survival-0,
 // has no pod yet.
 func (f *fixture) createPersistentGroup() {
 	GinkgoHelper()
-	f.createNetwork()
-	f.create(newPersistentGroup(1))
-	f.reconcileUntilStable(serverGroupKind, "survival")
+	f.createNetworkWith(newPersistentGroup(1))
 }
 
 // createHub creates the Network and the group "hub". It returns the names of the Servers, which
 // have no pods yet.
 func (f *fixture) createHub(minimum, maximum int32) []string {
 	GinkgoHelper()
-	f.createNetwork()
 	group := newEphemeralGroup()
 	group.Spec.Scaling.MinReplicas, group.Spec.Scaling.MaxReplicas = &minimum, maximum
-	f.create(group)
-	f.reconcileUntilStable(serverGroupKind, "hub")
-	return f.serverNames()
+	f.createNetworkWith(group)
+	return f.get.serverNames()
 }
 
 // startEmptyHub creates the Network and the group "hub" with count empty, Ready servers. It returns
 // their names.
 func (f *fixture) startEmptyHub(count int32) []string {
 	GinkgoHelper()
-	f.createNetwork()
-	group := newEphemeralGroup()
-	group.Spec.Scaling.MinReplicas = &count
-	f.create(group)
-	f.reconcileUntilStable(serverGroupKind, "hub")
-	var names []string
-	for _, server := range f.servers() {
-		f.startServer(server.Name, 0)
-		names = append(names, server.Name)
+	names := f.createHub(count, 4)
+	for _, name := range names {
+		f.startServer(name, 0)
 	}
 	Expect(names).To(HaveLen(int(count)))
 	f.reconcile(serverGroupKind, "hub")
@@ -96,11 +109,9 @@ func (f *fixture) startEmptyHub(count int32) []string {
 // players.
 func (f *fixture) startHub(group *v1alpha1.ServerGroup, players ...int32) []string {
 	GinkgoHelper()
-	f.createNetwork()
 	group.Spec.Scaling.MinReplicas = new(int32(len(players)))
-	f.create(group)
-	f.reconcileUntilStable(serverGroupKind, "hub")
-	names := f.activeServers()
+	f.createNetworkWith(group)
+	names := f.get.activeServers()
 	Expect(names).To(HaveLen(len(players)))
 	for i, name := range names {
 		f.startServer(name, players[i])
@@ -120,26 +131,6 @@ func (f *fixture) boostHub(name string, mode v1alpha1.BoostMode, replicas int32,
 	f.create(boost)
 }
 
-// resyncHub advances the clock by five seconds, the interval of a group's periodic reconcile, and
-// reconciles the group "hub".
-func (f *fixture) resyncHub() {
-	GinkgoHelper()
-	f.clock.Step(5 * time.Second)
-	f.reconcileUntilStable(serverGroupKind, "hub")
-}
-
-// advanceHub advances the clock, reports the player counts, and reconciles those Servers and the
-// group "hub".
-func (f *fixture) advanceHub(step time.Duration, players map[string]int32) {
-	GinkgoHelper()
-	f.clock.Step(step)
-	for name, n := range players {
-		f.reportPlayers(name, n)
-		f.reconcileUntilStable(serverKind, name)
-	}
-	f.reconcileUntilStable(serverGroupKind, "hub")
-}
-
 // createProxyGroup creates the Network and the ProxyGroup "front". The proxies' pods do not run
 // yet.
 func (f *fixture) createProxyGroup(replicas int32, expose v1alpha1.Expose) {
@@ -154,13 +145,19 @@ func (f *fixture) createProxyGroup(replicas int32, expose v1alpha1.Expose) {
 	f.reconcileUntilStable(proxyGroupKind, "front")
 }
 
+// startProxies creates the Network and the ProxyGroup "front", and runs its pods.
+func (f *fixture) startProxies(replicas int32) {
+	GinkgoHelper()
+	f.createProxyGroup(replicas, exposeClusterIP())
+	f.runProxies()
+}
+
 // createProxyAndPersistentGroups creates the Network, the ProxyGroup "front" and the group
 // "survival" with one Server.
 func (f *fixture) createProxyAndPersistentGroups() {
 	GinkgoHelper()
 	f.createProxyGroup(1, exposeClusterIP())
-	f.create(newPersistentGroup(1))
-	f.reconcileUntilStable(serverGroupKind, "survival")
+	f.createGroup(newPersistentGroup(1))
 }
 
 func exposeClusterIP() v1alpha1.Expose {
@@ -171,29 +168,94 @@ func exposeNodePort(port int32) v1alpha1.Expose {
 	return v1alpha1.Expose{Type: v1alpha1.ExposeNodePort, NodePort: v1alpha1.ExposeByNodePort{Port: port}}
 }
 
-// createForeignPod creates a pod named survival-0 that has no owner. A finalizer keeps it until
-// releasePod is called.
-func (f *fixture) createForeignPod(node string) *corev1.Pod {
-	GinkgoHelper()
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "survival-0"}}
-	pod.Spec.NodeName = node
-	pod.Spec.Containers = []corev1.Container{{Name: "other", Image: "example.test/other"}}
-	pod.Finalizers = []string{"example.test/held"}
-	f.create(pod)
-	return pod
-}
-
-// releasePod removes a pod's finalizers and deletes it.
-func (f *fixture) releasePod(pod *corev1.Pod) {
-	GinkgoHelper()
-	edit(pod.Name, func(p *corev1.Pod) { p.Finalizers = nil })
-	if !f.isGone(pod, pod.Name) {
-		f.removePod(pod.Name)
-	}
-}
-
 func zeroPods() corev1.ResourceList {
 	return corev1.ResourceList{corev1.ResourcePods: resource.MustParse("0")}
 }
 
 func quantity(size string) *resource.Quantity { return new(resource.MustParse(size)) }
+
+// foreignObjects creates pods and claims that do not come from the operator.
+type foreignObjects struct{ api *apiServer }
+
+// createPod creates a pod named survival-0 that has no owner. A finalizer keeps it until
+// f.kubelet.releasePod is called.
+func (o foreignObjects) createPod(node string) *corev1.Pod {
+	GinkgoHelper()
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "survival-0"}}
+	pod.Spec.NodeName = node
+	pod.Spec.Containers = []corev1.Container{{Name: "other", Image: "example.test/other"}}
+	pod.Finalizers = []string{"example.test/held"}
+	o.api.create(pod)
+	return pod
+}
+
+// createPodOnClaim creates a foreign pod that mounts a claim. A finalizer keeps it until releasePod
+// is called.
+func (o foreignObjects) createPodOnClaim(name, claim string) *corev1.Pod {
+	GinkgoHelper()
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Finalizers: []string{"example.test/held"}}}
+	pod.Spec.Volumes = []corev1.Volume{{Name: "world"}}
+	pod.Spec.Volumes[0].PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim}
+	pod.Spec.Containers = []corev1.Container{{
+		Name: "game", Image: "example.test/other", VolumeMounts: []corev1.VolumeMount{{Name: "world", MountPath: "/data"}},
+	}}
+	o.api.create(pod)
+	return pod
+}
+
+// createClaim creates a claim and hands it to a group, unless group is empty.
+func (o foreignObjects) createClaim(name, group string) {
+	GinkgoHelper()
+	claim := podspec.BuildDataClaim(newPersistentGroup(1), 0)
+	claim.ObjectMeta = metav1.ObjectMeta{Name: name}
+	if group != "" {
+		claim.Labels = worldLabels(group)
+	}
+	o.api.create(claim)
+}
+
+// startRequester creates the group "hub" with one Ready server, discards the events so far, and
+// returns the server's name.
+func (f *fixture) startRequester() string {
+	GinkgoHelper()
+	name := f.createHub(1, 4)[0]
+	f.startServer(name, 0)
+	f.takeEvents()
+	return name
+}
+
+// startOrdinals creates the group "survival" with Ready servers that have one player each.
+func (f *fixture) startOrdinals(replicas int32) {
+	GinkgoHelper()
+	f.createNetworkWith(newPersistentGroup(replicas))
+	for ordinal := range replicas {
+		f.startServer(fmt.Sprintf("survival-%d", ordinal), 1)
+	}
+	f.reconcileUntilStable(serverGroupKind, "survival")
+	Expect(f.get.groupStatus("survival").ReadyReplicas).To(HaveValue(Equal(replicas)))
+}
+
+// startHungServer starts a server with players. It returns the name and a function that reports the
+// game as hung.
+func (f *fixture) startHungServer() (string, func()) {
+	GinkgoHelper()
+	name := f.startEmptyHub(1)[0]
+	f.reportAndReconcile(name, 3)
+	sampledAt := f.clock.Now()
+	return name, func() { f.agents.sendSampledAt(name, hungGameReport(), sampledAt) }
+}
+
+// startWithBrokenOrdinal creates the group "survival" and starts all ordinals except the last,
+// whose pod never runs. It returns that ordinal's name.
+func (f *fixture) startWithBrokenOrdinal(replicas int32) string {
+	GinkgoHelper()
+	// Timestamps in a status are in whole seconds. Truncate the clock so that they can be compared
+	// exactly.
+	f.clock.SetTime(f.clock.Now().Truncate(time.Second))
+	f.createNetworkWith(newPersistentGroup(replicas))
+	for ordinal := range replicas - 1 {
+		f.startServer(fmt.Sprintf("survival-%d", ordinal), 0)
+	}
+	f.reconcileAll()
+	return fmt.Sprintf("survival-%d", replicas-1)
+}

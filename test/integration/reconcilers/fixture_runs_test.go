@@ -63,7 +63,7 @@ func createStoppedWorld() {
 	group := newPersistentGroup(1)
 	group.Spec.Backup = v1alpha1.BackupPolicy{Repository: testRepository, Keep: 3, Exclude: []string{"logs"}}
 	f.create(group, podspec.BuildDataClaim(group, 0))
-	f.bindClaim("1Gi")
+	f.storage.bindClaim("1Gi")
 	f.reconcileUntilStable(serverGroupKind, "survival")
 }
 
@@ -138,7 +138,7 @@ func (r run) exit(result job.Result) {
 // expectHealth checks what Flux and Argo CD make of the run.
 func (r run) expectHealth(want kstatus.Status) {
 	GinkgoHelper()
-	object := f.getUnstructured(r.object, r.object.GetName())
+	object := f.get.unstructured(r.object, r.object.GetName())
 	result, err := kstatus.Compute(object)
 	Expect(err).NotTo(HaveOccurred())
 	Expect(result.Status).To(Equal(want))

@@ -22,7 +22,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers/backup"
 	"github.com/spawnery/spawnery-operator/controllers/gc"
@@ -57,14 +56,23 @@ var (
 )
 
 // fixture holds the namespace of one spec and the reconcilers of one manager. No controller runs in
-// the background: a spec calls each reconcile and moves the clock.
+// the background: a spec calls each reconcile and moves the clock. The fields from get to proxies have
+// the helpers that need no reconcile. A helper that serves one file is a function in that file.
 type fixture struct {
-	*testenv.Env
-	ctx       context.Context
-	namespace string
-	cache     *fakeCache
-	clock     *clocktesting.FakeClock
-	channel   podspec.Channel
+	*apiServer
+	get       reader
+	foreign   foreignObjects
+	admission admission
+	kubelet   *fakeKubelet
+	nodes     fakeNodes
+	storage   fakeStorage
+	// agents and proxies lose their sessions when the manager restarts.
+	agents  *fakeAgents
+	proxies *fakeProxies
+
+	cache   *fakeCache
+	clock   *clocktesting.FakeClock
+	channel podspec.Channel
 	// kubernetesVersion is the version that the reconcilers read. If it is empty, the read fails.
 	kubernetesVersion string
 	// release is the version that the manager will have after the next call of restartManager.
@@ -75,23 +83,18 @@ type fixture struct {
 	store       *sessions.Store
 	events      *events.FakeRecorder
 	recorder    *metrics.Recorder
-	agents      map[types.UID]*sessions.ServerSession
-	proxies     map[types.UID]*sessions.ProxySession
 	reconcilers map[reflect.Type]reconcile.Reconciler
 	handler     *requests.Handler
 	sweeper     *gc.Sweeper
 
-	// loginOrigins is sent in each report of reportProxy. It counts the logins that came from
-	// addresses inside the cluster.
-	loginOrigins  *agentv1alpha1.LoginOrigins
-	randomCalls   int
-	scheduledPods int
+	randomCalls int
 }
 
 func newFixture(env *testenv.Env) *fixture {
 	GinkgoHelper()
+	api := &apiServer{Env: env, ctx: GinkgoTB().Context(), namespace: env.Namespace(GinkgoTB())}
 	f := &fixture{
-		Env: env, ctx: GinkgoTB().Context(), namespace: env.Namespace(GinkgoTB()),
+		apiServer: api, get: reader{api}, foreign: foreignObjects{api}, admission: admission{api}, nodes: fakeNodes{api}, storage: fakeStorage{api},
 		cache: &fakeCache{Client: env.Client, indexes: map[reflect.Type]map[string]client.IndexerFunc{}},
 		// The clock starts at the real time because the API server sets real timestamps.
 		clock:             clocktesting.NewFakeClock(time.Now()),
@@ -99,6 +102,7 @@ func newFixture(env *testenv.Env) *fixture {
 		kubernetesVersion: "v1.37.2",
 		release:           podRelease,
 	}
+	f.kubelet = &fakeKubelet{api: api, clock: f.clock}
 	Expect(kube.RegisterIndexes(f.ctx, f.cache)).To(Succeed())
 	f.restartManager()
 	// Specs start with a manager that has been the leader for an hour. A spec calls restartManager
@@ -113,7 +117,8 @@ func (f *fixture) restartManager() {
 	f.leaderSince = f.clock.Now()
 	f.store = sessions.New(sessions.Config{Version: f.release, Clock: f.clock})
 	f.events, f.recorder = events.NewFakeRecorder(1000), &metrics.Recorder{}
-	f.agents, f.proxies = map[types.UID]*sessions.ServerSession{}, map[types.UID]*sessions.ProxySession{}
+	f.agents = &fakeAgents{api: f.apiServer, clock: f.clock, store: f.store, sessions: map[types.UID]*sessions.ServerSession{}}
+	f.proxies = &fakeProxies{api: f.apiServer, clock: f.clock, store: f.store, sessions: map[types.UID]*sessions.ProxySession{}}
 	f.reconcilers = map[reflect.Type]reconcile.Reconciler{}
 	clientset, err := kubernetes.NewForConfig(f.Config)
 	Expect(err).NotTo(HaveOccurred())
@@ -166,7 +171,7 @@ func (f *fixture) nextRandom(n int) int {
 // tryReconcile reconciles an object once. It records the object's conditions, which
 // conditions_test.go compares with the catalogue of conditions.
 func (f *fixture) tryReconcile(kind client.Object, name string) (ctrl.Result, error) {
-	key := types.NamespacedName{Namespace: f.namespace, Name: name}
+	key := f.key(name)
 	result, err := f.reconcilers[reflect.TypeOf(kind)].Reconcile(f.ctx, ctrl.Request{NamespacedName: key})
 	object := kind.DeepCopyObject().(client.Object)
 	if f.Client.Get(f.ctx, key, object) == nil {
@@ -198,70 +203,40 @@ func (f *fixture) reconcileUntilStable(kind client.Object, name string) ctrl.Res
 	return ctrl.Result{}
 }
 
-// resourceVersion returns an object's resource version, or "" if the object cannot be read.
-func (f *fixture) resourceVersion(kind client.Object, name string) string {
+// reconcileAfter advances the clock and calls reconcileUntilStable.
+func (f *fixture) reconcileAfter(step time.Duration, kind client.Object, name string) {
+	GinkgoHelper()
+	f.clock.Step(step)
+	f.reconcileUntilStable(kind, name)
+}
+
+// reconcileAndExpect calls reconcileUntilStable, and checks the start of a condition as formatCondition
+// prints it.
+func (f *fixture) reconcileAndExpect(kind client.Object, name, conditionType, prefix string) {
+	GinkgoHelper()
+	f.reconcileUntilStable(kind, name)
 	object := kind.DeepCopyObject().(client.Object)
-	if f.Client.Get(f.ctx, client.ObjectKey{Namespace: f.namespace, Name: name}, object) != nil {
-		return ""
-	}
-	return object.GetResourceVersion()
+	Expect(f.Client.Get(f.ctx, f.key(name), object)).To(Succeed())
+	Expect(formatCondition(conditionsOf(object), conditionType)).To(HavePrefix(prefix))
 }
 
-func get[T any, P interface {
-	*T
-	client.Object
-}](name string) P {
+// get reads an object of the running spec.
+func get[T any, P pointerTo[T]](name string) P {
 	GinkgoHelper()
-	found := P(new(T))
-	Expect(f.Client.Get(f.ctx, client.ObjectKey{Namespace: f.namespace, Name: name}, found)).To(Succeed())
-	return found
+	return read[T, P](f.apiServer, name)
 }
 
-// edit simulates a user who patches an object.
-func edit[T any, P interface {
-	*T
-	client.Object
-}](name string, change func(P)) {
+// edit simulates a user who patches an object of the running spec.
+func edit[T any, P pointerTo[T]](name string, change func(P)) {
 	GinkgoHelper()
-	before := get[T, P](name)
-	after := before.DeepCopyObject().(P)
-	change(after)
-	Expect(f.Client.Patch(f.ctx, after, client.MergeFrom(before))).To(Succeed())
+	patchObject(f.apiServer, name, change)
 }
 
-func (f *fixture) create(objects ...client.Object) {
+// editAndReconcile edits an object and reconciles it until it stops changing.
+func editAndReconcile[T any, P pointerTo[T]](name string, change func(P)) {
 	GinkgoHelper()
-	for _, object := range objects {
-		object.SetNamespace(f.namespace)
-		Expect(f.Client.Create(f.ctx, object)).To(Succeed())
-	}
-}
-
-func (f *fixture) delete(object client.Object) {
-	GinkgoHelper()
-	Expect(f.Client.Delete(f.ctx, object)).To(Succeed())
-}
-
-// forceDelete removes an object's finalizers and deletes it.
-func (f *fixture) forceDelete(object client.Object) {
-	GinkgoHelper()
-	before := object.DeepCopyObject().(client.Object)
-	object.SetFinalizers(nil)
-	Expect(f.Client.Patch(f.ctx, object, client.MergeFrom(before))).To(Succeed())
-	Expect(client.IgnoreNotFound(f.Client.Delete(f.ctx, object))).To(Succeed())
-}
-
-func (f *fixture) isGone(kind client.Object, name string) bool {
-	return f.resourceVersion(kind, name) == ""
-}
-
-// isDeleted reports whether an object is terminating or gone.
-func (f *fixture) isDeleted(kind client.Object, name string) bool {
-	GinkgoHelper()
-	object := kind.DeepCopyObject().(client.Object)
-	err := f.Client.Get(f.ctx, client.ObjectKey{Namespace: f.namespace, Name: name}, object)
-	Expect(client.IgnoreNotFound(err)).To(Succeed())
-	return err != nil || object.GetDeletionTimestamp() != nil
+	edit(name, change)
+	f.reconcileUntilStable(P(new(T)), name)
 }
 
 // takeEvents returns the events since the last call, one per line.

@@ -25,9 +25,7 @@ var _ = Describe("JoinRules", Label("network"), func() {
 		f.create(&v1alpha1.JoinRule{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: spec})
 	}
 	openProxy := func(name string, capabilities ...string) *sessions.ProxySession {
-		return f.store.OpenProxy(sessions.ProxyPod{
-			UID: types.UID(name), Pod: types.NamespacedName{Namespace: f.namespace, Name: name}, Group: "front", Network: "production",
-		}, &agentv1alpha1.Hello{Capabilities: capabilities})
+		return f.proxies.open(name, types.UID(name), &agentv1alpha1.Hello{Capabilities: capabilities})
 	}
 	next := func(ctx SpecContext, proxy *sessions.ProxySession, matches func(*agentv1alpha1.ProxyOrder) bool) *agentv1alpha1.ProxyOrder {
 		GinkgoHelper()
@@ -41,7 +39,7 @@ var _ = Describe("JoinRules", Label("network"), func() {
 	}
 	condition := func() string {
 		f.reconcileUntilStable(networkKind, "production")
-		return f.networkCondition("production", "JoinRulesEnforced")
+		return f.get.networkCondition("production", "JoinRulesEnforced")
 	}
 
 	It("reach the proxies until they expire, and their problems are reported", func(ctx SpecContext) {

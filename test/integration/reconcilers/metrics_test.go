@@ -16,9 +16,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
 )
 
-// metric returns the series of a metric in the spec's namespace that are not 0. A key holds the other
+// metricValues returns the series of a metric in the spec's namespace that are not 0. A key holds the other
 // label values, ordered by label name. The value of a histogram is its count.
-func (f *fixture) metric(name string) map[string]int {
+func metricValues(name string) map[string]int {
 	GinkgoHelper()
 	elected := make(chan struct{})
 	close(elected)
@@ -52,22 +52,20 @@ var _ = Describe("The metrics", Label("metrics"), func() {
 	const drains = "spawnery_drains_total"
 
 	DescribeTable("count a server's start and drain once", func(outcome string, end func()) {
-		f.createPersistentGroup()
-		f.startServer("survival-0", 3)
-		f.delete(get[v1alpha1.Server]("survival-0"))
-		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.metric(drains)).To(BeEmpty())
+		f.startSurvival(3)
+		f.deleteServer("survival-0")
+		Expect(metricValues(drains)).To(BeEmpty())
 		end()
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.metric(drains)).To(Equal(map[string]int{"survival " + outcome + " server": 1}))
-		Expect(f.metric("spawnery_servergroup_time_to_ready_seconds")).To(Equal(map[string]int{"survival": 1}))
+		Expect(metricValues(drains)).To(Equal(map[string]int{"survival " + outcome + " server": 1}))
+		Expect(metricValues("spawnery_servergroup_time_to_ready_seconds")).To(Equal(map[string]int{"survival": 1}))
 	},
-		Entry("if the players leave", "completed", func() { f.reportPlayers("survival-0", 0) }),
-		Entry("if the game exits", "interrupted", func() { f.exitGame("survival-0", 1) }),
+		Entry("if the players leave", "completed", func() { f.agents.report("survival-0", 0) }),
+		Entry("if the game exits", "interrupted", func() { f.kubelet.exitGame("survival-0", 1) }),
 		Entry("if the deadline passes", "timed_out", func() {
 			f.clock.Step(61 * time.Second)
-			f.reportPlayers("survival-0", 3)
-			Expect(f.metric("spawnery_servergroup_overdue_drains")).To(Equal(map[string]int{"survival": 1}))
+			f.agents.report("survival-0", 3)
+			Expect(metricValues("spawnery_servergroup_overdue_drains")).To(Equal(map[string]int{"survival": 1}))
 		}),
 	)
 
@@ -80,16 +78,16 @@ var _ = Describe("The metrics", Label("metrics"), func() {
 		f.reconcile(serverKind, "survival-0")
 		f.cache.unfreeze()
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.metric("spawnery_servergroup_server_failures_total")).To(Equal(map[string]int{"survival StartupTimeout": 1}))
+		Expect(metricValues("spawnery_servergroup_server_failures_total")).To(Equal(map[string]int{"survival StartupTimeout": 1}))
 	})
 
 	DescribeTable("count a proxy's drain once", func(outcome string, players int) {
 		leaving := cordonSurplusProxy()
 		f.clock.Step(24 * time.Hour)
-		f.reportProxy(leaving, players)
+		f.proxies.report(leaving, players)
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		f.reconcile(proxyGroupKind, "front")
-		Expect(f.metric(drains)).To(Equal(map[string]int{"front " + outcome + " proxy": 1}))
+		Expect(metricValues(drains)).To(Equal(map[string]int{"front " + outcome + " proxy": 1}))
 	},
 		Entry("if the players leave", "completed", 0),
 		Entry("if the deadline passes", "timed_out", 2),
@@ -100,9 +98,9 @@ var _ = Describe("The metrics", Label("metrics"), func() {
 		expectBounds := func(floor, ceiling int, withheld map[string]int) {
 			GinkgoHelper()
 			f.reconcileUntilStable(serverGroupKind, "hub")
-			Expect(f.metric("spawnery_servergroup_floor_servers")).To(Equal(map[string]int{"hub": floor}))
-			Expect(f.metric("spawnery_servergroup_ceiling_servers")).To(Equal(map[string]int{"hub": ceiling}))
-			Expect(f.metric("spawnery_servergroup_withheld_servers")).To(Equal(withheld))
+			Expect(metricValues("spawnery_servergroup_floor_servers")).To(Equal(map[string]int{"hub": floor}))
+			Expect(metricValues("spawnery_servergroup_ceiling_servers")).To(Equal(map[string]int{"hub": ceiling}))
+			Expect(metricValues("spawnery_servergroup_withheld_servers")).To(Equal(withheld))
 		}
 		expectBounds(1, 3, map[string]int{})
 		f.boostHub("friday", v1alpha1.BoostAdd, 4, time.Hour)

@@ -16,10 +16,9 @@ var _ = DescribeTable("A change of onlineMode", Label("network"),
 		claim := podspec.BuildDataClaim(newPersistentGroup(1), 0)
 		claim.Labels = labels
 		f.create(claim)
-		edit("production", func(n *v1alpha1.Network) { n.Spec.OnlineMode = new(false) })
-		f.reconcileUntilStable(networkKind, "production")
+		editAndReconcile("production", func(n *v1alpha1.Network) { n.Spec.OnlineMode = new(false) })
 		Expect(get[v1alpha1.Network]("production").Status.OnlineMode).To(HaveValue(Equal(wantOnline)))
-		Expect(f.networkCondition("production", "OnlineModeSettled")).To(MatchRegexp(wantCondition))
+		Expect(f.get.networkCondition("production", "OnlineModeSettled")).To(MatchRegexp(wantCondition))
 	},
 	Entry("needs a confirmation if a claim was handed over with only the managed-by label",
 		podspec.ManagedLabels(), true, "^False ConfirmationRequired.*"+claimName),

@@ -22,28 +22,26 @@ var _ = Describe("A Network", Label("network"), func() {
 	It("is accepted in the next reconcile after the accepted Network is deleted", func() {
 		f.createNetwork()
 		f.create(&v1alpha1.Network{ObjectMeta: metav1.ObjectMeta{Name: "staging"}})
-		f.reconcileUntilStable(networkKind, "staging")
-		Expect(f.networkCondition("staging", "Accepted")).To(HavePrefix("False DuplicateNetwork: Network production "))
-		Expect(f.networkCondition("staging", "OnlineModeSettled")).To(BeEmpty())
+		f.reconcileAndExpect(networkKind, "staging", "Accepted", "False DuplicateNetwork: Network production ")
+		Expect(f.get.networkCondition("staging", "OnlineModeSettled")).To(BeEmpty())
 		Expect(f.isGone(&corev1.Secret{}, "staging-forwarding")).To(BeTrue())
 		Expect(f.takeEvents()).To(MatchRegexp("Warning DuplicateNetwork [^\n]*production"))
 		f.delete(get[v1alpha1.Network]("production"))
 		f.reconcile(networkKind, "staging")
-		Expect(f.networkCondition("staging", "Accepted")).To(HavePrefix("True Accepted"))
+		Expect(f.get.networkCondition("staging", "Accepted")).To(HavePrefix("True Accepted"))
 		Expect(f.isGone(&corev1.Secret{}, "staging-forwarding")).To(BeFalse())
 	})
 
 	It("creates the forwarding Secret once and does not poll it", func() {
 		f.createNetwork()
 		created := get[corev1.Secret]("production-forwarding")
-		Expect(f.networkCondition("production", "ForwardingSecretReady")).To(HavePrefix("True SecretPresent"))
+		Expect(f.get.networkCondition("production", "ForwardingSecretReady")).To(HavePrefix("True SecretPresent"))
 		f.restartManager()
 		f.reconcileUntilStable(networkKind, "production")
 		Expect(get[corev1.Secret]("production-forwarding").UID).To(Equal(created.UID), "an existing Secret is not replaced")
-		Expect(f.networkCondition("production", "ForwardingSecretReady")).To(HavePrefix("True SecretPresent"))
+		Expect(f.get.networkCondition("production", "ForwardingSecretReady")).To(HavePrefix("True SecretPresent"))
 		f.delete(created)
-		f.clock.Step(time.Hour)
-		f.reconcileUntilStable(networkKind, "production")
+		f.reconcileAfter(time.Hour, networkKind, "production")
 		Expect(f.isGone(created, created.Name)).To(BeTrue(), "no pod needs the Secret yet")
 	})
 
@@ -54,44 +52,38 @@ var _ = Describe("A Network", Label("network"), func() {
 		f.reconcileUntilStable(networkKind, "production")
 		f.clock.Step(namespaceCheckInterval)
 		Expect(f.reconcileUntilStable(networkKind, "production").RequeueAfter).To(BeZero(), "an unscheduled pod does not wait for a volume")
-		f.schedule(get[corev1.Pod]("survival-0"))
+		f.kubelet.schedule(get[corev1.Pod]("survival-0"))
 		f.clock.Step(namespaceCheckInterval)
 		result := f.reconcileUntilStable(networkKind, "production")
 		Expect(result.RequeueAfter).To(BeNumerically("~", 40*time.Second, 30*time.Second), "no watch event would trigger the reconcile")
-		f.clock.Step(2 * time.Minute)
-		f.reconcileUntilStable(networkKind, "production")
+		f.reconcileAfter(2*time.Minute, networkKind, "production")
 		Expect(f.isGone(&corev1.Secret{}, "production-forwarding")).To(BeFalse())
 	})
 
 	It("requires a confirmation to change onlineMode once a world exists", func() {
 		f.createNetwork()
-		edit("production", func(n *v1alpha1.Network) { n.Spec.OnlineMode = new(false) })
-		f.reconcileUntilStable(networkKind, "production")
+		editAndReconcile("production", func(n *v1alpha1.Network) { n.Spec.OnlineMode = new(false) })
 		Expect(get[v1alpha1.Network]("production").Status.OnlineMode).To(HaveValue(BeFalse()), "the mode can change while no world exists")
 
 		By("changing the mode after a world was created")
-		f.create(newPersistentGroup(1))
-		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.createGroup(newPersistentGroup(1))
 		f.reconcileUntilStable(serverKind, "survival-0")
-		edit("production", func(n *v1alpha1.Network) { n.Spec.OnlineMode = new(true) })
-		f.reconcileUntilStable(networkKind, "production")
+		editAndReconcile("production", func(n *v1alpha1.Network) { n.Spec.OnlineMode = new(true) })
 		Expect(get[v1alpha1.Network]("production").Status.OnlineMode).To(HaveValue(BeFalse()))
-		Expect(f.networkCondition("production", "OnlineModeSettled")).To(And(
+		Expect(f.get.networkCondition("production", "OnlineModeSettled")).To(And(
 			HavePrefix("False ConfirmationRequired"), ContainSubstring("survival-0-data"),
 			ContainSubstring(v1alpha1.AnnotationConfirmOnlineMode+"=true")))
-		edit("production", func(n *v1alpha1.Network) {
+		editAndReconcile("production", func(n *v1alpha1.Network) {
 			n.Annotations = map[string]string{v1alpha1.AnnotationConfirmOnlineMode: "true"}
 		})
-		f.reconcileUntilStable(networkKind, "production")
 		Expect(get[v1alpha1.Network]("production").Status.OnlineMode).To(HaveValue(BeTrue()))
-		Expect(f.networkCondition("production", "OnlineModeSettled")).To(HavePrefix("True OnlineModeInForce"))
+		Expect(f.get.networkCondition("production", "OnlineModeSettled")).To(HavePrefix("True OnlineModeInForce"))
 	})
 
 	It("repairs the channel's ConfigMap", func() {
 		f.createNetwork()
 		edit(podspec.ChannelConfigMap, func(c *corev1.ConfigMap) { c.Data = map[string]string{"endpoint": "elsewhere"} })
-		f.clock.Step(f.reconcileUntilStable(networkKind, "production").RequeueAfter)
-		f.reconcileUntilStable(networkKind, "production")
+		f.reconcileAfter(f.reconcileUntilStable(networkKind, "production").RequeueAfter, networkKind, "production")
 		config := get[corev1.ConfigMap](podspec.ChannelConfigMap)
 		Expect(config.Data).To(HaveKeyWithValue(podspec.ChannelEndpointKey, f.channel.Endpoint))
 		f.channel.CA = []byte("other certificates")
@@ -104,20 +96,19 @@ var _ = Describe("A Network", Label("network"), func() {
 		f.create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: podspec.ChannelConfigMap}, Data: map[string]string{"own": "data"}})
 		f.create(&v1alpha1.Network{ObjectMeta: metav1.ObjectMeta{Name: "production"}})
 		result := f.reconcileUntilStable(networkKind, "production")
-		Expect(f.networkCondition("production", "NamespacePrepared")).To(And(
+		Expect(f.get.networkCondition("production", "NamespacePrepared")).To(And(
 			HavePrefix("False NamespaceNotPrepared"), ContainSubstring("config map "+podspec.ChannelConfigMap)))
 		Expect(get[corev1.ConfigMap](podspec.ChannelConfigMap).Data).To(Equal(map[string]string{"own": "data"}))
 		Expect(result.RequeueAfter).To(Equal(30 * time.Second))
 		edit(podspec.ChannelConfigMap, func(c *corev1.ConfigMap) { c.Labels = podspec.ManagedLabels() })
-		f.reconcileUntilStable(networkKind, "production")
-		Expect(f.networkCondition("production", "NamespacePrepared")).To(HavePrefix("True"))
+		f.reconcileAndExpect(networkKind, "production", "NamespacePrepared", "True")
 	})
 
 	It("waits until the manager has a certificate", func() {
 		f.channel.CA = nil
 		f.create(&v1alpha1.Network{ObjectMeta: metav1.ObjectMeta{Name: "production"}})
 		Expect(f.reconcileUntilStable(networkKind, "production").RequeueAfter).To(Equal(time.Second))
-		Expect(f.networkCondition("production", "Accepted")).To(HavePrefix("True"))
+		Expect(f.get.networkCondition("production", "Accepted")).To(HavePrefix("True"))
 		Expect(f.takeEvents()).To(BeEmpty())
 	})
 
@@ -127,17 +118,14 @@ var _ = Describe("A Network", Label("network"), func() {
 		f.create(network)
 		f.reconcileUntilStable(networkKind, "production")
 		Expect(f.isGone(&corev1.Secret{}, "production-forwarding")).To(BeTrue())
-		f.create(newPersistentGroup(1))
-		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.createGroup(newPersistentGroup(1))
 		f.reconcileUntilStable(serverKind, "survival-0")
-		f.schedule(get[corev1.Pod]("survival-0"))
-		f.clock.Step(time.Minute)
-		f.reconcileUntilStable(networkKind, "production")
-		Expect(f.networkCondition("production", "ForwardingSecretReady")).To(And(
+		f.kubelet.schedule(get[corev1.Pod]("survival-0"))
+		f.reconcileAfter(time.Minute, networkKind, "production")
+		Expect(f.get.networkCondition("production", "ForwardingSecretReady")).To(And(
 			HavePrefix("False SecretMissing"), ContainSubstring("Secret mine")))
-		f.runPod("survival-0")
-		f.reconcileUntilStable(networkKind, "production")
-		Expect(f.networkCondition("production", "ForwardingSecretReady")).To(HavePrefix("True"))
+		f.kubelet.runPod("survival-0")
+		f.reconcileAndExpect(networkKind, "production", "ForwardingSecretReady", "True")
 	})
 
 	It("tells proxies with the strategy Adaptive how many servers stay", func() {
@@ -146,17 +134,16 @@ var _ = Describe("A Network", Label("network"), func() {
 		group.Spec.Scaling.MinReplicas = new(int32(3))
 		f.create(group)
 		f.runProxies()
-		names := f.proxyNames()
-		f.reportProxy(names[0], 0)
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Routing.Strategy = v1alpha1.RoutingAdaptive })
-		f.reconcileUntilStable(proxyGroupKind, "front")
+		names := f.get.proxyNames()
+		f.proxies.report(names[0], 0)
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Routing.Strategy = v1alpha1.RoutingAdaptive })
 		f.reconcileUntilStable(networkKind, "production")
 		f.clock.Step(time.Second)
-		Expect(f.takeOrders(names[0])).To(ContainElements(
+		Expect(f.proxies.takeOrders(names[0])).To(ContainElements(
 			HaveField("GetSettings().GetStrategy()", agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_ADAPTIVE),
 			HaveField("GetDirectory().GetGroups()", ConsistOf(HaveField("StayingServers", int32(3)))),
 		))
-		Expect(f.proxyNames()).To(Equal(names), "no proxy is replaced")
+		Expect(f.get.proxyNames()).To(Equal(names), "no proxy is replaced")
 	})
 
 	It("does not send an unchanged directory again", func() {
@@ -167,23 +154,23 @@ var _ = Describe("A Network", Label("network"), func() {
 			f.create(group)
 		}
 		f.runProxies()
-		name := f.proxyNames()[0]
-		f.reportProxy(name, 0)
+		name := f.get.proxyNames()[0]
+		f.proxies.report(name, 0)
 		f.reconcileUntilStable(networkKind, "production")
-		Expect(f.countDirectoryUpdates(name)).To(BeNumerically(">", 0))
+		Expect(countDirectoryUpdates(name)).To(BeNumerically(">", 0))
 		for range 10 {
 			f.reconcile(networkKind, "production")
 		}
 		f.clock.Step(time.Second)
-		Expect(f.countDirectoryUpdates(name)).To(BeZero())
+		Expect(countDirectoryUpdates(name)).To(BeZero())
 	})
 })
 
 // countDirectoryUpdates calls takeOrders and counts the messages with a full or partial list of
 // servers.
-func (f *fixture) countDirectoryUpdates(pod string) int {
+func countDirectoryUpdates(pod string) int {
 	sent := 0
-	for _, order := range f.takeOrders(pod) {
+	for _, order := range f.proxies.takeOrders(pod) {
 		if order.GetDirectory() != nil {
 			sent++
 		}

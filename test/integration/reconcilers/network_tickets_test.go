@@ -10,30 +10,22 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
 var _ = Describe("The ticket key", Label("network"), func() {
 	const secretName = "production-tickets"
 	condition := func() string {
 		f.reconcileUntilStable(networkKind, "production")
-		return f.networkCondition("production", "TicketKeyEnforced")
-	}
-	connect := func(name string, capabilities ...string) {
-		pod := get[corev1.Pod](name)
-		f.proxies[pod.UID] = f.store.OpenProxy(sessions.ProxyPod{
-			UID: pod.UID, Pod: client.ObjectKeyFromObject(pod), Group: "front", Network: "production",
-		}, &agentv1alpha1.Hello{Version: podRelease, Capabilities: capabilities})
+		return f.get.networkCondition("production", "TicketKeyEnforced")
 	}
 	acceptsForwardingTickets := func(pod string) bool {
 		GinkgoHelper()
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		settings := f.lastSettings(pod)
+		settings := f.proxies.lastSettings(pod)
 		Expect(settings).NotTo(BeNil(), "new settings")
 		return settings.GetAcceptForwardingTickets()
 	}
@@ -54,16 +46,16 @@ var _ = Describe("The ticket key", Label("network"), func() {
 		Expect(condition()).To(HavePrefix("True KeyRequired"))
 		f.restartManager()
 		Expect(condition()).To(HavePrefix("True KeyRequired"), "a proxy that has not connected does not end the protection")
-		proxy := f.proxyNames()[0]
-		connect(proxy, agentv1alpha1.CapabilityTicketKey)
+		proxy := f.get.proxyNames()[0]
+		f.proxies.connect(proxy, agentv1alpha1.CapabilityTicketKey)
 		Expect(acceptsForwardingTickets(proxy)).To(BeFalse())
 	})
 
 	It("is enforced a minute after the last proxy of an earlier release is gone", func() {
 		f.createProxyGroup(1, exposeClusterIP())
-		proxy := f.proxyNames()[0]
+		proxy := f.get.proxyNames()[0]
 		old := createEarlierProxy(proxy)
-		connect(proxy, agentv1alpha1.CapabilityTicketKey)
+		f.proxies.connect(proxy, agentv1alpha1.CapabilityTicketKey)
 		network := get[v1alpha1.Network]("production")
 		apimeta.RemoveStatusCondition(&network.Status.Conditions, v1alpha1.ConditionTicketKeyEnforced)
 		Expect(f.Client.Status().Update(f.ctx, network)).To(Succeed())
@@ -72,7 +64,7 @@ var _ = Describe("The ticket key", Label("network"), func() {
 
 		By("restarting the manager, to which the old proxy does not connect")
 		f.restartManager()
-		connect(proxy, agentv1alpha1.CapabilityTicketKey)
+		f.proxies.connect(proxy, agentv1alpha1.CapabilityTicketKey)
 		f.clock.Step(time.Hour)
 		Expect(condition()).To(HavePrefix("False ProxiesOutdated"))
 
@@ -86,20 +78,19 @@ var _ = Describe("The ticket key", Label("network"), func() {
 		Expect(condition()).To(HavePrefix("Unknown TicketsExpiring"))
 		f.clock.Step(3 * time.Second)
 		Expect(condition()).To(HavePrefix("True KeyRequired"))
-		connect(proxy, agentv1alpha1.CapabilityTicketKey)
+		f.proxies.connect(proxy, agentv1alpha1.CapabilityTicketKey)
 		Expect(acceptsForwardingTickets(proxy)).To(BeFalse())
 	})
 
 	It("is not enforced while a proxy runs without it, for example with an old image", func() {
-		f.createProxyGroup(1, exposeClusterIP())
-		f.runProxies()
-		proxy := f.proxyNames()[0]
-		connect(proxy)
+		f.startProxies(1)
+		proxy := f.get.proxyNames()[0]
+		f.proxies.connect(proxy)
 		Expect(condition()).To(MatchRegexp(`^False ProxiesOutdated: .*\(` + proxy + `\).*spec.image.*` + secretName))
 		f.restartManager()
 		f.clock.Step(time.Hour)
 		Expect(condition()).To(MatchRegexp(`^False ProxiesOutdated: .*not connected.*\(` + proxy + `\)`))
-		f.setPodStatus(proxy, func(pod *corev1.Pod) { pod.Status.Phase = corev1.PodFailed })
+		f.kubelet.setPodStatus(proxy, func(pod *corev1.Pod) { pod.Status.Phase = corev1.PodFailed })
 		Expect(condition()).To(HavePrefix("Unknown TicketsExpiring"))
 	})
 
@@ -111,32 +102,26 @@ var _ = Describe("The ticket key", Label("network"), func() {
 		f.delete(get[corev1.Secret](secretName))
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		f.reconcileUntilStable(serverKind, "survival-0")
-		f.schedule(get[corev1.Pod]("survival-0"))
-		f.clock.Step(2 * time.Minute)
-		f.reconcileUntilStable(networkKind, "production")
+		f.kubelet.schedule(get[corev1.Pod]("survival-0"))
+		f.reconcileAfter(2*time.Minute, networkKind, "production")
 		Expect(f.isGone(&corev1.Secret{}, secretName)).To(BeFalse())
 	})
 
 	It("stays enforced if the API server refuses to create the Secret", func() {
 		f.createNetwork()
 		none := corev1.ResourceList{corev1.ResourceSecrets: *quantity("0")}
-		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "secrets"}, Spec: corev1.ResourceQuotaSpec{Hard: none}}
-		f.create(quota)
-		quota.Status.Hard, quota.Status.Used = none, none
-		Expect(f.Client.Status().Update(f.ctx, quota)).To(Succeed())
-		f.waitForRefusal(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "probe"}}, "exceeded quota")
+		f.admission.createQuota("secrets", none, none)
+		f.admission.waitForRefusal(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "probe"}}, "exceeded quota")
 		f.restartManager()
 		Expect(condition()).To(HavePrefix("True KeyRequired"))
-		Expect(f.networkCondition("production", "NamespacePrepared")).To(MatchRegexp("^False NamespaceNotPrepared: .*" + secretName + ".*exceeded quota"))
+		Expect(f.get.networkCondition("production", "NamespacePrepared")).To(MatchRegexp("^False NamespaceNotPrepared: .*" + secretName + ".*exceeded quota"))
 	})
 
 	It("is refused in a ServerGroup", func() {
-		f.createNetwork()
 		group := newEphemeralGroup()
 		group.Spec.Mounts = []v1alpha1.Mount{{MountPath: "/key", Secret: v1alpha1.LocalReference{Name: secretName}}}
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("False InvalidMount: mount /key: Secret " + secretName + " is reserved"))
-		Expect(f.serverNames()).To(BeEmpty())
+		f.createNetworkWith(group)
+		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("False InvalidMount: mount /key: Secret " + secretName + " is reserved"))
+		Expect(f.get.serverNames()).To(BeEmpty())
 	})
 })

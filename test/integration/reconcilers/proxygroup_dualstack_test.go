@@ -15,23 +15,22 @@ var _ = Describe("The IP families of a ProxyGroup's Service", Label("proxygroup"
 	service := func() *corev1.Service { return get[corev1.Service]("front-proxy") }
 	setPolicy := func(policy v1alpha1.IPFamilyPolicy) {
 		GinkgoHelper()
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose.IPFamilyPolicy = policy })
-		f.reconcileUntilStable(proxyGroupKind, "front")
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose.IPFamilyPolicy = policy })
 	}
 
 	It("follow the policy on a dual-stack cluster, and keep the Service and the proxies", func() {
 		f = newFixture(testenv.StartDualStack(GinkgoTB()))
 		f.createProxyGroup(1, exposeNodePort(30565))
-		before, proxies := service(), f.proxyNames()
+		before, proxies := service(), f.get.proxyNames()
 		single, dual := []corev1.IPFamily{corev1.IPv4Protocol}, []corev1.IPFamily{corev1.IPv4Protocol, corev1.IPv6Protocol}
 		expectFamilies := func(families []corev1.IPFamily) {
 			GinkgoHelper()
-			Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("True"))
+			Expect(f.get.proxyGroupCondition("Accepted")).To(HavePrefix("True"))
 			Expect(service().Spec.IPFamilies).To(Equal(families))
 			Expect(service().Spec.ClusterIPs).To(HaveLen(len(families)))
 			Expect(service().Spec.ClusterIP).To(Equal(before.Spec.ClusterIP))
 			Expect(service().UID).To(Equal(before.UID))
-			Expect(f.proxyNames()).To(Equal(proxies))
+			Expect(f.get.proxyNames()).To(Equal(proxies))
 		}
 		expectFamilies(single)
 
@@ -46,8 +45,7 @@ var _ = Describe("The IP families of a ProxyGroup's Service", Label("proxygroup"
 		By("keeping both families without a policy, also when the Service is updated")
 		setPolicy("")
 		expectFamilies(dual)
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose.NodePort.Port = 30566 })
-		f.reconcileUntilStable(proxyGroupKind, "front")
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose.NodePort.Port = 30566 })
 		Expect(service().Spec.Ports[0].NodePort).To(BeEquivalentTo(30566))
 		expectFamilies(dual)
 
@@ -62,16 +60,15 @@ var _ = Describe("The IP families of a ProxyGroup's Service", Label("proxygroup"
 	})
 
 	It("stay as they are on a single-stack cluster, which refuses RequireDualStack", func() {
-		f.createProxyGroup(1, exposeClusterIP())
-		f.runProxies()
+		f.startProxies(1)
 		before := service()
 		setPolicy(v1alpha1.IPFamilyRequireDualStack)
-		Expect(f.proxyGroupCondition("Accepted")).To(And(
+		Expect(f.get.proxyGroupCondition("Accepted")).To(And(
 			HavePrefix("False ServiceRefused"), ContainSubstring("not configured for dual-stack")))
 		Expect(service()).To(Equal(before))
 
 		setPolicy(v1alpha1.IPFamilyPreferDualStack)
-		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("True"))
+		Expect(f.get.proxyGroupCondition("Accepted")).To(HavePrefix("True"))
 		Expect(service().Spec.ClusterIPs).To(Equal(before.Spec.ClusterIPs))
 	})
 })

@@ -18,21 +18,21 @@ import (
 var _ = Describe("Exposing a ProxyGroup", Label("proxygroup", "expose"), func() {
 	It("publishes an address only while a proxy is ready", func() {
 		f.createProxyGroup(2, exposeNodePort(30565))
-		Expect(f.proxyGroupStatus().Address).To(BeEmpty())
+		Expect(f.get.proxyGroupStatus().Address).To(BeEmpty())
 		f.runProxies()
-		address := f.proxyGroupStatus().Address
+		address := f.get.proxyGroupStatus().Address
 		Expect(address).To(BeElementOf("203.0.113.7:30565", "203.0.113.8:30565"))
 		for range 10 {
 			f.reconcile(proxyGroupKind, "front")
-			Expect(f.proxyGroupStatus().Address).To(Equal(address), "the address stays on the same node")
+			Expect(f.get.proxyGroupStatus().Address).To(Equal(address), "the address stays on the same node")
 		}
-		Expect(f.proxyGroupStatus().Phase).To(Equal(v1alpha1.GroupReady))
-		for _, name := range f.proxyNames() {
-			f.setPodStatus(name, func(pod *corev1.Pod) { pod.Status.Conditions = nil })
+		Expect(f.get.proxyGroupStatus().Phase).To(Equal(v1alpha1.GroupReady))
+		for _, name := range f.get.proxyNames() {
+			f.kubelet.setPodStatus(name, func(pod *corev1.Pod) { pod.Status.Conditions = nil })
 		}
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupStatus().Address).To(BeEmpty())
-		Expect(f.proxyGroupCondition("Available")).To(Equal("False MinimumReplicasUnready: 0 of 2 proxies are ready"))
+		Expect(f.get.proxyGroupStatus().Address).To(BeEmpty())
+		Expect(f.get.proxyGroupCondition("Available")).To(Equal("False MinimumReplicasUnready: 0 of 2 proxies are ready"))
 	})
 
 	It("reports a foreign Service and does not adopt it", func() {
@@ -40,16 +40,14 @@ var _ = Describe("Exposing a ProxyGroup", Label("proxygroup", "expose"), func() 
 			ObjectMeta: metav1.ObjectMeta{Name: "front-proxy", Labels: podspec.ManagedLabels()},
 			Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
 		})
-		f.createProxyGroup(1, exposeClusterIP())
-		f.runProxies()
-		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("False ServiceRefused: service front-proxy exists"))
-		Expect(f.proxyGroupStatus().Address).To(BeEmpty(), "the Service does not lead to the proxies")
+		f.startProxies(1)
+		Expect(f.get.proxyGroupCondition("Accepted")).To(HavePrefix("False ServiceRefused: service front-proxy exists"))
+		Expect(f.get.proxyGroupStatus().Address).To(BeEmpty(), "the Service does not lead to the proxies")
 		Expect(f.reconcileUntilStable(proxyGroupKind, "front").RequeueAfter).To(Equal(30 * time.Second))
 		f.delete(get[corev1.Service]("front-proxy"))
+		f.reconcileAndExpect(proxyGroupKind, "front", "Accepted", "True")
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("True"))
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupStatus().Address).To(Equal("play.example.org"))
+		Expect(f.get.proxyGroupStatus().Address).To(Equal("play.example.org"))
 	})
 
 	It("reports a node port that is taken", func() {
@@ -57,45 +55,41 @@ var _ = Describe("Exposing a ProxyGroup", Label("proxygroup", "expose"), func() 
 		other.Spec = corev1.ServiceSpec{Type: corev1.ServiceTypeNodePort, Ports: []corev1.ServicePort{{Port: 80, NodePort: 30567}}}
 		f.create(other)
 		f.createProxyGroup(1, exposeNodePort(30567))
-		Expect(f.proxyGroupCondition("Accepted")).To(And(
+		Expect(f.get.proxyGroupCondition("Accepted")).To(And(
 			HavePrefix("False ServiceRefused"), ContainSubstring("port is already allocated")))
-		Expect(f.proxyNames()).To(HaveLen(1), "proxies are created without the Service")
+		Expect(f.get.proxyNames()).To(HaveLen(1), "proxies are created without the Service")
 	})
 
 	It("reports whether players' addresses are hidden", func() {
 		f.createProxyGroup(1, exposeNodePort(30568))
-		Expect(f.proxyGroupCondition("ClientAddressHidden")).To(HavePrefix("False PlayerAddresses"))
-		edit("front", func(g *v1alpha1.ProxyGroup) {
+		Expect(f.get.proxyGroupCondition("ClientAddressHidden")).To(HavePrefix("False PlayerAddresses"))
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) {
 			g.Spec.Expose.NodePort.ExternalTrafficPolicy = v1alpha1.TrafficCluster
 		})
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupCondition("ClientAddressHidden")).To(HavePrefix("True ClusterAddresses"))
+		Expect(f.get.proxyGroupCondition("ClientAddressHidden")).To(HavePrefix("True ClusterAddresses"))
 		Expect(f.takeEvents()).To(ContainSubstring("Warning ClusterAddresses"))
 		Expect(get[corev1.Service]("front-proxy").Spec.ExternalTrafficPolicy).To(
 			Equal(corev1.ServiceExternalTrafficPolicyCluster))
 		f.runProxies()
-		f.loginOrigins = &agentv1alpha1.LoginOrigins{Logins: 40}
-		f.reportProxy(f.proxyNames()[0], 3)
+		f.proxies.loginOrigins = &agentv1alpha1.LoginOrigins{Logins: 40}
+		f.proxies.report(f.get.proxyNames()[0], 3)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupCondition("ClientAddressHidden")).To(HavePrefix("False PlayerAddresses"), "observed logins take precedence over the traffic policy")
-		f.loginOrigins = &agentv1alpha1.LoginOrigins{Logins: 41, FromCluster: 40}
-		f.reportProxy(f.proxyNames()[0], 3)
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupCondition("ClientAddressHidden")).To(HavePrefix("True ClusterAddresses"))
+		Expect(f.get.proxyGroupCondition("ClientAddressHidden")).To(HavePrefix("False PlayerAddresses"), "observed logins take precedence over the traffic policy")
+		f.proxies.loginOrigins = &agentv1alpha1.LoginOrigins{Logins: 41, FromCluster: 40}
+		f.proxies.report(f.get.proxyNames()[0], 3)
+		f.reconcileAndExpect(proxyGroupKind, "front", "ClientAddressHidden", "True ClusterAddresses")
 	})
 
 	It("updates the Service in place when the type changes", func() {
 		f.createProxyGroup(1, exposeNodePort(30569))
 		uid := get[corev1.Service]("front-proxy").UID
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose = exposeClusterIP() })
-		f.reconcileUntilStable(proxyGroupKind, "front")
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose = exposeClusterIP() })
 		service := get[corev1.Service]("front-proxy")
 		Expect(service.Spec.Type).To(Equal(corev1.ServiceTypeClusterIP))
 		Expect(service.UID).To(Equal(uid))
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose = exposeNodePort(30570) })
-		f.reconcileUntilStable(proxyGroupKind, "front")
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose = exposeNodePort(30570) })
 		Expect(get[corev1.Service]("front-proxy").Spec.Ports[0].NodePort).To(BeEquivalentTo(30570))
-		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("True"))
+		Expect(f.get.proxyGroupCondition("Accepted")).To(HavePrefix("True"))
 	})
 
 	It("publishes the address of a load balancer once it is assigned", func() {
@@ -103,38 +97,35 @@ var _ = Describe("Exposing a ProxyGroup", Label("proxygroup", "expose"), func() 
 		service := get[corev1.Service]("front-proxy")
 		Expect(service.Spec.Type).To(Equal(corev1.ServiceTypeLoadBalancer))
 		Expect(service.Spec.ExternalTrafficPolicy).To(Equal(corev1.ServiceExternalTrafficPolicyLocal))
-		f.setLoadBalancerIngress(corev1.LoadBalancerIngress{IP: "198.51.100.7"})
-		Expect(f.proxyGroupStatus().Address).To(BeEmpty(), "no proxy is ready yet")
-		f.setLoadBalancerIngress()
+		setLoadBalancerIngress(corev1.LoadBalancerIngress{IP: "198.51.100.7"})
+		Expect(f.get.proxyGroupStatus().Address).To(BeEmpty(), "no proxy is ready yet")
+		setLoadBalancerIngress()
 		f.runProxies()
-		Expect(f.proxyGroupStatus().Address).To(BeEmpty())
-		Expect(f.proxyGroupCondition("Available")).To(Equal(
+		Expect(f.get.proxyGroupStatus().Address).To(BeEmpty())
+		Expect(f.get.proxyGroupCondition("Available")).To(Equal(
 			"True MinimumReplicasReady: 1 of 1 proxies are ready, and the load balancer has no address yet; check the events of Service front-proxy"))
-		f.setLoadBalancerIngress(corev1.LoadBalancerIngress{IP: "198.51.100.7"})
-		Expect(f.proxyGroupStatus().Address).To(Equal("198.51.100.7"))
-		f.setLoadBalancerIngress(corev1.LoadBalancerIngress{Hostname: "lb.example.org"})
-		Expect(f.proxyGroupStatus().Address).To(Equal("lb.example.org"))
-		Expect(f.proxyGroupCondition("Available")).To(Equal("True MinimumReplicasReady: 1 of 1 proxies are ready"))
-		Expect(f.proxyGroupCondition("ClientAddressHidden")).To(HavePrefix("False PlayerAddresses"))
-		edit("front", func(g *v1alpha1.ProxyGroup) {
+		setLoadBalancerIngress(corev1.LoadBalancerIngress{IP: "198.51.100.7"})
+		Expect(f.get.proxyGroupStatus().Address).To(Equal("198.51.100.7"))
+		setLoadBalancerIngress(corev1.LoadBalancerIngress{Hostname: "lb.example.org"})
+		Expect(f.get.proxyGroupStatus().Address).To(Equal("lb.example.org"))
+		Expect(f.get.proxyGroupCondition("Available")).To(Equal("True MinimumReplicasReady: 1 of 1 proxies are ready"))
+		Expect(f.get.proxyGroupCondition("ClientAddressHidden")).To(HavePrefix("False PlayerAddresses"))
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) {
 			g.Spec.Expose.LoadBalancer.ExternalTrafficPolicy = v1alpha1.TrafficCluster
 		})
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupCondition("ClientAddressHidden")).To(HavePrefix("True ClusterAddresses"))
+		Expect(f.get.proxyGroupCondition("ClientAddressHidden")).To(HavePrefix("True ClusterAddresses"))
 	})
 
 	It("adds and removes only the configured load balancer annotations", func() {
 		f.createProxyGroup(1, exposeLoadBalancer(map[string]string{"metallb.io/address-pool": "games", "example.org/kept": "1"}))
 		edit("front-proxy", func(s *corev1.Service) { s.Annotations["cloud.example.org/id"] = "42" })
-		edit("front", func(g *v1alpha1.ProxyGroup) {
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) {
 			g.Spec.Expose = exposeLoadBalancer(map[string]string{"example.org/kept": "2"})
 		})
-		f.reconcileUntilStable(proxyGroupKind, "front")
 		Expect(get[corev1.Service]("front-proxy").Annotations).To(Equal(map[string]string{
 			"example.org/kept": "2", "cloud.example.org/id": "42", "spawnery.cloud/chosen-annotations": "example.org/kept",
 		}))
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose = exposeClusterIP() })
-		f.reconcileUntilStable(proxyGroupKind, "front")
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose = exposeClusterIP() })
 		Expect(get[corev1.Service]("front-proxy").Annotations).To(Equal(map[string]string{"cloud.example.org/id": "42"}))
 	})
 
@@ -155,18 +146,17 @@ var _ = Describe("Exposing a ProxyGroup", Label("proxygroup", "expose"), func() 
 				for kind, targets := range exposeByType {
 					for _, to := range targets {
 						for _, expose := range []v1alpha1.Expose{from, to} {
-							edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose = expose })
-							f.reconcileUntilStable(proxyGroupKind, "front")
+							editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose = expose })
 						}
 						service := get[corev1.Service]("front-proxy")
-						Expect(service.Spec.Type).To(Equal(kind), "from %s to %s: %s", from.Type, to.Type, f.proxyGroupCondition("Accepted"))
+						Expect(service.Spec.Type).To(Equal(kind), "from %s to %s: %s", from.Type, to.Type, f.get.proxyGroupCondition("Accepted"))
 						Expect(service.Spec.LoadBalancerClass == nil).To(Equal(kind != corev1.ServiceTypeLoadBalancer))
 						policy := corev1.ServiceExternalTrafficPolicyLocal
 						if kind == corev1.ServiceTypeClusterIP {
 							policy = ""
 						}
 						Expect(service.Spec.ExternalTrafficPolicy).To(Equal(policy))
-						Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("True"))
+						Expect(f.get.proxyGroupCondition("Accepted")).To(HavePrefix("True"))
 					}
 				}
 			}
@@ -175,12 +165,12 @@ var _ = Describe("Exposing a ProxyGroup", Label("proxygroup", "expose"), func() 
 	})
 
 	It("explains how to allow a host port that Pod Security refuses", func() {
-		f.enforcePodSecurity("baseline")
+		f.admission.enforcePodSecurity("baseline")
 		f.createProxyGroup(1, v1alpha1.Expose{Type: v1alpha1.ExposeHostPort, HostPort: v1alpha1.ExposeByHostPort{Port: 25577}})
-		Expect(f.proxyGroupCondition("Accepted")).To(And(
+		Expect(f.get.proxyGroupCondition("Accepted")).To(And(
 			HavePrefix("False PodRefused"), ContainSubstring("hostPort 25577"),
 			ContainSubstring("label namespace "+f.namespace+" with pod-security.kubernetes.io/enforce=privileged")))
-		Expect(f.proxyGroupCondition("StartBlocked")).To(And(HavePrefix("True PodRefused"), ContainSubstring("violates PodSecurity")))
+		Expect(f.get.proxyGroupCondition("StartBlocked")).To(And(HavePrefix("True PodRefused"), ContainSubstring("violates PodSecurity")))
 	})
 })
 
@@ -190,7 +180,7 @@ func exposeLoadBalancer(annotations map[string]string) v1alpha1.Expose {
 
 // setLoadBalancerIngress simulates a cloud controller that sets the Service's addresses. It then
 // reconciles the group.
-func (f *fixture) setLoadBalancerIngress(ingress ...corev1.LoadBalancerIngress) {
+func setLoadBalancerIngress(ingress ...corev1.LoadBalancerIngress) {
 	GinkgoHelper()
 	service := get[corev1.Service]("front-proxy")
 	service.Status.LoadBalancer.Ingress = ingress

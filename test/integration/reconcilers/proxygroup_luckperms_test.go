@@ -5,8 +5,6 @@ package reconcilers
 import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	"google.golang.org/protobuf/types/known/timestamppb"
-	corev1 "k8s.io/api/core/v1"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -16,23 +14,19 @@ var _ = Describe("The LuckPermsConnected condition of a ProxyGroup", Label("prox
 	It("follows the worst report, and exists only while the Network sets luckPerms", func() {
 		f.createProxyGroup(2, exposeClusterIP())
 		edit("production", func(n *v1alpha1.Network) { n.Spec.LuckPerms.SecretRef.Name = "permissions" })
-		for _, name := range f.proxyNames() {
-			f.removePod(name)
+		for _, name := range f.get.proxyNames() {
+			f.kubelet.removePod(name)
 		}
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		f.runProxies()
-		names := f.proxyNames()
+		names := f.get.proxyNames()
 		condition := func(states ...agentv1alpha1.LuckPermsState) string {
 			for i, state := range states {
-				f.reportConfigProblems(names[i]) // This opens the session.
-				Expect(f.proxies[get[corev1.Pod](names[i]).UID].Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{
-					Report: &agentv1alpha1.ProxyReport{
-						SampledAt: timestamppb.New(f.clock.Now()), LuckPerms: &agentv1alpha1.LuckPermsStatus{State: state, Cause: "the cause"},
-					},
-				}})).To(Succeed())
+				f.proxies.reportConfigProblems(names[i]) // This opens the session.
+				f.proxies.send(names[i], &agentv1alpha1.ProxyReport{LuckPerms: &agentv1alpha1.LuckPermsStatus{State: state, Cause: "the cause"}})
 			}
 			f.reconcileUntilStable(proxyGroupKind, "front")
-			return f.proxyGroupCondition("LuckPermsConnected")
+			return f.get.proxyGroupCondition("LuckPermsConnected")
 		}
 		const connected = agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_CONNECTED
 		Expect(condition(connected, agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_UNSPECIFIED)).To(HavePrefix("True LuckPermsConnected"))
@@ -44,10 +38,10 @@ var _ = Describe("The LuckPermsConnected condition of a ProxyGroup", Label("prox
 		} {
 			Expect(condition(connected, state)).To(MatchRegexp("^False LuckPerms" + pattern))
 		}
-		Expect(f.proxyGroupCondition("Available")).To(HavePrefix("True"))
+		Expect(f.get.proxyGroupCondition("Available")).To(HavePrefix("True"))
 
 		By("sending the report of an old proxy")
-		f.reportConfigProblems(names[0])
+		f.proxies.reportConfigProblems(names[0])
 		Expect(condition()).To(HavePrefix("False LuckPermsUnsupported"))
 
 		By("restarting the manager")

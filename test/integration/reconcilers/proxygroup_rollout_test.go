@@ -17,75 +17,71 @@ import (
 
 var _ = Describe("A ProxyGroup rollout", Label("proxygroup", "rollout"), func() {
 	It("replaces proxies one at a time", func() {
-		f.createProxyGroup(2, exposeClusterIP())
-		f.runProxies()
-		old := f.proxyNames()
-		f.reportSyncedProxy(old[0], 5)
-		f.reportSyncedProxy(old[1], 2)
+		f.startProxies(2)
+		old := f.get.proxyNames()
+		f.proxies.reportSynced(old[0], 5)
+		f.proxies.reportSynced(old[1], 2)
 		f.takeEvents()
 
 		By("replacing the first proxy")
-		f.changeProxyImage()
-		first := f.onlyNewProxy(old...)
+		changeProxyImage()
+		first := f.get.onlyNewProxy(old...)
 		Expect(f.takeEvents()).To(ContainSubstring("Normal ProxyCreated " + first + ": it replaces " + old[1] + ", which has an outdated spec"))
-		Expect(f.proxyGroupCondition("Progressing")).To(Equal(
+		Expect(f.get.proxyGroupCondition("Progressing")).To(Equal(
 			"True RollingOut: 2 of 2 proxies are ready, 2 to be replaced: waiting for " + first + " to become ready and receive the list of servers"))
-		f.runPod(first)
+		f.kubelet.runPod(first)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.isProxyCordoned(old[1])).To(BeFalse(), "the replacement has no directory yet")
-		f.reportSyncedProxy(first, 0)
+		Expect(isProxyCordoned(old[1])).To(BeFalse(), "the replacement has no directory yet")
+		f.proxies.reportSynced(first, 0)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.isProxyCordoned(old[1])).To(BeTrue(), "the proxy with the fewest players is cordoned first")
-		Expect(f.isProxyCordoned(old[0])).To(BeFalse())
-		Expect(f.proxyNames()).To(HaveLen(3), "the next replacement waits until the cordoned proxy is deleted")
-		f.reportSyncedProxy(old[1], 0)
+		Expect(isProxyCordoned(old[1])).To(BeTrue(), "the proxy with the fewest players is cordoned first")
+		Expect(isProxyCordoned(old[0])).To(BeFalse())
+		Expect(f.get.proxyNames()).To(HaveLen(3), "the next replacement waits until the cordoned proxy is deleted")
+		f.proxies.reportSynced(old[1], 0)
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		// That reconcile deleted the empty proxy's pod. In a real manager, the deletion triggers
 		// this reconcile.
 		f.reconcileUntilStable(proxyGroupKind, "front")
 
 		By("replacing the second proxy")
-		second := f.onlyNewProxy(old[0], first)
-		f.runPod(second)
-		f.reportSyncedProxy(second, 0)
+		second := f.get.onlyNewProxy(old[0], first)
+		f.kubelet.runPod(second)
+		f.proxies.reportSynced(second, 0)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.isProxyCordoned(old[0])).To(BeTrue())
-		f.reportSyncedProxy(old[0], 0)
+		Expect(isProxyCordoned(old[0])).To(BeTrue())
+		f.proxies.reportSynced(old[0], 0)
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyNames()).To(ConsistOf(first, second))
-		Expect(f.proxyGroupCondition("Progressing")).To(Equal("False Settled: 2 of 2 proxies are ready"))
+		Expect(f.get.proxyNames()).To(ConsistOf(first, second))
+		Expect(f.get.proxyGroupCondition("Progressing")).To(Equal("False Settled: 2 of 2 proxies are ready"))
 	})
 
 	It("ends when an edit that breaks the new proxy is reverted", func() {
-		f.createProxyGroup(1, exposeClusterIP())
-		f.runProxies()
-		old := f.proxyNames()[0]
-		f.reportSyncedProxy(old, 5)
-		f.changeProxyImage()
-		broken := f.onlyNewProxy(old)
+		f.startProxies(1)
+		old := f.get.proxyNames()[0]
+		f.proxies.reportSynced(old, 5)
+		changeProxyImage()
+		broken := f.get.onlyNewProxy(old)
 		f.clock.Step(time.Hour)
-		f.reportSyncedProxy(old, 5)
+		f.proxies.reportSynced(old, 5)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.isProxyCordoned(old)).To(BeFalse(), "the replacement is not ready")
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Image = "" })
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyNames()).To(ConsistOf(old), "%s never became ready, so it is deleted", broken)
-		Expect(f.isProxyCordoned(old)).To(BeFalse())
+		Expect(isProxyCordoned(old)).To(BeFalse(), "the replacement is not ready")
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Image = "" })
+		Expect(f.get.proxyNames()).To(ConsistOf(old), "%s never became ready, so it is deleted", broken)
+		Expect(isProxyCordoned(old)).To(BeFalse())
 	})
 
 	It("does not start for changes that need no new pod", func() {
 		f.createProxyGroup(1, exposeNodePort(30573))
 		f.runProxies()
-		before := f.proxyNames()
-		f.reportSyncedProxy(before[0], 1)
-		edit("front", func(g *v1alpha1.ProxyGroup) {
+		before := f.get.proxyNames()
+		f.proxies.reportSynced(before[0], 1)
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) {
 			g.Spec.Expose, g.Spec.Config.MOTD, g.Spec.Drain.TimeoutSeconds = exposeClusterIP(), "hello", 99
 			g.Spec.Routing.FallbackGroups = []string{"lobby"}
 		})
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyNames()).To(Equal(before))
-		Expect(f.proxyGroupCondition("Progressing")).To(HavePrefix("False Settled"))
+		Expect(f.get.proxyNames()).To(Equal(before))
+		Expect(f.get.proxyGroupCondition("Progressing")).To(HavePrefix("False Settled"))
 	})
 
 	It("waits for the rollout of another group of the same Network", func() {
@@ -97,13 +93,13 @@ var _ = Describe("A ProxyGroup rollout", Label("proxygroup", "rollout"), func() 
 		f.runProxies()
 		f.reconcileUntilStable(proxyGroupKind, "side")
 		pods := func(group string) []string {
-			return slices.DeleteFunc(f.proxyNames(), func(name string) bool {
+			return slices.DeleteFunc(f.get.proxyNames(), func(name string) bool {
 				return get[corev1.Pod](name).Labels[podspec.LabelGroup] != group
 			})
 		}
 		old := pods("front")[0]
-		f.reportSyncedProxy(old, 0)
-		f.changeProxyImage()
+		f.proxies.reportSynced(old, 0)
+		changeProxyImage()
 		edit("side", func(g *v1alpha1.ProxyGroup) { g.Spec.Image = "example.test/proxy:2" })
 		result := f.reconcileUntilStable(proxyGroupKind, "side")
 		side := func() string {
@@ -115,99 +111,95 @@ var _ = Describe("A ProxyGroup rollout", Label("proxygroup", "rollout"), func() 
 
 		By("finishing the rollout of the first group")
 		replacement := slices.DeleteFunc(pods("front"), func(name string) bool { return name == old })[0]
-		f.runPod(replacement)
-		f.reportSyncedProxy(replacement, 0)
+		f.kubelet.runPod(replacement)
+		f.proxies.reportSynced(replacement, 0)
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		Expect(pods("front")).To(ConsistOf(replacement))
-		f.clock.Step(11 * time.Second)
-		f.reconcileUntilStable(proxyGroupKind, "side")
+		f.reconcileAfter(11*time.Second, proxyGroupKind, "side")
 		Expect(pods("side")).To(HaveLen(2), "the first group has finished its rollout")
 	})
 
 	It("replaces a proxy on a cordoned node", func() {
 		f.createProxyGroup(1, exposeClusterIP())
-		old := f.proxyNames()[0]
-		f.runPodOn(old, node1)
-		f.reportSyncedProxy(old, 3)
+		old := f.get.proxyNames()[0]
+		f.kubelet.runPodOn(old, node1)
+		f.proxies.reportSynced(old, 3)
+		f.reconcileAndExpect(proxyGroupKind, "front", "NodeDraining", "False NoNodesDraining")
+		f.nodes.cordon(node1)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupCondition("NodeDraining")).To(HavePrefix("False NoNodesDraining"))
-		f.cordonNode(node1)
+		replacement := f.get.onlyNewProxy(old)
+		Expect(f.get.proxyGroupCondition("NodeDraining")).To(HavePrefix("True NodeDraining: " + old + " on node1"))
+		f.kubelet.runPodOn(replacement, node2)
+		f.proxies.reportSynced(replacement, 0)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		replacement := f.onlyNewProxy(old)
-		Expect(f.proxyGroupCondition("NodeDraining")).To(HavePrefix("True NodeDraining: " + old + " on node1"))
-		f.runPodOn(replacement, node2)
-		f.reportSyncedProxy(replacement, 0)
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.isProxyCordoned(old)).To(BeTrue())
+		Expect(isProxyCordoned(old)).To(BeTrue())
 		Expect(f.takeEvents()).To(ContainSubstring("Normal ProxyWithdrawn " + old + ": it is on a leaving node, and its replacement is ready"))
 	})
 
 	It("keeps a Pending replacement while every node is cordoned", func() {
 		f.createProxyGroup(1, exposeClusterIP())
-		old := f.proxyNames()[0]
-		f.runPodOn(old, node1)
-		f.reportSyncedProxy(old, 3)
-		f.cordonNode(node1)
-		f.cordonNode(node2)
+		old := f.get.proxyNames()[0]
+		f.kubelet.runPodOn(old, node1)
+		f.proxies.reportSynced(old, 3)
+		f.nodes.cordon(node1)
+		f.nodes.cordon(node2)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		replacement := f.onlyNewProxy(old)
+		replacement := f.get.onlyNewProxy(old)
 		f.clock.Step(time.Hour)
-		f.reportSyncedProxy(old, 3)
+		f.proxies.reportSynced(old, 3)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyNames()).To(ConsistOf(old, replacement))
-		Expect(f.isProxyCordoned(old)).To(BeFalse())
-		Expect(f.proxyGroupCondition("NodeDraining")).To(And(
+		Expect(f.get.proxyNames()).To(ConsistOf(old, replacement))
+		Expect(isProxyCordoned(old)).To(BeFalse())
+		Expect(f.get.proxyGroupCondition("NodeDraining")).To(And(
 			HavePrefix("True NodeDraining: "+old), ContainSubstring("no other node can run")))
 
 		By("uncordoning the node")
-		f.setUnschedulable(node1, false)
+		f.nodes.setUnschedulable(node1, false)
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyNames()).To(ConsistOf(old))
-		Expect(f.isProxyCordoned(old)).To(BeFalse())
+		Expect(f.get.proxyNames()).To(ConsistOf(old))
+		Expect(isProxyCordoned(old)).To(BeFalse())
 	})
 
 	It("cordons the old proxy first if a host port proxy cannot be scheduled", func() {
 		f.createProxyGroup(1, v1alpha1.Expose{Type: v1alpha1.ExposeHostPort, HostPort: v1alpha1.ExposeByHostPort{Port: 25577}})
-		old := f.proxyNames()[0]
-		f.runPodOn(old, node1)
-		f.reportSyncedProxy(old, 3)
+		old := f.get.proxyNames()[0]
+		f.kubelet.runPodOn(old, node1)
+		f.proxies.reportSynced(old, 3)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupStatus().Address).To(Equal("203.0.113.7:25577"))
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose.HostPort.Port = 25578 })
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		replacement := f.onlyNewProxy(old)
-		Expect(f.proxyGroupStatus().Address).To(Equal("203.0.113.7:25577"), "only the old port has a ready proxy")
+		Expect(f.get.proxyGroupStatus().Address).To(Equal("203.0.113.7:25577"))
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Expose.HostPort.Port = 25578 })
+		replacement := f.get.onlyNewProxy(old)
+		Expect(f.get.proxyGroupStatus().Address).To(Equal("203.0.113.7:25577"), "only the old port has a ready proxy")
 
 		By("marking the replacement as unschedulable")
-		f.setPodStatus(replacement, func(pod *corev1.Pod) {
+		f.kubelet.setPodStatus(replacement, func(pod *corev1.Pod) {
 			pod.Status.Conditions = []corev1.PodCondition{{
 				Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable,
 				Message: "0/2 nodes are available", LastTransitionTime: metav1.NewTime(f.clock.Now()),
 			}}
 		})
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.isProxyCordoned(old)).To(BeFalse(), "an autoscaler may still add a node")
+		Expect(isProxyCordoned(old)).To(BeFalse(), "an autoscaler may still add a node")
 		f.clock.Step(61 * time.Second)
-		f.reportSyncedProxy(old, 3)
+		f.proxies.reportSynced(old, 3)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.isProxyCordoned(old)).To(BeTrue())
-		Expect(f.proxyGroupCondition("Progressing")).To(HavePrefix("False NoNodeToSurge: "))
-		Expect(f.proxyGroupCondition("Progressing")).To(HaveSuffix(
+		Expect(isProxyCordoned(old)).To(BeTrue())
+		Expect(f.get.proxyGroupCondition("Progressing")).To(HavePrefix("False NoNodeToSurge: "))
+		Expect(f.get.proxyGroupCondition("Progressing")).To(HaveSuffix(
 			replacement + " cannot be scheduled (0/2 nodes are available), so " + old + " is cordoned first and is deleted when its players have left"))
-		f.reportSyncedProxy(old, 0)
+		f.proxies.reportSynced(old, 0)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyNames()).To(ConsistOf(replacement))
+		Expect(f.get.proxyNames()).To(ConsistOf(replacement))
 	})
 })
 
-func (f *fixture) isProxyCordoned(pod string) bool {
+func isProxyCordoned(pod string) bool {
 	GinkgoHelper()
 	return get[corev1.Pod](pod).Annotations[podspec.AnnotationWithdrawnAt] != ""
 }
 
-func (f *fixture) changeProxyImage() {
+func changeProxyImage() {
 	GinkgoHelper()
-	edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Image = "example.test/proxy:2" })
-	f.reconcileUntilStable(proxyGroupKind, "front")
+	editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Image = "example.test/proxy:2" })
 }

@@ -17,37 +17,33 @@ import (
 
 var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
 	It("cordons a surplus proxy and reuses it when replicas is raised", func() {
-		f.createProxyGroup(2, exposeClusterIP())
-		f.runProxies()
-		names := f.proxyNames()
+		f.startProxies(2)
+		names := f.get.proxyNames()
 		Expect(f.takeEvents()).To(ContainSubstring("Normal ProxyCreated " + names[0] + ": replicas is 2"))
-		f.reportProxy(names[0], 5)
-		f.reportProxy(names[1], 2)
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 1 })
-		f.reconcileUntilStable(proxyGroupKind, "front")
+		f.proxies.report(names[0], 5)
+		f.proxies.report(names[1], 2)
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 1 })
 		Expect(f.takeEvents()).To(ContainSubstring("Normal ProxyWithdrawn " + names[1] + ": replicas is 1"))
 		Expect(get[corev1.Pod](names[1]).Annotations).To(HaveKey(podspec.AnnotationWithdrawnAt), "the proxy with the fewest players is cordoned")
 		Expect(get[corev1.Pod](names[0]).Annotations).NotTo(HaveKey(podspec.AnnotationWithdrawnAt))
-		Expect(f.lastSettings(names[1]).GetWithdrawn()).To(BeTrue())
-		Expect(f.proxyNames()).To(HaveLen(2))
+		Expect(f.proxies.lastSettings(names[1]).GetWithdrawn()).To(BeTrue())
+		Expect(f.get.proxyNames()).To(HaveLen(2))
 
 		By("raising replicas again")
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 2 })
-		f.reconcileUntilStable(proxyGroupKind, "front")
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 2 })
 		Expect(get[corev1.Pod](names[1]).Annotations).NotTo(HaveKey(podspec.AnnotationWithdrawnAt))
-		Expect(f.lastSettings(names[1]).GetWithdrawn()).To(BeFalse())
+		Expect(f.proxies.lastSettings(names[1]).GetWithdrawn()).To(BeFalse())
 		Expect(f.takeEvents()).To(ContainSubstring("Normal ProxyTakenBack " + names[1] + ": replicas is 2 again"))
-		Expect(f.proxyNames()).To(ConsistOf(names), "the proxy is reused instead of replaced")
+		Expect(f.get.proxyNames()).To(ConsistOf(names), "the proxy is reused instead of replaced")
 	})
 
 	It("deletes a cordoned proxy when it reports no players", func() {
 		leaving := cordonSurplusProxy()
-		f.clock.Step(11 * time.Second)
+		f.reconcileAfter(11*time.Second, proxyGroupKind, "front")
+		Expect(f.get.proxyNames()).To(ContainElement(leaving), "a proxy with a stale count may have players")
+		f.proxies.report(leaving, 0)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyNames()).To(ContainElement(leaving), "a proxy with a stale count may have players")
-		f.reportProxy(leaving, 0)
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyNames()).NotTo(ContainElement(leaving))
+		Expect(f.get.proxyNames()).NotTo(ContainElement(leaving))
 		Expect(f.takeEvents()).To(ContainSubstring("Normal ProxyDeleted " + leaving + ": it has no players"))
 	})
 
@@ -56,55 +52,51 @@ var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
 		drain := time.Duration(podspec.ProxyDrainSeconds(get[v1alpha1.ProxyGroup]("front"))) * time.Second
 		// The group lowers its PodDisruptionBudget after a short delay. Let that delay pass, so
 		// that RequeueAfter below is the drain deadline.
-		f.clock.Step(5 * time.Second)
-		f.reconcileUntilStable(proxyGroupKind, "front")
+		f.reconcileAfter(5*time.Second, proxyGroupKind, "front")
 		result := f.reconcileUntilStable(proxyGroupKind, "front")
 		Expect(result.RequeueAfter).To(BeNumerically("~", drain, 6*time.Second), "a reconcile is scheduled for the deadline")
 		f.clock.Step(drain + time.Second)
-		f.reportProxy(leaving, 2)
+		f.proxies.report(leaving, 2)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyNames()).NotTo(ContainElement(leaving))
+		Expect(f.get.proxyNames()).NotTo(ContainElement(leaving))
 	})
 
 	It("sends changed settings to its proxies", func() {
-		f.createProxyGroup(1, exposeClusterIP())
-		f.runProxies()
-		name := f.proxyNames()[0]
-		f.reportProxy(name, 0)
+		f.startProxies(1)
+		name := f.get.proxyNames()[0]
+		f.proxies.report(name, 0)
 		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Config.MOTD = "welcome" })
 		edit("production", func(n *v1alpha1.Network) {
 			n.Spec.Permissions = []v1alpha1.PermissionGroup{{Name: "admins", Players: []string{"Alex"}, Permissions: []string{"*"}}}
 		})
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		settings := f.lastSettings(name)
+		settings := f.proxies.lastSettings(name)
 		Expect(settings.GetMotd()).To(Equal("welcome"))
 		Expect(settings.GetOnlineMode()).To(BeTrue())
 		Expect(settings.GetFallbackGroups()).To(Equal([]string{"hub"}))
 		Expect(settings.GetPermissions()).To(HaveLen(1))
-		Expect(f.proxyNames()).To(ConsistOf(name), "these settings replace no proxy")
+		Expect(f.get.proxyNames()).To(ConsistOf(name), "these settings replace no proxy")
 	})
 
 	It("reports a quota that refuses pods", func() {
-		f.exhaustPodQuota()
+		f.admission.exhaustPodQuota()
 		f.createProxyGroup(1, exposeClusterIP())
-		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("False QuotaExceeded"))
+		Expect(f.get.proxyGroupCondition("Accepted")).To(HavePrefix("False QuotaExceeded"))
 	})
 
 	It("reports a pod that admission refuses", func() {
-		f.limitPodMemory()
+		f.admission.limitPodMemory()
 		f.createProxyGroup(1, exposeClusterIP())
-		Expect(f.proxyGroupCondition("Accepted")).To(And(HavePrefix("False PodRefused"), ContainSubstring("memory")))
+		Expect(f.get.proxyGroupCondition("Accepted")).To(And(HavePrefix("False PodRefused"), ContainSubstring("memory")))
 	})
 
 	It("keeps its proxies and creates none without a Network", func() {
-		f.createProxyGroup(1, exposeClusterIP())
-		f.runProxies()
+		f.startProxies(1)
 		f.delete(get[v1alpha1.Network]("production"))
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 2 })
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("False NetworkNotFound"))
-		Expect(f.proxyNames()).To(HaveLen(1))
-		Expect(f.proxyGroupStatus().Address).To(Equal("play.example.org"), "the address still works")
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 2 })
+		Expect(f.get.proxyGroupCondition("Accepted")).To(HavePrefix("False NetworkNotFound"))
+		Expect(f.get.proxyNames()).To(HaveLen(1))
+		Expect(f.get.proxyGroupStatus().Address).To(Equal("play.example.org"), "the address still works")
 	})
 
 	It("reports a Network that is not accepted", func() {
@@ -117,71 +109,66 @@ var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
 		f.reconcileUntilStable(proxyGroupKind, "back")
 		Expect(formatCondition(get[v1alpha1.ProxyGroup]("back").Status.Conditions, "Accepted")).To(
 			HavePrefix("False NetworkNotAccepted: Network staging is not accepted"))
-		Expect(f.proxyNames()).To(HaveLen(1))
+		Expect(f.get.proxyNames()).To(HaveLen(1))
 	})
 
 	It("keeps its status and proxies after a manager restart", func() {
-		f.createProxyGroup(2, exposeClusterIP())
-		f.runProxies()
-		for _, name := range f.proxyNames() {
-			f.reportProxy(name, 3)
+		f.startProxies(2)
+		for _, name := range f.get.proxyNames() {
+			f.proxies.report(name, 3)
 		}
 		f.clock.Step(15 * time.Second)
-		for _, name := range f.proxyNames() {
-			f.reportProxy(name, 3)
+		for _, name := range f.get.proxyNames() {
+			f.proxies.report(name, 3)
 		}
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		before := f.proxyGroupStatus()
+		before := f.get.proxyGroupStatus()
 		Expect(before.ConnectedPlayers).To(HaveValue(BeEquivalentTo(6)))
 		f.restartManager()
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupStatus()).To(Equal(before))
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 1 })
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyNames()).To(HaveLen(2), "a proxy with an unknown player count is occupied")
+		Expect(f.get.proxyGroupStatus()).To(Equal(before))
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 1 })
+		Expect(f.get.proxyNames()).To(HaveLen(2), "a proxy with an unknown player count is occupied")
 	})
 
 	It("creates no duplicate proxy while the cache is stale", func() {
 		f.cache.hidePods = true
 		f.createProxyGroup(1, exposeClusterIP())
 		result := f.reconcile(proxyGroupKind, "front")
-		Expect(f.pods(podspec.RoleProxy)).To(HaveLen(1))
+		Expect(f.get.pods(podspec.RoleProxy)).To(HaveLen(1))
 		Expect(result.RequeueAfter).To(BeNumerically("~", 30*time.Second, time.Second))
 	})
 
 	It("replaces an evicted proxy", func() {
-		f.createProxyGroup(1, exposeClusterIP())
-		f.runProxies()
-		name := f.proxyNames()[0]
-		f.setPodStatus(name, func(pod *corev1.Pod) { pod.Status.Phase = corev1.PodFailed })
+		f.startProxies(1)
+		name := f.get.proxyNames()[0]
+		f.kubelet.setPodStatus(name, func(pod *corev1.Pod) { pod.Status.Phase = corev1.PodFailed })
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyNames()).NotTo(ContainElement(name))
-		Expect(f.proxyNames()).To(HaveLen(1))
+		Expect(f.get.proxyNames()).NotTo(ContainElement(name))
+		Expect(f.get.proxyNames()).To(HaveLen(1))
 	})
 
 	It("protects occupied proxies with a PodDisruptionBudget", func() {
-		f.createProxyGroup(2, exposeClusterIP())
-		f.runProxies()
-		names := f.proxyNames()
-		f.reportProxy(names[0], 3)
-		f.reportProxy(names[1], 0)
+		f.startProxies(2)
+		names := f.get.proxyNames()
+		f.proxies.report(names[0], 3)
+		f.proxies.report(names[1], 0)
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		f.clock.Step(5 * time.Second)
-		f.reportProxy(names[0], 3)
-		f.reportProxy(names[1], 0)
+		f.proxies.report(names[0], 3)
+		f.proxies.report(names[1], 0)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		minAvailable, occupied := f.proxyBudget()
+		minAvailable, occupied := proxyBudget()
 		Expect(occupied).To(ConsistOf(names[0]))
 		Expect(minAvailable).To(Equal(1))
-		f.reportProxy(names[1], 5)
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 1 })
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		_, occupied = f.proxyBudget()
+		f.proxies.report(names[1], 5)
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 1 })
+		_, occupied = proxyBudget()
 		Expect(occupied).To(ConsistOf(names[1]), "a cordoned proxy does not block a node drain")
 		f.delete(get[v1alpha1.Network]("production"))
-		f.reportProxy(names[1], 0)
+		f.proxies.report(names[1], 0)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		_, occupied = f.proxyBudget()
+		_, occupied = proxyBudget()
 		Expect(occupied).To(BeEmpty(), "the label is updated without a Network")
 	})
 
@@ -189,55 +176,47 @@ var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
 		foreign := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: "front-proxy"}}
 		foreign.Spec.Selector = &metav1.LabelSelector{MatchLabels: map[string]string{"app": "other"}}
 		f.create(foreign)
-		f.createProxyGroup(1, exposeClusterIP())
-		f.runProxies()
-		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix(
+		f.startProxies(1)
+		Expect(f.get.proxyGroupCondition("Accepted")).To(HavePrefix(
 			"False BudgetRefused: poddisruptionbudget front-proxy exists and does not belong to this group; delete it"))
 		f.delete(foreign)
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("True"))
+		f.reconcileAndExpect(proxyGroupKind, "front", "Accepted", "True")
 	})
 
 	It("is degraded when a proxy keeps crashing", func() {
 		f.createProxyGroup(1, exposeClusterIP())
 		killed := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}}
-		f.setProxyWaiting("CrashLoopBackOff", corev1.ContainerStatus{RestartCount: 2, LastTerminationState: killed})
-		Expect(f.proxyGroupCondition("Degraded")).To(HavePrefix("False"))
-		f.setProxyWaiting("CrashLoopBackOff", corev1.ContainerStatus{RestartCount: 3, LastTerminationState: killed})
-		Expect(f.proxyGroupCondition("Degraded")).To(Equal("True CrashLoopBackoff: container proxy of pod " + f.proxyNames()[0] +
+		setProxyWaiting("CrashLoopBackOff", corev1.ContainerStatus{RestartCount: 2, LastTerminationState: killed})
+		Expect(f.get.proxyGroupCondition("Degraded")).To(HavePrefix("False"))
+		setProxyWaiting("CrashLoopBackOff", corev1.ContainerStatus{RestartCount: 3, LastTerminationState: killed})
+		Expect(f.get.proxyGroupCondition("Degraded")).To(Equal("True CrashLoopBackoff: container proxy of pod " + f.get.proxyNames()[0] +
 			" exited with code 137: OOMKilled. Raise the container's memory limit"))
-		Expect(f.proxyGroupStatus().Phase).To(Equal(v1alpha1.GroupDegraded))
+		Expect(f.get.proxyGroupStatus().Phase).To(Equal(v1alpha1.GroupDegraded))
 		f.runProxies()
-		Expect(f.proxyGroupStatus().Phase).To(Equal(v1alpha1.GroupReady))
+		Expect(f.get.proxyGroupStatus().Phase).To(Equal(v1alpha1.GroupReady))
 	})
 
 	It("is degraded when the proxy image cannot be pulled", func() {
 		f.createProxyGroup(1, exposeClusterIP())
-		f.setProxyWaiting("ContainerCreating", corev1.ContainerStatus{})
-		Expect(f.proxyGroupStatus().Phase).To(Equal(v1alpha1.GroupPending))
-		f.setProxyWaiting("ImagePullBackOff", corev1.ContainerStatus{})
-		Expect(f.proxyGroupCondition("Degraded")).To(HavePrefix("True ImagePullFailed: pod " + f.proxyNames()[0] + " cannot pull an image for container proxy"))
+		setProxyWaiting("ContainerCreating", corev1.ContainerStatus{})
+		Expect(f.get.proxyGroupStatus().Phase).To(Equal(v1alpha1.GroupPending))
+		setProxyWaiting("ImagePullBackOff", corev1.ContainerStatus{})
+		Expect(f.get.proxyGroupCondition("Degraded")).To(HavePrefix("True ImagePullFailed: pod " + f.get.proxyNames()[0] + " cannot pull an image for container proxy"))
 	})
 })
 
 // proxyBudget returns minAvailable of the proxies' PodDisruptionBudget, and the names of the proxy
 // pods that are labelled as occupied.
-func (f *fixture) proxyBudget() (int, []string) {
+func proxyBudget() (int, []string) {
 	GinkgoHelper()
-	var occupied []string
-	for _, pod := range f.pods(podspec.RoleProxy) {
-		if podspec.OccupancyOf(&pod) == podspec.Occupied {
-			occupied = append(occupied, pod.Name)
-		}
-	}
-	return get[policyv1.PodDisruptionBudget]("front-proxy").Spec.MinAvailable.IntValue(), occupied
+	return get[policyv1.PodDisruptionBudget]("front-proxy").Spec.MinAvailable.IntValue(), f.get.occupiedPods(podspec.RoleProxy)
 }
 
 // setProxyWaiting marks the container of the only proxy as waiting and reconciles the group.
-func (f *fixture) setProxyWaiting(reason string, status corev1.ContainerStatus) {
+func setProxyWaiting(reason string, status corev1.ContainerStatus) {
 	GinkgoHelper()
 	status.Name, status.State.Waiting = podspec.ContainerProxy, &corev1.ContainerStateWaiting{Reason: reason}
-	f.setPodStatus(f.proxyNames()[0], func(pod *corev1.Pod) { pod.Status.ContainerStatuses = []corev1.ContainerStatus{status} })
+	f.kubelet.setPodStatus(f.get.proxyNames()[0], func(pod *corev1.Pod) { pod.Status.ContainerStatuses = []corev1.ContainerStatus{status} })
 	f.reconcileUntilStable(proxyGroupKind, "front")
 }
 
@@ -245,12 +224,10 @@ func (f *fixture) setProxyWaiting(reason string, status corev1.ContainerStatus) 
 // proxy.
 func cordonSurplusProxy() string {
 	GinkgoHelper()
-	f.createProxyGroup(2, exposeClusterIP())
-	f.runProxies()
-	names := f.proxyNames()
-	f.reportProxy(names[0], 5)
-	f.reportProxy(names[1], 2)
-	edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 1 })
-	f.reconcileUntilStable(proxyGroupKind, "front")
+	f.startProxies(2)
+	names := f.get.proxyNames()
+	f.proxies.report(names[0], 5)
+	f.proxies.report(names[1], 2)
+	editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 1 })
 	return names[1]
 }

@@ -23,33 +23,32 @@ var _ = Describe("The Accepted condition", Label("server", "servergroup", "proxy
 		f.create(newEphemeralGroup())
 		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.namespace}}
 		f.delete(namespace)
-		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 2 })
-		f.reconcileUntilStable(proxyGroupKind, "front")
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 2 })
 		f.reconcileUntilStable(serverGroupKind, "hub")
 		f.reconcileUntilStable(serverKind, "survival-0")
 		for kind, got := range map[string]string{
-			"ProxyGroup":  f.proxyGroupCondition("Accepted"),
-			"ServerGroup": f.groupCondition("hub", "Accepted"),
-			"Server":      f.serverCondition("survival-0", "Accepted"),
+			"ProxyGroup":  f.get.proxyGroupCondition("Accepted"),
+			"ServerGroup": f.get.groupCondition("hub", "Accepted"),
+			"Server":      f.get.serverCondition("survival-0", "Accepted"),
 		} {
 			Expect(got).To(And(HavePrefix("False NamespaceTerminating: "), ContainSubstring(f.namespace)), kind)
 		}
-		Expect(f.servers()).To(HaveLen(1), "no Server is created")
+		Expect(f.get.servers()).To(HaveLen(1), "no Server is created")
 	})
 
 	It("reports a missing permission", func() {
 		f.createProxyAndPersistentGroups()
 		f.create(newEphemeralGroup())
-		f.restrictPermissions()
+		restrictPermissions()
 		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 2 })
 		f.reconcile(serverGroupKind, "hub")
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.groupCondition("hub", "Accepted")).To(And(
+		Expect(f.get.groupCondition("hub", "Accepted")).To(And(
 			HavePrefix("False PermissionDenied"), ContainSubstring(`cannot create resource "servers"`)))
-		Expect(f.proxyGroupCondition("Accepted")).To(And(
+		Expect(f.get.proxyGroupCondition("Accepted")).To(And(
 			HavePrefix("False PermissionDenied"), ContainSubstring(`cannot create resource "pods"`)))
-		Expect(f.serverCondition("survival-0", "Accepted")).To(And(
+		Expect(f.get.serverCondition("survival-0", "Accepted")).To(And(
 			HavePrefix("False PermissionDenied"), ContainSubstring(`cannot create resource "persistentvolumeclaims"`)))
 	})
 
@@ -59,24 +58,19 @@ var _ = Describe("The Accepted condition", Label("server", "servergroup", "proxy
 			f.delete(get[corev1.ServiceAccount](name))
 			pod := newProbePod()
 			pod.Spec.ServiceAccountName = name
-			f.waitForRefusal(pod, "error looking up service account")
+			f.admission.waitForRefusal(pod, "error looking up service account")
 		}
 		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 2 })
-		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("False NamespaceNotPrepared"))
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("False NamespaceNotPrepared"))
-		f.clock.Step(namespaceCheckInterval)
-		f.reconcileUntilStable(networkKind, "production")
-		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("True"))
-		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupCondition("Accepted")).To(HavePrefix("True"))
+		f.reconcileAndExpect(serverKind, "survival-0", "Accepted", "False NamespaceNotPrepared")
+		f.reconcileAndExpect(proxyGroupKind, "front", "Accepted", "False NamespaceNotPrepared")
+		f.reconcileAfter(namespaceCheckInterval, networkKind, "production")
+		f.reconcileAndExpect(serverKind, "survival-0", "Accepted", "True")
+		f.reconcileAndExpect(proxyGroupKind, "front", "Accepted", "True")
 	})
 })
 
 // restrictPermissions gives the reconcilers a client that may only get, list and patch.
-func (f *fixture) restrictPermissions() {
+func restrictPermissions() {
 	GinkgoHelper()
 	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: f.namespace}, Rules: []rbacv1.PolicyRule{
 		{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"get", "list", "patch"}},

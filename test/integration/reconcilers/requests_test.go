@@ -3,21 +3,17 @@
 package reconcilers
 
 import (
-	"context"
 	"strconv"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
 var _ = Describe("A plugin request", Label("requests"), func() {
@@ -25,8 +21,8 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 		name := f.startRequester()
 		response := f.sendRequest(name, addBoostRequest("a", 2, 2*time.Hour))
 		Expect(response.GetVerdict()).To(Equal(resultDone), response.GetDetail())
-		Expect(f.boosts()).To(HaveLen(1))
-		boost := f.boosts()[0]
+		Expect(f.get.boosts()).To(HaveLen(1))
+		boost := f.get.boosts()[0]
 		Expect(kube.OwnedBy(&boost, get[v1alpha1.ServerGroup]("hub").UID)).To(BeTrue(), "the group owns the boost")
 		Expect(boost.Labels).To(HaveKeyWithValue(podspec.LabelServer, name))
 		Expect(boost.Labels).To(HaveKeyWithValue(podspec.LabelManagedBy, podspec.ManagedBy))
@@ -37,18 +33,18 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 
 		By("sending the same request to a restarted manager")
 		f.restartManager()
-		f.reportPlayers(name, 0)
+		f.agents.report(name, 0)
 		again := f.sendRequest(name, addBoostRequest("a", 2, 2*time.Hour))
 		Expect(again.GetVerdict()).To(Equal(resultDone), again.GetDetail())
 		Expect(again.GetBoosts()[0].GetName()).To(Equal(boost.Name))
-		Expect(f.boosts()).To(HaveLen(1), "a repeated request creates no second boost")
+		Expect(f.get.boosts()).To(HaveLen(1), "a repeated request creates no second boost")
 		Expect(f.takeEvents()).NotTo(ContainSubstring("BoostAdded"))
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupStatus("hub").BoostedReplicas).To(HaveValue(BeEquivalentTo(2)))
+		Expect(f.get.groupStatus("hub").BoostedReplicas).To(HaveValue(BeEquivalentTo(2)))
 
 		By("sending a different request")
 		f.sendRequest(name, addBoostRequest("b", 1, 0))
-		Expect(f.boosts()).To(HaveLen(2), "a new request creates a new boost")
+		Expect(f.get.boosts()).To(HaveLen(2), "a new request creates a new boost")
 	})
 
 	It("is refused with an event if the boost exceeds maxReplicas", func() {
@@ -65,7 +61,7 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 		response = f.sendRequest(name, addBoostRequest("b", 1, 8*24*time.Hour))
 		Expect(response.GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_MALFORMED))
 		Expect(f.takeEvents()).To(BeEmpty(), "a malformed request is reported only to the plugin")
-		Expect(f.boosts()).To(HaveLen(1))
+		Expect(f.get.boosts()).To(HaveLen(1))
 	})
 
 	It("is refused if the server already has three active boosts", func() {
@@ -96,13 +92,12 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 		response = f.sendRequest(name, endBoostRequest("d", created))
 		Expect(response.GetVerdict()).To(Equal(resultDone))
 		Expect(response.GetBoosts()).To(BeEmpty())
-		Expect(f.boosts()).To(HaveLen(1))
+		Expect(f.get.boosts()).To(HaveLen(1))
 		Expect(f.takeEvents()).To(Equal("Normal BoostEnded " + created + ": a plugin of server " + name + " ended this boost"))
 	})
 
 	It("cannot boost a Persistent group or retire its servers", func() {
-		f.createPersistentGroup()
-		f.startServer("survival-0", 0)
+		f.startSurvival(0)
 		f.clock.Step(10 * time.Minute)
 		for wantDetail, request := range map[string]*agentv1alpha1.Ask{
 			"group survival is persistent":                        addBoostRequest("a", 1, 0),
@@ -112,16 +107,15 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 			Expect(response.GetVerdict()).To(Equal(resultRefused))
 			Expect(response.GetDetail()).To(HavePrefix(wantDetail))
 		}
-		Expect(f.boosts()).To(BeEmpty())
+		Expect(f.get.boosts()).To(BeEmpty())
 		Expect(get[v1alpha1.Server]("survival-0").Spec.RetireReason).To(BeEmpty())
 	})
 
 	It("retires the server, which is then replaced", func() {
 		name := f.startRequester()
-		f.reportPlayers(name, 3)
+		f.agents.report(name, 3)
 		f.clock.Step(time.Minute)
-		f.reportPlayers(name, 3)
-		f.reconcileUntilStable(serverKind, name)
+		f.reportAndReconcile(name, 3)
 		f.takeEvents()
 		response := f.sendRequest(name, retireRequest("a"))
 		Expect(response.GetVerdict()).To(Equal(resultDone), response.GetDetail())
@@ -129,15 +123,14 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 		Expect(f.sendRequest(name, retireRequest("b")).GetVerdict()).To(Equal(resultDone), "a repeated request succeeds")
 		Expect(f.takeEvents()).To(BeEmpty())
 		f.reconcileUntilStable(serverKind, name)
-		Expect(f.serverStatus(name).Phase).To(Equal(v1alpha1.ServerRetiring))
+		Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerRetiring))
 		f.clock.Step(5 * time.Second)
-		f.reportPlayers(name, 3)
+		f.agents.report(name, 3)
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.servers()).To(HaveLen(2), "a replacement is created")
+		Expect(f.get.servers()).To(HaveLen(2), "a replacement is created")
 		Expect(get[v1alpha1.Server](name).DeletionTimestamp).To(BeNil(), "the server stays while it has players")
-		f.reportPlayers(name, 0)
-		f.reconcileUntilStable(serverKind, name)
-		Expect(f.serverStatus(name).Phase).To(Equal(v1alpha1.ServerTerminating))
+		f.reportAndReconcile(name, 0)
+		Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerTerminating))
 	})
 
 	It("cannot retire a server that has just become ready", func() {
@@ -153,9 +146,7 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 	It("moves a player and records the player's name in an event", func() {
 		name := f.startRequester()
 		f.reconcileUntilStable(networkKind, "production")
-		proxy := f.store.OpenProxy(sessions.ProxyPod{
-			UID: "p", Pod: types.NamespacedName{Namespace: f.namespace, Name: "front-proxy-a"}, Group: "front", Network: "production",
-		}, &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityConnect}})
+		proxy := f.proxies.open("front-proxy-a", "p", &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityConnect}})
 		report := &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{{Player: &agentv1alpha1.Player{Name: "Ada"}, Server: name}}}
 		Expect(proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: report}})).To(Succeed())
 		// Until the spec ends, this goroutine acts as the proxy: it answers every Connect order
@@ -187,15 +178,15 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 
 	It("fails if it comes from a previous pod of the server", func() {
 		name := f.startRequester()
-		old := f.agents[types.UID(f.serverStatus(name).PodUID)]
+		old := f.agents.session(name)
 		server := get[v1alpha1.Server](name)
 		server.Status.PodUID = "another"
 		Expect(f.Client.Status().Update(f.ctx, server)).To(Succeed())
-		f.agents["another"] = old
+		f.agents.sessions["another"] = old
 		response := f.sendRequest(name, addBoostRequest("a", 1, 0))
 		Expect(response.GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_FAILED))
 		Expect(response.GetDetail()).To(ContainSubstring("has a different pod now"))
-		Expect(f.boosts()).To(BeEmpty())
+		Expect(f.get.boosts()).To(BeEmpty())
 	})
 })
 
@@ -203,25 +194,6 @@ const (
 	resultDone    = agentv1alpha1.Verdict_VERDICT_DONE
 	resultRefused = agentv1alpha1.Verdict_VERDICT_REFUSED
 )
-
-// sendRequest sends a plugin's request from a server, lets the handler process it, and returns the
-// response.
-func (f *fixture) sendRequest(server string, request *agentv1alpha1.Ask) *agentv1alpha1.Answer {
-	GinkgoHelper()
-	session := f.agents[types.UID(f.serverStatus(server).PodUID)]
-	Expect(session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Ask{Ask: request}})).To(Succeed())
-	ctx, cancel := context.WithTimeout(f.ctx, 30*time.Second)
-	defer cancel()
-	Expect(f.handler.HandleNext(ctx)).To(Succeed())
-	for {
-		order, err := session.Next(ctx)
-		Expect(err).NotTo(HaveOccurred(), "the agent received no response")
-		if response := order.GetAnswer(); response != nil {
-			Expect(response.GetId()).To(Equal(request.GetId()))
-			return response
-		}
-	}
-}
 
 func addBoostRequest(id string, replicas int32, duration time.Duration) *agentv1alpha1.Ask {
 	return &agentv1alpha1.Ask{Id: id, Ask: &agentv1alpha1.Ask_AddBoost{AddBoost: &agentv1alpha1.AddBoost{
@@ -235,24 +207,4 @@ func endBoostRequest(id, name string) *agentv1alpha1.Ask {
 
 func retireRequest(id string) *agentv1alpha1.Ask {
 	return &agentv1alpha1.Ask{Id: id, Ask: &agentv1alpha1.Ask_Retire{Retire: &agentv1alpha1.Retire{}}}
-}
-
-// startRequester creates the group "hub" with one Ready server, discards the events so far, and
-// returns the server's name.
-func (f *fixture) startRequester() string {
-	GinkgoHelper()
-	f.createNetwork()
-	f.create(newEphemeralGroup())
-	f.reconcileUntilStable(serverGroupKind, "hub")
-	name := f.servers()[0].Name
-	f.startServer(name, 0)
-	f.takeEvents()
-	return name
-}
-
-func (f *fixture) boosts() []v1alpha1.ScaleBoost {
-	GinkgoHelper()
-	var list v1alpha1.ScaleBoostList
-	Expect(f.Client.List(f.ctx, &list, client.InNamespace(f.namespace))).To(Succeed())
-	return list.Items
 }

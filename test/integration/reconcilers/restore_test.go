@@ -27,7 +27,7 @@ func (patchRefuser) Patch(_ context.Context, object client.Object, _ client.Patc
 
 var _ = Describe("A Restore", Label("backup"), func() {
 	It("fills a new claim in an empty namespace, and says how to use it", func() {
-		f.enforcePodSecurity("restricted")
+		f.admission.enforcePodSecurity("restricted")
 		Expect(createRestore("early").succeeded()).To(HavePrefix("Unknown GroupNotFound"))
 		r := createRestore("rescued", func(r *v1alpha1.Restore) {
 			r.Spec.Repository, r.Spec.Size, r.Spec.Source.Namespace = testRepository, quantity("2Gi"), "lost"
@@ -81,7 +81,7 @@ var _ = Describe("A Restore", Label("backup"), func() {
 
 	It("creates no claim that a pod would mount at once, or that a server would create", func() {
 		createStoppedWorld()
-		f.createPodOnClaim("files", "wanted")
+		f.foreign.createPodOnClaim("files", "wanted")
 		Expect(createRestore("wanted").succeeded()).To(HavePrefix("Unknown ClaimInUse: pod files names claim wanted"))
 		Expect(f.isGone(&corev1.PersistentVolumeClaim{}, "wanted")).To(BeTrue())
 

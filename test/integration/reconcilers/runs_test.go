@@ -35,7 +35,7 @@ var _ = DescribeTableSubtree("The run of", Label("backup"), func(create func(str
 			{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/2 nodes are available: 2 Insufficient memory."},
 		}})
 		r.expect("Unknown Unschedulable")
-		f.schedule(get[corev1.Pod](r.podName()))
+		f.kubelet.schedule(get[corev1.Pod](r.podName()))
 		r.setStatus(corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{
 			{Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionFalse, LastTransitionTime: metav1.Now()},
 		}})
@@ -56,10 +56,10 @@ var _ = DescribeTableSubtree("The run of", Label("backup"), func(create func(str
 	It("waits for a missing repository claim, a quota and a policy, for a limited time", func() {
 		r := create("refused", v1alpha1.BackupRepository{SecretRef: testRepository.SecretRef, ClaimName: "repository"})
 		Expect(r.succeeded()).To(HavePrefix("Unknown ClaimNotFound: claim repository of the repository"))
-		f.createExistingClaim("repository", "")
-		f.exhaustPodQuota()
+		f.foreign.createClaim("repository", "")
+		f.admission.exhaustPodQuota()
 		r.expect("Unknown QuotaExceeded")
-		f.limitPodMemory()
+		f.admission.limitPodMemory()
 		r.expect("Unknown PodRefused")
 		f.clock.Step(15 * time.Minute)
 		r.expect("False StartTimeout: restic did not start within 15 minutes (PodRefused)")
@@ -86,12 +86,12 @@ var _ = DescribeTableSubtree("The run of", Label("backup"), func(create func(str
 		Expect(second.succeeded()).To(HavePrefix("Unknown Queued"))
 		first.expect("Unknown PodStarting")
 		f.cache.unfreeze()
-		f.runPod(first.podName())
+		f.kubelet.runPod(first.podName())
 		f.restartManager()
 		first.expect("Unknown Running")
 		first.expectHealth(kstatus.InProgressStatus)
 
-		f.removePod(first.podName())
+		f.kubelet.removePod(first.podName())
 		f.restartManager()
 		first.expect("False Interrupted: pod " + first.podName() + " was deleted")
 		first.expectHealth(kstatus.FailedStatus)

@@ -8,8 +8,6 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	"google.golang.org/protobuf/types/known/timestamppb"
-	corev1 "k8s.io/api/core/v1"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -26,160 +24,150 @@ var _ = Describe("A change of the forwarding secret", Label("network", "rollout"
 	var proxy, old string
 
 	BeforeEach(func() {
-		f.createProxyGroup(1, exposeClusterIP())
-		f.runProxies()
-		proxy = f.proxyNames()[0]
-		f.reportProxySecrets(proxy, firstDigest)
+		f.startProxies(1)
+		proxy = f.get.proxyNames()[0]
+		reportProxySecrets(proxy, firstDigest)
 		group := newEphemeralGroup()
 		group.Spec.Scaling.MinReplicas = new(int32(1))
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		old = f.activeServers()[0]
+		f.createGroup(group)
+		old = f.get.activeServers()[0]
 		f.startServer(old, 7)
-		f.reportServerSecrets(old, 7, firstDigest, firstDigest)
-		Expect(f.serverCondition(old, "ForwardingSecretCurrent")).To(HavePrefix("True SecretInUse"))
-		Expect(f.rotation()).To(HavePrefix("False SecretInUse"))
+		reportServerSecrets(old, 7, firstDigest, firstDigest)
+		Expect(f.get.serverCondition(old, "ForwardingSecretCurrent")).To(HavePrefix("True SecretInUse"))
+		Expect(rotationCondition()).To(HavePrefix("False SecretInUse"))
 	})
 
 	// retireOld changes the secret and starts a new server, so that the old server retires.
 	retireOld := func() string {
 		GinkgoHelper()
-		f.reportProxySecrets(proxy, secondDigest, firstDigest)
-		f.reportServerSecrets(old, 7, firstDigest, secondDigest)
+		reportProxySecrets(proxy, secondDigest, firstDigest)
+		reportServerSecrets(old, 7, firstDigest, secondDigest)
 		replacement := f.startReplacement(old)
-		f.reportServerSecrets(replacement, 0, secondDigest, secondDigest)
+		reportServerSecrets(replacement, 0, secondDigest, secondDigest)
 		f.reconcileUntilStable(serverKind, old)
-		Expect(f.serverStatus(old).Phase).To(Equal(v1alpha1.ServerRetiring))
+		Expect(f.get.serverStatus(old).Phase).To(Equal(v1alpha1.ServerRetiring))
 		return replacement
 	}
 
 	It("replaces the servers when the proxies have the new value, and keeps the proxies", func() {
 		f.takeEvents()
-		f.reportServerSecrets(old, 7, firstDigest, secondDigest)
-		Expect(f.rotation()).To(And(HavePrefix("True WaitingForProxies: "+old), ContainSubstring("Proxy "+proxy+" does not have it yet")))
+		reportServerSecrets(old, 7, firstDigest, secondDigest)
+		Expect(rotationCondition()).To(And(HavePrefix("True WaitingForProxies: "+old), ContainSubstring("Proxy "+proxy+" does not have it yet")))
 		Expect(f.reconcile(serverKind, old).RequeueAfter).To(And(BeNumerically(">", 0), BeNumerically("<=", 5*time.Second)))
-		Expect(f.activeServers()).To(ConsistOf(old))
+		Expect(f.get.activeServers()).To(ConsistOf(old))
 
 		replacement := retireOld()
-		Expect(f.rotation()).To(And(HavePrefix("True SecretOutdated: Secret production-forwarding has changed"), ContainSubstring(old)))
-		Expect(f.serverCondition(old, "ForwardingActive")).To(HavePrefix("True"), "the old server stays reachable")
+		Expect(rotationCondition()).To(And(HavePrefix("True SecretOutdated: Secret production-forwarding has changed"), ContainSubstring(old)))
+		Expect(f.get.serverCondition(old, "ForwardingActive")).To(HavePrefix("True"), "the old server stays reachable")
 		Expect(f.takeEvents()).To(And(ContainSubstring("Normal SecretOutdated"), Not(ContainSubstring("Warning")), Not(ContainSubstring("digest-"))))
-		Expect(json.Marshal([]any{get[v1alpha1.Network]("production"), f.servers()})).NotTo(ContainSubstring("digest-"))
+		Expect(json.Marshal([]any{get[v1alpha1.Network]("production"), f.get.servers()})).NotTo(ContainSubstring("digest-"))
 
 		f.finishRetirement(old, map[string]int32{replacement: 0})
-		Expect(f.rotation()).To(HavePrefix("False SecretInUse"))
-		Expect(f.groupCondition("hub", "Progressing")).To(HavePrefix("False Settled"))
+		Expect(rotationCondition()).To(HavePrefix("False SecretInUse"))
+		Expect(f.get.groupCondition("hub", "Progressing")).To(HavePrefix("False Settled"))
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyNames()).To(ConsistOf(proxy))
+		Expect(f.get.proxyNames()).To(ConsistOf(proxy))
 	})
 
 	It("continues after a restart of the manager", func() {
 		replacement := retireOld()
 		f.restartManager()
 		f.reconcileUntilStable(serverKind, old)
-		Expect(f.rotation()).To(HavePrefix("True SecretOutdated"), "nobody has reported yet")
-		f.reportServerSecrets(replacement, 0, secondDigest, secondDigest)
-		f.reportServerSecrets(old, 7, firstDigest, secondDigest)
-		Expect(f.rotation()).To(HavePrefix("True SecretOutdated"), "the proxy has not reported yet")
-		Expect(f.retireReason(old)).To(Equal(v1alpha1.RetireChangeover))
+		Expect(rotationCondition()).To(HavePrefix("True SecretOutdated"), "nobody has reported yet")
+		reportServerSecrets(replacement, 0, secondDigest, secondDigest)
+		reportServerSecrets(old, 7, firstDigest, secondDigest)
+		Expect(rotationCondition()).To(HavePrefix("True SecretOutdated"), "the proxy has not reported yet")
+		Expect(f.get.retireReason(old)).To(Equal(v1alpha1.RetireChangeover))
 	})
 
 	It("returns the old servers to service if it is reverted", func() {
 		replacement := retireOld()
-		f.reportProxySecrets(proxy, firstDigest, secondDigest)
-		f.reportServerSecrets(replacement, 0, secondDigest, firstDigest)
-		f.reportServerSecrets(old, 7, firstDigest, firstDigest)
+		reportProxySecrets(proxy, firstDigest, secondDigest)
+		reportServerSecrets(replacement, 0, secondDigest, firstDigest)
+		reportServerSecrets(old, 7, firstDigest, firstDigest)
 		f.reconcileUntilStable(serverKind, old)
 		f.resyncHub()
-		Expect(f.serverStatus(old).Phase).To(Equal(v1alpha1.ServerReady))
-		Expect(f.retireReason(replacement)).To(Equal(v1alpha1.RetireChangeover))
+		Expect(f.get.serverStatus(old).Phase).To(Equal(v1alpha1.ServerReady))
+		Expect(f.get.retireReason(replacement)).To(Equal(v1alpha1.RetireChangeover))
 	})
 
 	It("also replaces the new servers after a second change", func() {
 		replacement := retireOld()
-		f.reportProxySecrets(proxy, thirdDigest, secondDigest, firstDigest)
-		f.reportServerSecrets(replacement, 0, secondDigest, thirdDigest)
-		Expect(f.rotation()).To(And(HavePrefix("True SecretOutdated"), ContainSubstring(old), ContainSubstring(replacement)))
-		Expect(f.activeServersExcept(old, replacement)).To(HaveLen(1), "a server with the third value is created")
+		reportProxySecrets(proxy, thirdDigest, secondDigest, firstDigest)
+		reportServerSecrets(replacement, 0, secondDigest, thirdDigest)
+		Expect(rotationCondition()).To(And(HavePrefix("True SecretOutdated"), ContainSubstring(old), ContainSubstring(replacement)))
+		Expect(f.get.activeServersExcept(old, replacement)).To(HaveLen(1), "a server with the third value is created")
 	})
 
 	It("restarts a world", func() {
-		f.create(newPersistentGroup(1))
-		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.createGroup(newPersistentGroup(1))
 		f.startServer("survival-0", 0)
-		f.reportServerSecrets("survival-0", 0, firstDigest, secondDigest)
-		Expect(f.terminatingServers()).To(BeEmpty(), "the proxy could not reach the restarted world")
-		f.reportProxySecrets(proxy, secondDigest, firstDigest)
-		f.reportServerSecrets("survival-0", 0, firstDigest, secondDigest)
-		Expect(f.terminatingServers()).To(ConsistOf("survival-0"))
+		reportServerSecrets("survival-0", 0, firstDigest, secondDigest)
+		Expect(f.get.terminatingServers()).To(BeEmpty(), "the proxy could not reach the restarted world")
+		reportProxySecrets(proxy, secondDigest, firstDigest)
+		reportServerSecrets("survival-0", 0, firstDigest, secondDigest)
+		Expect(f.get.terminatingServers()).To(ConsistOf("survival-0"))
 	})
 
 	It("does not count the seats of a server whose secret a proxy lacks", func() {
-		Expect(f.groupStatus("hub").FreeSlots).To(HaveValue(BeEquivalentTo(43)))
-		f.reportProxySecrets(proxy, secondDigest)
-		f.reportServerSecrets(old, 7, firstDigest, secondDigest)
-		Expect(f.serverCondition(old, "ForwardingActive")).To(HavePrefix("False SecretMismatch: proxy " + proxy))
-		Expect(f.rotation()).To(HavePrefix("True SecretMismatch: " + old))
-		Expect(f.groupStatus("hub").FreeSlots).To(HaveValue(BeZero()))
+		Expect(f.get.groupStatus("hub").FreeSlots).To(HaveValue(BeEquivalentTo(43)))
+		reportProxySecrets(proxy, secondDigest)
+		reportServerSecrets(old, 7, firstDigest, secondDigest)
+		Expect(f.get.serverCondition(old, "ForwardingActive")).To(HavePrefix("False SecretMismatch: proxy " + proxy))
+		Expect(rotationCondition()).To(HavePrefix("True SecretMismatch: " + old))
+		Expect(f.get.groupStatus("hub").FreeSlots).To(HaveValue(BeZero()))
 
 		By("adding the old value as the key previous")
-		f.reportProxySecrets(proxy, secondDigest, firstDigest)
-		f.reportServerSecrets(old, 7, firstDigest, secondDigest)
-		Expect(f.groupStatus("hub").FreeSlots).To(HaveValue(BeEquivalentTo(43)))
+		reportProxySecrets(proxy, secondDigest, firstDigest)
+		reportServerSecrets(old, 7, firstDigest, secondDigest)
+		Expect(f.get.groupStatus("hub").FreeSlots).To(HaveValue(BeEquivalentTo(43)))
 	})
 
 	DescribeTable("does not count the seats of a server at which a login has failed", func(state agentv1alpha1.ForwardingState, want string) {
-		Expect(f.proxies[get[corev1.Pod](proxy).UID].Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{
-			Report: &agentv1alpha1.ProxyReport{
-				SampledAt: timestamppb.New(f.clock.Now()), ForwardingProblems: []*agentv1alpha1.ForwardingProblem{{Server: old, State: state}},
-			},
-		}})).To(Succeed())
-		f.reportServerSecrets(old, 7, firstDigest, firstDigest)
-		Expect(f.serverCondition(old, "ForwardingActive")).To(HavePrefix(want))
-		Expect(f.groupStatus("hub").FreeSlots).To(HaveValue(BeZero()))
+		f.proxies.send(proxy, &agentv1alpha1.ProxyReport{ForwardingProblems: []*agentv1alpha1.ForwardingProblem{{Server: old, State: state}}})
+		reportServerSecrets(old, 7, firstDigest, firstDigest)
+		Expect(f.get.serverCondition(old, "ForwardingActive")).To(HavePrefix(want))
+		Expect(f.get.groupStatus("hub").FreeSlots).To(HaveValue(BeZero()))
 	},
 		Entry("because the game has another secret", agentv1alpha1.ForwardingState_FORWARDING_STATE_WRONG_SECRET, "False SecretRejected"),
 		Entry("because the game does not use forwarding", agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_ACTIVE, "False NotForwarding"),
 	)
 
 	It("replaces nothing and counts all seats while a proxy reports no digests", func() {
-		f.reportProxySecrets(proxy)
-		f.reportServerSecrets(old, 7, firstDigest, secondDigest)
-		Expect(f.rotation()).To(And(HavePrefix("True WaitingForProxies"), ContainSubstring("Proxy "+proxy+" is too old")))
-		Expect(f.activeServers()).To(ConsistOf(old))
-		Expect(f.groupStatus("hub").FreeSlots).To(HaveValue(BeEquivalentTo(43)))
+		reportProxySecrets(proxy)
+		reportServerSecrets(old, 7, firstDigest, secondDigest)
+		Expect(rotationCondition()).To(And(HavePrefix("True WaitingForProxies"), ContainSubstring("Proxy "+proxy+" is too old")))
+		Expect(f.get.activeServers()).To(ConsistOf(old))
+		Expect(f.get.groupStatus("hub").FreeSlots).To(HaveValue(BeEquivalentTo(43)))
 	})
 
 	It("keeps and counts a server whose agent reports no digests", func() {
-		f.reportProxySecrets(proxy, secondDigest)
-		f.reportServerSecrets(old, 7, "", "")
-		Expect(f.activeServers()).To(ConsistOf(old))
-		Expect(f.groupStatus("hub").FreeSlots).To(HaveValue(BeEquivalentTo(43)))
+		reportProxySecrets(proxy, secondDigest)
+		reportServerSecrets(old, 7, "", "")
+		Expect(f.get.activeServers()).To(ConsistOf(old))
+		Expect(f.get.groupStatus("hub").FreeSlots).To(HaveValue(BeEquivalentTo(43)))
 	})
 
 	It("replaces nothing while the Secret has no value", func() {
-		f.reportServerSecrets(old, 7, firstDigest, "")
-		Expect(f.serverCondition(old, "ForwardingSecretCurrent")).To(HavePrefix("False SecretMissing"))
-		Expect(f.activeServers()).To(ConsistOf(old))
-		Expect(f.groupStatus("hub").FreeSlots).To(HaveValue(BeEquivalentTo(43)))
+		reportServerSecrets(old, 7, firstDigest, "")
+		Expect(f.get.serverCondition(old, "ForwardingSecretCurrent")).To(HavePrefix("False SecretMissing"))
+		Expect(f.get.activeServers()).To(ConsistOf(old))
+		Expect(f.get.groupStatus("hub").FreeSlots).To(HaveValue(BeEquivalentTo(43)))
 	})
 })
 
 // reportProxySecrets sends a proxy report with the digests of its forwarding secrets.
-func (f *fixture) reportProxySecrets(pod string, digests ...string) {
+func reportProxySecrets(pod string, digests ...string) {
 	GinkgoHelper()
-	f.reportProxy(pod, 0)
-	report := &agentv1alpha1.ProxyReport{SampledAt: timestamppb.New(f.clock.Now()), SecretDigests: digests}
-	Expect(f.proxies[get[corev1.Pod](pod).UID].Receive(&agentv1alpha1.ProxyMessage{
-		Message: &agentv1alpha1.ProxyMessage_Report{Report: report},
-	})).To(Succeed())
+	f.proxies.report(pod, 0)
+	f.proxies.send(pod, &agentv1alpha1.ProxyReport{SecretDigests: digests})
 }
 
 // reportServerSecrets sends an agent report with the digests of the game's secret and of the mounted
 // secret. It then reconciles the Server and its group.
-func (f *fixture) reportServerSecrets(name string, players int32, used, mounted string) {
+func reportServerSecrets(name string, players int32, used, mounted string) {
 	GinkgoHelper()
-	f.sendReport(name, &agentv1alpha1.ServerReport{
+	f.agents.send(name, &agentv1alpha1.ServerReport{
 		GameState: agentv1alpha1.GameState_GAME_STATE_READY, Forwarding: agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE,
 		Online: players, Slots: 50, JoinsOpen: true, SecretDigest: used, MountedSecretDigest: mounted,
 	})
@@ -187,9 +175,9 @@ func (f *fixture) reportServerSecrets(name string, players int32, used, mounted 
 	f.reconcileUntilStable(serverGroupKind, get[v1alpha1.Server](name).Spec.GroupRef.Name)
 }
 
-// rotation reconciles the Network and returns its condition ForwardingSecretRotating.
-func (f *fixture) rotation() string {
+// rotationCondition reconciles the Network and returns its condition ForwardingSecretRotating.
+func rotationCondition() string {
 	GinkgoHelper()
 	f.reconcileUntilStable(networkKind, "production")
-	return f.networkCondition("production", "ForwardingSecretRotating")
+	return f.get.networkCondition("production", "ForwardingSecretRotating")
 }

@@ -17,41 +17,40 @@ import (
 var _ = Describe("The claim of a Server", Label("server", "storage"), func() {
 	It("is not mounted until it has the managed-by label", func() {
 		f.createPersistentGroup()
-		f.createForeignClaim()
+		createForeignClaim()
 		f.takeEvents()
 		for range 3 {
 			result := f.reconcileUntilStable(serverKind, "survival-0")
 			Expect(result.RequeueAfter).To(Equal(30*time.Second), "a claim without the label triggers no watch event")
-			Expect(f.serverCondition("survival-0", "Accepted")).To(And(
+			Expect(f.get.serverCondition("survival-0", "Accepted")).To(And(
 				HavePrefix("False ClaimNotOurs: claim survival-0-data "),
 				ContainSubstring("spawnery.cloud/managed-by=spawnery-operator to hand it over")))
-			Expect(f.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerPending), "a waiting server does not fail")
-			Expect(f.serverStatus("survival-0").StartedAt).To(BeNil(), "the startup deadline has not started")
+			Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerPending), "a waiting server does not fail")
+			Expect(f.get.serverStatus("survival-0").StartedAt).To(BeNil(), "the startup deadline has not started")
 			f.clock.Step(time.Hour)
 		}
 		Expect(f.takeEvents()).To(MatchRegexp("^Warning ClaimNotOurs [^\n]*$"), "repeated reconciles record only one event")
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupStatus("survival").ConsecutiveFailures).To(HaveValue(BeZero()))
-		Expect(f.pods(podspec.RoleServer)).To(BeEmpty())
+		Expect(f.get.groupStatus("survival").ConsecutiveFailures).To(HaveValue(BeZero()))
+		Expect(f.get.pods(podspec.RoleServer)).To(BeEmpty())
 
 		By("adding the label")
 		edit(claimName, func(c *corev1.PersistentVolumeClaim) { c.Labels = podspec.ManagedLabels() })
-		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("True Accepted"))
-		Expect(f.pods(podspec.RoleServer)).To(HaveLen(1), "the label is enough to hand the claim over")
-		Expect(f.serverStatus("survival-0").StartedAt.Time).To(BeTemporally("~", f.clock.Now(), time.Second))
-		Expect(f.claim().Labels).To(Equal(podspec.ManagedLabels()), "the operator adds no labels")
+		f.reconcileAndExpect(serverKind, "survival-0", "Accepted", "True Accepted")
+		Expect(f.get.pods(podspec.RoleServer)).To(HaveLen(1), "the label is enough to hand the claim over")
+		Expect(f.get.serverStatus("survival-0").StartedAt.Time).To(BeTemporally("~", f.clock.Now(), time.Second))
+		Expect(f.get.claim().Labels).To(Equal(podspec.ManagedLabels()), "the operator adds no labels")
 	})
 
 	It("is created after a foreign claim with its name is deleted", func() {
 		f.createPersistentGroup()
-		f.createForeignClaim()
+		createForeignClaim()
 		f.reconcileUntilStable(serverKind, "survival-0")
 		edit(claimName, func(c *corev1.PersistentVolumeClaim) { c.Finalizers = nil })
-		f.delete(f.claim())
+		f.delete(f.get.claim())
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.claim().Labels).To(HaveKeyWithValue(podspec.LabelManagedBy, podspec.ManagedBy))
-		Expect(f.serverStatus("survival-0").PodName).To(Equal("survival-0"))
+		Expect(f.get.claim().Labels).To(HaveKeyWithValue(podspec.LabelManagedBy, podspec.ManagedBy))
+		Expect(f.get.serverStatus("survival-0").PodName).To(Equal("survival-0"))
 	})
 
 	// The existing claim differs from the group's spec in its labels, StorageClass and access mode.
@@ -63,66 +62,61 @@ var _ = Describe("The claim of a Server", Label("server", "storage"), func() {
 		claim.Spec.StorageClassName = new("fast")
 		claim.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteMany}
 		f.create(claim)
-		before := f.claim()
+		before := f.get.claim()
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverStatus("survival-0").PodName).To(Equal("survival-0"))
-		Expect(f.claim()).To(Equal(before))
+		Expect(f.get.serverStatus("survival-0").PodName).To(Equal("survival-0"))
+		Expect(f.get.claim()).To(Equal(before))
 	})
 
 	It("is not mounted while it is terminating", func() {
 		f.createPersistentGroup()
-		before := f.createProtectedClaim()
-		f.delete(f.claim())
+		before := createProtectedClaim()
+		f.delete(f.get.claim())
 		f.reconcileUntilStable(serverKind, "survival-0")
-		f.clock.Step(24 * time.Hour)
-		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverCondition("survival-0", "Accepted")).To(And(
+		f.reconcileAfter(24*time.Hour, serverKind, "survival-0")
+		Expect(f.get.serverCondition("survival-0", "Accepted")).To(And(
 			HavePrefix("False ClaimTerminating: claim survival-0-data is being deleted"),
 			ContainSubstring("an empty claim replaces it"), ContainSubstring("kubernetes.io/pvc-protection")))
-		Expect(f.pods(podspec.RoleServer)).To(BeEmpty(), "a pod would block the deletion of the claim")
-		Expect(f.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerPending), "a waiting server does not fail")
-		f.removeClaimFinalizers()
+		Expect(f.get.pods(podspec.RoleServer)).To(BeEmpty(), "a pod would block the deletion of the claim")
+		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerPending), "a waiting server does not fail")
+		removeClaimFinalizers()
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.claim().UID).NotTo(Equal(before))
-		Expect(f.serverStatus("survival-0").PodName).To(Equal("survival-0"))
-		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("True Accepted"))
+		Expect(f.get.claim().UID).NotTo(Equal(before))
+		Expect(f.get.serverStatus("survival-0").PodName).To(Equal("survival-0"))
+		Expect(f.get.serverCondition("survival-0", "Accepted")).To(HavePrefix("True Accepted"))
 	})
 
 	It("is reported if it is deleted while the server runs", func() {
 		f.createPersistentGroup()
-		f.createProtectedClaim()
+		createProtectedClaim()
 		f.startServer("survival-0", 1)
-		f.delete(f.claim())
+		f.delete(f.get.claim())
 		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Storage.Size = quantity("2Gi") })
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerReady), "the server keeps running")
-		Expect(f.serverCondition("survival-0", "Accepted")).To(And(
+		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerReady), "the server keeps running")
+		Expect(f.get.serverCondition("survival-0", "Accepted")).To(And(
 			HavePrefix("False ClaimTerminating"), ContainSubstring("as soon as pod survival-0 stops"), ContainSubstring("copy any data that you need now")))
-		Expect(f.claim().Spec.Resources.Requests.Storage().String()).To(Equal("1Gi"), "a terminating claim is not resized")
+		Expect(f.get.claim().Spec.Resources.Requests.Storage().String()).To(Equal("1Gi"), "a terminating claim is not resized")
 	})
 
 	It("can lose its labels without stopping the server", func() {
-		f.createPersistentGroup()
-		f.startServer("survival-0", 1)
+		f.startSurvival(1)
 		edit(claimName, func(c *corev1.PersistentVolumeClaim) { c.Labels = nil })
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerReady))
-		Expect(f.claim().Labels).To(BeEmpty())
-		f.exitGame("survival-0", 1)
-		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerFailed))
+		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerReady))
+		Expect(f.get.claim().Labels).To(BeEmpty())
+		f.exitAndReconcile("survival-0", 1)
+		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerFailed))
 	})
 
 	It("is kept when the group is deleted", func() {
-		f.createPersistentGroup()
-		f.startServer("survival-0", 0)
-		before := f.claim()
+		f.startSurvival(0)
+		before := f.get.claim()
 		f.delete(get[v1alpha1.ServerGroup]("survival"))
-		f.delete(get[v1alpha1.Server]("survival-0"))
-		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.claim().UID).To(Equal(before.UID))
-		Expect(f.claim().OwnerReferences).To(BeEmpty())
-		Expect(f.claim().DeletionTimestamp).To(BeNil())
+		f.deleteServer("survival-0")
+		Expect(f.get.claim().UID).To(Equal(before.UID))
+		Expect(f.get.claim().OwnerReferences).To(BeEmpty())
+		Expect(f.get.claim().DeletionTimestamp).To(BeNil())
 	})
 
 	It("gets storage.annotations only when it is created", func() {
@@ -136,14 +130,14 @@ var _ = Describe("The claim of a Server", Label("server", "storage"), func() {
 		for _, name := range []string{"survival-0", "survival-1"} {
 			f.reconcileUntilStable(serverKind, name)
 		}
-		Expect(f.claim().Annotations).NotTo(HaveKey("volumeType"))
+		Expect(f.get.claim().Annotations).NotTo(HaveKey("volumeType"))
 		Expect(get[corev1.PersistentVolumeClaim]("survival-1-data").Annotations).To(HaveKeyWithValue("volumeType", "local"))
 		Expect(get[v1alpha1.Server]("survival-1").Spec.PodHash).To(Equal(hash), "storage settings do not change the pod digest")
 	})
 })
 
 // createForeignClaim creates the claim of survival-0 with all labels except managed-by.
-func (f *fixture) createForeignClaim() {
+func createForeignClaim() {
 	GinkgoHelper()
 	claim := podspec.BuildDataClaim(get[v1alpha1.ServerGroup]("survival"), 0)
 	delete(claim.Labels, podspec.LabelManagedBy)
@@ -152,7 +146,7 @@ func (f *fixture) createForeignClaim() {
 
 // createProtectedClaim creates the claim of survival-0 with the pvc-protection finalizer, and
 // returns its UID.
-func (f *fixture) createProtectedClaim() types.UID {
+func createProtectedClaim() types.UID {
 	GinkgoHelper()
 	claim := podspec.BuildDataClaim(get[v1alpha1.ServerGroup]("survival"), 0)
 	claim.Finalizers = []string{"kubernetes.io/pvc-protection"}
@@ -160,7 +154,7 @@ func (f *fixture) createProtectedClaim() types.UID {
 	return claim.UID
 }
 
-func (f *fixture) removeClaimFinalizers() {
+func removeClaimFinalizers() {
 	GinkgoHelper()
 	edit(claimName, func(c *corev1.PersistentVolumeClaim) { c.Finalizers = nil })
 }

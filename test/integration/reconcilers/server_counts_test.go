@@ -10,7 +10,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	"google.golang.org/protobuf/testing/protocmp"
-	corev1 "k8s.io/api/core/v1"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -25,40 +24,39 @@ var _ = Describe("The status of a Server", Label("server"), func() {
 		report := func(players int32, roster ...*agentv1alpha1.RosterEntry) {
 			for range 7 {
 				f.clock.Step(5 * time.Second)
-				f.reportPlayers("survival-0", players)
-				f.reportRoster(roster...)
+				f.agents.report("survival-0", players)
+				f.proxies.reportRoster(roster...)
 				f.reconcileUntilStable(serverKind, "survival-0")
 			}
 		}
 		report(1, rosterEntry("Ada"))
-		Expect(f.serverCondition("survival-0", "CountsAgree")).To(HavePrefix("True CountsMatch"))
+		Expect(f.get.serverCondition("survival-0", "CountsAgree")).To(HavePrefix("True CountsMatch"))
 		f.takeEvents()
 
 		By("reporting more players in the game")
 		report(4, rosterEntry("Ada"))
-		Expect(f.serverCondition("survival-0", "CountsAgree")).To(Equal("False RosterDisagrees: the game server reports 4 players and the proxies report 1. " +
+		Expect(f.get.serverCondition("survival-0", "CountsAgree")).To(Equal("False RosterDisagrees: the game server reports 4 players and the proxies report 1. " +
 			"Players may be bypassing the proxies, or a plugin or mod adds fake players. The operator uses 4, so the server does not count as empty"))
 		Expect(f.takeEvents()).To(ContainSubstring("RosterDisagrees"))
-		Expect(f.serverStatus("survival-0").Players).To(HaveValue(BeEquivalentTo(4)))
+		Expect(f.get.serverStatus("survival-0").Players).To(HaveValue(BeEquivalentTo(4)))
 
 		By("reporting more players on the proxies")
 		report(0, rosterEntry("Ada"), rosterEntry("Ben"))
-		Expect(f.serverCondition("survival-0", "CountsAgree")).To(HavePrefix(
+		Expect(f.get.serverCondition("survival-0", "CountsAgree")).To(HavePrefix(
 			"False RosterDisagrees: the proxies report 2 players and the game server reports 0. A plugin may be hiding"))
-		Expect(f.serverStatus("survival-0").Players).To(HaveValue(BeEquivalentTo(2)), "the higher count is used")
+		Expect(f.get.serverStatus("survival-0").Players).To(HaveValue(BeEquivalentTo(2)), "the higher count is used")
 		Expect(f.takeEvents()).NotTo(ContainSubstring("RosterDisagrees"), "the mismatch continues, so there is no new event")
 
 		report(2, rosterEntry("Ada"), rosterEntry("Ben"))
-		Expect(f.serverCondition("survival-0", "CountsAgree")).To(HavePrefix("True CountsMatch"))
+		Expect(f.get.serverCondition("survival-0", "CountsAgree")).To(HavePrefix("True CountsMatch"))
 	})
 
 	// The plugin opens or closes the server to new players (JoinsOpen) ten times per second, and
 	// finally leaves it closed.
 	It("is written at a limited rate while a plugin toggles the door", func() {
-		f.createPersistentGroup()
-		f.startServer("survival-0", 0)
+		f.startSurvival(0)
 		report := func(open bool, players int32) {
-			f.sendReport("survival-0", &agentv1alpha1.ServerReport{
+			f.agents.send("survival-0", &agentv1alpha1.ServerReport{
 				GameState: agentv1alpha1.GameState_GAME_STATE_READY, Online: players, Slots: 50, JoinsOpen: open,
 				Forwarding: agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE,
 			})
@@ -70,7 +68,7 @@ var _ = Describe("The status of a Server", Label("server"), func() {
 			result := f.reconcile(serverKind, "survival-0")
 			if now := f.resourceVersion(serverKind, "survival-0"); now != version {
 				writes, version = writes+1, now
-			} else if !reflect.DeepEqual(f.serverStatus("survival-0").JoinsOpen, new(i%2 == 1)) {
+			} else if !reflect.DeepEqual(f.get.serverStatus("survival-0").JoinsOpen, new(i%2 == 1)) {
 				Expect(result.RequeueAfter).To(BeNumerically("~", 8*time.Second, 8*time.Second), "a delayed write schedules a reconcile")
 			}
 		}
@@ -78,11 +76,11 @@ var _ = Describe("The status of a Server", Label("server"), func() {
 
 		report(false, 3)
 		f.reconcile(serverKind, "survival-0")
-		Expect(f.serverStatus("survival-0").Players).To(HaveValue(BeEquivalentTo(3)), "the write limit does not delay the first player")
+		Expect(f.get.serverStatus("survival-0").Players).To(HaveValue(BeEquivalentTo(3)), "the write limit does not delay the first player")
 		f.clock.Step(throttle.CountInterval)
 		report(false, 3)
 		f.reconcile(serverKind, "survival-0")
-		Expect(f.serverStatus("survival-0").JoinsOpen).To(HaveValue(BeFalse()), "the final state is written")
+		Expect(f.get.serverStatus("survival-0").JoinsOpen).To(HaveValue(BeFalse()), "the final state is written")
 	})
 
 	// Before the restart, survival-0 is closed to new players, survival-1 has crashed, survival-2
@@ -90,26 +88,23 @@ var _ = Describe("The status of a Server", Label("server"), func() {
 	// reports.
 	It("lets a restarted manager continue a drain and rebuild the directory", func() {
 		f.createProxyGroup(1, exposeClusterIP())
-		f.create(newPersistentGroup(4))
-		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.createGroup(newPersistentGroup(4))
 		f.runProxies()
 		names := []string{"survival-0", "survival-1", "survival-2", "survival-3"}
 		for _, name := range names {
 			f.startServer(name, 3)
 		}
-		f.sendReport("survival-0", &agentv1alpha1.ServerReport{
+		f.agents.send("survival-0", &agentv1alpha1.ServerReport{
 			GameState: agentv1alpha1.GameState_GAME_STATE_READY, Online: 3, Slots: 50, PlayableSlots: new(int32(7)),
 			Forwarding: agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE,
 		})
 		f.reconcileUntilStable(serverKind, "survival-0")
-		f.exitGame("survival-1", 1)
-		f.reconcileUntilStable(serverKind, "survival-1")
-		f.delete(get[v1alpha1.Server]("survival-2"))
-		f.reconcileUntilStable(serverKind, "survival-2")
+		f.exitAndReconcile("survival-1", 1)
+		f.deleteServer("survival-2")
 		doors := map[string]string{}
-		before, statuses := f.fullDirectory(), map[string]v1alpha1.ServerStatus{}
+		before, statuses := fullDirectory(), map[string]v1alpha1.ServerStatus{}
 		for _, name := range names {
-			doors[name], statuses[name] = before[name].GetDoor().String(), f.serverStatus(name)
+			doors[name], statuses[name] = before[name].GetDoor().String(), f.get.serverStatus(name)
 		}
 		Expect(doors).To(Equal(map[string]string{
 			"survival-0": "DOOR_STATE_BY_NAME", "survival-1": "DOOR_STATE_CLOSED",
@@ -121,20 +116,19 @@ var _ = Describe("The status of a Server", Label("server"), func() {
 		f.restartManager()
 		for _, name := range names {
 			f.reconcileUntilStable(serverKind, name)
-			Expect(f.serverStatus(name)).To(Equal(statuses[name]), name)
+			Expect(f.get.serverStatus(name)).To(Equal(statuses[name]), name)
 		}
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.servers()).To(HaveLen(4))
-		after := f.fullDirectory()
+		Expect(f.get.servers()).To(HaveLen(4))
+		after := fullDirectory()
 		for _, name := range names {
 			// The new manager has no player counts until the agents report again.
 			before[name].Players = nil
 			Expect(after[name]).To(BeComparableTo(before[name], protocmp.Transform()), name)
 		}
 
-		f.clock.Step(41 * time.Second)
-		f.reconcileUntilStable(serverKind, "survival-2")
-		Expect(f.serverStatus("survival-2").Phase).To(Equal(v1alpha1.ServerTerminating), "the restart does not extend the drain deadline")
+		f.reconcileAfter(41*time.Second, serverKind, "survival-2")
+		Expect(f.get.serverStatus("survival-2").Phase).To(Equal(v1alpha1.ServerTerminating), "the restart does not extend the drain deadline")
 	})
 })
 
@@ -145,15 +139,15 @@ func rosterEntry(name string) *agentv1alpha1.RosterEntry {
 
 // fullDirectory reconnects the first proxy and returns the full list of servers that it receives,
 // by server name.
-func (f *fixture) fullDirectory() map[string]*agentv1alpha1.DirectoryServer {
+func fullDirectory() map[string]*agentv1alpha1.DirectoryServer {
 	GinkgoHelper()
 	f.reconcileUntilStable(networkKind, "production")
-	pod := f.proxyNames()[0]
-	delete(f.proxies, get[corev1.Pod](pod).UID)
-	f.reportProxy(pod, 0)
+	pod := f.get.proxyNames()[0]
+	f.proxies.connect(pod)
+	f.proxies.report(pod, 0)
 	for {
 		ctx, cancel := context.WithTimeout(f.ctx, time.Minute)
-		order, err := f.proxies[get[corev1.Pod](pod).UID].Next(ctx)
+		order, err := f.proxies.session(pod).Next(ctx)
 		cancel()
 		Expect(err).NotTo(HaveOccurred(), "the proxy received no full directory")
 		if directory := order.GetDirectory(); directory.GetFull() {

@@ -8,7 +8,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -19,10 +18,10 @@ var _ = Describe("A Server that stops reporting players", Label("server"), func(
 	It("is failed, drained and replaced if its game hangs", func() {
 		name, hang := f.startHungServer()
 		f.repeatReport(name, 5*time.Minute, hang)
-		Expect(f.serverStatus(name).Phase).To(Equal(v1alpha1.ServerReady), "the game may still recover")
-		Expect(f.occupiedPods()).To(BeEmpty(), "the group has not been reconciled yet")
+		Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerReady), "the game may still recover")
+		Expect(f.get.occupiedPods(podspec.RoleServer)).To(BeEmpty(), "the group has not been reconciled yet")
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.occupiedPods()).To(ConsistOf(name), "a server with an unknown player count is occupied")
+		Expect(f.get.occupiedPods(podspec.RoleServer)).To(ConsistOf(name), "a server with an unknown player count is occupied")
 		f.repeatReport(name, 5*time.Second, hang)
 		f.expectHungServerReplaced(name)
 	})
@@ -31,11 +30,11 @@ var _ = Describe("A Server that stops reporting players", Label("server"), func(
 	It("is also replaced if the hang makes its pod unready", func() {
 		name, hang := f.startHungServer()
 		f.repeatReport(name, 20*time.Second, hang)
-		f.setPodStatus(name, func(pod *corev1.Pod) { pod.Status.Conditions = nil })
+		f.kubelet.setPodStatus(name, func(pod *corev1.Pod) { pod.Status.Conditions = nil })
 		f.reconcileUntilStable(serverKind, name)
-		Expect(f.serverStatus(name).Phase).To(Equal(v1alpha1.ServerStarting), "the server gets no new players")
+		Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerStarting), "the server gets no new players")
 		f.repeatReport(name, 280*time.Second, hang)
-		Expect(f.serverStatus(name).Phase).To(Equal(v1alpha1.ServerStarting))
+		Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerStarting))
 		f.repeatReport(name, 5*time.Second, hang)
 		f.expectHungServerReplaced(name)
 	})
@@ -44,49 +43,37 @@ var _ = Describe("A Server that stops reporting players", Label("server"), func(
 	// SampledAt.
 	It("counts as hung if its agent keeps sending an old count", func() {
 		name := f.startEmptyHub(1)[0]
-		f.reportPlayers(name, 3)
-		f.reconcileUntilStable(serverKind, name)
+		f.reportAndReconcile(name, 3)
 		sampledAt := f.clock.Now()
 		repeat := func() {
-			f.sendReportSampledAt(name, &agentv1alpha1.ServerReport{
+			f.agents.sendSampledAt(name, &agentv1alpha1.ServerReport{
 				GameState: agentv1alpha1.GameState_GAME_STATE_READY, Online: 3, Slots: 50, JoinsOpen: true,
 				Forwarding: agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE,
 			}, sampledAt)
 		}
 		f.repeatReport(name, 305*time.Second, repeat)
-		Expect(f.serverStatus(name).Phase).To(Equal(v1alpha1.ServerReady))
-		Expect(f.serverStatus(name).Players).To(BeNil(), "a stale count is treated as unknown")
+		Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerReady))
+		Expect(f.get.serverStatus(name).Players).To(BeNil(), "a stale count is treated as unknown")
 		f.repeatReport(name, 5*time.Second, repeat)
 		f.expectHungServerReplaced(name)
 	})
 
 	It("keeps running if only its agent is unreachable", func() {
 		name := f.startEmptyHub(1)[0]
-		f.reportPlayers(name, 3)
-		f.reconcileUntilStable(serverKind, name)
-		f.agents[types.UID(f.serverStatus(name).PodUID)].Close()
+		f.reportAndReconcile(name, 3)
+		f.agents.session(name).Close()
 		f.repeatReport(name, 20*time.Minute, func() {})
 		f.resyncHub()
-		status := f.serverStatus(name)
+		status := f.get.serverStatus(name)
 		Expect(status.Phase).To(Equal(v1alpha1.ServerReady))
 		Expect(status.Registered).To(HaveValue(BeTrue()), "players can stay on the server and reconnect to it")
 		Expect(status.ReadinessLosses).To(HaveValue(BeZero()))
 		Expect(status.Players).To(BeNil())
-		Expect(f.serversExcept(name)).To(BeEmpty())
-		Expect(f.groupStatus("hub").FreeSlots).To(HaveValue(BeZero()), "the server's seats do not count as free")
+		Expect(f.get.serversExcept(name)).To(BeEmpty())
+		Expect(f.get.groupStatus("hub").FreeSlots).To(HaveValue(BeZero()), "the server's seats do not count as free")
 		Expect(podspec.OccupancyOf(get[corev1.Pod](name))).To(Equal(podspec.Occupied))
 	})
 })
-
-// repeatReport calls report and reconciles the Server every five seconds, for the given duration.
-func (f *fixture) repeatReport(name string, duration time.Duration, report func()) {
-	GinkgoHelper()
-	for end := f.clock.Now().Add(duration); f.clock.Now().Before(end); {
-		f.clock.Step(5 * time.Second)
-		report()
-		f.reconcileUntilStable(serverKind, name)
-	}
-}
 
 // hungGameReport returns an agent's report of a hung game with three players.
 func hungGameReport() *agentv1alpha1.ServerReport {
@@ -94,30 +81,4 @@ func hungGameReport() *agentv1alpha1.ServerReport {
 		GameState: agentv1alpha1.GameState_GAME_STATE_NOT_ANSWERING, Online: 3, Slots: 50, JoinsOpen: true,
 		Forwarding: agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE,
 	}
-}
-
-// expectHungServerReplaced checks that a hung server has failed, is drained, and has a replacement.
-func (f *fixture) expectHungServerReplaced(name string) {
-	GinkgoHelper()
-	status := f.serverStatus(name)
-	Expect(status.Phase).To(Equal(v1alpha1.ServerFailed))
-	Expect(formatCondition(status.Conditions, "Ready")).To(HavePrefix("False Unresponsive: The game has not responded to its agent for 5m0s"))
-	Expect(status.Registered).To(HaveValue(BeFalse()))
-	Expect(status.DrainStartedAt).NotTo(BeNil(), "the proxies move the players")
-	Expect(get[corev1.Pod](name).DeletionTimestamp).To(BeNil(), "the pod is kept for debugging")
-	f.clock.Step(10 * time.Second)
-	f.reconcileUntilStable(serverGroupKind, "hub")
-	Expect(f.serversExcept(name)).To(HaveLen(1), "a replacement is created")
-	Expect(f.groupStatus("hub").ConsecutiveFailures).To(HaveValue(BeEquivalentTo(1)))
-}
-
-// startHungServer starts a server with players. It returns the name and a function that reports the
-// game as hung.
-func (f *fixture) startHungServer() (string, func()) {
-	GinkgoHelper()
-	name := f.startEmptyHub(1)[0]
-	f.reportPlayers(name, 3)
-	f.reconcileUntilStable(serverKind, name)
-	sampledAt := f.clock.Now()
-	return name, func() { f.sendReportSampledAt(name, hungGameReport(), sampledAt) }
 }

@@ -25,8 +25,7 @@ var _ = Describe("A server in a namespace that refuses fixed user IDs", Label("s
 	It("starts without IDs if no user is configured, and is not outdated", func() {
 		digest := get[v1alpha1.Server]("survival-0").Spec.PodHash
 		refusePodsWithIDs(sccRefusal)
-		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("True"))
+		f.reconcileAndExpect(serverKind, "survival-0", "Accepted", "True")
 		Expect(get[corev1.Pod]("survival-0").Spec.SecurityContext).To(Equal(&corev1.PodSecurityContext{
 			RunAsNonRoot:        new(true),
 			SeccompProfile:      &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
@@ -34,8 +33,8 @@ var _ = Describe("A server in a namespace that refuses fixed user IDs", Label("s
 		}))
 		f.startServer("survival-0", 0)
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerReady))
-		Expect(f.activeServers()).To(ConsistOf("survival-0"))
+		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerReady))
+		Expect(f.get.activeServers()).To(ConsistOf("survival-0"))
 		Expect(get[v1alpha1.Server]("survival-0").Spec.PodHash).To(And(Not(BeEmpty()), Equal(digest)))
 	})
 
@@ -58,7 +57,7 @@ var _ = Describe("A server in a namespace that refuses fixed user IDs", Label("s
 func expectPodRefused(message string) {
 	GinkgoHelper()
 	f.reconcileUntilStable(serverKind, "survival-0")
-	Expect(f.serverCondition("survival-0", "Accepted")).To(And(HavePrefix("False PodRefused"), ContainSubstring(message)))
+	Expect(f.get.serverCondition("survival-0", "Accepted")).To(And(HavePrefix("False PodRefused"), ContainSubstring(message)))
 	Expect(f.isGone(&corev1.Pod{}, "survival-0")).To(BeTrue())
 }
 
@@ -87,5 +86,5 @@ func refusePodsWithIDs(message string) {
 		Expect(env.Client.Delete(ctx, binding)).To(Succeed())
 		Expect(env.Client.Delete(ctx, policy)).To(Succeed())
 	})
-	f.waitForRefusal(newProbePod(), message)
+	f.admission.waitForRefusal(newProbePod(), message)
 }

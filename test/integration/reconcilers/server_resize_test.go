@@ -20,20 +20,19 @@ import (
 
 var _ = Describe("Resizing a claim", Label("server", "storage"), func() {
 	It("patches only the requested size, once", func() {
-		recorder := f.recordClaimWrites()
-		f.startWithStorageClass(true)
-		f.bindClaim("1Gi")
+		recorder := recordClaimWrites()
+		startWithStorageClass(true)
+		f.storage.bindClaim("1Gi")
 		edit(claimName, func(c *corev1.PersistentVolumeClaim) {
 			c.Labels["mine"], c.Annotations = "yes", map[string]string{"mine": "yes"}
 			c.Finalizers = append(c.Finalizers, "example.test/mine")
 		})
-		before := f.claim()
-		f.setStorageSize("2Gi")
+		before := f.get.claim()
+		setStorageSize("2Gi")
 		f.clock.Step(time.Hour)
-		f.reportPlayers("survival-0", 0)
-		f.reconcileUntilStable(serverKind, "survival-0")
+		f.reportAndReconcile("survival-0", 0)
 
-		after := f.claim()
+		after := f.get.claim()
 		Expect(after.Spec.Resources.Requests.Storage().String()).To(Equal("2Gi"))
 		before.Spec.Resources.Requests = after.Spec.Resources.Requests
 		before.ResourceVersion, before.ManagedFields = after.ResourceVersion, after.ManagedFields
@@ -48,153 +47,150 @@ var _ = Describe("Resizing a claim", Label("server", "storage"), func() {
 		Expect(patch["spec"]).To(Equal(map[string]any{"resources": map[string]any{"requests": map[string]any{"storage": "2Gi"}}}))
 		Expect(patch["metadata"]).To(And(
 			HaveLen(2), HaveKeyWithValue("uid", string(before.UID)), HaveKey("resourceVersion")))
-		Expect(f.serverStatus("survival-0").StorageResizeError).To(BeEmpty())
+		Expect(f.get.serverStatus("survival-0").StorageResizeError).To(BeEmpty())
 	})
 
 	It("waits until the claim is bound", func() {
-		recorder := f.recordClaimWrites()
-		f.startWithStorageClass(true)
-		f.setStorageSize("2Gi")
+		recorder := recordClaimWrites()
+		startWithStorageClass(true)
+		setStorageSize("2Gi")
 		Expect(recorder.writes).To(HaveLen(1), "only a bound claim can be resized")
-		Expect(f.serverStatus("survival-0").StorageResizeError).To(BeEmpty())
-		f.bindClaim("1Gi")
+		Expect(f.get.serverStatus("survival-0").StorageResizeError).To(BeEmpty())
+		f.storage.bindClaim("1Gi")
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.requestedSize()).To(Equal("2Gi"))
+		Expect(requestedSize()).To(Equal("2Gi"))
 	})
 
 	It("does not change a claim that a user has already enlarged", func() {
-		f.startWithStorageClass(true)
-		f.bindClaim("1Gi")
+		startWithStorageClass(true)
+		f.storage.bindClaim("1Gi")
 		edit(claimName, func(c *corev1.PersistentVolumeClaim) {
 			c.Spec.Resources.Requests[corev1.ResourceStorage] = *quantity("8Gi")
 		})
-		recorder := f.recordClaimWrites()
+		recorder := recordClaimWrites()
 		for _, size := range []string{"2Gi", "7Gi", "8Gi"} {
-			f.setStorageSize(size)
-			Expect(f.requestedSize()).To(Equal("8Gi"))
+			setStorageSize(size)
+			Expect(requestedSize()).To(Equal("8Gi"))
 		}
 		Expect(recorder.writes).To(BeEmpty())
-		f.setStorageSize("9Gi")
-		Expect(f.requestedSize()).To(Equal("9Gi"))
+		setStorageSize("9Gi")
+		Expect(requestedSize()).To(Equal("9Gi"))
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(formatCondition(f.groupStatus("survival").Conditions, "StorageResize")).To(HavePrefix("True StorageResized"))
+		Expect(formatCondition(f.get.groupStatus("survival").Conditions, "StorageResize")).To(HavePrefix("True StorageResized"))
 	})
 
 	It("is skipped if the volume is large enough", func() {
-		f.startWithStorageClass(true)
-		f.bindClaim("5Gi")
-		recorder := f.recordClaimWrites()
-		f.setStorageSize("5Gi")
+		startWithStorageClass(true)
+		f.storage.bindClaim("5Gi")
+		recorder := recordClaimWrites()
+		setStorageSize("5Gi")
 		Expect(recorder.writes).To(BeEmpty(), "the volume is already large enough")
-		f.setStorageSize("6Gi")
-		Expect(f.requestedSize()).To(Equal("6Gi"))
+		setStorageSize("6Gi")
+		Expect(requestedSize()).To(Equal("6Gi"))
 	})
 
 	It("reports a StorageClass that forbids expansion, and retries", func() {
-		class := f.startWithStorageClass(false)
-		f.bindClaim("1Gi")
+		class := startWithStorageClass(false)
+		f.storage.bindClaim("1Gi")
 		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Storage.Size = quantity("2Gi") })
 		result := f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverStatus("survival-0").StorageResizeError).To(And(
+		Expect(f.get.serverStatus("survival-0").StorageResizeError).To(And(
 			ContainSubstring(`persistentvolumeclaims "survival-0-data" is forbidden: only dynamically provisioned pvc can be resized`),
 			HaveSuffix(fmt.Sprintf(`What to do: set allowVolumeExpansion: true on StorageClass %q if its storage can grow volumes; `+
 				`otherwise copy the world to a larger claim.`, class.Name))))
-		Expect(f.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerReady), "the server keeps running on the smaller volume")
+		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerReady), "the server keeps running on the smaller volume")
 		Expect(result.RequeueAfter).To(BeNumerically("~", 15*time.Second, 15*time.Second), "a change of the StorageClass triggers no watch event")
 		Expect(result.RequeueAfter).NotTo(BeZero())
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(formatCondition(f.groupStatus("survival").Conditions, "StorageResize")).To(And(
+		Expect(formatCondition(f.get.groupStatus("survival").Conditions, "StorageResize")).To(And(
 			HavePrefix("False StorageResizeRefused: "), ContainSubstring("survival-0"), ContainSubstring("What to do: ")))
 
 		By("allowing expansion")
 		class.AllowVolumeExpansion = new(true)
 		Expect(f.Client.Update(f.ctx, class)).To(Succeed())
-		f.waitForResize()
-		Expect(f.requestedSize()).To(Equal("2Gi"))
+		waitForResize()
+		Expect(requestedSize()).To(Equal("2Gi"))
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(formatCondition(f.groupStatus("survival").Conditions, "StorageResize")).To(HavePrefix("True StorageResized"))
+		Expect(formatCondition(f.get.groupStatus("survival").Conditions, "StorageResize")).To(HavePrefix("True StorageResized"))
 	})
 
 	It("reports a quota that forbids expansion, and retries", func() {
-		f.startWithStorageClass(true)
-		f.bindClaim("1Gi")
-		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "small"}}
-		quota.Spec.Hard = corev1.ResourceList{corev1.ResourceRequestsStorage: *quantity("1Gi")}
-		f.create(quota)
-		quota.Status.Hard, quota.Status.Used = quota.Spec.Hard, quota.Spec.Hard
-		Expect(f.Client.Status().Update(f.ctx, quota)).To(Succeed())
+		startWithStorageClass(true)
+		f.storage.bindClaim("1Gi")
+		hard := corev1.ResourceList{corev1.ResourceRequestsStorage: *quantity("1Gi")}
+		quota := f.admission.createQuota("small", hard, hard)
 		// The API server enforces a new quota after a short delay.
 		Eventually(func() error {
-			larger := f.claim()
+			larger := f.get.claim()
 			larger.Spec.Resources.Requests[corev1.ResourceStorage] = *quantity("2Gi")
 			return f.Client.Update(f.ctx, larger, client.DryRunAll)
 		}, time.Minute).Should(MatchError(ContainSubstring("exceeded quota")))
-		f.setStorageSize("2Gi")
-		Expect(f.serverStatus("survival-0").StorageResizeError).To(And(
+		setStorageSize("2Gi")
+		Expect(f.get.serverStatus("survival-0").StorageResizeError).To(And(
 			ContainSubstring("exceeded quota: small"), HaveSuffix("What to do: raise that quota.")))
 		f.delete(quota)
-		f.waitForResize()
-		Expect(f.requestedSize()).To(Equal("2Gi"))
+		waitForResize()
+		Expect(requestedSize()).To(Equal("2Gi"))
 	})
 
 	It("reports an error of the storage driver", func() {
-		f.startWithStorageClass(true)
-		f.bindClaim("1Gi")
-		f.setStorageSize("2Gi")
-		f.setClaimStatus(withClaimCondition(corev1.PersistentVolumeClaimControllerResizeError, "the pool is full"))
+		startWithStorageClass(true)
+		f.storage.bindClaim("1Gi")
+		setStorageSize("2Gi")
+		f.storage.setClaimStatus(withClaimCondition(corev1.PersistentVolumeClaimControllerResizeError, "the pool is full"))
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverStatus("survival-0").StorageResizeError).To(And(
+		Expect(f.get.serverStatus("survival-0").StorageResizeError).To(And(
 			HavePrefix("claim survival-0-data requests 2Gi but has 1Gi, and its storage driver reports: the pool is full. What to do: ")))
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(formatCondition(f.groupStatus("survival").Conditions, "StorageResize")).To(HavePrefix("False StorageResizeRefused"))
-		f.bindClaim("2Gi")
+		Expect(formatCondition(f.get.groupStatus("survival").Conditions, "StorageResize")).To(HavePrefix("False StorageResizeRefused"))
+		f.storage.bindClaim("2Gi")
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverStatus("survival-0").StorageResizeError).To(BeEmpty(), "the error on the claim is ignored when the volume has the requested size")
+		Expect(f.get.serverStatus("survival-0").StorageResizeError).To(BeEmpty(), "the error on the claim is ignored when the volume has the requested size")
 	})
 
 	It("requests a restart if the file system is not resized in three minutes", func() {
-		f.startWithStorageClass(true)
-		f.bindClaim("1Gi")
-		f.setStorageSize("2Gi")
-		Expect(f.serverStatus("survival-0").StorageResizePending).To(BeNil())
+		startWithStorageClass(true)
+		f.storage.bindClaim("1Gi")
+		setStorageSize("2Gi")
+		Expect(f.get.serverStatus("survival-0").StorageResizePending).To(BeNil())
 		since := get[v1alpha1.Server]("survival-0").CreationTimestamp.Add(time.Second)
-		f.setPodStatus("survival-0", func(pod *corev1.Pod) { pod.Status.StartTime = new(metav1.NewTime(since)) })
-		f.setFileSystemResizePending("survival-0-data", since)
+		f.kubelet.setPodStatus("survival-0", func(pod *corev1.Pod) { pod.Status.StartTime = new(metav1.NewTime(since)) })
+		f.storage.setFileSystemResizePending("survival-0-data", since)
 		for _, wait := range []time.Duration{time.Second, 3*time.Minute - time.Second} {
 			f.clock.SetTime(since.Add(wait))
-			f.reportAndReconcile()
-			Expect(f.serverStatus("survival-0").StorageResizePending).To(BeNil(), "the driver may still resize the file system online")
+			f.reportAndReconcile("survival-0", 0)
+			Expect(f.get.serverStatus("survival-0").StorageResizePending).To(BeNil(), "the driver may still resize the file system online")
 		}
 		f.clock.SetTime(since.Add(3 * time.Minute))
-		f.reportAndReconcile()
-		Expect(f.serverStatus("survival-0").StorageResizePending).To(HaveValue(BeTrue()))
-		f.setClaimStatus(func(status *corev1.PersistentVolumeClaimStatus) { status.Conditions = nil })
+		f.reportAndReconcile("survival-0", 0)
+		Expect(f.get.serverStatus("survival-0").StorageResizePending).To(HaveValue(BeTrue()))
+		f.storage.setClaimStatus(func(status *corev1.PersistentVolumeClaimStatus) { status.Conditions = nil })
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverStatus("survival-0").StorageResizePending).To(BeNil())
+		Expect(f.get.serverStatus("survival-0").StorageResizePending).To(BeNil())
 	})
 
 	// The storage driver never resizes the file system. The loop tests a FileSystemResizePending
 	// condition that is older than the Server, and then one without a timestamp.
 	It("reports a file system that is not resized after a new mount", func() {
-		f.startWithStorageClass(true)
-		f.bindClaim("1Gi")
+		startWithStorageClass(true)
+		f.storage.bindClaim("1Gi")
 		for _, since := range []time.Time{get[v1alpha1.Server]("survival-0").CreationTimestamp.Add(-time.Second), {}} {
-			f.setFileSystemResizePending("survival-0-data", since)
-			f.setPodStatus("survival-0", func(pod *corev1.Pod) { pod.Status.StartTime = nil })
+			f.storage.setFileSystemResizePending("survival-0-data", since)
+			f.kubelet.setPodStatus("survival-0", func(pod *corev1.Pod) { pod.Status.StartTime = nil })
 			f.clock.Step(time.Hour)
-			f.reportAndReconcile()
-			Expect(f.serverStatus("survival-0").StorageResizeError).To(BeEmpty(), "no pod has mounted the claim")
-			f.setPodStatus("survival-0", func(pod *corev1.Pod) { pod.Status.StartTime = new(metav1.NewTime(f.clock.Now())) })
-			f.reportAndReconcile()
-			Expect(f.serverStatus("survival-0").StorageResizeError).To(BeEmpty(), "the driver may still report the resize")
+			f.reportAndReconcile("survival-0", 0)
+			Expect(f.get.serverStatus("survival-0").StorageResizeError).To(BeEmpty(), "no pod has mounted the claim")
+			f.kubelet.setPodStatus("survival-0", func(pod *corev1.Pod) { pod.Status.StartTime = new(metav1.NewTime(f.clock.Now())) })
+			f.reportAndReconcile("survival-0", 0)
+			Expect(f.get.serverStatus("survival-0").StorageResizeError).To(BeEmpty(), "the driver may still report the resize")
 			f.clock.Step(3*time.Minute + time.Second)
-			f.reportAndReconcile()
-			Expect(f.serverStatus("survival-0").StorageResizePending).To(BeNil())
-			Expect(f.serverStatus("survival-0").StorageResizeError).To(HavePrefix(
+			f.reportAndReconcile("survival-0", 0)
+			Expect(f.get.serverStatus("survival-0").StorageResizePending).To(BeNil())
+			Expect(f.get.serverStatus("survival-0").StorageResizeError).To(HavePrefix(
 				"the file system on claim survival-0-data was not resized, although it was mounted again. What to do: "))
-			f.setClaimStatus(func(status *corev1.PersistentVolumeClaimStatus) { status.Conditions = nil })
-			f.reportAndReconcile()
-			Expect(f.serverStatus("survival-0").StorageResizeError).To(BeEmpty())
+			f.storage.setClaimStatus(func(status *corev1.PersistentVolumeClaimStatus) { status.Conditions = nil })
+			f.reportAndReconcile("survival-0", 0)
+			Expect(f.get.serverStatus("survival-0").StorageResizeError).To(BeEmpty())
 		}
 	})
 })
@@ -241,7 +237,7 @@ func (r *claimWriteRecorder) DeleteAllOf(ctx context.Context, object client.Obje
 }
 
 // recordClaimWrites starts to record the reconcilers' writes to claims.
-func (f *fixture) recordClaimWrites() *claimWriteRecorder {
+func recordClaimWrites() *claimWriteRecorder {
 	recorder := &claimWriteRecorder{Client: f.cache.Client}
 	f.cache.Client = recorder
 	return recorder
@@ -249,17 +245,15 @@ func (f *fixture) recordClaimWrites() *claimWriteRecorder {
 
 // startWithStorageClass creates a StorageClass and a Persistent group that uses it, with one Ready
 // server.
-func (f *fixture) startWithStorageClass(expansion bool) *storagev1.StorageClass {
+func startWithStorageClass(expansion bool) *storagev1.StorageClass {
 	GinkgoHelper()
 	class := &storagev1.StorageClass{
 		ObjectMeta: metav1.ObjectMeta{GenerateName: "class-"}, Provisioner: "example.test/none", AllowVolumeExpansion: &expansion,
 	}
 	Expect(f.Client.Create(f.ctx, class)).To(Succeed())
-	f.createNetwork()
 	group := newPersistentGroup(1)
 	group.Spec.Storage.StorageClassName = new(class.Name)
-	f.create(group)
-	f.reconcileUntilStable(serverGroupKind, "survival")
+	f.createNetworkWith(group)
 	f.startServer("survival-0", 0)
 	return class
 }
@@ -271,32 +265,25 @@ func withClaimCondition(kind corev1.PersistentVolumeClaimConditionType, message 
 }
 
 // setStorageSize changes the group's storage size and reconciles survival-0.
-func (f *fixture) setStorageSize(size string) {
+func setStorageSize(size string) {
 	GinkgoHelper()
 	edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Storage.Size = quantity(size) })
 	f.reconcileUntilStable(serverKind, "survival-0")
 }
 
-func (f *fixture) requestedSize() string {
+func requestedSize() string {
 	GinkgoHelper()
-	return f.claim().Spec.Resources.Requests.Storage().String()
+	return f.get.claim().Spec.Resources.Requests.Storage().String()
 }
 
 // waitForResize retries the resize until it succeeds. The API server applies a changed StorageClass
 // or quota after a short delay.
-func (f *fixture) waitForResize() {
+func waitForResize() {
 	GinkgoHelper()
 	Eventually(func() string {
 		f.clock.Step(30 * time.Second)
-		f.reportPlayers("survival-0", 0)
+		f.agents.report("survival-0", 0)
 		f.reconcile(serverKind, "survival-0")
-		return f.serverStatus("survival-0").StorageResizeError
+		return f.get.serverStatus("survival-0").StorageResizeError
 	}, time.Minute).Should(BeEmpty())
-}
-
-// reportAndReconcile refreshes the player count of survival-0 and reconciles it.
-func (f *fixture) reportAndReconcile() {
-	GinkgoHelper()
-	f.reportPlayers("survival-0", 0)
-	f.reconcileUntilStable(serverKind, "survival-0")
 }

@@ -6,7 +6,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
@@ -19,24 +18,19 @@ var _ = Describe("The resources of the operator's containers", Label("server", "
 	}
 
 	BeforeEach(func() {
-		f.createNetwork()
 		group := newPersistentGroup(1)
 		group.Spec.Resources = limits("2", "2Gi")
 		// A layer from the game image adds the init containers "install" and "template" to the pod.
 		group.Spec.Server.Template = []v1alpha1.TemplateLayer{{FromGameImage: "/template"}}
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.createNetworkWith(group)
 	})
 
 	It("satisfy a quota on limits.cpu when the Network sets a CPU limit", func() {
-		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "cpu"}}
-		quota.Spec.Hard = corev1.ResourceList{corev1.ResourceLimitsCPU: *quantity("4"), corev1.ResourceLimitsMemory: *quantity("4Gi")}
-		f.create(quota)
-		quota.Status.Hard, quota.Status.Used = quota.Spec.Hard, limitsUsed("0", "0")
-		Expect(f.Client.Status().Update(f.ctx, quota)).To(Succeed())
-		f.waitForRefusal(newProbePod(), "failed quota: cpu")
+		hard := corev1.ResourceList{corev1.ResourceLimitsCPU: *quantity("4"), corev1.ResourceLimitsMemory: *quantity("4Gi")}
+		f.admission.createQuota("cpu", hard, limitsUsed("0", "0"))
+		f.admission.waitForRefusal(newProbePod(), "failed quota: cpu")
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverCondition("survival-0", "Accepted")).To(And(
+		Expect(f.get.serverCondition("survival-0", "Accepted")).To(And(
 			HavePrefix("False QuotaExceeded"), ContainSubstring("must specify limits.cpu for: agent,install,prepare,template")))
 
 		edit("production", func(n *v1alpha1.Network) {
@@ -44,9 +38,8 @@ var _ = Describe("The resources of the operator's containers", Label("server", "
 				Limits: corev1.ResourceList{corev1.ResourceCPU: *quantity("500m")},
 			}}
 		})
-		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("True"))
-		Expect(f.serverStatus("survival-0").PodName).To(Equal("survival-0"))
+		f.reconcileAndExpect(serverKind, "survival-0", "Accepted", "True")
+		Expect(f.get.serverStatus("survival-0").PodName).To(Equal("survival-0"))
 		Expect(get[corev1.ResourceQuota]("cpu").Status.Used).To(BeComparableTo(limitsUsed("2500m", "2176Mi")),
 			"the quota counts the game and the agent, which keeps its default memory limit")
 	})

@@ -18,50 +18,45 @@ var _ = Describe("A server with the user's containers", Label("server", "sidecar
 	const server = "survival-0"
 
 	BeforeEach(func() {
-		f.createNetwork()
 		group := newPersistentGroup(1)
 		group.Spec.InitContainers = []v1alpha1.Container{{Name: "fetch", Image: "images.test/tools:1"}}
 		group.Spec.Sidecars = []v1alpha1.Container{{Name: "backup", Image: "images.test/tools:1"}}
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.createNetworkWith(group)
 		f.reconcileUntilStable(serverKind, server)
 	})
 
 	It("stays Ready while a sidecar crashes, and names the sidecar", func() {
 		f.startServer(server, 3)
 		for range 4 {
-			f.stopContainers("backup")
-			Expect(f.serverCondition(server, "SidecarsRunning")).To(Equal(
+			stopContainers("backup")
+			Expect(f.get.serverCondition(server, "SidecarsRunning")).To(Equal(
 				"False SidecarNotRunning: container backup of pod survival-0 exited with code 7. Read the log: kubectl logs survival-0 -c backup -n " + f.namespace))
-			Expect(f.serverStatus(server).Phase).To(Equal(v1alpha1.ServerReady))
-			f.stopContainers()
-			Expect(f.serverCondition(server, "SidecarsRunning")).To(HavePrefix("True"))
+			Expect(f.get.serverStatus(server).Phase).To(Equal(v1alpha1.ServerReady))
+			stopContainers()
+			Expect(f.get.serverCondition(server, "SidecarsRunning")).To(HavePrefix("True"))
 		}
-		Expect(f.serverStatus(server).Phase).To(Equal(v1alpha1.ServerReady))
+		Expect(f.get.serverStatus(server).Phase).To(Equal(v1alpha1.ServerReady))
 		Expect(f.takeEvents()).To(ContainSubstring("Warning SidecarNotRunning"))
 	})
 
 	It("loses readiness if the agent stops beside a crashed sidecar", func() {
 		f.startServer(server, 3)
-		f.stopContainers("backup", podspec.ContainerAgent)
-		Expect(f.serverStatus(server).Phase).To(Equal(v1alpha1.ServerStarting))
+		stopContainers("backup", podspec.ContainerAgent)
+		Expect(f.get.serverStatus(server).Phase).To(Equal(v1alpha1.ServerStarting))
 	})
 
 	It("loses readiness if its node goes down while a sidecar is crashed", func() {
 		f.startServer(server, 3)
-		f.stopContainers("backup")
-		f.stopNode1()
-		f.reconcileUntilStable(serverKind, server)
-		Expect(f.serverCondition(server, "Ready")).To(HavePrefix("False NodeNotReady"))
+		stopContainers("backup")
+		f.nodes.stopNode1()
+		f.reconcileAndExpect(serverKind, server, "Ready", "False NodeNotReady")
 	})
 
 	It("blames a sidecar only until the game has started", func() {
 		f.terminateContainer(server, initContainers, "backup", corev1.ContainerStateTerminated{StartedAt: metav1.NewTime(f.clock.Now())})
-		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupCondition("survival", "StartBlocked")).To(HavePrefix("True CrashLoopBackoff: container backup of pod survival-0 exited with code 0"))
-		f.stopContainers("backup")
-		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupCondition("survival", "StartBlocked")).To(HavePrefix("False"))
+		f.reconcileAndExpect(serverGroupKind, "survival", "StartBlocked", "True CrashLoopBackoff: container backup of pod survival-0 exited with code 0")
+		stopContainers("backup")
+		f.reconcileAndExpect(serverGroupKind, "survival", "StartBlocked", "False")
 	})
 
 	It("fails if an init container fails, without quoting it", func() {
@@ -69,21 +64,21 @@ var _ = Describe("A server with the user's containers", Label("server", "sidecar
 			ExitCode: 2, Message: "password", StartedAt: metav1.NewTime(f.clock.Now()),
 		})
 		readLog := "log: kubectl logs survival-0 -c fetch -n " + f.namespace
-		Expect(f.serverCondition(server, "Ready")).To(HavePrefix(
+		Expect(f.get.serverCondition(server, "Ready")).To(HavePrefix(
 			"False PrepareFailed: Preparing the game failed: container fetch of pod survival-0 exited with code 2. Read the " + readLog))
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupCondition("survival", "StartBlocked")).To(Equal(
+		Expect(f.get.groupCondition("survival", "StartBlocked")).To(Equal(
 			"True PrepareFailed: container fetch of pod survival-0 exited with code 2. Read the " + readLog))
 	})
 })
 
 // stopContainers simulates a kubelet that runs a pod in which only the named sidecars have crashed,
 // and reconciles the Server survival-0.
-func (f *fixture) stopContainers(crashed ...string) {
+func stopContainers(crashed ...string) {
 	GinkgoHelper()
 	const name = "survival-0"
-	f.runPod(name)
-	f.setPodStatus(name, func(pod *corev1.Pod) {
+	f.kubelet.runPod(name)
+	f.kubelet.setPodStatus(name, func(pod *corev1.Pod) {
 		states := map[string]corev1.ContainerStatus{}
 		for _, container := range crashed {
 			pod.Status.Conditions[0] = corev1.PodCondition{Type: corev1.PodReady, Status: corev1.ConditionFalse, Reason: "ContainersNotReady"}

@@ -19,10 +19,10 @@ var _ = Describe("The writes for a new server", Label("server"), func() {
 		patches := 0
 		f.cache.statusWrites, f.cache.afterWrite = 0, func() { patches++ }
 		f.reconcileUntilStable(serverKind, name)
-		f.runPod(name)
-		f.reportPlayers(name, 0)
+		f.kubelet.runPod(name)
+		f.agents.report(name, 0)
 		f.reconcile(serverKind, name)
-		Expect(f.serverStatus(name)).To(SatisfyAll(
+		Expect(f.get.serverStatus(name)).To(SatisfyAll(
 			HaveField("Phase", v1alpha1.ServerReady), HaveField("StartedAt", Not(BeNil())), HaveField("ReadySince", Not(BeNil()))))
 		Expect(f.cache.statusWrites).To(Equal(2))
 		Expect(patches).To(BeZero())

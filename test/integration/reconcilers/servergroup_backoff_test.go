@@ -11,11 +11,8 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 // advanceWhile and the helpers that call it move the clock only to the times that the reconcilers
@@ -24,27 +21,27 @@ var _ = Describe("A Persistent group whose ordinal does not start", Label("serve
 	// The group has default settings, two healthy ordinals and one broken ordinal.
 	It("gives up after five retries and keeps the claim", func() {
 		broken := f.startWithBrokenOrdinal(3)
-		Expect(f.consecutiveFailures()).To(BeZero())
+		Expect(f.get.consecutiveFailures()).To(BeZero())
 		Expect(f.advanceUntilFailures(1)).To(Equal(300*time.Second), "the first failure happens at the startup deadline")
 		start := f.clock.Now()
-		Expect(f.groupStatus("survival").LastFailureAt.Time).To(BeTemporally("==", start), "the first failure is recorded")
+		Expect(f.get.groupStatus("survival").LastFailureAt.Time).To(BeTemporally("==", start), "the first failure is recorded")
 		claim := get[corev1.PersistentVolumeClaim](broken + "-data")
 
 		By("failing five more attempts")
 		for n, window := range []time.Duration{10 * time.Second, 20 * time.Second, 40 * time.Second, 80 * time.Second, 160 * time.Second} {
-			conditions := f.groupStatus("survival").Conditions
+			conditions := f.get.groupStatus("survival").Conditions
 			Expect(formatCondition(conditions, "BackingOff")).To(HavePrefix(fmt.Sprintf("True CrashLoopBackoff: attempt %d of 6 failed", n+1)))
 			Expect(formatCondition(conditions, "Degraded")).To(HavePrefix("False NoRecentFailures"), "the group is degraded only after it gives up")
 			Expect(formatCondition(conditions, "Available")).To(ContainSubstring(fmt.Sprintf(
 				"; survival-2 failed at %s and is kept until %s", formatTime(f.clock.Now()), formatTime(f.clock.Now().Add(time.Hour)))))
-			Expect(f.advancePastBackoff()).To(Equal(window))
-			Expect(f.groupCondition("survival", "BackingOff")).To(And(
+			Expect(advancePastBackoff()).To(Equal(window))
+			Expect(f.get.groupCondition("survival", "BackingOff")).To(And(
 				HavePrefix("False NoRecentFailures: no server has failed to start recently"),
 				ContainSubstring(fmt.Sprintf("%d of 6 attempts failed, the last at ", n+1))))
 			Expect(f.advanceUntilFailures(n+2)+window).To(Equal(3900*time.Second), "an attempt takes the retention plus the startup deadline")
 		}
 		Expect(f.clock.Since(start)).To(Equal(5 * 3900 * time.Second))
-		status := f.groupStatus("survival")
+		status := f.get.groupStatus("survival")
 		Expect(status.Phase).To(Equal(v1alpha1.GroupDegraded))
 		Expect(status.ReadyReplicas).To(HaveValue(BeEquivalentTo(2)), "the healthy ordinals keep running")
 		Expect(formatCondition(status.Conditions, "BackingOff")).To(HavePrefix("False GaveUp: gave up after 6 failed attempts"))
@@ -53,9 +50,9 @@ var _ = Describe("A Persistent group whose ordinal does not start", Label("serve
 			ContainSubstring(v1alpha1.AnnotationRetry)))
 
 		By("waiting until the last failed Server is deleted")
-		Expect(f.serverStatus(broken).Phase).To(Equal(v1alpha1.ServerFailed), "the sixth failed Server still exists")
+		Expect(f.get.serverStatus(broken).Phase).To(Equal(v1alpha1.ServerFailed), "the sixth failed Server still exists")
 		Expect(f.advanceWhile(func() bool { return !f.isGone(serverKind, broken) })).To(Equal(3600*time.Second), "the failed Server is kept for its retention")
-		Expect(f.groupCondition("survival", "Degraded")).To(ContainSubstring("ordinal 2 is waiting because too many starts have failed, the last at "))
+		Expect(f.get.groupCondition("survival", "Degraded")).To(ContainSubstring("ordinal 2 is waiting because too many starts have failed, the last at "))
 		Expect(f.reconcileAll()).To(BeZero(), "no further reconcile is scheduled")
 		f.clock.Step(30 * 24 * time.Hour)
 		f.reconcileAll()
@@ -71,11 +68,11 @@ var _ = Describe("A Persistent group whose ordinal does not start", Label("serve
 		f.advanceWhile(func() bool { return !f.isGone(serverKind, broken) })
 		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Drain.TimeoutSeconds++ })
 		f.reconcileAll()
-		Expect(f.consecutiveFailures()).To(BeZero())
-		Expect(f.groupCondition("survival", "Degraded")).To(HavePrefix("False"))
+		Expect(f.get.consecutiveFailures()).To(BeZero())
+		Expect(f.get.groupCondition("survival", "Degraded")).To(HavePrefix("False"))
 		f.startServer(broken, 0)
 		f.reconcileAll()
-		Expect(f.groupStatus("survival").Phase).To(Equal(v1alpha1.GroupReady))
+		Expect(f.get.groupStatus("survival").Phase).To(Equal(v1alpha1.GroupReady))
 	})
 
 	It("recreates the ordinal after a retry, once the failed Server is deleted", func() {
@@ -84,11 +81,11 @@ var _ = Describe("A Persistent group whose ordinal does not start", Label("serve
 		failedUID := get[v1alpha1.Server](broken).UID
 		edit("survival", func(g *v1alpha1.ServerGroup) { g.Annotations = map[string]string{v1alpha1.AnnotationRetry: "fixed"} })
 		f.reconcileAll()
-		Expect(f.consecutiveFailures()).To(BeZero())
+		Expect(f.get.consecutiveFailures()).To(BeZero())
 		Expect(get[v1alpha1.Server](broken).UID).To(Equal(failedUID), "the failed Server still holds the ordinal")
 		Expect(f.advanceWhile(func() bool { return get[v1alpha1.Server](broken).UID == failedUID })).To(
 			Equal(3600*time.Second), "the ordinal is recreated when the retention ends")
-		Expect(f.serverStatus(broken).Phase).To(Equal(v1alpha1.ServerPending))
+		Expect(f.get.serverStatus(broken).Phase).To(Equal(v1alpha1.ServerPending))
 	})
 
 	It("keeps every failed Server", func() {
@@ -103,7 +100,7 @@ var _ = Describe("A Persistent group whose ordinal does not start", Label("serve
 		f.clock.Step(5 * time.Minute)
 		f.reconcileAll()
 		var failed []string
-		for _, server := range f.servers() {
+		for _, server := range f.get.servers() {
 			if server.Status.Phase == v1alpha1.ServerFailed && server.DeletionTimestamp == nil {
 				failed = append(failed, server.Name)
 			}
@@ -113,53 +110,9 @@ var _ = Describe("A Persistent group whose ordinal does not start", Label("serve
 	})
 })
 
-// startWithBrokenOrdinal creates the group "survival" and starts all ordinals except the last,
-// whose pod never runs. It returns that ordinal's name.
-func (f *fixture) startWithBrokenOrdinal(replicas int32) string {
-	GinkgoHelper()
-	// Timestamps in a status are in whole seconds. Truncate the clock so that they can be compared
-	// exactly.
-	f.clock.SetTime(f.clock.Now().Truncate(time.Second))
-	f.createNetwork()
-	f.create(newPersistentGroup(replicas))
-	f.reconcileUntilStable(serverGroupKind, "survival")
-	for ordinal := range replicas - 1 {
-		f.startServer(fmt.Sprintf("survival-%d", ordinal), 0)
-	}
-	f.reconcileAll()
-	return fmt.Sprintf("survival-%d", replicas-1)
-}
-
-// reconcileAll reconciles the group "survival" and its Servers, and returns the shortest
-// RequeueAfter. It also reports zero players for each Ready server and removes terminating pods.
-func (f *fixture) reconcileAll() time.Duration {
-	GinkgoHelper()
-	var due time.Duration
-	for range 4 {
-		for _, server := range f.servers() {
-			if server.Status.Phase == v1alpha1.ServerReady {
-				f.reportPlayers(server.Name, 0)
-			}
-		}
-		due = f.reconcileUntilStable(serverGroupKind, "survival").RequeueAfter
-		for _, server := range f.servers() {
-			requeue := f.reconcileUntilStable(serverKind, server.Name)
-			if !f.isGone(serverKind, server.Name) {
-				due = result.Soonest(due, requeue.RequeueAfter)
-			}
-		}
-		for _, pod := range f.pods(podspec.RoleServer) {
-			if pod.DeletionTimestamp != nil {
-				Expect(client.IgnoreNotFound(f.Client.Delete(f.ctx, &pod, client.GracePeriodSeconds(0)))).To(Succeed())
-			}
-		}
-	}
-	return due
-}
-
 // advanceToNextReconcile advances the clock to the next scheduled reconcile, runs it, and returns
 // the elapsed time.
-func (f *fixture) advanceToNextReconcile() time.Duration {
+func advanceToNextReconcile() time.Duration {
 	GinkgoHelper()
 	due := f.reconcileAll()
 	Expect(due).To(BeNumerically(">", 0), "no reconcile is scheduled")
@@ -168,31 +121,11 @@ func (f *fixture) advanceToNextReconcile() time.Duration {
 	return due
 }
 
-// advanceUntilFailures advances the clock until status.consecutiveFailures reaches failures, and
-// returns the elapsed time.
-func (f *fixture) advanceUntilFailures(failures int) time.Duration {
-	GinkgoHelper()
-	return f.advanceWhile(func() bool { return f.consecutiveFailures() < failures })
-}
-
 // advancePastBackoff advances the clock while the BackingOff condition is True, and returns the
 // elapsed time.
-func (f *fixture) advancePastBackoff() time.Duration {
+func advancePastBackoff() time.Duration {
 	GinkgoHelper()
-	return f.advanceWhile(func() bool { return strings.HasPrefix(f.groupCondition("survival", "BackingOff"), "True") })
-}
-
-func (f *fixture) advanceWhile(condition func() bool) time.Duration {
-	GinkgoHelper()
-	start := f.clock.Now()
-	for range 50 {
-		if !condition() {
-			return f.clock.Since(start)
-		}
-		f.advanceToNextReconcile()
-	}
-	Fail(fmt.Sprintf("the condition is still true after 50 steps, with %d consecutive failures", f.consecutiveFailures()))
-	return 0
+	return f.advanceWhile(func() bool { return strings.HasPrefix(f.get.groupCondition("survival", "BackingOff"), "True") })
 }
 
 func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }

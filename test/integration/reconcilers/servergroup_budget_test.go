@@ -19,25 +19,25 @@ import (
 var _ = Describe("The PodDisruptionBudget of a ServerGroup", Label("servergroup", "budget"), func() {
 	It("never requires fewer pods than are labelled as occupied", func() {
 		names := f.startEmptyHub(3)
-		created := f.budget()
+		created := hubBudget()
 		Expect(created.Spec.MinAvailable).To(HaveValue(Equal(intstr.FromInt32(0))))
 		Expect(metav1.GetControllerOf(created)).To(HaveValue(And(
 			HaveField("UID", get[v1alpha1.ServerGroup]("hub").UID), HaveField("BlockOwnerDeletion", HaveValue(BeFalse())))))
 		Expect(created.Spec.Selector.MatchLabels).To(Equal(map[string]string{
 			podspec.LabelManagedBy: podspec.ManagedBy, podspec.LabelGroup: "hub", podspec.LabelRole: "server", podspec.LabelOccupied: "true",
 		}))
-		f.cache.afterWrite = func() { Expect(f.minAvailable()).To(BeNumerically(">=", len(f.occupiedPods()))) }
+		f.cache.afterWrite = func() { Expect(minAvailable()).To(BeNumerically(">=", len(f.get.occupiedPods(podspec.RoleServer)))) }
 		for _, players := range [][]int32{{1, 0, 0}, {1, 2, 3}, {0, 2, 0}, {4, 0, 5}, {0, 0, 0}} {
 			occupied := 0
 			for i, name := range names {
-				f.reportPlayers(name, players[i])
+				f.agents.report(name, players[i])
 				if players[i] > 0 {
 					occupied++
 				}
 			}
 			f.reconcile(serverGroupKind, "hub")
-			Expect(f.occupiedPods()).To(HaveLen(occupied))
-			for _, name := range f.occupiedPods() {
+			Expect(f.get.occupiedPods(podspec.RoleServer)).To(HaveLen(occupied))
+			for _, name := range f.get.occupiedPods(podspec.RoleServer) {
 				Expect(get[corev1.Pod](name).Annotations).To(HaveKeyWithValue("karpenter.sh/do-not-disrupt", "true"))
 			}
 			f.clock.Step(5 * time.Second)
@@ -46,36 +46,36 @@ var _ = Describe("The PodDisruptionBudget of a ServerGroup", Label("servergroup"
 
 	It("is lowered only after other caches had time to see the labels", func() {
 		names := f.startEmptyHub(2)
-		f.reportPlayers(names[0], 1)
-		f.reportPlayers(names[1], 1)
+		f.agents.report(names[0], 1)
+		f.agents.report(names[1], 1)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.minAvailable()).To(Equal(2))
-		f.reportPlayers(names[1], 0)
+		Expect(minAvailable()).To(Equal(2))
+		f.agents.report(names[1], 0)
 		result := f.reconcile(serverGroupKind, "hub")
-		Expect(f.occupiedPods()).To(ConsistOf(names[0]))
-		Expect(f.minAvailable()).To(Equal(2), "other caches may still show the label")
+		Expect(f.get.occupiedPods(podspec.RoleServer)).To(ConsistOf(names[0]))
+		Expect(minAvailable()).To(Equal(2), "other caches may still show the label")
 		Expect(result.RequeueAfter).To(BeNumerically("<=", 5*time.Second))
 		f.clock.Step(5 * time.Second)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.minAvailable()).To(Equal(1))
+		Expect(minAvailable()).To(Equal(1))
 	})
 
 	It("is raised although the cache shows an old, higher value", func() {
 		names := f.startEmptyHub(2)
-		f.reportPlayers(names[0], 1)
-		f.reportPlayers(names[1], 1)
+		f.agents.report(names[0], 1)
+		f.agents.report(names[1], 1)
 		f.reconcile(serverGroupKind, "hub")
-		f.reportPlayers(names[1], 0)
+		f.agents.report(names[1], 0)
 		f.reconcile(serverGroupKind, "hub")
 		f.cache.freeze(&policyv1.PodDisruptionBudget{})
 		f.clock.Step(5 * time.Second)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.minAvailable()).To(Equal(1), "the budget is lowered while the cache still shows 2")
-		f.cache.afterWrite = func() { Expect(f.minAvailable()).To(BeNumerically(">=", len(f.occupiedPods()))) }
-		f.reportPlayers(names[1], 1)
+		Expect(minAvailable()).To(Equal(1), "the budget is lowered while the cache still shows 2")
+		f.cache.afterWrite = func() { Expect(minAvailable()).To(BeNumerically(">=", len(f.get.occupiedPods(podspec.RoleServer)))) }
+		f.agents.report(names[1], 1)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.occupiedPods()).To(HaveLen(2))
-		Expect(f.minAvailable()).To(Equal(2))
+		Expect(f.get.occupiedPods(podspec.RoleServer)).To(HaveLen(2))
+		Expect(minAvailable()).To(Equal(2))
 	})
 
 	It("does not replace a foreign budget, and pods are still labelled", func() {
@@ -85,73 +85,73 @@ var _ = Describe("The PodDisruptionBudget of a ServerGroup", Label("servergroup"
 		}
 		f.create(foreign)
 		names := f.startEmptyHub(1)
-		f.reportPlayers(names[0], 1)
+		f.agents.report(names[0], 1)
 		result := f.reconcile(serverGroupKind, "hub")
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix(
+		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix(
 			"False BudgetRefused: poddisruptionbudget hub-server exists and does not belong to this group; delete it"))
 		Expect(result.RequeueAfter).To(BeNumerically(">", 0))
-		Expect(f.occupiedPods()).To(HaveLen(1), "the pod is labelled even without a budget")
-		Expect(f.budget().Spec).To(Equal(foreign.Spec))
+		Expect(f.get.occupiedPods(podspec.RoleServer)).To(HaveLen(1), "the pod is labelled even without a budget")
+		Expect(hubBudget().Spec).To(Equal(foreign.Spec))
 		f.delete(foreign)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.minAvailable()).To(Equal(1))
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
+		Expect(minAvailable()).To(Equal(1))
+		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
 	})
 
 	It("is restored after an edit or a deletion", func() {
 		names := f.startEmptyHub(1)
-		f.reportPlayers(names[0], 1)
+		f.agents.report(names[0], 1)
 		f.reconcile(serverGroupKind, "hub")
-		before := f.budget()
+		before := hubBudget()
 		edit("hub-server", func(b *policyv1.PodDisruptionBudget) {
 			b.Spec.MinAvailable, b.Spec.Selector.MatchLabels = new(intstr.FromInt32(0)), map[string]string{"app": "other"}
 		})
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.budget().Spec).To(Equal(before.Spec))
+		Expect(hubBudget().Spec).To(Equal(before.Spec))
 		f.delete(before)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.minAvailable()).To(Equal(1))
+		Expect(minAvailable()).To(Equal(1))
 	})
 
 	It("is maintained without a Network", func() {
 		names := f.startEmptyHub(1)
 		f.delete(get[v1alpha1.Network]("production"))
-		f.reportPlayers(names[0], 1)
+		f.agents.report(names[0], 1)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.occupiedPods()).To(HaveLen(1))
-		Expect(f.minAvailable()).To(Equal(1))
+		Expect(f.get.occupiedPods(podspec.RoleServer)).To(HaveLen(1))
+		Expect(minAvailable()).To(Equal(1))
 	})
 
 	It("does not count a terminating pod", func() {
 		names := f.startEmptyHub(2)
-		f.reportPlayers(names[0], 1)
-		f.reportPlayers(names[1], 1)
+		f.agents.report(names[0], 1)
+		f.agents.report(names[1], 1)
 		f.reconcile(serverGroupKind, "hub")
 		f.delete(get[corev1.Pod](names[1]))
 		f.clock.Step(5 * time.Second)
-		f.reportPlayers(names[0], 1)
+		f.agents.report(names[0], 1)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.minAvailable()).To(Equal(1))
+		Expect(minAvailable()).To(Equal(1))
 	})
 
 	It("counts a server as occupied while its player count is unknown", func() {
 		names := f.startEmptyHub(1)
 		f.clock.Step(20 * time.Second)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.occupiedPods()).To(ConsistOf(names[0]), "a server with an unknown player count is occupied")
-		Expect(f.minAvailable()).To(Equal(1))
-		f.reportPlayers(names[0], 0)
+		Expect(f.get.occupiedPods(podspec.RoleServer)).To(ConsistOf(names[0]), "a server with an unknown player count is occupied")
+		Expect(minAvailable()).To(Equal(1))
+		f.agents.report(names[0], 0)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.occupiedPods()).To(BeEmpty())
+		Expect(f.get.occupiedPods(podspec.RoleServer)).To(BeEmpty())
 	})
 })
 
-func (f *fixture) budget() *policyv1.PodDisruptionBudget {
+func hubBudget() *policyv1.PodDisruptionBudget {
 	GinkgoHelper()
 	return get[policyv1.PodDisruptionBudget]("hub-server")
 }
 
-func (f *fixture) minAvailable() int {
+func minAvailable() int {
 	GinkgoHelper()
-	return f.budget().Spec.MinAvailable.IntValue()
+	return hubBudget().Spec.MinAvailable.IntValue()
 }

@@ -9,18 +9,16 @@ import (
 
 var _ = Describe("A new group", Label("servergroup", "scaling"), func() {
 	It("counts the seats of its last starting server when the others have just become Ready", func() {
-		f.createNetwork()
 		group := newEphemeralGroup()
 		group.Spec.Scaling.MinReplicas, group.Spec.Scaling.SpareSlots = new(int32(3)), new(int32(100))
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		names := f.serverNames()
+		f.createNetworkWith(group)
+		names := f.get.serverNames()
 		Expect(names).To(HaveLen(3))
 
 		f.startServer(names[0], 10)
 		f.startServer(names[1], 10)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.serverNames()).To(ConsistOf(names))
-		Expect(f.groupStatus("hub").LastDecision).To(HavePrefix("provisional 130, spare 100"))
+		Expect(f.get.serverNames()).To(ConsistOf(names))
+		Expect(f.get.groupStatus("hub").LastDecision).To(HavePrefix("provisional 130, spare 100"))
 	})
 })

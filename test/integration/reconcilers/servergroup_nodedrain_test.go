@@ -22,17 +22,17 @@ var _ = Describe("A ServerGroup on a cordoned node", Label("servergroup", "noded
 		players := map[string]int32{names[0]: 5, names[1]: 0}
 		f.resyncHubWithPlayers(players)
 		Expect(f.nodeDrainingCondition()).To(Equal("False NoNodesDraining: no server is on a leaving node"))
-		f.cordonNode(node1)
-		f.cordonNode(node2)
+		f.nodes.cordon(node1)
+		f.nodes.cordon(node2)
 		for range 5 {
 			f.resyncHubWithPlayers(players)
 		}
-		Expect(f.serversExcept(names...)).To(HaveLen(1), "only a standby server is created")
+		Expect(f.get.serversExcept(names...)).To(HaveLen(1), "only a standby server is created")
 		for _, name := range names {
 			f.reconcileUntilStable(serverKind, name)
-			Expect(f.isServerDeleted(name)).To(BeFalse())
-			Expect(f.serverStatus(name).Phase).To(Equal(v1alpha1.ServerReady))
-			Expect(f.serverStatus(name).Registered).To(HaveValue(BeTrue()), "every server stays open, including the empty one")
+			Expect(f.isDeleted(serverKind, name)).To(BeFalse())
+			Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerReady))
+			Expect(f.get.serverStatus(name).Registered).To(HaveValue(BeTrue()), "every server stays open, including the empty one")
 		}
 		Expect(f.nodeDrainingCondition()).To(And(
 			HavePrefix("True NodeDraining: "), ContainSubstring("no other node can run"),
@@ -45,13 +45,13 @@ var _ = Describe("A ServerGroup on a cordoned node", Label("servergroup", "noded
 		f.startServerOn(names[0], node1, 0)
 		f.startServerOn(names[1], node1, 0)
 		players := map[string]int32{names[0]: 0, names[1]: 0}
-		deleted := func() []bool { return []bool{f.isServerDeleted(names[0]), f.isServerDeleted(names[1])} }
-		f.cordonNode(node1)
+		deleted := func() []bool { return []bool{f.isDeleted(serverKind, names[0]), f.isDeleted(serverKind, names[1])} }
+		f.nodes.cordon(node1)
 		for range 3 {
 			f.resyncHubWithPlayers(players)
 			Expect(deleted()).To(HaveEach(false), "no replacement is ready")
 		}
-		replacements := f.serversExcept(names...)
+		replacements := f.get.serversExcept(names...)
 		Expect(replacements).To(HaveLen(2))
 		Expect(f.nodeDrainingCondition()).To(ContainSubstring(names[0] + " is empty and keeps serving until a replacement is ready"))
 
@@ -72,22 +72,22 @@ var _ = Describe("A ServerGroup on a cordoned node", Label("servergroup", "noded
 		names := f.createHub(2, 4)
 		f.startServerOn(names[0], node1, 5)
 		f.startServerOn(names[1], node2, 0)
-		f.cordonNode(node1)
+		f.nodes.cordon(node1)
 		f.resyncHubWithPlayers(map[string]int32{names[0]: 5, names[1]: 0})
-		Expect(f.serversExcept(names...)).To(HaveLen(1), "a replacement is created")
+		Expect(f.get.serversExcept(names...)).To(HaveLen(1), "a replacement is created")
 		Expect(get[v1alpha1.Server](names[0]).Spec.RetireReason).To(BeEmpty())
 	})
 
 	It("keeps an occupied server until its replacement is ready", func() {
 		names := f.createHub(1, 4)
 		f.startServerOn(names[0], node1, 5)
-		f.cordonNode(node1)
+		f.nodes.cordon(node1)
 		f.resyncHubWithPlayers(map[string]int32{names[0]: 5})
-		replacements := f.serversExcept(names...)
+		replacements := f.get.serversExcept(names...)
 		Expect(replacements).To(HaveLen(1))
 		for range 3 {
 			f.resyncHubWithPlayers(map[string]int32{names[0]: 5})
-			Expect(f.isServerDeleted(names[0])).To(BeFalse(), "the replacement is not ready")
+			Expect(f.isDeleted(serverKind, names[0])).To(BeFalse(), "the replacement is not ready")
 			Expect(get[v1alpha1.Server](names[0]).Spec.RetireReason).To(BeEmpty(), "no other server accepts players")
 		}
 		Expect(f.nodeDrainingCondition()).To(Equal("True NodeDraining: " + names[0] + ": on leaving nodes (node1). " +
@@ -96,27 +96,27 @@ var _ = Describe("A ServerGroup on a cordoned node", Label("servergroup", "noded
 		By("starting the replacement")
 		f.startServerOn(replacements[0], node2, 0)
 		f.resyncHubWithPlayers(map[string]int32{names[0]: 5, replacements[0]: 0})
-		Expect(f.isServerDeleted(names[0])).To(BeTrue())
+		Expect(f.isDeleted(serverKind, names[0])).To(BeTrue())
 		f.reconcileUntilStable(serverKind, names[0])
-		Expect(f.serverStatus(names[0]).Phase).To(Equal(v1alpha1.ServerDraining))
-		Expect(f.serverStatus(names[0]).Registered).To(HaveValue(BeFalse()))
-		Expect(f.isServerDeleted(replacements[0])).To(BeFalse())
+		Expect(f.get.serverStatus(names[0]).Phase).To(Equal(v1alpha1.ServerDraining))
+		Expect(f.get.serverStatus(names[0]).Registered).To(HaveValue(BeFalse()))
+		Expect(f.isDeleted(serverKind, replacements[0])).To(BeFalse())
 	})
 
 	It("creates a replacement for players even if minReplicas is 0", func() {
 		f.createHub(1, 4)
-		name := f.serverNames()[0]
+		name := f.get.serverNames()[0]
 		f.startServerOn(name, node1, 5)
 		edit("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Scaling.MinReplicas = new(int32(0)) })
 		f.resyncHubWithPlayers(map[string]int32{name: 5})
-		Expect(f.serversExcept(name)).To(BeEmpty())
-		f.cordonNode(node1)
+		Expect(f.get.serversExcept(name)).To(BeEmpty())
+		f.nodes.cordon(node1)
 		f.resyncHubWithPlayers(map[string]int32{name: 5})
-		replacements := f.serversExcept(name)
+		replacements := f.get.serversExcept(name)
 		Expect(replacements).To(HaveLen(1), "the players need seats on another node")
 		f.startServerOn(replacements[0], node2, 0)
 		f.resyncHubWithPlayers(map[string]int32{name: 5, replacements[0]: 0})
-		Expect(f.isServerDeleted(name)).To(BeTrue())
+		Expect(f.isDeleted(serverKind, name)).To(BeTrue())
 	})
 
 	It("unretires a server when the node is uncordoned", func() {
@@ -125,21 +125,21 @@ var _ = Describe("A ServerGroup on a cordoned node", Label("servergroup", "noded
 		f.startServerOn(names[1], node2, 48)
 		edit("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Scaling.MinReplicas = new(int32(1)) })
 		players := map[string]int32{names[0]: 5, names[1]: 48}
-		f.cordonNode(node1)
+		f.nodes.cordon(node1)
 		f.resyncHubWithPlayers(players)
 		Expect(get[v1alpha1.Server](names[0]).Spec.RetireReason).To(Equal(v1alpha1.RetireNodeDraining))
 		f.reconcileUntilStable(serverKind, names[0])
-		Expect(f.serverStatus(names[0]).Phase).To(Equal(v1alpha1.ServerRetiring))
-		Expect(f.serverCondition(names[0], "Ready")).To(HavePrefix("False Retiring"))
-		Expect(f.isServerDeleted(names[0])).To(BeFalse())
+		Expect(f.get.serverStatus(names[0]).Phase).To(Equal(v1alpha1.ServerRetiring))
+		Expect(f.get.serverCondition(names[0], "Ready")).To(HavePrefix("False Retiring"))
+		Expect(f.isDeleted(serverKind, names[0])).To(BeFalse())
 
 		By("uncordoning the node")
-		f.setUnschedulable(node1, false)
+		f.nodes.setUnschedulable(node1, false)
 		f.resyncHubWithPlayers(players)
 		Expect(get[v1alpha1.Server](names[0]).Spec.RetireReason).To(BeEmpty())
 		f.reconcileUntilStable(serverKind, names[0])
-		Expect(f.serverStatus(names[0]).Phase).To(Equal(v1alpha1.ServerReady))
-		Expect(f.serverStatus(names[0]).Registered).To(HaveValue(BeTrue()))
+		Expect(f.get.serverStatus(names[0]).Phase).To(Equal(v1alpha1.ServerReady))
+		Expect(f.get.serverStatus(names[0]).Registered).To(HaveValue(BeTrue()))
 		Expect(f.nodeDrainingCondition()).To(HavePrefix("False NoNodesDraining"))
 	})
 
@@ -149,87 +149,60 @@ var _ = Describe("A ServerGroup on a cordoned node", Label("servergroup", "noded
 		f.startServerOn(names[1], node1, 3)
 		f.startServerOn(names[2], node2, 0)
 		edit("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Scaling.MinReplicas = new(int32(1)) })
-		f.cordonNode(node1)
+		f.nodes.cordon(node1)
 		players := map[string]int32{names[0]: 5, names[1]: 3, names[2]: 0}
 		for range 3 {
 			f.resyncHubWithPlayers(players)
-			Expect(f.isServerDeleted(names[1])).To(BeTrue(), "the server with fewer players is deleted first")
-			Expect(f.isServerDeleted(names[0])).To(BeFalse())
+			Expect(f.isDeleted(serverKind, names[1])).To(BeTrue(), "the server with fewer players is deleted first")
+			Expect(f.isDeleted(serverKind, names[0])).To(BeFalse())
 		}
 		f.forceDelete(get[v1alpha1.Server](names[1]))
 		delete(players, names[1])
 		f.resyncHubWithPlayers(players)
-		Expect(f.isServerDeleted(names[0])).To(BeTrue())
+		Expect(f.isDeleted(serverKind, names[0])).To(BeTrue())
 	})
 
 	It("does not count the node's servers towards maxReplicas", func() {
 		names := f.createHub(2, 2)
 		f.startServerOn(names[0], node1, 50)
 		f.startServerOn(names[1], node1, 50)
-		f.cordonNode(node1)
+		f.nodes.cordon(node1)
 		players := map[string]int32{names[0]: 50, names[1]: 50}
 		f.resyncHubWithPlayers(players)
-		replacements := f.serversExcept(names...)
+		replacements := f.get.serversExcept(names...)
 		Expect(replacements).To(HaveLen(2), "maxReplicas allows two replacements")
 		f.resyncHubWithPlayers(players)
-		Expect(f.serversExcept(names...)).To(HaveLen(2), "no third replacement is created")
+		Expect(f.get.serversExcept(names...)).To(HaveLen(2), "no third replacement is created")
 		for _, name := range replacements {
 			f.startServerOn(name, node2, 0)
 			players[name] = 0
 		}
 		f.resyncHubWithPlayers(players)
-		Expect([]bool{f.isServerDeleted(names[0]), f.isServerDeleted(names[1])}).To(ConsistOf(true, false), "exactly one server is deleted")
+		Expect([]bool{f.isDeleted(serverKind, names[0]), f.isDeleted(serverKind, names[1])}).To(ConsistOf(true, false), "exactly one server is deleted")
 	})
 
 	It("keeps an ordinal whose volume is bound to the node", func() {
-		f.startOrdinalAndCordonNode(node1)
-		Expect(f.isServerDeleted("survival-0")).To(BeFalse())
-		Expect(f.groupCondition("survival", "NodeDraining")).To(And(
+		startOrdinalAndCordonNode(node1)
+		Expect(f.isDeleted(serverKind, "survival-0")).To(BeFalse())
+		Expect(f.get.groupCondition("survival", "NodeDraining")).To(And(
 			HavePrefix("True NodeDraining: survival-0: "), ContainSubstring("no other node can run")))
-		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Image = "example.test/newer:1" })
-		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.isServerDeleted("survival-0")).To(BeFalse(), "a new pod could not be scheduled")
-		Expect(f.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is not recreated because its node accepts no new pods"))
+		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Image = "example.test/newer:1" })
+		Expect(f.isDeleted(serverKind, "survival-0")).To(BeFalse(), "a new pod could not be scheduled")
+		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is not recreated because its node accepts no new pods"))
 	})
 
 	It("moves an ordinal whose volume can be mounted on other nodes", func() {
-		f.startOrdinalAndCordonNode("")
-		Expect(f.isServerDeleted("survival-0")).To(BeTrue())
+		startOrdinalAndCordonNode("")
+		Expect(f.isDeleted(serverKind, "survival-0")).To(BeTrue())
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerDraining), "the players are moved first")
+		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerDraining), "the players are moved first")
 		Expect(f.isGone(&corev1.PersistentVolumeClaim{}, "survival-0-data")).To(BeFalse())
 	})
 })
 
-// startServerOn is like startServer, on the given node.
-func (f *fixture) startServerOn(name, node string, players int32) {
-	GinkgoHelper()
-	f.reconcileUntilStable(serverKind, name)
-	f.bind(name, node)
-	f.startServer(name, players)
-}
-
-func (f *fixture) isServerDeleted(name string) bool { return f.isDeleted(serverKind, name) }
-
-func (f *fixture) nodeDrainingCondition() string {
-	GinkgoHelper()
-	return f.groupCondition("hub", "NodeDraining")
-}
-
-// resyncHubWithPlayers is like resyncHub, but first reports the player counts so that they are not
-// stale.
-func (f *fixture) resyncHubWithPlayers(players map[string]int32) {
-	GinkgoHelper()
-	f.clock.Step(5 * time.Second)
-	for name, count := range players {
-		f.reportPlayers(name, count)
-	}
-	f.reconcileUntilStable(serverGroupKind, "hub")
-}
-
 // startOrdinalAndCordonNode starts survival-0 on node1 and cordons that node. The volume can be
 // mounted only on volumeNode, or on any node if volumeNode is empty.
-func (f *fixture) startOrdinalAndCordonNode(volumeNode string) {
+func startOrdinalAndCordonNode(volumeNode string) {
 	GinkgoHelper()
 	f.createPersistentGroup()
 	f.startServerOn("survival-0", node1, 5)
@@ -247,8 +220,7 @@ func (f *fixture) startOrdinalAndCordonNode(volumeNode string) {
 		}}}}
 	}
 	Expect(f.Client.Create(f.ctx, volume)).To(Succeed())
-	f.bindClaim("1Gi")
-	f.cordonNode(node1)
-	f.clock.Step(time.Second)
-	f.reconcileUntilStable(serverGroupKind, "survival")
+	f.storage.bindClaim("1Gi")
+	f.nodes.cordon(node1)
+	f.reconcileAfter(time.Second, serverGroupKind, "survival")
 }

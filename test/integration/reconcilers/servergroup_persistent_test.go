@@ -27,50 +27,47 @@ var _ = Describe("A Persistent group", Label("servergroup", "persistent"), func(
 		names := []string{"survival-2", "survival-1", "survival-0"}
 		next := []string{"survival-1 is waiting: survival-2 is being removed", "survival-0 is waiting: survival-1 is being removed", "survival-0 is being removed"}
 		for updated, name := range names {
-			Expect(f.terminatingServers()).To(Equal([]string{name}), "ordinals are replaced one at a time, highest first")
+			Expect(f.get.terminatingServers()).To(Equal([]string{name}), "ordinals are replaced one at a time, highest first")
 			Expect(f.takeEvents()).To(ContainSubstring(name + " has an old spec"))
-			Expect(f.groupCondition("survival", "Progressing")).To(Equal(fmt.Sprintf(
+			Expect(f.get.groupCondition("survival", "Progressing")).To(Equal(fmt.Sprintf(
 				"True RollingOut: %d of 3 servers are up to date; %s", updated, next[updated])))
 			f.reconcileUntilStable(serverGroupKind, "survival")
-			Expect(f.terminatingServers()).To(Equal([]string{name}))
+			Expect(f.get.terminatingServers()).To(Equal([]string{name}))
 			f.finishDrain(name)
-			Expect(f.terminatingServers()).To(BeEmpty(), "the next ordinal waits until this ordinal is Ready")
+			Expect(f.get.terminatingServers()).To(BeEmpty(), "the next ordinal waits until this ordinal is Ready")
 			f.startServer(name, 1)
 			Expect(get[corev1.Pod](name).Spec.Containers[0].Image).To(Equal("ghcr.io/spawnery/purpur:26.4-0.1.0"))
 			Expect(string(get[corev1.PersistentVolumeClaim](name + "-data").UID)).To(Equal(claims[name]))
 			f.reconcileUntilStable(serverGroupKind, "survival")
 		}
-		Expect(f.groupStatus("survival").UpdatedReplicas).To(HaveValue(BeEquivalentTo(3)))
-		Expect(f.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
-		Expect(f.groupCondition("survival", "Available")).To(Equal("True MinimumReplicasReady: ready servers: 3, minimum: 3"))
+		Expect(f.get.groupStatus("survival").UpdatedReplicas).To(HaveValue(BeEquivalentTo(3)))
+		Expect(f.get.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
+		Expect(f.get.groupCondition("survival", "Available")).To(Equal("True MinimumReplicasReady: ready servers: 3, minimum: 3"))
 	})
 
 	It("replaces no ordinal after an edit that does not affect pods", func() {
 		f.startOrdinals(2)
-		edit("survival", func(g *v1alpha1.ServerGroup) {
+		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) {
 			g.Spec.DisplayName, g.Spec.Drain.TimeoutSeconds, g.Spec.FailedRetentionSeconds = "Survival", 90, new(int32(60))
 		})
-		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupStatus("survival").ObservedGeneration).To(HaveValue(BeEquivalentTo(2)))
-		Expect(f.terminatingServers()).To(BeEmpty(), "only a change of the pod digest starts a rollout")
-		Expect(f.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
+		Expect(f.get.groupStatus("survival").ObservedGeneration).To(HaveValue(BeEquivalentTo(2)))
+		Expect(f.get.terminatingServers()).To(BeEmpty(), "only a change of the pod digest starts a rollout")
+		Expect(f.get.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
 	})
 
 	It("continues a rollout past an ordinal that failed earlier", func() {
 		f.startOrdinals(2)
-		f.exitGame("survival-1", 1)
-		f.reconcileUntilStable(serverKind, "survival-1")
+		f.exitAndReconcile("survival-1", 1)
 		f.changeSurvivalImage()
-		Expect(f.terminatingServers()).To(Equal([]string{"survival-0"}), "the rollout does not wait for the failed ordinal")
+		Expect(f.get.terminatingServers()).To(Equal([]string{"survival-0"}), "the rollout does not wait for the failed ordinal")
 		f.finishDrain("survival-0")
 		f.startServer("survival-0", 0)
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.serverStatus("survival-1").Phase).To(Equal(v1alpha1.ServerFailed), "the failed Server is kept until its retention ends")
-		Expect(f.groupCondition("survival", "Progressing")).To(Equal(
+		Expect(f.get.serverStatus("survival-1").Phase).To(Equal(v1alpha1.ServerFailed), "the failed Server is kept until its retention ends")
+		Expect(f.get.groupCondition("survival", "Progressing")).To(Equal(
 			"True RollingOut: 1 of 2 servers are up to date; the remaining old servers are not Ready; they get the new spec when they are recreated"))
 		deleteFailedServer("survival-1")
-		f.clock.Step(10 * time.Second)
-		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.reconcileAfter(10*time.Second, serverGroupKind, "survival")
 		f.reconcileUntilStable(serverKind, "survival-1")
 		Expect(get[corev1.Pod]("survival-1").Spec.Containers[0].Image).To(Equal("ghcr.io/spawnery/purpur:26.4-0.1.0"))
 	})
@@ -79,108 +76,95 @@ var _ = Describe("A Persistent group", Label("servergroup", "persistent"), func(
 		f.startOrdinals(2)
 		f.changeSurvivalImage()
 		f.finishDrain("survival-1")
-		f.reconcileUntilStable(serverKind, "survival-1")
-		f.runPod("survival-1")
-		f.reconcileUntilStable(serverKind, "survival-1")
-		f.exitGame("survival-1", 1)
-		f.reconcileUntilStable(serverKind, "survival-1")
+		f.runServerPod("survival-1")
+		f.exitAndReconcile("survival-1", 1)
 		f.clock.Step(time.Minute)
-		f.reportPlayers("survival-0", 1)
+		f.agents.report("survival-0", 1)
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.terminatingServers()).To(BeEmpty(), "the remaining ordinal keeps running")
-		Expect(f.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is waiting: survival-1 has the current spec and failed at "))
-		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Image = baseGroupSpec().Image })
-		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.terminatingServers()).To(BeEmpty(), "the running ordinal has the current spec again")
-		Expect(f.groupStatus("survival").UpdatedReplicas).To(HaveValue(BeEquivalentTo(1)))
+		Expect(f.get.terminatingServers()).To(BeEmpty(), "the remaining ordinal keeps running")
+		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is waiting: survival-1 has the current spec and failed at "))
+		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Image = baseGroupSpec().Image })
+		Expect(f.get.terminatingServers()).To(BeEmpty(), "the running ordinal has the current spec again")
+		Expect(f.get.groupStatus("survival").UpdatedReplicas).To(HaveValue(BeEquivalentTo(1)))
 	})
 
 	It("continues a rollout past an ordinal whose pod name is taken", func() {
 		f.createNetwork()
-		pod := f.createForeignPod("")
-		f.create(newPersistentGroup(2))
-		f.reconcileUntilStable(serverGroupKind, "survival")
+		pod := f.foreign.createPod("")
+		f.createGroup(newPersistentGroup(2))
 		f.reconcileUntilStable(serverKind, "survival-0")
 		f.startServer("survival-1", 1)
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupCondition("survival", "Available")).To(ContainSubstring("another pod uses its name"))
+		Expect(f.get.groupCondition("survival", "Available")).To(ContainSubstring("another pod uses its name"))
 		f.changeSurvivalImage()
-		Expect(f.terminatingServers()).To(Equal([]string{"survival-1"}))
-		f.releasePod(pod)
+		Expect(f.get.terminatingServers()).To(Equal([]string{"survival-1"}))
+		f.kubelet.releasePod(pod)
 	})
 
 	It("deletes no ordinal while its spec is invalid", func() {
 		f.startOrdinals(2)
-		edit("survival", func(g *v1alpha1.ServerGroup) {
+		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) {
 			g.Spec.Mounts = []v1alpha1.Mount{{MountPath: "/data/server.properties", ConfigMap: v1alpha1.LocalReference{Name: "own"}}}
 		})
-		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.terminatingServers()).To(BeEmpty())
-		Expect(f.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-1 is waiting: mount /data/server.properties"))
+		Expect(f.get.terminatingServers()).To(BeEmpty())
+		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-1 is waiting: mount /data/server.properties"))
 	})
 
 	It("restarts one ordinal at a time to resize file systems", func() {
 		f.startOrdinals(2)
 		for _, name := range []string{"survival-0", "survival-1"} {
-			f.setFileSystemResizePending(name+"-data", time.Now())
+			f.storage.setFileSystemResizePending(name+"-data", time.Now())
 			f.reconcileUntilStable(serverKind, name)
 		}
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.terminatingServers()).To(BeEmpty(), "the driver may still resize the file systems online")
+		Expect(f.get.terminatingServers()).To(BeEmpty(), "the driver may still resize the file systems online")
 
 		By("waiting until an online resize is no longer expected")
 		f.clock.Step(4 * time.Minute)
 		for _, name := range []string{"survival-0", "survival-1"} {
-			f.reportPlayers(name, 1)
-			f.reconcileUntilStable(serverKind, name)
+			f.reportAndReconcile(name, 1)
 		}
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.terminatingServers()).To(Equal([]string{"survival-1"}), "the highest ordinal restarts first")
-		Expect(f.groupCondition("survival", "StorageResize")).To(And(
+		Expect(f.get.terminatingServers()).To(Equal([]string{"survival-1"}), "the highest ordinal restarts first")
+		Expect(f.get.groupCondition("survival", "StorageResize")).To(And(
 			HavePrefix("True StorageResized"), ContainSubstring("survival-0, survival-1: the volume was resized")))
 		f.finishDrain("survival-1")
-		Expect(f.terminatingServers()).To(BeEmpty(), "the next ordinal waits until this ordinal is Ready")
+		Expect(f.get.terminatingServers()).To(BeEmpty(), "the next ordinal waits until this ordinal is Ready")
 		// Simulate a restart that did not resize the file system: the claim still has a
 		// FileSystemResizePending condition from before the new pod.
-		f.setFileSystemResizePending("survival-1-data", time.Now().Add(-time.Minute))
+		f.storage.setFileSystemResizePending("survival-1-data", time.Now().Add(-time.Minute))
 		f.startServer("survival-1", 1)
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.terminatingServers()).To(Equal([]string{"survival-0"}), "an ordinal restarts only once")
+		Expect(f.get.terminatingServers()).To(Equal([]string{"survival-0"}), "an ordinal restarts only once")
 		f.clock.Step(4 * time.Minute)
-		f.reportPlayers("survival-1", 1)
-		f.reconcileUntilStable(serverKind, "survival-1")
+		f.reportAndReconcile("survival-1", 1)
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupCondition("survival", "StorageResize")).To(ContainSubstring("survival-1 was not resized: the file system"))
+		Expect(f.get.groupCondition("survival", "StorageResize")).To(ContainSubstring("survival-1 was not resized: the file system"))
 	})
 
 	It("deletes the highest ordinal first when replicas is lowered, even if it has players", func() {
 		f.startOrdinals(3)
-		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Replicas = new(int32(1)) })
-		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.terminatingServers()).To(Equal([]string{"survival-2"}))
-		f.reconcileUntilStable(serverKind, "survival-2")
-		Expect(f.serverCondition("survival-2", "Ready")).To(HavePrefix("False SurplusOrdinal"))
-		Expect(f.serverStatus("survival-2").Phase).To(Equal(v1alpha1.ServerDraining), "the player is moved first")
+		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Replicas = new(int32(1)) })
+		Expect(f.get.terminatingServers()).To(Equal([]string{"survival-2"}))
+		f.reconcileAndExpect(serverKind, "survival-2", "Ready", "False SurplusOrdinal")
+		Expect(f.get.serverStatus("survival-2").Phase).To(Equal(v1alpha1.ServerDraining), "the player is moved first")
 
 		By("waiting for the drain deadline")
 		f.clock.Step(59 * time.Second)
-		f.reportPlayers("survival-2", 1)
-		f.reconcileUntilStable(serverKind, "survival-2")
-		Expect(f.serverStatus("survival-2").Phase).To(Equal(v1alpha1.ServerDraining))
+		f.reportAndReconcile("survival-2", 1)
+		Expect(f.get.serverStatus("survival-2").Phase).To(Equal(v1alpha1.ServerDraining))
 		f.clock.Step(time.Second)
-		f.reportPlayers("survival-2", 1)
-		f.reconcileUntilStable(serverKind, "survival-2")
-		Expect(f.serverStatus("survival-2").Phase).To(Equal(v1alpha1.ServerTerminating), "the drain ends at drain.timeoutSeconds although a player remains")
+		f.reportAndReconcile("survival-2", 1)
+		Expect(f.get.serverStatus("survival-2").Phase).To(Equal(v1alpha1.ServerTerminating), "the drain ends at drain.timeoutSeconds although a player remains")
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.terminatingServers()).To(Equal([]string{"survival-2"}), "ordinals are deleted one at a time")
+		Expect(f.get.terminatingServers()).To(Equal([]string{"survival-2"}), "ordinals are deleted one at a time")
 
 		By("completing the deletion")
-		f.confirmSave("survival-2")
+		f.agents.confirmSave("survival-2")
 		f.reconcile(serverKind, "survival-2")
-		f.removePod("survival-2")
-		f.reconcileUntilStable(serverKind, "survival-2")
+		f.removeServerPod("survival-2")
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.terminatingServers()).To(Equal([]string{"survival-1"}))
+		Expect(f.get.terminatingServers()).To(Equal([]string{"survival-1"}))
 		Expect(f.isGone(&corev1.PersistentVolumeClaim{}, "survival-2-data")).To(BeFalse(), "the claim is kept")
 	})
 
@@ -192,8 +176,7 @@ var _ = Describe("A Persistent group", Label("servergroup", "persistent"), func(
 		Expect(f.Client.Delete(f.ctx, deadPod, client.GracePeriodSeconds(1))).To(Succeed())
 		before := get[v1alpha1.Server]("survival-0").UID
 		f.reconcileUntilStable(serverKind, "survival-0")
-		f.clock.Step(time.Minute)
-		f.reconcileUntilStable(serverKind, "survival-0")
+		f.reconcileAfter(time.Minute, serverKind, "survival-0")
 		Expect(f.isGone(serverKind, "survival-0")).To(BeTrue(), "the Server does not wait for a pod whose grace period ended more than 30s ago")
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		Expect(get[v1alpha1.Server]("survival-0").UID).NotTo(Equal(before))
@@ -201,21 +184,21 @@ var _ = Describe("A Persistent group", Label("servergroup", "persistent"), func(
 			result := f.reconcileUntilStable(serverKind, "survival-0")
 			f.reconcileUntilStable(serverGroupKind, "survival")
 			Expect(result.RequeueAfter).To(Equal(5 * time.Second))
-			status := f.serverStatus("survival-0")
+			status := f.get.serverStatus("survival-0")
 			Expect(status.Phase).To(Equal(v1alpha1.ServerPending))
 			Expect(status.StartedAt).To(BeNil(), "the startup deadline has not started")
 			Expect(formatCondition(status.Conditions, "Accepted")).To(And(
 				HavePrefix("False PodNameTerminating: pod survival-0 is still terminating on node "), ContainSubstring(deadPod.Spec.NodeName),
 				ContainSubstring("kubectl delete pod survival-0 -n "+f.namespace+" --force --grace-period=0")))
-			Expect(f.consecutiveFailures()).To(BeZero(), "waiting does not count as a failure")
+			Expect(f.get.consecutiveFailures()).To(BeZero(), "waiting does not count as a failure")
 			f.clock.Step(12 * time.Hour)
 		}
 
 		By("removing the old pod")
-		f.releasePod(get[corev1.Pod]("survival-0"))
+		f.kubelet.releasePod(get[corev1.Pod]("survival-0"))
 		f.reconcileUntilStable(serverKind, "survival-0")
 		Expect(get[corev1.Pod]("survival-0").UID).NotTo(Equal(deadPod.UID))
-		Expect(f.serverStatus("survival-0").StartedAt.Time).To(BeTemporally("~", f.clock.Now(), time.Second), "the startup deadline starts now")
+		Expect(f.get.serverStatus("survival-0").StartedAt.Time).To(BeTemporally("~", f.clock.Now(), time.Second), "the startup deadline starts now")
 	})
 
 	It("reports a duplicate ordinal and does not count it as a failure", func() {
@@ -224,72 +207,24 @@ var _ = Describe("A Persistent group", Label("servergroup", "persistent"), func(
 		duplicate.ObjectMeta = metav1.ObjectMeta{Name: "survival-zero", OwnerReferences: duplicate.OwnerReferences, Finalizers: duplicate.Finalizers}
 		f.create(duplicate)
 		for range 3 {
-			f.reportPlayers("survival-0", 1)
-			f.reconcileUntilStable(serverKind, "survival-0")
+			f.reportAndReconcile("survival-0", 1)
 			f.reconcileUntilStable(serverKind, "survival-zero")
 			f.reconcileUntilStable(serverGroupKind, "survival")
 			f.clock.Step(time.Hour)
 		}
-		Expect(f.serverStatus("survival-zero").Phase).To(Equal(v1alpha1.ServerPending), "the duplicate never started a pod")
-		Expect(f.consecutiveFailures()).To(BeZero())
-		Expect(f.groupStatus("survival").LastDecision).To(ContainSubstring("ordinals [0] each have several Servers"))
+		Expect(f.get.serverStatus("survival-zero").Phase).To(Equal(v1alpha1.ServerPending), "the duplicate never started a pod")
+		Expect(f.get.consecutiveFailures()).To(BeZero())
+		Expect(f.get.groupStatus("survival").LastDecision).To(ContainSubstring("ordinals [0] each have several Servers"))
 		f.changeSurvivalImage()
-		Expect(f.terminatingServers()).To(BeEmpty(), "the operator cannot know which Server is correct")
+		Expect(f.get.terminatingServers()).To(BeEmpty(), "the operator cannot know which Server is correct")
 	})
 })
-
-// startOrdinals creates the group "survival" with Ready servers that have one player each.
-func (f *fixture) startOrdinals(replicas int32) {
-	GinkgoHelper()
-	f.createNetwork()
-	f.create(newPersistentGroup(replicas))
-	f.reconcileUntilStable(serverGroupKind, "survival")
-	for ordinal := range replicas {
-		f.startServer(fmt.Sprintf("survival-%d", ordinal), 1)
-	}
-	f.reconcileUntilStable(serverGroupKind, "survival")
-	Expect(f.groupStatus("survival").ReadyReplicas).To(HaveValue(Equal(replicas)))
-}
-
-func (f *fixture) terminatingServers() []string {
-	var names []string
-	for _, server := range f.servers() {
-		if server.DeletionTimestamp != nil {
-			names = append(names, server.Name)
-		}
-	}
-	return names
-}
-
-// finishDrain completes the deletion of a Server: the player leaves, the world is saved, and the
-// pod is removed.
-func (f *fixture) finishDrain(name string) {
-	GinkgoHelper()
-	f.reconcileUntilStable(serverKind, name)
-	Expect(f.serverStatus(name).Phase).To(Equal(v1alpha1.ServerDraining), "the server is drained first")
-	f.reportPlayers(name, 0)
-	f.reconcileUntilStable(serverKind, name)
-	f.confirmSave(name)
-	f.reconcile(serverKind, name)
-	f.removePod(name)
-	f.reconcileUntilStable(serverKind, name)
-	Expect(f.isGone(serverKind, name)).To(BeTrue())
-	f.reconcileUntilStable(serverGroupKind, "survival")
-}
-
-func (f *fixture) changeSurvivalImage() {
-	GinkgoHelper()
-	edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Image = "ghcr.io/spawnery/purpur:26.4-0.1.0" })
-	f.reconcileUntilStable(serverGroupKind, "survival")
-}
 
 // deleteFailedServer simulates a user who deletes a failed Server. It expects the Server to be gone
 // after its pod is removed.
 func deleteFailedServer(name string) {
 	GinkgoHelper()
-	f.delete(get[v1alpha1.Server](name))
-	f.reconcileUntilStable(serverKind, name)
-	f.removePod(name)
-	f.reconcileUntilStable(serverKind, name)
+	f.deleteServer(name)
+	f.removeServerPod(name)
 	Expect(f.isGone(serverKind, name)).To(BeTrue())
 }

@@ -17,13 +17,13 @@ var _ = Describe("The NetworkPolicy of a ServerGroup", Label("servergroup", "net
 		f.createNetwork()
 		f.create(newEphemeralGroup())
 		f.cache.afterWrite = func() {
-			if len(f.servers()) > 0 {
+			if len(f.get.servers()) > 0 {
 				Expect(f.isGone(&networkingv1.NetworkPolicy{}, "hub-server")).To(BeFalse(), "a Server exists before the NetworkPolicy")
 			}
 		}
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.servers()).To(HaveLen(1))
-		created := f.policy()
+		Expect(f.get.servers()).To(HaveLen(1))
+		created := hubPolicy()
 		Expect(metav1.GetControllerOf(created)).To(HaveValue(And(
 			HaveField("UID", get[v1alpha1.ServerGroup]("hub").UID), HaveField("BlockOwnerDeletion", HaveValue(BeFalse())))))
 		Expect(created.Labels).To(HaveKeyWithValue(podspec.LabelManagedBy, podspec.ManagedBy))
@@ -31,102 +31,98 @@ var _ = Describe("The NetworkPolicy of a ServerGroup", Label("servergroup", "net
 		// The API server adds no defaults to the policy, so a second reconcile writes nothing.
 		before := created.ResourceVersion
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.policy().ResourceVersion).To(Equal(before))
+		Expect(hubPolicy().ResourceVersion).To(Equal(before))
 	})
 
 	It("is added to a running group without restarting servers", func() {
 		name := f.startEmptyHub(1)[0]
-		f.delete(f.policy())
-		pod, hash := f.serverStatus(name).PodUID, get[v1alpha1.Server](name).Spec.PodHash
+		f.delete(hubPolicy())
+		pod, hash := f.get.serverStatus(name).PodUID, get[v1alpha1.Server](name).Spec.PodHash
 		f.restartManager()
 		f.reconcileUntilStable(serverGroupKind, "hub")
 		f.reconcileUntilStable(serverKind, name)
-		f.policy()
-		Expect(f.serverStatus(name).PodUID).To(Equal(pod))
+		hubPolicy()
+		Expect(f.get.serverStatus(name).PodUID).To(Equal(pod))
 		Expect(get[v1alpha1.Server](name).Spec.PodHash).To(Equal(hash))
 		Expect(get[v1alpha1.Server](name).Spec.RetireReason).To(BeEmpty())
 	})
 
 	It("follows the Network's settings and the group's ports", func() {
 		f.startEmptyHub(1)
-		uid := f.policy().UID
-		f.setPolicyMode(v1alpha1.PolicyStrict, v1alpha1.EgressRule{CIDR: "10.0.0.0/8"})
-		Expect(f.policy().Spec.PolicyTypes).To(ConsistOf(networkingv1.PolicyTypeIngress, networkingv1.PolicyTypeEgress))
-		Expect(f.policy().Spec.Egress).To(HaveLen(3))
-		f.setPolicyMode(v1alpha1.PolicyStrict)
-		Expect(f.policy().Spec.Egress).To(HaveLen(2))
-		f.setPolicyMode(v1alpha1.PolicyIngress)
-		Expect(f.policy().Spec.PolicyTypes).To(ConsistOf(networkingv1.PolicyTypeIngress))
-		Expect(f.policy().Spec.Egress).To(BeEmpty(), "unused egress rules would mislead readers")
-		edit("hub", func(g *v1alpha1.ServerGroup) {
+		uid := hubPolicy().UID
+		setPolicyMode(v1alpha1.PolicyStrict, v1alpha1.EgressRule{CIDR: "10.0.0.0/8"})
+		Expect(hubPolicy().Spec.PolicyTypes).To(ConsistOf(networkingv1.PolicyTypeIngress, networkingv1.PolicyTypeEgress))
+		Expect(hubPolicy().Spec.Egress).To(HaveLen(3))
+		setPolicyMode(v1alpha1.PolicyStrict)
+		Expect(hubPolicy().Spec.Egress).To(HaveLen(2))
+		setPolicyMode(v1alpha1.PolicyIngress)
+		Expect(hubPolicy().Spec.PolicyTypes).To(ConsistOf(networkingv1.PolicyTypeIngress))
+		Expect(hubPolicy().Spec.Egress).To(BeEmpty(), "unused egress rules would mislead readers")
+		editAndReconcile("hub", func(g *v1alpha1.ServerGroup) {
 			g.Spec.Ports = []v1alpha1.ServerPort{{Name: "voice", Port: 24454, Protocol: v1alpha1.ProtocolUDP, From: v1alpha1.FromAnywhere}}
 		})
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.policy().Spec.Ingress).To(HaveLen(2))
-		edit("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Ports = nil })
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.policy().Spec.Ingress).To(HaveLen(1))
-		Expect(f.policy().UID).To(Equal(uid), "the policy is updated in place")
+		Expect(hubPolicy().Spec.Ingress).To(HaveLen(2))
+		editAndReconcile("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Ports = nil })
+		Expect(hubPolicy().Spec.Ingress).To(HaveLen(1))
+		Expect(hubPolicy().UID).To(Equal(uid), "the policy is updated in place")
 	})
 
 	It("is restored after an edit or a deletion", func() {
 		f.startEmptyHub(1)
-		want := f.policy().Spec
+		want := hubPolicy().Spec
 		edit("hub-server", func(p *networkingv1.NetworkPolicy) {
 			p.Spec.Ingress = append(p.Spec.Ingress, networkingv1.NetworkPolicyIngressRule{})
 		})
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.policy().Spec).To(Equal(want))
-		f.delete(f.policy())
+		Expect(hubPolicy().Spec).To(Equal(want))
+		f.delete(hubPolicy())
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.policy().Spec).To(Equal(want))
+		Expect(hubPolicy().Spec).To(Equal(want))
 	})
 
 	It("is deleted when the Network disables policies", func() {
 		f.startEmptyHub(1)
-		f.setPolicyMode(v1alpha1.PolicyDisabled)
+		setPolicyMode(v1alpha1.PolicyDisabled)
 		Expect(f.isGone(&networkingv1.NetworkPolicy{}, "hub-server")).To(BeTrue())
-		f.setPolicyMode("")
-		f.policy()
+		setPolicyMode("")
+		hubPolicy()
 	})
 
 	It("does not replace or delete a foreign policy", func() {
 		f.createNetwork()
 		foreign := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: "hub-server"}}
 		f.create(foreign, newEphemeralGroup())
-		before := f.policy().ResourceVersion
+		before := hubPolicy().ResourceVersion
 		result := f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupCondition("hub", "Accepted")).To(Equal(
+		Expect(f.get.groupCondition("hub", "Accepted")).To(Equal(
 			"False PolicyRefused: networkpolicy hub-server exists and does not belong to this group; delete it: the name is taken"))
 		Expect(result.RequeueAfter).To(BeNumerically(">", 0))
-		Expect(f.servers()).To(HaveLen(1), "servers are created without the policy")
-		f.setPolicyMode(v1alpha1.PolicyDisabled)
-		Expect(f.policy().ResourceVersion).To(Equal(before))
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
-		f.setPolicyMode(v1alpha1.PolicyIngress)
+		Expect(f.get.servers()).To(HaveLen(1), "servers are created without the policy")
+		setPolicyMode(v1alpha1.PolicyDisabled)
+		Expect(hubPolicy().ResourceVersion).To(Equal(before))
+		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
+		setPolicyMode(v1alpha1.PolicyIngress)
 		f.delete(foreign)
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
-		Expect(metav1.GetControllerOf(f.policy())).NotTo(BeNil())
+		f.reconcileAndExpect(serverGroupKind, "hub", "Accepted", "True")
+		Expect(metav1.GetControllerOf(hubPolicy())).NotTo(BeNil())
 	})
 
 	It("is kept without a Network", func() {
 		f.startEmptyHub(1)
-		before := f.policy().ResourceVersion
+		before := hubPolicy().ResourceVersion
 		f.delete(get[v1alpha1.Network]("production"))
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.policy().ResourceVersion).To(Equal(before))
+		Expect(hubPolicy().ResourceVersion).To(Equal(before))
 	})
 })
 
-func (f *fixture) policy() *networkingv1.NetworkPolicy {
+func hubPolicy() *networkingv1.NetworkPolicy {
 	GinkgoHelper()
 	return get[networkingv1.NetworkPolicy]("hub-server")
 }
 
-func (f *fixture) setPolicyMode(mode v1alpha1.PolicyMode, egress ...v1alpha1.EgressRule) {
+func setPolicyMode(mode v1alpha1.PolicyMode, egress ...v1alpha1.EgressRule) {
 	GinkgoHelper()
-	edit("production", func(n *v1alpha1.Network) { n.Spec.NetworkPolicy, n.Spec.NetworkPolicyEgress = mode, egress })
-	f.reconcileUntilStable(networkKind, "production")
+	editAndReconcile("production", func(n *v1alpha1.Network) { n.Spec.NetworkPolicy, n.Spec.NetworkPolicyEgress = mode, egress })
 	f.reconcileUntilStable(serverGroupKind, "hub")
 }

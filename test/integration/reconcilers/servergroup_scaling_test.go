@@ -17,25 +17,25 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 		first := f.startHub(newEphemeralGroup(), 0)[0]
 		f.boostHub("friday", v1alpha1.BoostAdd, 2, 10*time.Minute)
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.activeServers()).To(HaveLen(3), "the boost creates servers without demand")
-		Expect(f.groupStatus("hub").BoostedReplicas).To(HaveValue(BeEquivalentTo(2)))
+		Expect(f.get.activeServers()).To(HaveLen(3), "the boost creates servers without demand")
+		Expect(f.get.groupStatus("hub").BoostedReplicas).To(HaveValue(BeEquivalentTo(2)))
 		noPlayers := map[string]int32{}
-		for _, name := range f.activeServers() {
+		for _, name := range f.get.activeServers() {
 			if name != first {
 				f.startServer(name, 0)
 			}
 			noPlayers[name] = 0
 		}
 		f.advanceHub(10*time.Minute-time.Second, noPlayers)
-		Expect(f.activeServers()).To(HaveLen(3), "the boost is still active")
+		Expect(f.get.activeServers()).To(HaveLen(3), "the boost is still active")
 		f.advanceHub(time.Second, noPlayers)
-		Expect(f.groupStatus("hub").BoostedReplicas).To(HaveValue(BeZero()))
+		Expect(f.get.groupStatus("hub").BoostedReplicas).To(HaveValue(BeZero()))
 		for left := 2; left >= 1; left-- {
 			f.advanceHub(5*time.Second, noPlayers)
-			Expect(f.activeServers()).To(HaveLen(left), "each resync deletes one server")
+			Expect(f.get.activeServers()).To(HaveLen(left), "each resync deletes one server")
 		}
-		f.advanceHub(time.Minute, map[string]int32{f.activeServers()[0]: 0})
-		Expect(f.activeServers()).To(HaveLen(1))
+		f.advanceHub(time.Minute, map[string]int32{f.get.activeServers()[0]: 0})
+		Expect(f.get.activeServers()).To(HaveLen(1))
 	})
 
 	It("lets players finish when the group is pinned to 0", func() {
@@ -45,26 +45,26 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 		f.boostHub("pause", v1alpha1.BoostExact, 0, time.Hour)
 		f.boostHub("friday", v1alpha1.BoostAdd, 2, time.Hour)
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		status := f.groupStatus("hub")
+		status := f.get.groupStatus("hub")
 		Expect(status.PinnedReplicas).To(HaveValue(BeZero()))
 		Expect(status.PinnedUntil.Time).To(BeTemporally("~", f.clock.Now().Add(time.Hour), time.Second))
 		Expect(status.BoostedReplicas).To(HaveValue(BeZero()), "a pin suspends boosts of mode Add")
 		Expect(get[v1alpha1.Server](names[1]).DeletionTimestamp).NotTo(BeNil(), "an empty server is deleted immediately")
-		Expect(f.retireReason(names[0])).To(Equal(v1alpha1.RetirePin))
-		Expect(f.groupCondition("hub", "ScalingLimited")).To(Equal(
+		Expect(f.get.retireReason(names[0])).To(Equal(v1alpha1.RetirePin))
+		Expect(f.get.groupCondition("hub", "ScalingLimited")).To(Equal(
 			"True Pinned: demand requires 1 server, boost pause pins the group to 0"))
 		Expect(f.takeEvents()).To(ContainSubstring("Warning Pinned"))
 
 		By("waiting for the last player to leave")
 		f.reconcileUntilStable(serverKind, names[0])
 		f.advanceHub(50*time.Minute, map[string]int32{names[0]: 7})
-		server := f.serverStatus(names[0])
+		server := f.get.serverStatus(names[0])
 		Expect(server.Phase).To(Equal(v1alpha1.ServerRetiring), "the server stays while it has players")
 		Expect(server.Registered).To(HaveValue(BeFalse()), "the server accepts no new players")
-		Expect(f.activeServers()).To(BeEmpty(), "no replacement is created")
+		Expect(f.get.activeServers()).To(BeEmpty(), "no replacement is created")
 		f.advanceHub(5*time.Second, map[string]int32{names[0]: 0})
-		Expect(f.serverStatus(names[0]).Phase).To(Equal(v1alpha1.ServerTerminating), "the last player has left")
-		Expect(f.groupStatus("hub").Phase).To(Equal(v1alpha1.GroupReady), "the desired size is 0")
+		Expect(f.get.serverStatus(names[0]).Phase).To(Equal(v1alpha1.ServerTerminating), "the last player has left")
+		Expect(f.get.groupStatus("hub").Phase).To(Equal(v1alpha1.GroupReady), "the desired size is 0")
 	})
 
 	It("follows the newest of two pins", func() {
@@ -72,24 +72,24 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 		f.boostHub("a", v1alpha1.BoostExact, 1, 0)
 		f.boostHub("b", v1alpha1.BoostExact, 9, time.Minute)
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		status := f.groupStatus("hub")
+		status := f.get.groupStatus("hub")
 		Expect(status.PinnedReplicas).To(HaveValue(BeEquivalentTo(9)), "the status shows the size that the pin requests")
-		Expect(f.activeServers()).To(HaveLen(4), "maxReplicas limits the pin")
-		Expect(f.groupCondition("hub", "ScalingLimited")).To(Equal(
+		Expect(f.get.activeServers()).To(HaveLen(4), "maxReplicas limits the pin")
+		Expect(f.get.groupCondition("hub", "ScalingLimited")).To(Equal(
 			"True MaxReplicasReached: boost b requests exactly 9 servers, maxReplicas allows 4"))
 
 		By("letting the newer pin expire")
 		f.advanceHub(time.Minute, map[string]int32{names[0]: 3})
-		status = f.groupStatus("hub")
+		status = f.get.groupStatus("hub")
 		Expect(status.PinnedReplicas).To(HaveValue(BeEquivalentTo(1)), "the older pin applies again")
 		Expect(status.PinnedUntil).To(BeNil(), "the older pin does not expire")
-		Expect(f.activeServers()).To(Equal(names), "the servers for the expired pin are deleted immediately")
+		Expect(f.get.activeServers()).To(Equal(names), "the servers for the expired pin are deleted immediately")
 
 		By("deleting the older pin")
 		f.delete(get[v1alpha1.ScaleBoost]("a"))
 		f.advanceHub(5*time.Second, map[string]int32{names[0]: 3})
-		Expect(f.groupStatus("hub").PinnedReplicas).To(BeNil())
-		Expect(f.groupCondition("hub", "ScalingLimited")).To(HavePrefix("False WithinLimits"))
+		Expect(f.get.groupStatus("hub").PinnedReplicas).To(BeNil())
+		Expect(f.get.groupCondition("hub", "ScalingLimited")).To(HavePrefix("False WithinLimits"))
 	})
 
 	It("unretires servers when a pin expires", func() {
@@ -99,28 +99,28 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 		f.reconcileUntilStable(serverGroupKind, "hub")
 		f.advanceHub(5*time.Second, players)
 		for _, name := range names {
-			Expect(f.serverStatus(name).Phase).To(Equal(v1alpha1.ServerRetiring))
+			Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerRetiring))
 		}
 		f.takeEvents()
 
 		By("letting the pin expire")
 		f.advanceHub(10*time.Minute, players)
 		for _, name := range names {
-			Expect(f.retireReason(name)).To(BeEmpty())
-			Expect(f.serverStatus(name).Phase).To(Equal(v1alpha1.ServerRetiring), "the Server has not been reconciled yet")
+			Expect(f.get.retireReason(name)).To(BeEmpty())
+			Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerRetiring), "the Server has not been reconciled yet")
 		}
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.servers()).To(HaveLen(2), "an unretired server gets no replacement")
+		Expect(f.get.servers()).To(HaveLen(2), "an unretired server gets no replacement")
 		for _, name := range names {
 			f.reconcileUntilStable(serverKind, name)
-			status := f.serverStatus(name)
+			status := f.get.serverStatus(name)
 			Expect(status.Phase).To(Equal(v1alpha1.ServerReady))
 			Expect(status.Registered).To(HaveValue(BeTrue()))
 			Expect(status.RetiringSince).To(BeNil())
 		}
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.activeServers()).To(Equal(names))
-		Expect(f.groupStatus("hub").PinnedReplicas).To(BeNil())
+		Expect(f.get.activeServers()).To(Equal(names))
+		Expect(f.get.groupStatus("hub").PinnedReplicas).To(BeNil())
 	})
 
 	It("unretires the fullest servers when a pin is raised", func() {
@@ -130,9 +130,9 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 		f.advanceHub(5*time.Second, map[string]int32{names[0]: 2, names[1]: 7, names[2]: 5})
 		f.boostHub("b", v1alpha1.BoostExact, 2, 0)
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.activeServers()).To(Equal(names[1:]), "the fullest servers are unretired")
-		Expect(f.groupStatus("hub").LastDecision).NotTo(ContainSubstring("create"))
-		Expect(f.retireReason(names[0])).To(Equal(v1alpha1.RetirePin))
+		Expect(f.get.activeServers()).To(Equal(names[1:]), "the fullest servers are unretired")
+		Expect(f.get.groupStatus("hub").LastDecision).NotTo(ContainSubstring("create"))
+		Expect(f.get.retireReason(names[0])).To(Equal(v1alpha1.RetirePin))
 	})
 
 	It("keeps a server retired after a pin if its retirement was also requested", func() {
@@ -142,8 +142,8 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 		edit(names[0], func(s *v1alpha1.Server) { s.Annotations = map[string]string{v1alpha1.AnnotationKeepRetired: "true"} })
 		f.delete(get[v1alpha1.ScaleBoost]("pause"))
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.retireReason(names[0])).To(Equal(v1alpha1.RetireRequested))
-		Expect(f.retireReason(names[1])).To(BeEmpty())
+		Expect(f.get.retireReason(names[0])).To(Equal(v1alpha1.RetireRequested))
+		Expect(f.get.retireReason(names[1])).To(BeEmpty())
 	})
 
 	It("drains a server that a pin retired after maxStaleSeconds", func() {
@@ -154,9 +154,9 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 		f.reconcileUntilStable(serverGroupKind, "hub")
 		f.reconcileUntilStable(serverKind, name)
 		f.advanceHub(599*time.Second, map[string]int32{name: 7})
-		Expect(f.serverStatus(name).Phase).To(Equal(v1alpha1.ServerRetiring))
+		Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerRetiring))
 		f.advanceHub(time.Second, map[string]int32{name: 7})
-		Expect(f.serverStatus(name).Phase).To(Equal(v1alpha1.ServerDraining), "the players are moved")
+		Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerDraining), "the players are moved")
 	})
 
 	It("does not overwrite a Server that is stale in the cache", func() {
@@ -165,17 +165,17 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 		f.cache.freeze(serverKind)
 		f.reconcile(serverGroupKind, "hub")
 		version := f.resourceVersion(serverKind, name)
-		Expect(f.retireReason(name)).To(Equal(v1alpha1.RetirePin))
+		Expect(f.get.retireReason(name)).To(Equal(v1alpha1.RetirePin))
 		f.reconcile(serverGroupKind, "hub")
 		Expect(f.resourceVersion(serverKind, name)).To(Equal(version), "the Server is written only once")
 
 		f.delete(get[v1alpha1.ScaleBoost]("pause"))
 		result := f.reconcile(serverGroupKind, "hub")
-		Expect(f.retireReason(name)).To(Equal(v1alpha1.RetirePin), "a write that is based on a stale Server fails")
+		Expect(f.get.retireReason(name)).To(Equal(v1alpha1.RetirePin), "a write that is based on a stale Server fails")
 		Expect(result.RequeueAfter).To(Equal(time.Second))
 		f.cache.unfreeze()
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.retireReason(name)).To(BeEmpty())
+		Expect(f.get.retireReason(name)).To(BeEmpty())
 	})
 
 	It("ignores a pin on a Persistent group", func() {
@@ -186,10 +186,10 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 		}
 		f.create(boost)
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		status := f.groupStatus("survival")
+		status := f.get.groupStatus("survival")
 		Expect(status.PinnedReplicas).To(BeNil())
 		Expect(status.BoostedReplicas).To(HaveValue(BeZero()))
-		Expect(f.servers()).To(HaveLen(1))
+		Expect(f.get.servers()).To(HaveLen(1))
 	})
 
 	It("consolidates players onto fewer servers", func() {
@@ -201,26 +201,26 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 		for range 5 {
 			f.advanceHub(5*time.Second, players)
 		}
-		Expect(f.activeServers()).To(Equal(names), "only 25 of 30 seconds have passed")
+		Expect(f.get.activeServers()).To(Equal(names), "only 25 of 30 seconds have passed")
 
 		By("restarting the manager during the stabilization window")
 		f.restartManager()
 		for range 6 {
 			f.advanceHub(5*time.Second, players)
 		}
-		Expect(f.activeServers()).To(Equal(names), "a new leader restarts the stabilization window")
+		Expect(f.get.activeServers()).To(Equal(names), "a new leader restarts the stabilization window")
 		f.advanceHub(5*time.Second, players)
-		Expect(f.retireReason(names[1])).To(Equal(v1alpha1.RetireConsolidation), "the server with fewer players retires")
+		Expect(f.get.retireReason(names[1])).To(Equal(v1alpha1.RetireConsolidation), "the server with fewer players retires")
 		f.reconcileUntilStable(serverKind, names[1])
 		f.advanceHub(time.Hour, players)
-		Expect(f.serverStatus(names[1]).Phase).To(Equal(v1alpha1.ServerRetiring), "consolidation has no deadline")
-		Expect(f.servers()).To(HaveLen(2), "no replacement is created")
-		Expect(f.groupStatus("hub").LastDecision).To(HaveSuffix("alive 1, floor 1, ceiling 4: no change needed"))
+		Expect(f.get.serverStatus(names[1]).Phase).To(Equal(v1alpha1.ServerRetiring), "consolidation has no deadline")
+		Expect(f.get.servers()).To(HaveLen(2), "no replacement is created")
+		Expect(f.get.groupStatus("hub").LastDecision).To(HaveSuffix("alive 1, floor 1, ceiling 4: no change needed"))
 
 		By("letting the last player leave")
 		players[names[1]] = 0
 		f.advanceHub(5*time.Second, players)
-		Expect(f.serverStatus(names[1]).Phase).To(Equal(v1alpha1.ServerTerminating))
+		Expect(f.get.serverStatus(names[1]).Phase).To(Equal(v1alpha1.ServerTerminating))
 	})
 
 	It("reverses a consolidation instead of creating a server", func() {
@@ -232,28 +232,25 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 		for range 8 {
 			f.advanceHub(5*time.Second, players)
 		}
-		Expect(f.serverStatus(names[1]).Phase).To(Equal(v1alpha1.ServerRetiring))
+		Expect(f.get.serverStatus(names[1]).Phase).To(Equal(v1alpha1.ServerRetiring))
 
 		players[names[0]] = group.Spec.MaxPlayers - 29
 		f.advanceHub(5*time.Second, players)
 		f.advanceHub(5*time.Second, players)
-		Expect(f.activeServers()).To(Equal(names))
-		Expect(f.serverStatus(names[1]).Phase).To(Equal(v1alpha1.ServerReady))
+		Expect(f.get.activeServers()).To(Equal(names))
+		Expect(f.get.serverStatus(names[1]).Phase).To(Equal(v1alpha1.ServerReady))
 	})
 
 	It("reports demand above maxReplicas", func() {
-		f.createNetwork()
 		group := newEphemeralGroup()
 		group.Spec.Scaling.MaxReplicas, group.Spec.Scaling.SpareSlots = 2, new(int32(120))
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.servers()).To(HaveLen(2))
-		Expect(f.groupCondition("hub", "ScalingLimited")).To(Equal(
+		f.createNetworkWith(group)
+		Expect(f.get.servers()).To(HaveLen(2))
+		Expect(f.get.groupCondition("hub", "ScalingLimited")).To(Equal(
 			"True MaxReplicasReached: demand requires 3 servers, maxReplicas allows 2"))
-		edit("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Scaling.MaxReplicas = 3 })
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.servers()).To(HaveLen(3))
-		Expect(f.groupCondition("hub", "ScalingLimited")).To(HavePrefix("False WithinLimits"))
+		editAndReconcile("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Scaling.MaxReplicas = 3 })
+		Expect(f.get.servers()).To(HaveLen(3))
+		Expect(f.get.groupCondition("hub", "ScalingLimited")).To(HavePrefix("False WithinLimits"))
 	})
 
 	It("reports boosts above maxReplicas", func() {
@@ -264,15 +261,14 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 			GroupRef: v1alpha1.GroupReference{Name: "hub"}, Replicas: new(int32(6)), ExpiresAt: &expires,
 		}})
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupStatus("hub").BoostedReplicas).To(HaveValue(BeEquivalentTo(6)))
-		Expect(f.groupCondition("hub", "ScalingLimited")).To(Equal(
+		Expect(f.get.groupStatus("hub").BoostedReplicas).To(HaveValue(BeEquivalentTo(6)))
+		Expect(f.get.groupCondition("hub", "ScalingLimited")).To(Equal(
 			"True MaxReplicasReached: minReplicas and boosts require 7 servers, maxReplicas allows 4"))
-		Expect(f.servers()).To(HaveLen(4))
+		Expect(f.get.servers()).To(HaveLen(4))
 		Expect(f.takeEvents()).To(ContainSubstring("Warning MaxReplicasReached"))
-		f.clock.Step(time.Hour)
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupStatus("hub").BoostedReplicas).To(HaveValue(BeZero()))
-		Expect(f.groupCondition("hub", "ScalingLimited")).To(HavePrefix("False"))
+		f.reconcileAfter(time.Hour, serverGroupKind, "hub")
+		Expect(f.get.groupStatus("hub").BoostedReplicas).To(HaveValue(BeZero()))
+		Expect(f.get.groupCondition("hub", "ScalingLimited")).To(HavePrefix("False"))
 	})
 
 	It("shows a boost on a Persistent group but does not scale it", func() {
@@ -281,30 +277,26 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 			GroupRef: v1alpha1.GroupReference{Name: "survival"}, Replicas: new(int32(6)),
 		}})
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupStatus("survival").BoostedReplicas).To(HaveValue(BeEquivalentTo(6)))
-		Expect(f.groupCondition("survival", "ScalingLimited")).To(BeEmpty())
-		Expect(f.servers()).To(HaveLen(1))
+		Expect(f.get.groupStatus("survival").BoostedReplicas).To(HaveValue(BeEquivalentTo(6)))
+		Expect(f.get.groupCondition("survival", "ScalingLimited")).To(BeEmpty())
+		Expect(f.get.servers()).To(HaveLen(1))
 	})
 
 	It("deletes empty servers when maxReplicas is lowered", func() {
-		f.createNetwork()
 		group := newEphemeralGroup()
 		group.Spec.Scaling.MinReplicas = new(int32(4))
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		occupied := f.servers()[0].Name
-		for _, server := range f.servers() {
+		f.createNetworkWith(group)
+		occupied := f.get.servers()[0].Name
+		for _, server := range f.get.servers() {
 			f.startServer(server.Name, 0)
 		}
-		f.reportPlayers(occupied, 7)
-		f.reconcileUntilStable(serverKind, occupied)
-		edit("hub", func(g *v1alpha1.ServerGroup) {
+		f.reportAndReconcile(occupied, 7)
+		editAndReconcile("hub", func(g *v1alpha1.ServerGroup) {
 			g.Spec.Scaling.MinReplicas, g.Spec.Scaling.MaxReplicas = new(int32(1)), 1
 		})
-		f.reconcileUntilStable(serverGroupKind, "hub")
 		Expect(get[v1alpha1.Server](occupied).DeletionTimestamp).To(BeNil(), "the server has players")
 		leaving := 0
-		for _, server := range f.servers() {
+		for _, server := range f.get.servers() {
 			if server.DeletionTimestamp != nil {
 				leaving++
 			}
@@ -314,28 +306,25 @@ var _ = Describe("ServerGroup scaling", Label("servergroup", "scaling"), func() 
 	})
 
 	It("pauses while most agents are unreachable", func() {
-		f.createNetwork()
 		group := newEphemeralGroup()
 		group.Spec.Scaling.MinReplicas = new(int32(3))
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		for _, server := range f.servers() {
+		f.createNetworkWith(group)
+		for _, server := range f.get.servers() {
 			f.startServer(server.Name, 0)
 		}
 		f.reconcileUntilStable(networkKind, "production")
-		f.clock.Step(20 * time.Second)
-		f.reconcileUntilStable(networkKind, "production")
+		f.reconcileAfter(20*time.Second, networkKind, "production")
 		network := get[v1alpha1.Network]("production")
 		Expect(formatCondition(network.Status.Conditions, "ChannelDegraded")).To(HavePrefix("True AgentsSilent"))
 		Expect(f.takeEvents()).To(ContainSubstring("Warning AgentsSilent"))
 		edit("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Scaling.MinReplicas = new(int32(4)) })
 		f.resyncHub()
-		Expect(f.servers()).To(HaveLen(3), "no server is created while the channel is degraded")
-		for _, server := range f.servers() {
-			f.reportPlayers(server.Name, 0)
+		Expect(f.get.servers()).To(HaveLen(3), "no server is created while the channel is degraded")
+		for _, server := range f.get.servers() {
+			f.agents.report(server.Name, 0)
 		}
 		f.reconcileUntilStable(networkKind, "production")
 		f.resyncHub()
-		Expect(f.servers()).To(HaveLen(4))
+		Expect(f.get.servers()).To(HaveLen(4))
 	})
 })

@@ -23,12 +23,12 @@ var _ = Describe("The schedules of a Persistent group", Label("servergroup", "pe
 			spec.Backup = newBackupPolicy()
 			spec.Backup.Schedule, spec.Backup.TimeZone = "0 4 * * *", "Berlin"
 		})
-		Expect(f.groupCondition("survival", "BackedUp")).To(HavePrefix(`False InvalidSchedule: spec.backup.timeZone "Berlin" is unknown`))
-		Expect(f.groupCondition("survival", "Stalled")).To(BeEmpty())
+		Expect(f.get.groupCondition("survival", "BackedUp")).To(HavePrefix(`False InvalidSchedule: spec.backup.timeZone "Berlin" is unknown`))
+		Expect(f.get.groupCondition("survival", "Stalled")).To(BeEmpty())
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Backup.TimeZone, spec.Backup.Keep = "Asia/Tokyo", 1 })
-		Expect(f.groupCondition("survival", "BackedUp")).To(Equal("False NoBackupYet: survival-0 has no backup yet"))
-		Expect(f.backupNames()).To(BeEmpty())
-		due := f.groupStatus("survival").Backup.NextScheduleTime.UTC()
+		Expect(f.get.groupCondition("survival", "BackedUp")).To(Equal("False NoBackupYet: survival-0 has no backup yet"))
+		Expect(backupNames()).To(BeEmpty())
+		due := f.get.groupStatus("survival").Backup.NextScheduleTime.UTC()
 		Expect(f.reconcile(serverGroupKind, "survival").RequeueAfter).To(Equal(due.Sub(f.clock.Now())))
 
 		By("catching up once after an outage")
@@ -36,50 +36,48 @@ var _ = Describe("The schedules of a Persistent group", Label("servergroup", "pe
 		f.restartManager()
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		first := "survival-0-" + due.AddDate(0, 0, 2).Format("20060102") + "-1900"
-		Expect(f.backupNames()).To(ConsistOf(first))
+		Expect(backupNames()).To(ConsistOf(first))
 		Expect(f.takeEvents()).To(ContainSubstring("BackupCreated " + first))
-		Expect(f.groupCondition("survival", "BackedUp")).To(HavePrefix("False BackupOverdue"))
-		f.endBackup(first, v1alpha1.RunSucceeded)
+		Expect(f.get.groupCondition("survival", "BackedUp")).To(HavePrefix("False BackupOverdue"))
+		endBackup(first, v1alpha1.RunSucceeded)
 
 		By("deleting the older Backup")
 		f.clock.SetTime(due.AddDate(0, 0, 3))
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		second := "survival-0-" + f.clock.Now().Format("20060102-1504")
-		f.endBackup(second, v1alpha1.RunSucceeded)
-		Expect(f.backupNames()).To(ConsistOf(second))
+		endBackup(second, v1alpha1.RunSucceeded)
+		Expect(backupNames()).To(ConsistOf(second))
 
 		By("remembering a Backup that a user has deleted")
 		f.delete(get[v1alpha1.Backup](second))
 		f.restartManager()
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.backupNames()).To(BeEmpty())
-		Expect(f.groupCondition("survival", "BackedUp")).To(HavePrefix("True BackedUp"))
-		Expect(f.groupStatus("survival").Backup.LastSuccessfulTime.Time).To(BeTemporally("==", f.clock.Now()))
-		Expect(f.terminatingServers()).To(BeEmpty())
+		Expect(backupNames()).To(BeEmpty())
+		Expect(f.get.groupCondition("survival", "BackedUp")).To(HavePrefix("True BackedUp"))
+		Expect(f.get.groupStatus("survival").Backup.LastSuccessfulTime.Time).To(BeTemporally("==", f.clock.Now()))
+		Expect(f.get.terminatingServers()).To(BeEmpty())
 	})
 
 	It("backs a world up before another image starts on it", func() {
-		f.createNetwork()
 		group := newPersistentGroup(1)
 		group.Spec.Backup = newBackupPolicy()
 		group.Spec.Backup.BeforeImageChange = new(true)
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.createNetworkWith(group)
 		f.startServer("survival-0", 1)
-		f.bindClaim("10Gi")
+		f.storage.bindClaim("10Gi")
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.backupNames()).To(BeEmpty(), "a new world needs no backup")
+		Expect(backupNames()).To(BeEmpty(), "a new world needs no backup")
 
 		By("keeping the old server while the backup fails")
 		f.changeSurvivalImage()
-		f.endBackup(f.unfinishedBackup(), v1alpha1.RunFailed)
-		Expect(f.terminatingServers()).To(BeEmpty())
-		Expect(f.groupCondition("survival", "BackedUp")).To(MatchRegexp("^False BackupFailed: .* reports Ended: by the spec$"))
-		Expect(f.groupCondition("survival", "Progressing")).To(MatchRegexp("survival-0 keeps running: .* failed; .*beforeImageChange to false"))
+		endBackup(unfinishedBackup(), v1alpha1.RunFailed)
+		Expect(f.get.terminatingServers()).To(BeEmpty())
+		Expect(f.get.groupCondition("survival", "BackedUp")).To(MatchRegexp("^False BackupFailed: .* reports Ended: by the spec$"))
+		Expect(f.get.groupCondition("survival", "Progressing")).To(MatchRegexp("survival-0 keeps running: .* failed; .*beforeImageChange to false"))
 		f.clock.Step(time.Minute)
-		f.reportPlayers("survival-0", 1)
+		f.agents.report("survival-0", 1)
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		f.endBackup(f.unfinishedBackup(), v1alpha1.RunSucceeded)
+		endBackup(unfinishedBackup(), v1alpha1.RunSucceeded)
 		f.finishDrain("survival-0")
 		f.startServer("survival-0", 1)
 		Expect(get[corev1.Pod]("survival-0").Spec.Containers[0].Image).NotTo(Equal(group.Spec.Image))
@@ -89,11 +87,10 @@ var _ = Describe("The schedules of a Persistent group", Label("servergroup", "pe
 		f.finishDrain("survival-0")
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Replicas, spec.Image = new(int32(1)), group.Spec.Image })
 		f.reconcileUntilStable(serverKind, "survival-0")
-		f.clock.Step(10 * time.Minute)
-		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("False ImageAwaitsBackup"))
+		f.reconcileAfter(10*time.Minute, serverKind, "survival-0")
+		Expect(f.get.serverCondition("survival-0", "Accepted")).To(HavePrefix("False ImageAwaitsBackup"))
 		Expect(f.isGone(&corev1.Pod{}, "survival-0")).To(BeTrue())
-		f.endBackup(f.unfinishedBackup(), v1alpha1.RunSucceeded)
+		endBackup(unfinishedBackup(), v1alpha1.RunSucceeded)
 		f.startServer("survival-0", 1)
 
 		By("changing the game's version in env, with a status from a manager that recorded only the image")
@@ -103,61 +100,60 @@ var _ = Describe("The schedules of a Persistent group", Label("servergroup", "pe
 		stored.Status.Backup.Worlds[0].VersionDigest = ""
 		Expect(f.Client.Status().Update(f.ctx, stored)).To(Succeed())
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Replicas = new(int32(1)) })
-		Expect(f.backupNames("")).To(BeEmpty(), "the upgrade needs no backup")
+		Expect(backupNames("")).To(BeEmpty(), "the upgrade needs no backup")
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) {
 			spec.Env = append(spec.Env, v1alpha1.EnvVar{Name: "VERSION", Value: new("26.2")})
 		})
-		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverCondition("survival-0", "Accepted")).To(HavePrefix("False ImageAwaitsBackup"))
-		f.endBackup(f.unfinishedBackup(), v1alpha1.RunSucceeded)
+		f.reconcileAndExpect(serverKind, "survival-0", "Accepted", "False ImageAwaitsBackup")
+		endBackup(unfinishedBackup(), v1alpha1.RunSucceeded)
 		f.startServer("survival-0", 0)
 	})
 
 	It("restarts one world at a time, and each once", func() {
 		f.startOrdinals(2)
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.ScheduledRestart.Schedule = "0 5 31 4 *" })
-		Expect(f.groupCondition("survival", "RestartScheduled")).To(HavePrefix("False InvalidSchedule: spec.scheduledRestart.schedule"))
+		Expect(f.get.groupCondition("survival", "RestartScheduled")).To(HavePrefix("False InvalidSchedule: spec.scheduledRestart.schedule"))
 		due := f.clock.Now().UTC().Add(time.Hour).Truncate(time.Minute)
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.ScheduledRestart.Schedule = due.Format("4 15 * * *") })
-		Expect(f.groupCondition("survival", "RestartScheduled")).To(Equal("True Scheduled: the next restart is due at " + due.Format(time.RFC3339)))
+		Expect(f.get.groupCondition("survival", "RestartScheduled")).To(Equal("True Scheduled: the next restart is due at " + due.Format(time.RFC3339)))
 		restartManagerAt := func(now time.Time) {
 			f.clock.SetTime(now)
 			f.restartManager()
-			f.reportPlayers("survival-0", 1)
-			f.reportPlayers("survival-1", 1)
+			f.agents.report("survival-0", 1)
+			f.agents.report("survival-1", 1)
 			f.reconcileUntilStable(serverGroupKind, "survival")
 		}
 		var restarted []string
 		for _, at := range []time.Time{due, due.Add(5 * time.Minute)} {
 			restartManagerAt(at.Add(-5 * time.Minute))
-			name := f.groupStatus("survival").ScheduledRestart.AnnouncedServer
-			Expect(f.groupStatus("survival").LastDecision).To(ContainSubstring("scheduled restart: %s restarts at %s", name, at.Format(time.RFC3339)))
-			Expect(f.terminatingServers()).To(BeEmpty())
+			name := f.get.groupStatus("survival").ScheduledRestart.AnnouncedServer
+			Expect(f.get.groupStatus("survival").LastDecision).To(ContainSubstring("scheduled restart: %s restarts at %s", name, at.Format(time.RFC3339)))
+			Expect(f.get.terminatingServers()).To(BeEmpty())
 			restartManagerAt(at)
-			Expect(f.terminatingServers()).To(ConsistOf(name))
+			Expect(f.get.terminatingServers()).To(ConsistOf(name))
 			f.finishDrain(name)
-			Expect(f.groupStatus("survival").ScheduledRestart.AnnouncedServer).To(BeEmpty())
+			Expect(f.get.groupStatus("survival").ScheduledRestart.AnnouncedServer).To(BeEmpty())
 			f.startServer(name, 1)
 			restarted = append(restarted, name)
 		}
 		Expect(restarted).To(ConsistOf("survival-0", "survival-1"))
 		restartManagerAt(due.Add(20 * time.Minute))
-		Expect(f.groupCondition("survival", "RestartScheduled")).To(HavePrefix("True Scheduled"))
+		Expect(f.get.groupCondition("survival", "RestartScheduled")).To(HavePrefix("True Scheduled"))
 
 		By("skipping a restart after an outage, also with onlyWhenEmpty")
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.ScheduledRestart.OnlyWhenEmpty = new(true) })
 		restartManagerAt(due.Add(26 * time.Hour))
-		Expect(f.groupCondition("survival", "RestartScheduled")).To(HavePrefix("False RestartMissed"))
+		Expect(f.get.groupCondition("survival", "RestartScheduled")).To(HavePrefix("False RestartMissed"))
 
 		By("ending a wait for players when the schedule changes")
 		restartManagerAt(due.Add(48 * time.Hour))
-		Expect(f.groupCondition("survival", "RestartScheduled")).To(ContainSubstring("it is not empty"))
-		f.reportPlayers("survival-0", 0)
+		Expect(f.get.groupCondition("survival", "RestartScheduled")).To(ContainSubstring("it is not empty"))
+		f.agents.report("survival-0", 0)
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) {
 			spec.ScheduledRestart.Schedule = due.Add(-time.Minute).Format("4 15 * * *")
 		})
-		Expect(f.groupCondition("survival", "RestartScheduled")).To(HavePrefix("True Scheduled"))
-		Expect(f.terminatingServers()).To(BeEmpty())
+		Expect(f.get.groupCondition("survival", "RestartScheduled")).To(HavePrefix("True Scheduled"))
+		Expect(f.get.terminatingServers()).To(BeEmpty())
 	})
 })
 
@@ -165,35 +161,23 @@ func newBackupPolicy() v1alpha1.BackupPolicy {
 	return v1alpha1.BackupPolicy{Repository: v1alpha1.BackupRepository{SecretRef: v1alpha1.LocalReference{Name: "restic"}}}
 }
 
-func (f *fixture) editSurvival(change func(*v1alpha1.ServerGroupSpec)) {
-	GinkgoHelper()
-	edit("survival", func(g *v1alpha1.ServerGroup) { change(&g.Spec) })
-	f.reconcileUntilStable(serverGroupKind, "survival")
-}
-
-func (f *fixture) backupNames(phases ...v1alpha1.RunPhase) []string {
+func backupNames(phases ...v1alpha1.RunPhase) []string {
 	GinkgoHelper()
 	var list v1alpha1.BackupList
 	Expect(f.Client.List(f.ctx, &list, client.InNamespace(f.namespace))).To(Succeed())
-	var names []string
-	for i := range list.Items {
-		if len(phases) == 0 || slices.Contains(phases, list.Items[i].Status.Phase) {
-			names = append(names, list.Items[i].Name)
-		}
-	}
-	return names
+	return namesOf(list.Items, func(b *v1alpha1.Backup) bool { return len(phases) == 0 || slices.Contains(phases, b.Status.Phase) })
 }
 
 // unfinishedBackup returns the name of the only Backup that has not ended.
-func (f *fixture) unfinishedBackup() string {
+func unfinishedBackup() string {
 	GinkgoHelper()
-	names := f.backupNames("")
+	names := backupNames("")
 	Expect(names).To(HaveLen(1))
 	return names[0]
 }
 
 // endBackup writes the status that the Backup controller would write, and reconciles the group.
-func (f *fixture) endBackup(name string, phase v1alpha1.RunPhase) {
+func endBackup(name string, phase v1alpha1.RunPhase) {
 	GinkgoHelper()
 	backup, now := get[v1alpha1.Backup](name), metav1.NewTime(f.clock.Now())
 	backup.Status.Phase, backup.Status.ClaimName, backup.Status.CompletedAt = phase, claimName, &now

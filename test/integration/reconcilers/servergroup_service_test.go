@@ -18,23 +18,20 @@ var _ = Describe("The Service of a ServerGroup", Label("servergroup", "service")
 	// setService changes spec.service and reconciles the group.
 	setService := func(service v1alpha1.ServerService) {
 		GinkgoHelper()
-		edit("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Service = service })
-		f.reconcileUntilStable(serverGroupKind, "hub")
+		editAndReconcile("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Service = service })
 	}
 
 	BeforeEach(func() {
-		f.createNetwork()
 		group := newEphemeralGroup()
 		group.Spec.Ports = []v1alpha1.ServerPort{
 			{Name: "map", Port: 8100, From: v1alpha1.FromAnywhere},
 			{Name: "voice", Port: 24454, Protocol: v1alpha1.ProtocolUDP, From: v1alpha1.FromAnywhere},
 		}
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "hub")
+		f.createNetworkWith(group)
 	})
 
 	It("follows spec.service without replacing a server", func() {
-		servers := f.serverNames()
+		servers := f.get.serverNames()
 		Expect(f.isGone(&corev1.Service{}, name)).To(BeTrue())
 
 		setService(v1alpha1.ServerService{Type: v1alpha1.ServiceLoadBalancer, Ports: both, Annotations: map[string]string{"pool": "a"}})
@@ -59,8 +56,8 @@ var _ = Describe("The Service of a ServerGroup", Label("servergroup", "service")
 
 		setService(v1alpha1.ServerService{})
 		Expect(f.isGone(&corev1.Service{}, name)).To(BeTrue())
-		Expect(f.serverNames()).To(Equal(servers))
-		Expect(f.retireReason(servers[0])).To(BeEmpty())
+		Expect(f.get.serverNames()).To(Equal(servers))
+		Expect(f.get.retireReason(servers[0])).To(BeEmpty())
 	})
 
 	It("is adopted after it lost its owner", func() {
@@ -74,14 +71,14 @@ var _ = Describe("The Service of a ServerGroup", Label("servergroup", "service")
 		f.create(&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 1}}}})
 		before := get[corev1.Service](name)
 		setService(v1alpha1.ServerService{Ports: both})
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("False ServiceRefused: service hub-server exists and does not belong to this group"))
+		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("False ServiceRefused: service hub-server exists and does not belong to this group"))
 		setService(v1alpha1.ServerService{})
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
+		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
 		Expect(get[corev1.Service](name)).To(Equal(before))
 	})
 
 	It("reports a node port that the cluster refuses", func() {
 		setService(v1alpha1.ServerService{Type: v1alpha1.ServiceNodePort, Ports: []v1alpha1.ServicePort{{Name: "map", NodePort: 80}}})
-		Expect(f.groupCondition("hub", "Accepted")).To(And(HavePrefix("False ServiceRefused"), ContainSubstring("nodePort")))
+		Expect(f.get.groupCondition("hub", "Accepted")).To(And(HavePrefix("False ServiceRefused"), ContainSubstring("nodePort")))
 	})
 })

@@ -22,10 +22,9 @@ var _ = Describe("A group with slowRetrySeconds", Label("servergroup", "backoff"
 		f.create(group)
 		// createdAfter advances the clock and returns the Servers that the group then creates.
 		createdAfter := func(wait time.Duration) []string {
-			known := f.serverNames()
-			f.clock.Step(wait)
-			f.reconcileUntilStable(serverGroupKind, "hub")
-			return f.serversExcept(known...)
+			known := f.get.serverNames()
+			f.reconcileAfter(wait, serverGroupKind, "hub")
+			return f.get.serversExcept(known...)
 		}
 		failStart := func(names []string) {
 			GinkgoHelper()
@@ -40,20 +39,20 @@ var _ = Describe("A group with slowRetrySeconds", Label("servergroup", "backoff"
 		}
 
 		By("failing one slow retry")
-		Expect(f.groupCondition("hub", "Degraded")).To(And(HavePrefix("True CrashLoopBackoff: 6 attempts in a row failed"),
+		Expect(f.get.groupCondition("hub", "Degraded")).To(And(HavePrefix("True CrashLoopBackoff: 6 attempts in a row failed"),
 			ContainSubstring("next attempt at "+formatTime(f.clock.Now().Add(600*time.Second)))))
 		Expect(createdAfter(599 * time.Second)).To(BeEmpty())
 		failStart(createdAfter(time.Second))
-		Expect(f.groupCondition("hub", "Degraded")).To(HavePrefix("True CrashLoopBackoff: 7 attempts in a row failed"))
+		Expect(f.get.groupCondition("hub", "Degraded")).To(HavePrefix("True CrashLoopBackoff: 7 attempts in a row failed"))
 
 		By("succeeding in the next one")
 		Expect(createdAfter(599 * time.Second)).To(BeEmpty())
 		last := createdAfter(time.Second)
 		Expect(last).To(HaveLen(1))
-		Expect(f.groupCondition("hub", "Degraded")).To(And(HavePrefix("True"), ContainSubstring("trying again")))
+		Expect(f.get.groupCondition("hub", "Degraded")).To(And(HavePrefix("True"), ContainSubstring("trying again")))
 		f.startServer(last[0], 0)
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupStatus("hub").Phase).To(Equal(v1alpha1.GroupReady))
-		Expect(f.groupStatus("hub").ConsecutiveFailures).To(HaveValue(BeZero()))
+		Expect(f.get.groupStatus("hub").Phase).To(Equal(v1alpha1.GroupReady))
+		Expect(f.get.groupStatus("hub").ConsecutiveFailures).To(HaveValue(BeZero()))
 	})
 })

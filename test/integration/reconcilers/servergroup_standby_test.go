@@ -22,7 +22,7 @@ var _ = Describe("A ServerGroup whose servers no other node can run", Label("ser
 	expectServing := func() {
 		GinkgoHelper()
 		for _, name := range names {
-			Expect(f.isServerDeleted(name)).To(BeFalse())
+			Expect(f.isDeleted(serverKind, name)).To(BeFalse())
 			Expect(get[v1alpha1.Server](name).Spec.RetireReason).To(BeEmpty())
 		}
 	}
@@ -34,58 +34,56 @@ var _ = Describe("A ServerGroup whose servers no other node can run", Label("ser
 		f.startServerOn(names[0], node1, 5)
 		f.startServerOn(names[1], node1, 0)
 		players = map[string]int32{names[0]: 5, names[1]: 0}
-		f.cordonNode(node1)
-		f.cordonNode(node2)
+		f.nodes.cordon(node1)
+		f.nodes.cordon(node2)
 		f.resyncHubWithPlayers(players)
-		Expect(f.serversExcept(names...)).To(HaveLen(1), "a standby server is created")
-		standby = f.serversExcept(names...)[0]
+		Expect(f.get.serversExcept(names...)).To(HaveLen(1), "a standby server is created")
+		standby = f.get.serversExcept(names...)[0]
 		f.reconcileUntilStable(serverKind, standby)
 		Expect(get[corev1.Pod](standby).Spec.NodeName).To(BeEmpty())
 	})
 
 	It("keeps one Pending pod without failing, and deletes it when the node is uncordoned", func() {
 		for range 3 {
-			f.clock.Step(time.Hour)
-			f.reconcileUntilStable(serverKind, standby)
+			f.reconcileAfter(time.Hour, serverKind, standby)
 			f.resyncHubWithPlayers(players)
 		}
-		Expect(f.serverStatus(standby).Phase).To(Equal(v1alpha1.ServerPending))
-		Expect(f.serversExcept(names...)).To(ConsistOf(standby))
-		Expect(f.isServerDeleted(standby)).To(BeFalse())
+		Expect(f.get.serverStatus(standby).Phase).To(Equal(v1alpha1.ServerPending))
+		Expect(f.get.serversExcept(names...)).To(ConsistOf(standby))
+		Expect(f.isDeleted(serverKind, standby)).To(BeFalse())
 		Expect(get[v1alpha1.ServerGroup]("hub").Status.ConsecutiveFailures).To(HaveValue(BeZero()))
-		Expect(f.groupCondition("hub", "Available")).To(HavePrefix("True"))
+		Expect(f.get.groupCondition("hub", "Available")).To(HavePrefix("True"))
 		Expect(f.nodeDrainingCondition()).To(And(ContainSubstring("no other node can run"), ContainSubstring(standby+" is waiting for a node")))
 		expectServing()
 
 		By("uncordoning the node")
-		f.setUnschedulable(node1, false)
+		f.nodes.setUnschedulable(node1, false)
 		f.resyncHubWithPlayers(players)
-		Expect(f.isServerDeleted(standby)).To(BeTrue())
-		Expect(f.serversExcept(names...)).To(ConsistOf(standby), "no other server is created")
+		Expect(f.isDeleted(serverKind, standby)).To(BeTrue())
+		Expect(f.get.serversExcept(names...)).To(ConsistOf(standby), "no other server is created")
 		expectServing()
 	})
 
 	It("uses the standby server as a replacement when a node is added", func() {
-		f.setUnschedulable(node2, false)
+		f.nodes.setUnschedulable(node2, false)
 		f.resyncHubWithPlayers(players)
-		Expect(f.serversExcept(names...)).To(And(HaveLen(2), ContainElement(standby)))
-		Expect(f.isServerDeleted(standby)).To(BeFalse())
+		Expect(f.get.serversExcept(names...)).To(And(HaveLen(2), ContainElement(standby)))
+		Expect(f.isDeleted(serverKind, standby)).To(BeFalse())
 		expectServing()
-		for _, name := range f.serversExcept(names...) {
+		for _, name := range f.get.serversExcept(names...) {
 			f.startServerOn(name, node2, 0)
 			players[name] = 0
 		}
 		f.resyncHubWithPlayers(players)
-		Expect([]bool{f.isServerDeleted(names[0]), f.isServerDeleted(names[1])}).To(HaveEach(true))
+		Expect([]bool{f.isDeleted(serverKind, names[0]), f.isDeleted(serverKind, names[1])}).To(HaveEach(true))
 	})
 
 	It("starts the startup deadline of the standby server when its pod has a node", func() {
 		f.clock.Step(time.Hour)
-		f.bind(standby, node2)
+		f.kubelet.bind(standby, node2)
 		f.reconcileUntilStable(serverKind, standby)
-		Expect(f.serverStatus(standby).Phase).To(Equal(v1alpha1.ServerPending))
-		f.clock.Step(time.Hour)
-		f.reconcileUntilStable(serverKind, standby)
-		Expect(f.serverCondition(standby, "Ready")).To(HavePrefix("False StartupTimeout"))
+		Expect(f.get.serverStatus(standby).Phase).To(Equal(v1alpha1.ServerPending))
+		f.reconcileAfter(time.Hour, serverKind, standby)
+		Expect(f.get.serverCondition(standby, "Ready")).To(HavePrefix("False StartupTimeout"))
 	})
 })

@@ -14,74 +14,64 @@ import (
 var _ = Describe("A server template", Label("servergroup", "template"), func() {
 	It("with an image layer is refused until Kubernetes can mount images", func() {
 		f.kubernetesVersion = "v1.34.2"
-		f.createNetwork()
 		group := newEphemeralGroup()
 		group.Spec.Server.Template = templateLayers(true)
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupCondition("hub", "Accepted")).To(And(
+		f.createNetworkWith(group)
+		Expect(f.get.groupCondition("hub", "Accepted")).To(And(
 			HavePrefix("False TemplateUnsupported: server.template, layer 3 is an image, but Kubernetes v1.34.2 cannot mount images"),
 			ContainSubstring("fromGameImage"), ContainSubstring("persistentVolumeClaim")))
-		Expect(f.servers()).To(BeEmpty())
+		Expect(f.get.servers()).To(BeEmpty())
 		f.kubernetesVersion = "v1.35.0"
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
-		Expect(f.servers()).To(HaveLen(1))
+		f.reconcileAndExpect(serverGroupKind, "hub", "Accepted", "True")
+		Expect(f.get.servers()).To(HaveLen(1))
 	})
 
 	It("is admitted under the restricted Pod Security level", func() {
-		f.enforcePodSecurity("restricted")
-		f.createOrdinalWithTemplate(templateLayers(true))
+		f.admission.enforcePodSecurity("restricted")
+		createOrdinalWithTemplate(templateLayers(true))
 		pod := get[corev1.Pod]("survival-0")
 		Expect(podspec.LayerClaims(pod)).To(Equal([]string{"maps"}))
 	})
 
 	It("fails the server if a layer cannot be copied", func() {
-		f.createOrdinalWithTemplate(templateLayers(false))
+		createOrdinalWithTemplate(templateLayers(false))
 		f.terminateContainer("survival-0", initContainers, podspec.ContainerTemplate, corev1.ContainerStateTerminated{
 			ExitCode: 1, Message: "server.template, layer 2 (claim maps, path /lobby): the directory does not exist",
 		})
-		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverCondition("survival-0", "Ready")).To(HavePrefix(
-			"False PrepareFailed: Preparing the game failed: server.template, layer 2 (claim maps, path /lobby): the directory does not exist"))
+		f.reconcileAndExpect(serverKind, "survival-0", "Ready",
+			"False PrepareFailed: Preparing the game failed: server.template, layer 2 (claim maps, path /lobby): the directory does not exist")
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupStatus("survival").ConsecutiveFailures).To(HaveValue(BeEquivalentTo(1)))
+		Expect(f.get.groupStatus("survival").ConsecutiveFailures).To(HaveValue(BeEquivalentTo(1)))
 	})
 
 	It("is named in the status while its claim is not mounted", func() {
-		f.createOrdinalWithTemplate(templateLayers(false))
-		f.setPodStatus("survival-0", func(pod *corev1.Pod) {
+		createOrdinalWithTemplate(templateLayers(false))
+		f.kubelet.setPodStatus("survival-0", func(pod *corev1.Pod) {
 			pod.Status.Phase = corev1.PodPending
 			pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionFalse}}
 		})
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.serverCondition("survival-0", "Ready")).To(And(
+		Expect(f.get.serverCondition("survival-0", "Ready")).To(And(
 			HavePrefix("False GameNotReady"), ContainSubstring("has not mounted the pod's volumes yet. server.template uses maps"),
 			ContainSubstring("kubectl describe pod survival-0 -n "+f.namespace)))
 	})
 
 	It("that Kubernetes does not support retires no running server", func() {
-		f.createNetwork()
-		f.create(newEphemeralGroup())
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		name := f.servers()[0].Name
+		name := f.createHub(1, 4)[0]
 		f.startServer(name, 0)
 		f.kubernetesVersion = "v1.33.0"
-		edit("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Server.Template = templateLayers(true) })
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("False TemplateUnsupported"))
-		Expect(f.servers()).To(HaveLen(1))
-		Expect(f.servers()[0].Spec.RetireReason).To(BeEmpty(), "no replacement could be created")
+		editAndReconcile("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Server.Template = templateLayers(true) })
+		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("False TemplateUnsupported"))
+		Expect(f.get.servers()).To(HaveLen(1))
+		Expect(f.get.servers()[0].Spec.RetireReason).To(BeEmpty(), "no replacement could be created")
 	})
 
 	It("is accepted if the Kubernetes version cannot be read", func() {
 		f.kubernetesVersion = ""
-		f.createNetwork()
 		group := newEphemeralGroup()
 		group.Spec.Server.Template = templateLayers(true)
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
+		f.createNetworkWith(group)
+		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
 	})
 })
 
@@ -99,12 +89,10 @@ func templateLayers(image bool) []v1alpha1.TemplateLayer {
 
 // createOrdinalWithTemplate creates the Network, the group "survival" with these layers, and the
 // pod of survival-0.
-func (f *fixture) createOrdinalWithTemplate(layers []v1alpha1.TemplateLayer) {
+func createOrdinalWithTemplate(layers []v1alpha1.TemplateLayer) {
 	GinkgoHelper()
-	f.createNetwork()
 	group := newPersistentGroup(1)
 	group.Spec.Server.Template = layers
-	f.create(group)
-	f.reconcileUntilStable(serverGroupKind, "survival")
+	f.createNetworkWith(group)
 	f.reconcileUntilStable(serverKind, "survival-0")
 }

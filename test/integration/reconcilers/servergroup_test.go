@@ -20,9 +20,7 @@ import (
 
 var _ = Describe("A ServerGroup", Label("servergroup"), func() {
 	It("keeps its servers and creates none without a Network", func() {
-		f.createNetwork()
-		f.create(newEphemeralGroup())
-		f.reconcileUntilStable(serverGroupKind, "hub")
+		f.createNetworkWith(newEphemeralGroup())
 		f.delete(get[v1alpha1.Network]("production"))
 		edit("hub", func(g *v1alpha1.ServerGroup) {
 			g.Spec.Scaling.MinReplicas = new(int32(0))
@@ -30,16 +28,16 @@ var _ = Describe("A ServerGroup", Label("servergroup"), func() {
 		f.create(&v1alpha1.ScaleBoost{ObjectMeta: metav1.ObjectMeta{Name: "more"}, Spec: v1alpha1.ScaleBoostSpec{
 			GroupRef: v1alpha1.GroupReference{Name: "hub"}, Replicas: new(int32(3)),
 		}})
-		before := len(f.servers())
+		before := len(f.get.servers())
 		f.resyncHub()
-		Expect(f.servers()).To(HaveLen(before))
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("False NetworkNotFound: Network production does not exist "))
-		Expect(f.groupStatus("hub").LastDecision).To(ContainSubstring("without an accepted Network production"))
-		Expect(f.groupCondition("hub", "Progressing")).NotTo(ContainSubstring("starting servers: 3"), "no server is starting")
+		Expect(f.get.servers()).To(HaveLen(before))
+		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("False NetworkNotFound: Network production does not exist "))
+		Expect(f.get.groupStatus("hub").LastDecision).To(ContainSubstring("without an accepted Network production"))
+		Expect(f.get.groupCondition("hub", "Progressing")).NotTo(ContainSubstring("starting servers: 3"), "no server is starting")
 		f.createNetwork()
 		f.resyncHub()
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
-		Expect(len(f.servers())).To(BeNumerically(">", before))
+		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
+		Expect(len(f.get.servers())).To(BeNumerically(">", before))
 	})
 
 	It("reports a Network that is not accepted", func() {
@@ -48,17 +46,16 @@ var _ = Describe("A ServerGroup", Label("servergroup"), func() {
 		f.reconcileUntilStable(networkKind, "staging")
 		group := newEphemeralGroup()
 		group.Spec.NetworkRef.Name = "staging"
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("False NetworkNotAccepted"))
-		Expect(f.servers()).To(BeEmpty())
+		f.createGroup(group)
+		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("False NetworkNotAccepted"))
+		Expect(f.get.servers()).To(BeEmpty())
 	})
 
 	It("backs off after each failure and gives up after six", func() {
 		f.createPersistentGroup()
 		for n := range 6 {
 			failOrdinal()
-			status := f.groupStatus("survival")
+			status := f.get.groupStatus("survival")
 			Expect(status.ConsecutiveFailures).To(HaveValue(BeEquivalentTo(n + 1)))
 			Expect(status.LastFailureAt).NotTo(BeNil(), "every failure is recorded, including the first")
 			if n == 5 {
@@ -68,136 +65,118 @@ var _ = Describe("A ServerGroup", Label("servergroup"), func() {
 			Expect(formatCondition(status.Conditions, "Degraded")).To(HavePrefix("False NoRecentFailures"))
 			deleteFailedOrdinal()
 			result := f.reconcileUntilStable(serverGroupKind, "survival")
-			Expect(f.servers()).To(BeEmpty(), "the backoff delays the next server")
+			Expect(f.get.servers()).To(BeEmpty(), "the backoff delays the next server")
 			Expect(result.RequeueAfter).To(BeNumerically(">", 0))
 			Expect(result.RequeueAfter).To(BeNumerically("<=", 10*time.Second<<n))
-			f.clock.Step(result.RequeueAfter)
-			f.reconcileUntilStable(serverGroupKind, "survival")
-			Expect(f.groupCondition("survival", "BackingOff")).To(HavePrefix("False NoRecentFailures: no server has failed to start recently"))
-			Expect(f.servers()).To(HaveLen(1), "the next attempt starts after the backoff")
+			f.reconcileAfter(result.RequeueAfter, serverGroupKind, "survival")
+			Expect(f.get.groupCondition("survival", "BackingOff")).To(HavePrefix("False NoRecentFailures: no server has failed to start recently"))
+			Expect(f.get.servers()).To(HaveLen(1), "the next attempt starts after the backoff")
 		}
 
 		By("checking that the group gave up")
-		Expect(f.groupCondition("survival", "BackingOff")).To(HavePrefix("False GaveUp"))
-		Expect(f.groupCondition("survival", "Degraded")).To(HavePrefix("True CrashLoopBackoff: 6 attempts"))
-		Expect(f.groupStatus("survival").Phase).To(Equal(v1alpha1.GroupDegraded))
+		Expect(f.get.groupCondition("survival", "BackingOff")).To(HavePrefix("False GaveUp"))
+		Expect(f.get.groupCondition("survival", "Degraded")).To(HavePrefix("True CrashLoopBackoff: 6 attempts"))
+		Expect(f.get.groupStatus("survival").Phase).To(Equal(v1alpha1.GroupDegraded))
 		deleteFailedOrdinal()
-		f.clock.Step(24 * time.Hour)
-		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.servers()).To(BeEmpty(), "a group that gave up does not retry over time")
+		f.reconcileAfter(24*time.Hour, serverGroupKind, "survival")
+		Expect(f.get.servers()).To(BeEmpty(), "a group that gave up does not retry over time")
 
 		By("editing the group")
-		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.MaxPlayers++ })
-		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.servers()).To(HaveLen(1), "an edit resets the failure count")
-		Expect(f.groupCondition("survival", "Degraded")).To(HavePrefix("False"))
+		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) { g.Spec.MaxPlayers++ })
+		Expect(f.get.servers()).To(HaveLen(1), "an edit resets the failure count")
+		Expect(f.get.groupCondition("survival", "Degraded")).To(HavePrefix("False"))
 	})
 
 	It("resets its failure count after an edit", func() {
 		f.createPersistentGroup()
 		failOrdinal()
-		edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.MaxPlayers++ })
+		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) { g.Spec.MaxPlayers++ })
+		Expect(f.get.groupStatus("survival").ConsecutiveFailures).To(HaveValue(BeZero()))
+		Expect(f.get.groupCondition("survival", "BackingOff")).To(HavePrefix("False NoRecentFailures"))
 		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupStatus("survival").ConsecutiveFailures).To(HaveValue(BeZero()))
-		Expect(f.groupCondition("survival", "BackingOff")).To(HavePrefix("False NoRecentFailures"))
-		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupStatus("survival").ConsecutiveFailures).To(HaveValue(BeZero()), "the failed Server is not counted again")
+		Expect(f.get.groupStatus("survival").ConsecutiveFailures).To(HaveValue(BeZero()), "the failed Server is not counted again")
 	})
 
 	It("resets its failure count once for each retry annotation", func() {
 		f.createPersistentGroup()
-		f.create(newEphemeralGroup())
-		f.reconcileUntilStable(serverGroupKind, "hub")
+		f.createGroup(newEphemeralGroup())
 		// The names are sorted, so the first one belongs to the group "hub" and not to "survival".
-		hubServer := f.activeServers()[0]
+		hubServer := f.get.activeServers()[0]
 		for _, target := range []struct{ group, server string }{{"survival", "survival-0"}, {"hub", hubServer}} {
-			f.reconcileUntilStable(serverKind, target.server)
-			f.runPod(target.server)
-			f.reconcileUntilStable(serverKind, target.server)
-			f.exitGame(target.server, 1)
-			f.reconcileUntilStable(serverKind, target.server)
-			f.reconcileUntilStable(serverGroupKind, target.group)
-			Expect(f.groupCondition(target.group, "BackingOff")).To(HavePrefix("True CrashLoopBackoff"))
+			f.runServerPod(target.server)
+			f.exitAndReconcile(target.server, 1)
+			f.reconcileAndExpect(serverGroupKind, target.group, "BackingOff", "True CrashLoopBackoff")
 			retry := func(value string) {
-				edit(target.group, func(g *v1alpha1.ServerGroup) { g.Annotations = map[string]string{v1alpha1.AnnotationRetry: value} })
-				f.reconcileUntilStable(serverGroupKind, target.group)
+				editAndReconcile(target.group, func(g *v1alpha1.ServerGroup) { g.Annotations = map[string]string{v1alpha1.AnnotationRetry: value} })
 			}
 			retry("alice, 20:15")
-			status := f.groupStatus(target.group)
+			status := f.get.groupStatus(target.group)
 			Expect(status.ConsecutiveFailures).To(HaveValue(BeZero()))
 			Expect(status.ObservedRetry).To(Equal("alice, 20:15"))
 			Expect(formatCondition(status.Conditions, "BackingOff")).To(HavePrefix("False NoRecentFailures"))
 			retry(strings.Repeat("x", 300))
-			Expect(f.groupStatus(target.group).ObservedRetry).To(HaveLen(253))
+			Expect(f.get.groupStatus(target.group).ObservedRetry).To(HaveLen(253))
 		}
-		Expect(f.activeServers()).To(HaveLen(3), "the Ephemeral group retries without a delay")
+		Expect(f.get.activeServers()).To(HaveLen(3), "the Ephemeral group retries without a delay")
 		deleteFailedOrdinal()
-		f.clock.Step(time.Minute)
-		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.reconcileAfter(time.Minute, serverGroupKind, "survival")
 		failOrdinal()
-		Expect(f.groupStatus("survival").ConsecutiveFailures).To(HaveValue(BeEquivalentTo(1)), "an old retry annotation does not reset a new failure")
+		Expect(f.get.groupStatus("survival").ConsecutiveFailures).To(HaveValue(BeEquivalentTo(1)), "an old retry annotation does not reset a new failure")
 	})
 
 	It("reports an invalid mount and creates no server", func() {
-		f.createNetwork()
 		group := newEphemeralGroup()
 		group.Spec.Mounts = []v1alpha1.Mount{{MountPath: "/data/server.properties", ConfigMap: v1alpha1.LocalReference{Name: "own"}}}
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupCondition("hub", "Accepted")).To(And(
+		f.createNetworkWith(group)
+		Expect(f.get.groupCondition("hub", "Accepted")).To(And(
 			HavePrefix("False InvalidMount"), ContainSubstring("mount /data/server.properties")))
-		Expect(f.servers()).To(BeEmpty())
-		Expect(f.groupCondition("hub", "Progressing")).To(HavePrefix("False Settled"), "no server is starting")
-		edit("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Mounts = nil })
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.servers()).To(HaveLen(1))
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
+		Expect(f.get.servers()).To(BeEmpty())
+		Expect(f.get.groupCondition("hub", "Progressing")).To(HavePrefix("False Settled"), "no server is starting")
+		editAndReconcile("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Mounts = nil })
+		Expect(f.get.servers()).To(HaveLen(1))
+		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
 	})
 
 	It("picks another random name if a name is taken", func() {
 		f.createNetwork()
 		f.create(newEphemeralGroup())
-		f.createForeignServer(podspec.EphemeralServerName("hub", (&fixture{}).nextRandom))
+		createForeignServer(podspec.EphemeralServerName("hub", (&fixture{}).nextRandom))
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.servers()).To(HaveLen(2))
-		Expect(f.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
+		Expect(f.get.servers()).To(HaveLen(2))
+		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
 	})
 
 	It("creates the other ordinals if the name of one is taken", func() {
 		f.createNetwork()
-		f.createForeignServer("survival-1")
+		createForeignServer("survival-1")
 		f.create(newPersistentGroup(3))
 		result := f.reconcileUntilStable(serverGroupKind, "survival")
 		var names []string
-		for _, server := range f.servers() {
+		for _, server := range f.get.servers() {
 			names = append(names, server.Name)
 		}
 		Expect(names).To(ConsistOf("survival-0", "survival-1", "survival-2"))
-		Expect(f.groupCondition("survival", "Accepted")).To(HavePrefix("False ServerNameTaken: server survival-1 "))
+		Expect(f.get.groupCondition("survival", "Accepted")).To(HavePrefix("False ServerNameTaken: server survival-1 "))
 		Expect(result.RequeueAfter).To(BeNumerically(">", 0))
 		f.delete(get[v1alpha1.Server]("survival-1"))
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		Expect(metav1.GetControllerOf(get[v1alpha1.Server]("survival-1"))).NotTo(BeNil())
-		Expect(f.groupCondition("survival", "Accepted")).To(HavePrefix("True"))
+		Expect(f.get.groupCondition("survival", "Accepted")).To(HavePrefix("True"))
 	})
 
 	It("reports a quota that refuses Servers", func() {
 		f.createNetwork()
-		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "none"}}
-		quota.Spec.Hard = corev1.ResourceList{"count/servers.spawnery.cloud": resource.MustParse("0")}
-		f.create(quota)
-		quota.Status.Hard, quota.Status.Used = quota.Spec.Hard, quota.Spec.Hard
-		Expect(f.Client.Status().Update(f.ctx, quota)).To(Succeed())
-		f.waitForRefusal(&v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Name: "probe"}, Spec: v1alpha1.ServerSpec{
+		hard := corev1.ResourceList{"count/servers.spawnery.cloud": resource.MustParse("0")}
+		f.admission.createQuota("none", hard, hard)
+		f.admission.waitForRefusal(&v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Name: "probe"}, Spec: v1alpha1.ServerSpec{
 			GroupRef: v1alpha1.GroupReference{Name: "hub"}, NetworkRef: newEphemeralGroup().Spec.NetworkRef,
 		}}, "exceeded quota")
 		f.create(newPersistentGroup(1), newEphemeralGroup())
 		for _, name := range []string{"survival", "hub"} {
-			f.reconcileUntilStable(serverGroupKind, name)
-			Expect(f.groupCondition(name, "Accepted")).To(HavePrefix("False QuotaExceeded"))
+			f.reconcileAndExpect(serverGroupKind, name, "Accepted", "False QuotaExceeded")
 		}
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.groupStatus("survival").ObservedGeneration).To(HaveValue(BeEquivalentTo(1)))
+		Expect(f.get.groupStatus("survival").ObservedGeneration).To(HaveValue(BeEquivalentTo(1)))
 		Expect(f.reconcileUntilStable(serverGroupKind, "survival").RequeueAfter).To(Equal(30 * time.Second))
 	})
 
@@ -210,7 +189,7 @@ var _ = Describe("A ServerGroup", Label("servergroup"), func() {
 				f.reconcile(serverGroupKind, name)
 			}
 		}
-		Expect(f.servers()).To(HaveLen(3))
+		Expect(f.get.servers()).To(HaveLen(3))
 		f.clock.Step(20 * time.Second)
 		result := f.reconcileUntilStable(serverGroupKind, "survival")
 		Expect(result.RequeueAfter).To(BeNumerically("~", 10*time.Second, time.Second), "a reconcile is scheduled in case the cache never shows the Servers")
@@ -222,42 +201,37 @@ var _ = Describe("A ServerGroup", Label("servergroup"), func() {
 		f.cache.hideServers = true
 		f.reconcile(serverGroupKind, "hub")
 		f.cache.hideServers = false
-		for _, server := range f.servers() {
+		for _, server := range f.get.servers() {
 			edit(server.Name, func(s *v1alpha1.Server) { s.Finalizers = nil })
 			Expect(client.IgnoreNotFound(f.Client.Delete(f.ctx, &server))).To(Succeed())
 		}
 		f.delete(get[v1alpha1.ServerGroup]("hub"))
-		f.create(newEphemeralGroup())
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.servers()).To(HaveLen(1))
+		f.createGroup(newEphemeralGroup())
+		Expect(f.get.servers()).To(HaveLen(1))
 	})
 })
 
 // failOrdinal starts survival-0, crashes its game, and reconciles the group.
 func failOrdinal() {
 	GinkgoHelper()
-	f.reconcileUntilStable(serverKind, "survival-0")
-	f.runPod("survival-0")
-	f.reconcileUntilStable(serverKind, "survival-0")
-	f.exitGame("survival-0", 1)
-	f.reconcileUntilStable(serverKind, "survival-0")
+	f.runServerPod("survival-0")
+	f.exitAndReconcile("survival-0", 1)
 	f.reconcileUntilStable(serverGroupKind, "survival")
 }
 
 // deleteFailedOrdinal deletes survival-0 and removes its pod, if the pod still exists.
 func deleteFailedOrdinal() {
 	GinkgoHelper()
-	f.delete(get[v1alpha1.Server]("survival-0"))
-	f.reconcileUntilStable(serverKind, "survival-0")
+	f.deleteServer("survival-0")
 	if !f.isGone(&corev1.Pod{}, "survival-0") {
-		f.removePod("survival-0")
+		f.kubelet.removePod("survival-0")
 	}
 	f.reconcileUntilStable(serverKind, "survival-0")
 	Expect(f.isGone(serverKind, "survival-0")).To(BeTrue())
 }
 
 // createForeignServer creates a Server whose group does not exist.
-func (f *fixture) createForeignServer(name string) {
+func createForeignServer(name string) {
 	GinkgoHelper()
 	f.create(&v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1alpha1.ServerSpec{
 		GroupRef: v1alpha1.GroupReference{Name: "other"}, NetworkRef: v1alpha1.NetworkReference{Name: "production"}, PodHash: "0",

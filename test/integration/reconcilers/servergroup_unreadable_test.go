@@ -20,7 +20,7 @@ import (
 var _ = Describe("A ServerGroup with a value that cannot be read", Label("servergroup"), func() {
 	It("names the field, and keeps its servers until the value is corrected", func() {
 		f.createPersistentGroup()
-		f.useManagersClient()
+		useManagersClient()
 		patch := func(ctx context.Context, spec string) {
 			group := &v1alpha1.ServerGroup{ObjectMeta: metav1.ObjectMeta{Namespace: f.namespace, Name: "survival"}}
 			Expect(f.Client.Patch(ctx, group, client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`)))).To(Succeed())
@@ -29,19 +29,17 @@ var _ = Describe("A ServerGroup with a value that cannot be read", Label("server
 		DeferCleanup(patch, `{"resources":null}`)
 
 		patch(f.ctx, `{"replicas":0,"resources":{"limits":{"cpu":"1e1.5"}}}`)
-		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupCondition("survival", "Accepted")).To(HavePrefix("False PodRefused: a value cannot be read: spec.resources.limits.cpu"))
+		f.reconcileAndExpect(serverGroupKind, "survival", "Accepted", "False PodRefused: a value cannot be read: spec.resources.limits.cpu")
 		Expect(f.isDeleted(serverKind, "survival-0")).To(BeFalse())
 
 		patch(f.ctx, `{"resources":null}`)
-		f.reconcileUntilStable(serverGroupKind, "survival")
-		Expect(f.groupCondition("survival", "Accepted")).To(HavePrefix("True"))
+		f.reconcileAndExpect(serverGroupKind, "survival", "Accepted", "True")
 		Expect(f.isDeleted(serverKind, "survival-0")).To(BeTrue())
 	})
 })
 
 // useManagersClient restarts the manager with a client that repairs responses, as the real one does.
-func (f *fixture) useManagersClient() {
+func useManagersClient() {
 	GinkgoHelper()
 	repairing := *f.Env
 	repairing.Config = rest.CopyConfig(f.Config)

@@ -6,10 +6,8 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	"google.golang.org/protobuf/types/known/timestamppb"
-	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
 var _ = Describe("A sleeping group", Label("servergroup", "scaling"), func() {
@@ -18,9 +16,7 @@ var _ = Describe("A sleeping group", Label("servergroup", "scaling"), func() {
 		group.Spec.Scaling.SpareSlots = new(int32(0))
 		Expect(f.startHub(group)).To(BeEmpty())
 
-		proxy := f.store.OpenProxy(sessions.ProxyPod{
-			UID: "p", Pod: types.NamespacedName{Namespace: f.namespace, Name: "front-proxy-a"}, Group: "front", Network: "production",
-		}, &agentv1alpha1.Hello{})
+		proxy := f.proxies.open("front-proxy-a", "p", &agentv1alpha1.Hello{})
 		report := &agentv1alpha1.ProxyReport{
 			SampledAt: timestamppb.New(f.clock.Now()),
 			Roster:    []*agentv1alpha1.RosterEntry{{Player: &agentv1alpha1.Player{Name: "Ada"}, Server: "survival-0"}},
@@ -28,6 +24,6 @@ var _ = Describe("A sleeping group", Label("servergroup", "scaling"), func() {
 		}
 		Expect(proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: report}})).To(Succeed())
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(f.activeServers()).NotTo(BeEmpty())
+		Expect(f.get.activeServers()).NotTo(BeEmpty())
 	})
 })

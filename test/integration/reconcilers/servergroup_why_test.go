@@ -22,8 +22,8 @@ var _ = Describe("kubectl spawnery why", Label("servergroup", "scaling"), func()
 		func(reason v1alpha1.KeepReason, because, next string, arrange func(occupied, empty string) (kept string)) {
 			names := startHubAboveFloor(0, 20, 0)
 			kept := arrange(names[0], names[1])
-			Expect(f.activeServers()).To(ContainElement(kept))
-			Expect(f.groupStatus("hub").Decision.Kept).To(ContainElement(And(HaveField("Reason", reason), HaveField("Servers", ContainElement(kept)))))
+			Expect(f.get.activeServers()).To(ContainElement(kept))
+			Expect(f.get.groupStatus("hub").Decision.Kept).To(ContainElement(And(HaveField("Reason", reason), HaveField("Servers", ContainElement(kept)))))
 			Expect(why(kept)).To(And(ContainSubstring("A scale-down keeps it, because "+because), ContainSubstring(next)))
 			Expect(why("hub")).To(And(MatchRegexp("A scale-down keeps .*%s.*, because %s", kept, because), ContainSubstring(next)))
 		},
@@ -38,8 +38,7 @@ var _ = Describe("kubectl spawnery why", Label("servergroup", "scaling"), func()
 			}),
 		Entry("an unknown player count", v1alpha1.KeepCountUnknown, "the player count is unknown", "until its agent reports again",
 			func(occupied, empty string) string {
-				f.clock.Step(time.Minute)
-				f.reconcileUntilStable(serverKind, empty)
+				f.reconcileAfter(time.Minute, serverKind, empty)
 				f.advanceHub(0, map[string]int32{occupied: 20})
 				return empty
 			}),
@@ -49,7 +48,7 @@ var _ = Describe("kubectl spawnery why", Label("servergroup", "scaling"), func()
 					g.Spec.Image, g.Spec.Update.Strategy = newImage, v1alpha1.UpdateWhenEmpty
 				})
 				f.advanceHub(0, map[string]int32{occupied: 20, empty: 1})
-				updated := f.serversExcept(occupied, empty)[0]
+				updated := f.get.serversExcept(occupied, empty)[0]
 				f.startServer(updated, 0)
 				f.advanceHub(time.Minute, map[string]int32{occupied: 20, empty: 1, updated: 0})
 				return updated
@@ -69,7 +68,7 @@ var _ = Describe("kubectl spawnery why", Label("servergroup", "scaling"), func()
 		f.advanceHub(20*time.Second, map[string]int32{names[0]: 0, names[1]: 1})
 		Expect(f.resourceVersion(serverGroupKind, "hub")).To(Equal(version))
 
-		end := model.FormatTime(f.serverStatus(names[0]).EmptySince.Add(30 * time.Second))
+		end := model.FormatTime(f.get.serverStatus(names[0]).EmptySince.Add(30 * time.Second))
 		Expect(why(names[0])).To(And(ContainSubstring("must first be empty for 30 s"), ContainSubstring("From "+end)))
 		Expect(why("hub")).To(And(
 			ContainSubstring("keeps "+names[0]+", because a server must first be empty"),
@@ -77,7 +76,7 @@ var _ = Describe("kubectl spawnery why", Label("servergroup", "scaling"), func()
 
 		By("writing the new reasons together with the next player count")
 		f.advanceHub(time.Second, map[string]int32{names[0]: 0, names[1]: 2})
-		Expect(f.groupStatus("hub").Decision.Kept).To(ContainElement(And(
+		Expect(f.get.groupStatus("hub").Decision.Kept).To(ContainElement(And(
 			HaveField("Reason", v1alpha1.KeepOccupied), HaveField("Servers", ConsistOf(names[1])))))
 	})
 
@@ -88,7 +87,7 @@ var _ = Describe("kubectl spawnery why", Label("servergroup", "scaling"), func()
 			f.advanceHub(20*time.Second, map[string]int32{names[0]: 0, names[1]: 1})
 		}
 		Expect(f.resourceVersion(serverGroupKind, "hub")).To(Equal(version))
-		Expect(f.groupStatus("hub").Decision).To(Equal(v1alpha1.ScalingDecision{
+		Expect(f.get.groupStatus("hub").Decision).To(Equal(v1alpha1.ScalingDecision{
 			Provisional: new(int32(99)), Spare: new(int32(50)), Waiting: new(int32(0)), ToMove: new(int32(0)), Wanted: new(int32(0)),
 			Alive: new(int32(2)), Floor: new(int32(1)), Ceiling: new(int32(4)), Outcome: "no change needed",
 			Kept: []v1alpha1.KeptServers{{Reason: v1alpha1.KeepSeatsNeeded, Count: 2, Servers: names}},
@@ -100,7 +99,7 @@ var _ = Describe("kubectl spawnery why", Label("servergroup", "scaling"), func()
 		names := startHubAboveFloor(0, 20, 0)
 		f.restartManager()
 		f.advanceHub(model.LeaderSyncTimeout, map[string]int32{names[0]: 20})
-		Expect(f.serverStatus(names[1]).Players).To(HaveValue(BeZero()))
+		Expect(f.get.serverStatus(names[1]).Players).To(HaveValue(BeZero()))
 		Expect(why(names[1])).To(ContainSubstring("because the player count is unknown"))
 	})
 })
@@ -109,10 +108,9 @@ var _ = Describe("kubectl spawnery why", Label("servergroup", "scaling"), func()
 func startHubAboveFloor(spareSlots int32, players ...int32) []string {
 	GinkgoHelper()
 	names := f.startHub(newEphemeralGroup(), players...)
-	edit("hub", func(g *v1alpha1.ServerGroup) {
+	editAndReconcile("hub", func(g *v1alpha1.ServerGroup) {
 		g.Spec.Scaling.MinReplicas, g.Spec.Scaling.SpareSlots = new(int32(1)), &spareSlots
 	})
-	f.reconcileUntilStable(serverGroupKind, "hub")
 	return names
 }
 

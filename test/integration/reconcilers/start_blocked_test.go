@@ -37,32 +37,31 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 			f.createPersistentGroup()
 			f.reconcileUntilStable(serverKind, world)
 			block()
-			f.expectDocumentedCause(reason)
+			expectDocumentedCause(reason)
 		},
-		Entry("an image", "ImagePullFailed", func() { f.setWaiting(world, podspec.ContainerServer, "ErrImagePull", pullError) }),
-		Entry("a full cluster", "Unschedulable", func() { f.refuseScheduling(world, noMemory+noPreemption) }),
+		Entry("an image", "ImagePullFailed", func() { f.kubelet.setWaiting(world, podspec.ContainerServer, "ErrImagePull", pullError) }),
+		Entry("a full cluster", "Unschedulable", func() { f.kubelet.refuseScheduling(world, noMemory+noPreemption) }),
 		Entry("a Secret in a variable", "ContainerNotStarted", func() {
-			f.setWaiting(world, podspec.ContainerServer, "CreateContainerConfigError", `secret "database" not found`)
+			f.kubelet.setWaiting(world, podspec.ContainerServer, "CreateContainerConfigError", `secret "database" not found`)
 		}),
-		Entry("the EULA", "GameExited", func() { f.setExited(world, podspec.ContainerServer, corev1.ContainerStateTerminated{}) }),
+		Entry("the EULA", "GameExited", func() { f.kubelet.setExited(world, podspec.ContainerServer, corev1.ContainerStateTerminated{}) }),
 		Entry("memory", "OutOfMemory", func() {
-			f.setExited(world, podspec.ContainerServer, corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"})
+			f.kubelet.setExited(world, podspec.ContainerServer, corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"})
 		}),
 		Entry("preparation", "PrepareFailed", func() {
-			f.setExited(world, podspec.ContainerPrepare, corev1.ContainerStateTerminated{ExitCode: 1, Message: "…\n"})
+			f.kubelet.setExited(world, podspec.ContainerPrepare, corev1.ContainerStateTerminated{ExitCode: 1, Message: "…\n"})
 		}),
 		Entry("the agent", "CrashLoopBackoff", func() {
-			f.setExited(world, podspec.ContainerAgent, corev1.ContainerStateTerminated{ExitCode: 2, Message: "a log line"})
+			f.kubelet.setExited(world, podspec.ContainerAgent, corev1.ContainerStateTerminated{ExitCode: 2, Message: "a log line"})
 		}),
 		Entry("forwarding", "NotForwarding", func() {
-			f.runPod(world)
-			f.sendReport(world, &agentv1alpha1.ServerReport{Forwarding: agentv1alpha1.ForwardingState_FORWARDING_STATE_ONLINE_MODE})
+			f.kubelet.runPod(world)
+			f.agents.send(world, &agentv1alpha1.ServerReport{Forwarding: agentv1alpha1.ForwardingState_FORWARDING_STATE_ONLINE_MODE})
 			f.reconcileUntilStable(serverKind, world)
 		}),
 		Entry("a slow game", "ServerFailed", func() {
-			f.runPod(world)
-			f.clock.Step(6 * time.Minute)
-			f.reconcileUntilStable(serverKind, world)
+			f.kubelet.runPod(world)
+			f.reconcileAfter(6*time.Minute, serverKind, world)
 		}),
 	)
 
@@ -72,34 +71,32 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 			f.reconcileUntilStable(serverKind, world)
 			block()
 			wait := f.reconcileUntilStable(serverGroupKind, "survival").RequeueAfter
-			Expect(f.groupCondition("survival", "StartBlocked")).To(And(HavePrefix("False NotBlocked"), ContainSubstring(world), ContainSubstring(text)))
+			Expect(f.get.groupCondition("survival", "StartBlocked")).To(And(HavePrefix("False NotBlocked"), ContainSubstring(world), ContainSubstring(text)))
 			Expect(wait).To(BeNumerically("~", time.Minute, 15*time.Second))
 			f.clock.Step(wait)
-			f.expectDocumentedCause(reason)
+			expectDocumentedCause(reason)
 		},
-		Entry("an unbound claim", "ClaimNotBound", unboundClaims, func() { f.refuseScheduling(world, unboundClaims+noPreemption) }),
-		Entry("a missing Secret or ConfigMap", "VolumesNotMounted", "Secret production-forwarding", func() { f.setUnmounted(world) }),
+		Entry("an unbound claim", "ClaimNotBound", unboundClaims, func() { f.kubelet.refuseScheduling(world, unboundClaims+noPreemption) }),
+		Entry("a missing Secret or ConfigMap", "VolumesNotMounted", "Secret production-forwarding", func() { setUnmounted(world) }),
 	)
 
 	It("names the StorageClass of an unbound claim", func() {
-		f.createNetwork()
 		group := newPersistentGroup(1)
 		group.Spec.Storage.StorageClassName = new("fast-sdd")
-		f.create(group)
-		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.createNetworkWith(group)
 		f.reconcileUntilStable(serverKind, world)
-		f.refuseScheduling(world, unboundClaims+noPreemption)
+		f.kubelet.refuseScheduling(world, unboundClaims+noPreemption)
 		f.clock.Step(2 * time.Minute)
-		f.expectDocumentedCause("ClaimNotBound")
-		Expect(f.groupCondition("survival", "StartBlocked")).To(ContainSubstring(`StorageClass "fast-sdd"`))
+		expectDocumentedCause("ClaimNotBound")
+		Expect(f.get.groupCondition("survival", "StartBlocked")).To(ContainSubstring(`StorageClass "fast-sdd"`))
 	})
 
 	It("asks for the registry if the node refuses a short image name", func() {
 		f.createPersistentGroup()
 		f.reconcileUntilStable(serverKind, world)
-		f.setWaiting(world, podspec.ContainerServer, "ImageInspectError", "short name mode is enforcing, but image name paper:1 returns ambiguous list")
+		f.kubelet.setWaiting(world, podspec.ContainerServer, "ImageInspectError", "short name mode is enforcing, but image name paper:1 returns ambiguous list")
 		f.reconcile(serverGroupKind, "survival")
-		Expect(f.groupCondition("survival", "StartBlocked")).To(And(HavePrefix("True ImagePullFailed"), ContainSubstring("with its registry")))
+		Expect(f.get.groupCondition("survival", "StartBlocked")).To(And(HavePrefix("True ImagePullFailed"), ContainSubstring("with its registry")))
 	})
 
 	DescribeTable("names why a Server gets no pod",
@@ -107,21 +104,21 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 			f.createPersistentGroup()
 			block()
 			f.reconcileUntilStable(serverKind, world)
-			Expect(f.serverCondition(world, "Accepted")).To(HavePrefix("False " + serverReason))
-			f.expectDocumentedCause(reason)
+			Expect(f.get.serverCondition(world, "Accepted")).To(HavePrefix("False " + serverReason))
+			expectDocumentedCause(reason)
 		},
-		Entry("a quota", "QuotaExceeded", "QuotaExceeded", func() { f.exhaustPodQuota() }),
-		Entry("an admission rule", "PodRefused", "PodRefused", func() { f.limitPodMemory() }),
-		Entry("another pod", "ServerNotAccepted", "PodNameConflict", func() { f.createForeignPod(node1) }),
+		Entry("a quota", "QuotaExceeded", "QuotaExceeded", func() { f.admission.exhaustPodQuota() }),
+		Entry("an admission rule", "PodRefused", "PodRefused", func() { f.admission.limitPodMemory() }),
+		Entry("another pod", "ServerNotAccepted", "PodNameConflict", func() { f.foreign.createPod(node1) }),
 	)
 
 	It("names a dead node", func() {
 		f.createPersistentGroup()
 		f.startServerOn(world, node1, 1)
-		f.stopNode1()
+		f.nodes.stopNode1()
 		f.markPodNotReady(world)
 		f.reconcileUntilStable(serverKind, world)
-		f.expectDocumentedCause("NodeNotReady")
+		expectDocumentedCause("NodeNotReady")
 	})
 
 	It("has a row on the troubleshooting page for each reason", func() {
@@ -135,7 +132,7 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 	It("is not rewritten while the kubelet retries a pull", func() {
 		name := f.createHub(1, 1)[0]
 		f.reconcileUntilStable(serverKind, name)
-		f.setWaiting(name, podspec.ContainerServer, "ErrImagePull", "read tcp 10.0.0.1:40001: connection reset")
+		f.kubelet.setWaiting(name, podspec.ContainerServer, "ErrImagePull", "read tcp 10.0.0.1:40001: connection reset")
 		f.reconcileUntilStable(serverGroupKind, "hub")
 		version := f.resourceVersion(serverGroupKind, "hub")
 		f.takeEvents()
@@ -144,35 +141,34 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 			{"ErrImagePull", "read tcp 10.0.0.1:40002: connection reset"},
 			{"ImagePullBackOff", `Back-off pulling image "papr:1"`},
 		} {
-			f.setWaiting(name, podspec.ContainerServer, state[0], state[1])
+			f.kubelet.setWaiting(name, podspec.ContainerServer, state[0], state[1])
 			f.reconcile(serverGroupKind, "hub")
 			Expect(f.resourceVersion(serverGroupKind, "hub")).To(Equal(version), state[1])
 		}
 		Expect(f.takeEvents()).To(BeEmpty())
-		f.setWaiting(name, podspec.ContainerServer, "ErrImagePull", pullError)
+		f.kubelet.setWaiting(name, podspec.ContainerServer, "ErrImagePull", pullError)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.groupCondition("hub", "StartBlocked")).To(ContainSubstring(pullError), "another error replaces the message")
+		Expect(f.get.groupCondition("hub", "StartBlocked")).To(ContainSubstring(pullError), "another error replaces the message")
 
-		f.sendReport(name, &agentv1alpha1.ServerReport{Detail: "nothing listens on port 25565 yet"})
+		f.agents.send(name, &agentv1alpha1.ServerReport{Detail: "nothing listens on port 25565 yet"})
 		f.reconcileUntilStable(serverKind, name)
-		Expect(f.serverCondition(name, "Ready")).To(ContainSubstring(pullError), "the agent does not hide the pod's error")
+		Expect(f.get.serverCondition(name, "Ready")).To(ContainSubstring(pullError), "the agent does not hide the pod's error")
 	})
 
 	It("keeps the cause of a failed start until a server starts", func() {
 		name := f.createHub(1, 2)[0]
 		f.reconcileUntilStable(serverKind, name)
-		f.exitGame(name, 0)
-		f.reconcileUntilStable(serverKind, name)
+		f.exitAndReconcile(name, 0)
 		f.resyncHub()
-		cause := f.groupCondition("hub", "StartBlocked")
+		cause := f.get.groupCondition("hub", "StartBlocked")
 		Expect(cause).To(And(HavePrefix("True GameExited"), ContainSubstring("acceptEula")))
 		f.clock.Step(10 * time.Second)
 		f.resyncHub()
-		Expect(f.serversExcept(name)).To(HaveLen(1))
-		Expect(f.groupCondition("hub", "StartBlocked")).To(Equal(cause))
-		f.startServer(f.serversExcept(name)[0], 0)
+		Expect(f.get.serversExcept(name)).To(HaveLen(1))
+		Expect(f.get.groupCondition("hub", "StartBlocked")).To(Equal(cause))
+		f.startServer(f.get.serversExcept(name)[0], 0)
 		f.resyncHub()
-		Expect(f.groupCondition("hub", "StartBlocked")).To(HavePrefix("False"))
+		Expect(f.get.groupCondition("hub", "StartBlocked")).To(HavePrefix("False"))
 	})
 
 	It("clears the cause of a crash when the group needs no replacement", func() {
@@ -180,44 +176,42 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 		f.boostHub("evening", v1alpha1.BoostAdd, 1, 0)
 		f.reconcileUntilStable(serverGroupKind, "hub")
 		crashed := f.startReplacement(survivor)
-		f.exitGame(crashed, 137)
-		f.reconcileUntilStable(serverKind, crashed)
+		f.exitAndReconcile(crashed, 137)
 		f.resyncHub()
-		Expect(f.groupCondition("hub", "StartBlocked")).To(HavePrefix("True GameExited"))
+		Expect(f.get.groupCondition("hub", "StartBlocked")).To(HavePrefix("True GameExited"))
 		f.forceDelete(get[v1alpha1.ScaleBoost]("evening"))
 		f.advanceHub(11*time.Second, map[string]int32{survivor: 1})
-		Expect(f.serversExcept(survivor, crashed)).To(BeEmpty())
-		Expect(f.groupCondition("hub", "StartBlocked")).To(HavePrefix("False NotBlocked"))
+		Expect(f.get.serversExcept(survivor, crashed)).To(BeEmpty())
+		Expect(f.get.groupCondition("hub", "StartBlocked")).To(HavePrefix("False NotBlocked"))
 	})
 
 	It("keeps a quota as the cause after the Server has failed and is gone", func() {
 		f.createPersistentGroup()
-		f.exhaustPodQuota()
+		f.admission.exhaustPodQuota()
 		f.reconcileAll()
 		f.advanceUntilFailures(1)
-		Expect(f.groupCondition("survival", "StartBlocked")).To(HavePrefix("True QuotaExceeded"))
+		Expect(f.get.groupCondition("survival", "StartBlocked")).To(HavePrefix("True QuotaExceeded"))
 		f.forceDelete(get[v1alpha1.Server](world))
 		f.reconcile(serverGroupKind, "survival")
-		Expect(f.groupCondition("survival", "StartBlocked")).To(HavePrefix("True QuotaExceeded"))
+		Expect(f.get.groupCondition("survival", "StartBlocked")).To(HavePrefix("True QuotaExceeded"))
 	})
 
 	It("reports no problem in a normal start, or after /stop", func() {
 		f.createPersistentGroup()
 		for _, step := range []func(){
 			func() {},
-			func() { f.refuseScheduling(world, unboundClaims) },
-			func() { f.setUnmounted(world) },
-			func() { f.setWaiting(world, podspec.ContainerServer, "PodInitializing", "") },
-			func() { f.setExited(world, podspec.ContainerPrepare, corev1.ContainerStateTerminated{}) },
+			func() { f.kubelet.refuseScheduling(world, unboundClaims) },
+			func() { setUnmounted(world) },
+			func() { f.kubelet.setWaiting(world, podspec.ContainerServer, "PodInitializing", "") },
+			func() { f.kubelet.setExited(world, podspec.ContainerPrepare, corev1.ContainerStateTerminated{}) },
 			func() { f.startServer(world, 0) },
-			func() { f.setExited(world, podspec.ContainerServer, corev1.ContainerStateTerminated{}) },
+			func() { f.kubelet.setExited(world, podspec.ContainerServer, corev1.ContainerStateTerminated{}) },
 		} {
 			step()
 			f.reconcileUntilStable(serverKind, world)
-			f.reconcileUntilStable(serverGroupKind, "survival")
-			Expect(f.groupCondition("survival", "StartBlocked")).To(HavePrefix("False NotBlocked"))
+			f.reconcileAndExpect(serverGroupKind, "survival", "StartBlocked", "False NotBlocked")
 		}
-		Expect(f.serverStatus(world).Phase).To(Equal(v1alpha1.ServerStarting))
+		Expect(f.get.serverStatus(world).Phase).To(Equal(v1alpha1.ServerStarting))
 		Expect(f.takeEvents()).NotTo(ContainSubstring("Warning"))
 	})
 })
@@ -226,31 +220,31 @@ var _ = Describe("The StartBlocked condition of a ProxyGroup", Label("proxygroup
 	DescribeTable("names the pod and the cause until the proxy is ready",
 		func(reason, text string, block func(pod string)) {
 			f.createProxyGroup(1, exposeClusterIP())
-			Expect(f.proxyGroupCondition("StartBlocked")).To(HavePrefix("False NotBlocked"))
-			pod := f.proxyNames()[0]
+			Expect(f.get.proxyGroupCondition("StartBlocked")).To(HavePrefix("False NotBlocked"))
+			pod := f.get.proxyNames()[0]
 			block(pod)
 			f.reconcile(proxyGroupKind, "front")
-			Expect(f.proxyGroupCondition("StartBlocked")).To(And(HavePrefix("True "+reason), ContainSubstring(pod), ContainSubstring(text)))
+			Expect(f.get.proxyGroupCondition("StartBlocked")).To(And(HavePrefix("True "+reason), ContainSubstring(pod), ContainSubstring(text)))
 			Expect(f.takeEvents()).To(MatchRegexp("Warning " + reason + " [^\n]*" + pod))
 			f.runProxies()
-			Expect(f.proxyGroupCondition("StartBlocked")).To(HavePrefix("False NotBlocked"))
+			Expect(f.get.proxyGroupCondition("StartBlocked")).To(HavePrefix("False NotBlocked"))
 		},
-		Entry("an image", "ImagePullFailed", pullError, func(pod string) { f.setWaiting(pod, podspec.ContainerProxy, "ErrImagePull", pullError) }),
-		Entry("a full cluster", "Unschedulable", noMemory, func(pod string) { f.refuseScheduling(pod, noMemory) }),
+		Entry("an image", "ImagePullFailed", pullError, func(pod string) { f.kubelet.setWaiting(pod, podspec.ContainerProxy, "ErrImagePull", pullError) }),
+		Entry("a full cluster", "Unschedulable", noMemory, func(pod string) { f.kubelet.refuseScheduling(pod, noMemory) }),
 		Entry("a missing Secret", "VolumesNotMounted", "Secret production-forwarding", func(pod string) {
-			f.setUnmounted(pod)
+			setUnmounted(pod)
 			wait := f.reconcileUntilStable(proxyGroupKind, "front").RequeueAfter
-			Expect(f.proxyGroupCondition("StartBlocked")).To(And(HavePrefix("False NotBlocked"), ContainSubstring(pod)))
+			Expect(f.get.proxyGroupCondition("StartBlocked")).To(And(HavePrefix("False NotBlocked"), ContainSubstring(pod)))
 			f.clock.Step(wait)
 		}),
 		Entry("a missing program", "ContainerNotStarted", "no such file", func(pod string) {
-			f.setExited(pod, podspec.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 128, StartedAt: metav1.Unix(0, 0), Message: "no such file"})
+			f.kubelet.setExited(pod, podspec.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 128, StartedAt: metav1.Unix(0, 0), Message: "no such file"})
 		}),
 		Entry("memory", "OutOfMemory", "memory limit", func(pod string) {
-			f.setExited(pod, podspec.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"})
+			f.kubelet.setExited(pod, podspec.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"})
 		}),
 		Entry("a crash", "CrashLoopBackoff", "code 2", func(pod string) {
-			f.setExited(pod, podspec.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 2})
+			f.kubelet.setExited(pod, podspec.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 2})
 		}),
 	)
 
@@ -260,10 +254,10 @@ var _ = Describe("The StartBlocked condition of a ProxyGroup", Label("proxygroup
 			block()
 			edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 2 })
 			f.reconcile(proxyGroupKind, "front")
-			Expect(f.proxyGroupCondition("StartBlocked")).To(And(HavePrefix("True "+reason), ContainSubstring(text)))
+			Expect(f.get.proxyGroupCondition("StartBlocked")).To(And(HavePrefix("True "+reason), ContainSubstring(text)))
 		},
-		Entry("a quota", "QuotaExceeded", "exceeded quota: pods", func() { f.exhaustPodQuota() }),
-		Entry("an admission rule", "PodRefused", "maximum memory usage per Pod", func() { f.limitPodMemory() }),
+		Entry("a quota", "QuotaExceeded", "exceeded quota: pods", func() { f.admission.exhaustPodQuota() }),
+		Entry("an admission rule", "PodRefused", "maximum memory usage per Pod", func() { f.admission.limitPodMemory() }),
 	)
 })
 
@@ -277,12 +271,12 @@ func troubleshootingPage() string {
 // expectDocumentedCause reconciles the group "survival" once, and expects a StartBlocked condition
 // and a Warning event with this reason. Their message must match the reason's row on the
 // troubleshooting page, where "…" stands for any text.
-func (f *fixture) expectDocumentedCause(reason string) {
+func expectDocumentedCause(reason string) {
 	GinkgoHelper()
 	f.takeEvents()
 	f.reconcile(serverGroupKind, "survival")
-	Expect(f.groupCondition("survival", "StartBlocked")).To(HavePrefix("True " + reason + ": "))
-	message := apimeta.FindStatusCondition(f.groupStatus("survival").Conditions, "StartBlocked").Message
+	Expect(f.get.groupCondition("survival", "StartBlocked")).To(HavePrefix("True " + reason + ": "))
+	message := apimeta.FindStatusCondition(f.get.groupStatus("survival").Conditions, "StartBlocked").Message
 	Expect(f.takeEvents()).To(ContainSubstring("Warning " + reason + " " + message))
 
 	_, row, _ := strings.Cut(troubleshootingPage(), "\n| `"+reason+"` | ")
@@ -291,46 +285,12 @@ func (f *fixture) expectDocumentedCause(reason string) {
 	Expect(strings.NewReplacer(f.namespace, "minecraft", node2, node1).Replace(message)).To(MatchRegexp(pattern))
 }
 
-func (f *fixture) setWaiting(name, container, reason, message string) {
-	GinkgoHelper()
-	f.setContainerState(name, container, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}})
-}
-
-func (f *fixture) setExited(name, container string, exit corev1.ContainerStateTerminated) {
-	GinkgoHelper()
-	exit.FinishedAt = metav1.NewTime(f.clock.Now())
-	f.setContainerState(name, container, corev1.ContainerState{Terminated: &exit})
-}
-
-// setContainerState sets the state of one container or init container, and marks the pod as not
-// ready.
-func (f *fixture) setContainerState(name, container string, state corev1.ContainerState) {
-	GinkgoHelper()
-	f.setPodStatus(name, func(pod *corev1.Pod) {
-		statuses := &pod.Status.InitContainerStatuses
-		if container == pod.Spec.Containers[0].Name {
-			statuses = &pod.Status.ContainerStatuses
-		}
-		*statuses = []corev1.ContainerStatus{{Name: container, State: state}}
-		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionTrue}}
-	})
-}
-
 // setUnmounted gives a pod the status that it has until all its volumes are mounted.
-func (f *fixture) setUnmounted(name string) {
+func setUnmounted(name string) {
 	GinkgoHelper()
-	f.setPodStatus(name, func(pod *corev1.Pod) {
+	f.kubelet.setPodStatus(name, func(pod *corev1.Pod) {
 		pod.Status.Conditions = []corev1.PodCondition{{
 			Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(f.clock.Now()),
 		}}
 	})
-}
-
-func (f *fixture) refuseScheduling(name, message string) {
-	GinkgoHelper()
-	pod := get[corev1.Pod](name)
-	pod.Status.Conditions = []corev1.PodCondition{{
-		Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: message,
-	}}
-	Expect(f.Client.Status().Update(f.ctx, pod)).To(Succeed())
 }

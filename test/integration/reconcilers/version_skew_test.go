@@ -11,13 +11,12 @@ import (
 
 var _ = Describe("An upgraded manager", Label("servergroup", "proxygroup"), func() {
 	It("reports an outdated agent and keeps it running", func() {
-		f.createPersistentGroup()
-		f.startServer("survival-0", 3)
+		f.startSurvival(3)
 		progressingAfterUpgrade := func(release string) string {
-			f.upgradeManager(release)
-			f.reportPlayers("survival-0", 3)
+			upgradeManager(release)
+			f.agents.report("survival-0", 3)
 			f.reconcileUntilStable(serverGroupKind, "survival")
-			return formatCondition(f.groupStatus("survival").Conditions, "Progressing")
+			return formatCondition(f.get.groupStatus("survival").Conditions, "Progressing")
 		}
 		Expect(progressingAfterUpgrade("0.4.1")).To(HavePrefix("False Settled"))
 		Expect(progressingAfterUpgrade("0.5.0")).To(Equal("False AgentOutdated: operator 0.5.0 supports agents and proxies of version 0.3 or later, " +
@@ -27,25 +26,24 @@ var _ = Describe("An upgraded manager", Label("servergroup", "proxygroup"), func
 	})
 
 	It("reports an outdated proxy and keeps it running", func() {
-		f.createProxyGroup(1, exposeClusterIP())
-		f.runProxies()
-		name := f.proxyNames()[0]
-		f.upgradeManager("0.5.0")
-		f.reportProxy(name, 3)
+		f.startProxies(1)
+		name := f.get.proxyNames()[0]
+		upgradeManager("0.5.0")
+		f.proxies.report(name, 3)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.proxyGroupCondition("Progressing")).To(MatchRegexp(`^False AgentOutdated: .* run in %s \(0.2\); .*restartedAt`, name))
-		Expect(f.proxyNames()).To(ConsistOf(name))
+		Expect(f.get.proxyGroupCondition("Progressing")).To(MatchRegexp(`^False AgentOutdated: .* run in %s \(0.2\); .*restartedAt`, name))
+		Expect(f.get.proxyNames()).To(ConsistOf(name))
 
 		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Image = "registry.example/proxy:0.2.0" })
-		f.removePod(name)
+		f.kubelet.removePod(name)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		f.reportProxy(f.proxyNames()[0], 0)
+		f.proxies.report(f.get.proxyNames()[0], 0)
 		f.runProxies()
-		Expect(f.proxyGroupCondition("Progressing")).To(HaveSuffix("to replace them, set a newer spec.image, or remove that field"))
+		Expect(f.get.proxyGroupCondition("Progressing")).To(HaveSuffix("to replace them, set a newer spec.image, or remove that field"))
 	})
 })
 
-func (f *fixture) upgradeManager(release string) {
+func upgradeManager(release string) {
 	f.release = release
 	f.restartManager()
 }

@@ -5,7 +5,6 @@ package worlds
 import (
 	. "github.com/onsi/gomega"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -13,20 +12,20 @@ import (
 
 // deleteCRDs deletes Spawnery's CRDs, and with them all of their objects. In half of the cases, it
 // stops the manager first.
-func (t *trial) deleteCRDs() {
+func deleteCRDs(t *trial) {
 	stopFirst := t.random.IntN(2) == 0
 	if t.crdsDeleted {
 		return
 	}
 	t.counters.increment(crdDeletions)
-	t.recordAction(nil, "delete the CRDs, stop the manager first: %v", stopFirst)
+	t.user.record(nil, "delete the CRDs, stop the manager first: %v", stopFirst)
 	if stopFirst {
 		t.stopManager()
 	}
 	t.crdsDeleted = true
 	for _, crd := range t.crds {
 		if err := t.userClient.Delete(t.ctx, crd.DeepCopy()); err != nil {
-			t.recordAction(err, "delete %s", crd.GetName())
+			t.user.record(err, "delete %s", crd.GetName())
 		}
 	}
 }
@@ -37,7 +36,7 @@ func (t *trial) reinstallCRDs() {
 	t.stopManager()
 	for _, crd := range t.crds {
 		t.eventually(func() error {
-			t.removeFinalizers()
+			t.user.removeFinalizers()
 			return t.userClient.Get(t.ctx, client.ObjectKeyFromObject(crd), crd.DeepCopy())
 		}).Should(MatchError(apierrors.IsNotFound, "IsNotFound"), "waiting for the deletion of CRD %s", crd.GetName())
 	}
@@ -52,16 +51,5 @@ func (t *trial) reinstallCRDs() {
 			Should(Succeed(), "waiting until the API server serves %T", list)
 	}
 	t.crdsDeleted = false
-	t.recordAction(nil, "install the CRDs")
-}
-
-// removeFinalizers removes the finalizers of the trial's Servers.
-func (t *trial) removeFinalizers() {
-	var servers v1alpha1.ServerList
-	if t.userClient.List(t.ctx, &servers, client.InNamespace(t.namespace)) != nil {
-		return
-	}
-	for i := range servers.Items {
-		_ = t.userClient.Patch(t.ctx, &servers.Items[i], client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`)))
-	}
+	t.user.record(nil, "install the CRDs")
 }

@@ -27,7 +27,7 @@ const (
 // install creates the operator's namespace, ServiceAccount, Role and bindings, like `make deploy`.
 // All trials share the CRDs and the ClusterRole.
 func (t *trial) install() {
-	t.recordAction(nil, "install the operator")
+	t.user.record(nil, "install the operator")
 	subjects := []rbacv1.Subject{{Kind: "ServiceAccount", Namespace: t.operatorNamespace, Name: managerAccount}}
 	objects := []client.Object{
 		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: t.operatorNamespace}},
@@ -60,26 +60,26 @@ func (t *trial) clusterRoleBinding(subjects []rbacv1.Subject) *rbacv1.ClusterRol
 
 // uninstall deletes the operator and the Spawnery objects. In half of the cases, it stops the
 // manager first.
-func (t *trial) uninstall() {
+func uninstall(t *trial) {
 	stopFirst := t.random.IntN(2) == 0
 	if t.uninstalled {
 		return
 	}
 	t.counters.increment(uninstalls)
-	t.recordAction(nil, "uninstall the operator, stop the manager first: %v", stopFirst)
+	t.user.record(nil, "uninstall the operator, stop the manager first: %v", stopFirst)
 	if stopFirst {
 		t.stopManager()
 	}
 	for _, object := range []client.Object{
-		&v1alpha1.ServerGroup{ObjectMeta: t.objectMeta(groupName)}, &v1alpha1.ServerGroup{ObjectMeta: t.objectMeta(lobbyName)},
-		&v1alpha1.ProxyGroup{ObjectMeta: t.objectMeta(proxyGroupName)}, &v1alpha1.Network{ObjectMeta: t.objectMeta(networkName)},
+		&v1alpha1.ServerGroup{ObjectMeta: t.user.objectMeta(groupName)}, &v1alpha1.ServerGroup{ObjectMeta: t.user.objectMeta(lobbyName)},
+		&v1alpha1.ProxyGroup{ObjectMeta: t.user.objectMeta(proxyGroupName)}, &v1alpha1.Network{ObjectMeta: t.user.objectMeta(networkName)},
 		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: t.operatorNamespace}}, t.clusterRoleBinding(nil),
 	} {
 		if err := client.IgnoreNotFound(t.userClient.Delete(t.ctx, object)); err != nil {
-			t.recordAction(err, "delete %T %s", object, object.GetName())
+			t.user.record(err, "delete %T %s", object, object.GetName())
 		}
 	}
-	for _, server := range t.listServers() {
+	for _, server := range t.user.listServers() {
 		_ = t.userClient.Delete(t.ctx, &server)
 	}
 	if !stopFirst {

@@ -39,16 +39,16 @@ func (t *trial) randomRepository() v1alpha1.BackupRepository {
 func (t *trial) createBackup(spec v1alpha1.BackupSpec) {
 	t.runs++
 	spec.GroupRef.Name, spec.Repository = groupName, t.randomRepository()
-	backup := &v1alpha1.Backup{ObjectMeta: t.objectMeta("backup-" + strconv.Itoa(t.runs)), Spec: spec}
-	t.recordAction(t.userClient.Create(t.ctx, backup), "create Backup %s of %s", backup.Name, backuprun.PlannedClaim(backup, &v1alpha1.ServerGroup{
-		ObjectMeta: t.objectMeta(groupName),
+	backup := &v1alpha1.Backup{ObjectMeta: t.user.objectMeta("backup-" + strconv.Itoa(t.runs)), Spec: spec}
+	t.user.record(t.userClient.Create(t.ctx, backup), "create Backup %s of %s", backup.Name, backuprun.PlannedClaim(backup, &v1alpha1.ServerGroup{
+		ObjectMeta: t.user.objectMeta(groupName),
 	}))
 }
 
 // backUp backs up the first ordinal, and in half of the cases also a random claim.
-func (t *trial) backUp() {
+func backUp(t *trial) {
 	t.createBackup(v1alpha1.BackupSpec{Ordinal: new(int32(0))})
-	claim, found := pick(t, t.listClaims())
+	claim, found := pick(t, t.user.listClaims())
 	if t.random.IntN(2) == 0 {
 		if !found {
 			claim.Name = "missing"
@@ -58,54 +58,54 @@ func (t *trial) backUp() {
 }
 
 // backUpStoppedWorld stops the group, and then lets a backup race with the start of the first server.
-func (t *trial) backUpStoppedWorld() {
-	t.editGroup(func(g *v1alpha1.ServerGroup) { g.Spec.Replicas = new(int32(0)) }, "scale %s to 0 replicas", groupName)
+func backUpStoppedWorld(t *trial) {
+	t.user.editGroup(func(g *v1alpha1.ServerGroup) { g.Spec.Replicas = new(int32(0)) }, "scale %s to 0 replicas", groupName)
 	t.waitForGroup(1500 * time.Millisecond)
 	t.createBackup(v1alpha1.BackupSpec{Ordinal: new(int32(0))})
 	sleep(t.ctx, time.Duration(t.random.IntN(60))*time.Millisecond)
-	t.editGroup(func(g *v1alpha1.ServerGroup) { g.Spec.Replicas = new(int32(1)) }, "scale %s to 1 replica", groupName)
+	t.user.editGroup(func(g *v1alpha1.ServerGroup) { g.Spec.Replicas = new(int32(1)) }, "scale %s to 1 replica", groupName)
 }
 
 func (t *trial) createRestore(claim string) {
 	t.runs++
-	restore := &v1alpha1.Restore{ObjectMeta: t.objectMeta("restore-" + strconv.Itoa(t.runs)), Spec: v1alpha1.RestoreSpec{
+	restore := &v1alpha1.Restore{ObjectMeta: t.user.objectMeta("restore-" + strconv.Itoa(t.runs)), Spec: v1alpha1.RestoreSpec{
 		GroupRef: v1alpha1.GroupReference{Name: groupName}, Source: v1alpha1.RestoreSource{Ordinal: new(int32(0))},
 		Repository: t.randomRepository(), ClaimName: claim, Size: new(resource.MustParse("1Gi")), StorageClassName: new(expandableClass),
 	}}
-	t.recordAction(t.userClient.Create(t.ctx, restore), "create Restore %s to claim %s", restore.Name, claim)
+	t.user.record(t.userClient.Create(t.ctx, restore), "create Restore %s to claim %s", restore.Name, claim)
 }
 
 // restoreWorld gives the first ordinal a new claim, and restores to that claim. In half of the cases,
 // it deletes a Server, so that its replacement meets the unfinished claim.
-func (t *trial) restoreWorld() {
+func restoreWorld(t *trial) {
 	name := restorePrefix + strconv.Itoa(t.runs+1)
 	t.createRestore(name)
-	t.editGroup(func(g *v1alpha1.ServerGroup) { assignClaim(g, 0, name) }, "give ordinal 0 the claim %s", name)
+	t.user.editGroup(func(g *v1alpha1.ServerGroup) { assignClaim(g, 0, name) }, "give ordinal 0 the claim %s", name)
 	if t.random.IntN(2) == 0 {
-		t.deleteServer()
+		deleteServer(t)
 	}
 }
 
 // restoreOverClaim tries to restore to a claim that exists.
-func (t *trial) restoreOverClaim() {
-	existing := slices.DeleteFunc(t.listClaims(), func(claim corev1.PersistentVolumeClaim) bool { return strings.HasSuffix(claim.Name, "-data") })
+func restoreOverClaim(t *trial) {
+	existing := slices.DeleteFunc(t.user.listClaims(), func(claim corev1.PersistentVolumeClaim) bool { return strings.HasSuffix(claim.Name, "-data") })
 	claim, found := pick(t, existing)
 	if !found {
 		t.imports++
 		claim.Name = importPrefix + strconv.Itoa(t.imports)
-		t.createImportedClaim(claim.Name)
+		t.user.createImportedClaim(claim.Name)
 	}
 	t.createRestore(claim.Name)
 }
 
 // drill tests the snapshot of the first ordinal. The monitor takes a drill that mounts a claim for a writer.
-func (t *trial) drill() {
+func drill(t *trial) {
 	t.runs++
-	drill := &v1alpha1.Restore{ObjectMeta: t.objectMeta("drill-" + strconv.Itoa(t.runs)), Spec: v1alpha1.RestoreSpec{
+	drill := &v1alpha1.Restore{ObjectMeta: t.user.objectMeta("drill-" + strconv.Itoa(t.runs)), Spec: v1alpha1.RestoreSpec{
 		GroupRef: v1alpha1.GroupReference{Name: groupName}, Source: v1alpha1.RestoreSource{Ordinal: new(int32(0))},
 		Repository: t.randomRepository(), Size: new(resource.MustParse("1Gi")), Drill: new(true),
 	}}
-	t.recordAction(t.userClient.Create(t.ctx, drill), "create drill %s", drill.Name)
+	t.user.record(t.userClient.Create(t.ctx, drill), "create drill %s", drill.Name)
 }
 
 // unfinishedRuns returns the Backups and Restores that have not ended.
@@ -127,11 +127,11 @@ func (t *trial) unfinishedRuns() []*backuprun.Run {
 	return slices.DeleteFunc(all, func(run *backuprun.Run) bool { return run.Status.Phase.Ended() })
 }
 
-func (t *trial) deleteRun() {
+func deleteRun(t *trial) {
 	run, found := pick(t, t.unfinishedRuns())
 	policy := t.randomPropagation()
 	if found {
-		t.recordAction(t.userClient.Delete(t.ctx, run.Object, client.PropagationPolicy(policy)), "delete %s %s, %s", run.Kind, run.GetName(), policy)
+		t.user.record(t.userClient.Delete(t.ctx, run.Object, client.PropagationPolicy(policy)), "delete %s %s, %s", run.Kind, run.GetName(), policy)
 	}
 }
 
@@ -152,8 +152,8 @@ func (t *trial) abandonFailedRestores(group *v1alpha1.ServerGroup) {
 			continue
 		}
 		var claim corev1.PersistentVolumeClaim
-		if t.userClient.Get(t.ctx, t.key(entry.Name), &claim) != nil || claims.IsRestoring(&claim) {
-			t.resetClaims()
+		if t.userClient.Get(t.ctx, t.user.key(entry.Name), &claim) != nil || claims.IsRestoring(&claim) {
+			resetClaims(t)
 			return
 		}
 	}
@@ -164,22 +164,12 @@ func (t *trial) checkRunsEnded() error {
 	if unfinished := t.unfinishedRuns(); len(unfinished) > 0 {
 		return fmt.Errorf("%s %s has not ended: %+v", unfinished[0].Kind, unfinished[0].GetName(), unfinished[0].Status.Conditions)
 	}
-	for _, pod := range t.listPods() {
-		if podspec.IsRunPod(&pod) && metav1.GetControllerOf(&pod) != nil && !t.ownerIsGone(&pod) {
+	for _, pod := range t.user.listPods() {
+		if podspec.IsRunPod(&pod) && metav1.GetControllerOf(&pod) != nil && !t.user.ownerIsGone(&pod) {
 			return fmt.Errorf("pod %s is left over", pod.Name)
 		}
 	}
 	return nil
-}
-
-// ownerIsGone reports whether a run's pod is left to the garbage collector, which is slow to notice
-// a kind whose CRD was created again.
-func (t *trial) ownerIsGone(pod *corev1.Pod) bool {
-	var owner client.Object = &v1alpha1.Backup{}
-	if !isBackup(pod) {
-		owner = &v1alpha1.Restore{}
-	}
-	return t.userClient.Get(t.ctx, t.key(metav1.GetControllerOf(pod).Name), owner) != nil
 }
 
 // finishRun ends the pod of a run after a while. One in eight fails, and one in eight is killed.

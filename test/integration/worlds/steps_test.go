@@ -38,59 +38,42 @@ type step struct {
 // longer repeats the same trial.
 func steps() []step {
 	return []step{
-		{5, (*trial).deleteGroup},
-		{8, (*trial).createGroup},
-		{8, (*trial).recreateGroup},
-		{7, (*trial).changeReplicas},
-		{4, (*trial).changeImage},
-		{8, (*trial).changeSize},
-		{7, (*trial).deleteServer},
-		{3, (*trial).stripServer},
-		{4, (*trial).copyServer},
-		{7, (*trial).deletePod},
-		{4, (*trial).finishPod},
-		{3, (*trial).deleteNetwork},
-		{5, (*trial).createNetwork},
-		{1, (*trial).createProxies},
-		{2, (*trial).deleteProxies},
-		{1, (*trial).createLobby},
-		{4, (*trial).createClaim},
-		{4, (*trial).unlabelClaim},
-		{2, (*trial).growClaim},
-		{8, (*trial).importClaim},
-		{8, (*trial).swapClaims},
-		{2, (*trial).resetClaims},
-		{3, (*trial).createRival},
-		{8, (*trial).backUp},
-		{3, (*trial).backUpStoppedWorld},
-		{7, (*trial).restoreWorld},
-		{3, (*trial).restoreOverClaim},
-		{2, (*trial).drill},
-		{5, (*trial).deleteRun},
-		{1, (*trial).uninstall},
-		{3, (*trial).restartManager},
-		{10, (*trial).crashManager},
-		{10, (*trial).failRequests},
-		{9, (*trial).delayWatch},
-		{4, (*trial).setNodeFaults},
+		{5, deleteGroup},
+		{8, createGroup},
+		{8, recreateGroup},
+		{7, changeReplicas},
+		{4, changeImage},
+		{8, changeSize},
+		{7, deleteServer},
+		{3, stripServer},
+		{4, copyServer},
+		{7, deletePod},
+		{4, finishPod},
+		{3, deleteNetwork},
+		{5, createNetwork},
+		{1, createProxies},
+		{2, deleteProxies},
+		{1, createLobby},
+		{4, createClaim},
+		{4, unlabelClaim},
+		{2, growClaim},
+		{8, importClaim},
+		{8, swapClaims},
+		{2, resetClaims},
+		{3, createRival},
+		{8, backUp},
+		{3, backUpStoppedWorld},
+		{7, restoreWorld},
+		{3, restoreOverClaim},
+		{2, drill},
+		{5, deleteRun},
+		{1, uninstall},
+		{3, restartManager},
+		{10, crashManager},
+		{10, failRequests},
+		{9, delayWatch},
+		{4, setNodeFaults},
 	}
-}
-
-// recordAction adds a user's action and its error, if any, to the history.
-func (t *trial) recordAction(err error, format string, args ...any) {
-	line := "user: " + fmt.Sprintf(format, args...)
-	if err != nil {
-		line += ": " + err.Error()
-	}
-	t.monitor.record(time.Now(), "%s", line)
-}
-
-func (t *trial) objectMeta(name string) metav1.ObjectMeta {
-	return metav1.ObjectMeta{Namespace: t.namespace, Name: name}
-}
-
-func (t *trial) key(name string) client.ObjectKey {
-	return client.ObjectKey{Namespace: t.namespace, Name: name}
 }
 
 // pick returns a random item, or false if the list is empty. It always draws exactly one random
@@ -117,19 +100,17 @@ func (t *trial) randomSize() resource.Quantity {
 	return resource.MustParse(picked)
 }
 
-func (t *trial) createNetwork() {
-	err := t.userClient.Create(t.ctx, &v1alpha1.Network{ObjectMeta: t.objectMeta(networkName)})
-	t.recordAction(err, "create Network %s", networkName)
+func createNetwork(t *trial) {
+	err := t.userClient.Create(t.ctx, &v1alpha1.Network{ObjectMeta: t.user.objectMeta(networkName)})
+	t.user.record(err, "create Network %s", networkName)
 }
 
-func (t *trial) deleteNetwork() {
-	policy := t.randomPropagation()
-	err := t.userClient.Delete(t.ctx, &v1alpha1.Network{ObjectMeta: t.objectMeta(networkName)}, client.PropagationPolicy(policy))
-	t.recordAction(err, "delete Network %s, %s", networkName, policy)
+func deleteNetwork(t *trial) {
+	t.user.delete("Network", &v1alpha1.Network{ObjectMeta: t.user.objectMeta(networkName)}, t.randomPropagation())
 }
 
-func (t *trial) createGroup() {
-	group := &v1alpha1.ServerGroup{ObjectMeta: t.objectMeta(groupName)}
+func createGroup(t *trial) {
+	group := &v1alpha1.ServerGroup{ObjectMeta: t.user.objectMeta(groupName)}
 	size := t.randomSize()
 	if t.groupsCreated++; t.groupsCreated > 1 && t.random.IntN(2) == 0 {
 		// Recreate the group with the smallest size, which may be less than its existing claims
@@ -142,7 +123,7 @@ func (t *trial) createGroup() {
 	}
 	group.Spec = persistentSpec(1+t.random.Int32N(maxReplicas), size, class)
 	err := t.userClient.Create(t.ctx, group)
-	t.recordAction(err, "create ServerGroup %s: %d replicas of %s of class %s", groupName, *group.Spec.Replicas, &size, class)
+	t.user.record(err, "create ServerGroup %s: %d replicas of %s of class %s", groupName, *group.Spec.Replicas, &size, class)
 }
 
 func persistentSpec(replicas int32, size resource.Quantity, class string) v1alpha1.ServerGroupSpec {
@@ -157,60 +138,46 @@ func persistentSpec(replicas int32, size resource.Quantity, class string) v1alph
 	}
 }
 
-func (t *trial) deleteGroup() {
-	policy := t.randomPropagation()
-	err := t.userClient.Delete(t.ctx, &v1alpha1.ServerGroup{ObjectMeta: t.objectMeta(groupName)}, client.PropagationPolicy(policy))
-	t.recordAction(err, "delete ServerGroup %s, %s", groupName, policy)
+func deleteGroup(t *trial) {
+	t.user.delete("ServerGroup", &v1alpha1.ServerGroup{ObjectMeta: t.user.objectMeta(groupName)}, t.randomPropagation())
 }
 
 // recreateGroup deletes the group, waits up to a second for the deletion, and creates it with a new
 // random spec. In half of the cases, it first increases the storage size.
-func (t *trial) recreateGroup() {
+func recreateGroup(t *trial) {
 	if t.random.IntN(2) == 0 {
 		largest := resource.MustParse("3Gi")
-		t.editGroup(func(g *v1alpha1.ServerGroup) { g.Spec.Storage.Size = &largest }, "set the storage size of %s to %s", groupName, &largest)
+		t.user.editGroup(func(g *v1alpha1.ServerGroup) { g.Spec.Storage.Size = &largest }, "set the storage size of %s to %s", groupName, &largest)
 		t.waitForGroup(300 * time.Millisecond)
 	}
-	t.deleteGroup()
+	deleteGroup(t)
 	deleted := func() bool {
-		return apierrors.IsNotFound(t.userClient.Get(t.ctx, t.key(groupName), &v1alpha1.ServerGroup{}))
+		return apierrors.IsNotFound(t.userClient.Get(t.ctx, t.user.key(groupName), &v1alpha1.ServerGroup{}))
 	}
 	for deadline := time.Now().Add(time.Second); time.Now().Before(deadline) && !deleted(); {
 		t.triggerReconcile()
 		sleep(t.ctx, 50*time.Millisecond)
 	}
-	t.createGroup()
+	createGroup(t)
 }
 
-// editGroup patches the group. The patch cannot conflict with the manager's writes.
-func (t *trial) editGroup(change func(*v1alpha1.ServerGroup), format string, args ...any) {
-	before := &v1alpha1.ServerGroup{}
-	err := t.userClient.Get(t.ctx, t.key(groupName), before)
-	if err == nil {
-		after := before.DeepCopy()
-		change(after)
-		err = t.userClient.Patch(t.ctx, after, client.MergeFrom(before))
-	}
-	t.recordAction(err, format, args...)
-}
-
-func (t *trial) changeReplicas() {
+func changeReplicas(t *trial) {
 	replicas := t.random.Int32N(maxReplicas + 1)
-	t.editGroup(func(g *v1alpha1.ServerGroup) { g.Spec.Replicas = &replicas }, "scale %s to %d replicas", groupName, replicas)
+	t.user.editGroup(func(g *v1alpha1.ServerGroup) { g.Spec.Replicas = &replicas }, "scale %s to %d replicas", groupName, replicas)
 }
 
-func (t *trial) changeImage() {
+func changeImage(t *trial) {
 	image := imagePrefix + string(rune('0'+t.random.IntN(3)))
-	t.editGroup(func(g *v1alpha1.ServerGroup) { g.Spec.Image = image }, "set the image of %s to %s", groupName, image)
+	t.user.editGroup(func(g *v1alpha1.ServerGroup) { g.Spec.Image = image }, "set the image of %s to %s", groupName, image)
 }
 
-func (t *trial) changeSize() {
+func changeSize(t *trial) {
 	size := t.randomSize()
-	t.editGroup(func(g *v1alpha1.ServerGroup) { g.Spec.Storage.Size = &size }, "set the storage size of %s to %s", groupName, &size)
+	t.user.editGroup(func(g *v1alpha1.ServerGroup) { g.Spec.Storage.Size = &size }, "set the storage size of %s to %s", groupName, &size)
 }
 
-func (t *trial) createLobby() {
-	group := &v1alpha1.ServerGroup{ObjectMeta: t.objectMeta(lobbyName)}
+func createLobby(t *trial) {
+	group := &v1alpha1.ServerGroup{ObjectMeta: t.user.objectMeta(lobbyName)}
 	group.Spec = v1alpha1.ServerGroupSpec{
 		NetworkRef: v1alpha1.NetworkReference{Name: networkName},
 		Type:       v1alpha1.GroupEphemeral, Image: imagePrefix + "0", MaxPlayers: seats,
@@ -219,14 +186,14 @@ func (t *trial) createLobby() {
 		TerminationGracePeriodSeconds: 1,
 	}
 	err := t.userClient.Create(t.ctx, group)
-	t.recordAction(err, "create ServerGroup %s", lobbyName)
+	t.user.record(err, "create ServerGroup %s", lobbyName)
 	if err == nil {
 		t.counters.increment(lobbiesCreated)
 	}
 }
 
-func (t *trial) createProxies() {
-	group := &v1alpha1.ProxyGroup{ObjectMeta: t.objectMeta(proxyGroupName)}
+func createProxies(t *trial) {
+	group := &v1alpha1.ProxyGroup{ObjectMeta: t.user.objectMeta(proxyGroupName)}
 	group.Spec = v1alpha1.ProxyGroupSpec{
 		NetworkRef: v1alpha1.NetworkReference{Name: networkName},
 		Replicas:   1,
@@ -235,45 +202,27 @@ func (t *trial) createProxies() {
 		Drain:      v1alpha1.ProxyDrain{TimeoutSeconds: clockSpeed},
 	}
 	err := t.userClient.Create(t.ctx, group)
-	t.recordAction(err, "create ProxyGroup %s", proxyGroupName)
+	t.user.record(err, "create ProxyGroup %s", proxyGroupName)
 	if err == nil {
 		t.counters.increment(proxyGroupsCreated)
 	}
 }
 
-func (t *trial) deleteProxies() {
-	policy := t.randomPropagation()
-	err := t.userClient.Delete(t.ctx, &v1alpha1.ProxyGroup{ObjectMeta: t.objectMeta(proxyGroupName)}, client.PropagationPolicy(policy))
-	t.recordAction(err, "delete ProxyGroup %s, %s", proxyGroupName, policy)
+func deleteProxies(t *trial) {
+	t.user.delete("ProxyGroup", &v1alpha1.ProxyGroup{ObjectMeta: t.user.objectMeta(proxyGroupName)}, t.randomPropagation())
 }
 
-// listServers returns the Servers of the Persistent group.
-func (t *trial) listServers() []v1alpha1.Server {
-	var list v1alpha1.ServerList
-	if err := t.userClient.List(t.ctx, &list, client.InNamespace(t.namespace)); err != nil {
-		t.recordAction(err, "list Servers")
-	}
-	var found []v1alpha1.Server
-	for i := range list.Items {
-		if list.Items[i].Spec.GroupRef.Name == groupName {
-			found = append(found, list.Items[i])
-		}
-	}
-	return found
-}
-
-func (t *trial) deleteServer() {
-	server, found := pick(t, t.listServers())
+func deleteServer(t *trial) {
+	server, found := pick(t, t.user.listServers())
 	policy := t.randomPropagation()
 	if found {
-		err := t.userClient.Delete(t.ctx, &server, client.PropagationPolicy(policy))
-		t.recordAction(err, "delete Server %s, %s", server.Name, policy)
+		t.user.delete("Server", &server, policy)
 	}
 }
 
 // stripServer removes either the owner references or the labels of a random Server.
-func (t *trial) stripServer() {
-	server, found := pick(t, t.listServers())
+func stripServer(t *trial) {
+	server, found := pick(t, t.user.listServers())
 	removeOwner := t.random.IntN(2) == 0
 	if !found {
 		return
@@ -285,37 +234,29 @@ func (t *trial) stripServer() {
 	} else {
 		server.Labels = nil
 	}
-	t.recordAction(t.userClient.Patch(t.ctx, &server, client.MergeFrom(before)), "remove the %s of Server %s", removed, server.Name)
+	t.user.record(t.userClient.Patch(t.ctx, &server, client.MergeFrom(before)), "remove the %s of Server %s", removed, server.Name)
 }
 
 // copyServer creates a second Server for an ordinal, like a user who applies the output of kubectl
 // get under a new name. In one of four cases, it uses the ordinal's normal name, such as
 // survival-0.
-func (t *trial) copyServer() {
-	server, found := pick(t, t.listServers())
+func copyServer(t *trial) {
+	server, found := pick(t, t.user.listServers())
 	useRegularName := t.random.IntN(4) == 0
 	if !found || server.Spec.Ordinal == nil {
 		return
 	}
 	t.serverCopies++
-	duplicate := &v1alpha1.Server{ObjectMeta: t.objectMeta(fmt.Sprintf("%s-copy-%d", groupName, t.serverCopies)), Spec: server.Spec}
+	duplicate := &v1alpha1.Server{ObjectMeta: t.user.objectMeta(fmt.Sprintf("%s-copy-%d", groupName, t.serverCopies)), Spec: server.Spec}
 	if useRegularName {
 		duplicate.Name = podspec.PersistentServerName(groupName, *server.Spec.Ordinal)
 	}
 	duplicate.Labels, duplicate.OwnerReferences, duplicate.Finalizers = server.Labels, server.OwnerReferences, server.Finalizers
-	t.recordAction(t.userClient.Create(t.ctx, duplicate), "copy Server %s to %s, ordinal %d", server.Name, duplicate.Name, *duplicate.Spec.Ordinal)
+	t.user.record(t.userClient.Create(t.ctx, duplicate), "copy Server %s to %s, ordinal %d", server.Name, duplicate.Name, *duplicate.Spec.Ordinal)
 }
 
-func (t *trial) listPods() []corev1.Pod {
-	var list corev1.PodList
-	if err := t.userClient.List(t.ctx, &list, client.InNamespace(t.namespace)); err != nil {
-		t.recordAction(err, "list pods")
-	}
-	return list.Items
-}
-
-func (t *trial) deletePod() {
-	pod, found := pick(t, t.listPods())
+func deletePod(t *trial) {
+	pod, found := pick(t, t.user.listPods())
 	force := t.random.IntN(2) == 0
 	if !found {
 		return
@@ -324,12 +265,12 @@ func (t *trial) deletePod() {
 	if force {
 		options = append(options, client.GracePeriodSeconds(0))
 	}
-	t.recordAction(t.userClient.Delete(t.ctx, &pod, options...), "delete pod %s, force: %v", pod.Name, force)
+	t.user.record(t.userClient.Delete(t.ctx, &pod, options...), "delete pod %s, force: %v", pod.Name, force)
 }
 
 // finishPod terminates a pod's containers, successfully or with an error.
-func (t *trial) finishPod() {
-	pod, found := pick(t, t.listPods())
+func finishPod(t *trial) {
+	pod, found := pick(t, t.user.listPods())
 	succeeded := t.random.IntN(2) == 0
 	if !found {
 		return
@@ -345,10 +286,10 @@ func (t *trial) finishPod() {
 		pod.Status.ContainerStatuses[i].State = corev1.ContainerState{Terminated: &terminated}
 		pod.Status.ContainerStatuses[i].Ready = false
 	}
-	t.recordAction(t.userClient.Status().Update(t.ctx, &pod), "set pod %s to %s", pod.Name, pod.Status.Phase)
+	t.user.record(t.userClient.Status().Update(t.ctx, &pod), "set pod %s to %s", pod.Name, pod.Status.Phase)
 }
 
-func (t *trial) restartManager() {
+func restartManager(t *trial) {
 	if t.manager != nil {
 		t.stopManager()
 		sleep(t.ctx, time.Duration(t.random.IntN(100))*time.Millisecond)
@@ -356,20 +297,20 @@ func (t *trial) restartManager() {
 	}
 }
 
-func (t *trial) crashManager() {
+func crashManager(t *trial) {
 	if writes := 1 + t.random.IntN(12); t.manager != nil {
 		t.manager.faults.crashAtWrite(writes)
 	}
 }
 
-func (t *trial) failRequests() {
+func failRequests(t *trial) {
 	if requests := 10 + t.random.IntN(60); t.manager != nil {
 		t.monitor.record(time.Now(), "API server: fails some of the next %d requests", requests)
 		t.manager.faults.failRequests(requests)
 	}
 }
 
-func (t *trial) delayWatch() {
+func delayWatch(t *trial) {
 	resource, _ := pick(t, []string{"pods", "servers", "persistentvolumeclaims", "servergroups", "networks", "backups", "restores"})
 	delay := time.Duration(100+t.random.IntN(900)) * time.Millisecond
 	if t.manager != nil {
@@ -379,7 +320,7 @@ func (t *trial) delayWatch() {
 	}
 }
 
-func (t *trial) setNodeFaults() {
+func setNodeFaults(t *trial) {
 	unreachable, volumesStuck := t.random.IntN(2) == 0, t.random.IntN(3) == 0
 	t.monitor.record(time.Now(), "node: unreachable: %v, volumes stuck: %v", unreachable, volumesStuck)
 	t.node.setFaults(unreachable, volumesStuck)

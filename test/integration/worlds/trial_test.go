@@ -57,6 +57,7 @@ type trial struct {
 	start   time.Time
 	clock   fastClock
 	monitor *monitor
+	user    *user
 	node    *fakeNode
 	logs    logBuffer
 	// manager is nil while no manager is running.
@@ -119,6 +120,7 @@ func (t *trial) run() {
 	t.start = time.Now()
 	t.clock = fastClock{start: t.start}
 	t.monitor = newMonitor(t.start, t.counters)
+	t.user = &user{Gomega: t.Gomega, ctx: t.ctx, client: t.userClient, kube: t.kube, namespace: t.namespace, monitor: t.monitor, counters: t.counters}
 	t.node = newFakeNode(t, rand.New(rand.NewPCG(t.seed, 1<<32)))
 
 	var watches sync.WaitGroup
@@ -134,7 +136,7 @@ func (t *trial) run() {
 	t.setUp()
 	t.takeSteps()
 	t.restore()
-	t.monitor.checkFinalClaims(time.Now(), t.listClaims())
+	t.monitor.checkFinalClaims(time.Now(), t.user.listClaims())
 }
 
 // startWatches sends every event of the namespace's claims and pods to the monitor, and then to the
@@ -176,13 +178,13 @@ func (t *trial) handleEvent(event watch.Event) {
 // setUp installs the operator and creates a network with a Persistent group.
 func (t *trial) setUp() {
 	t.install()
-	t.createNetwork()
-	t.createGroup()
+	createNetwork(t)
+	createGroup(t)
 	if t.random.IntN(5) == 0 {
-		t.createLobby()
+		createLobby(t)
 	}
 	if t.random.IntN(5) == 0 {
-		t.createProxies()
+		createProxies(t)
 	}
 	t.startManager()
 	t.waitForGroup(1500 * time.Millisecond)
@@ -204,16 +206,16 @@ func (t *trial) takeStep(i, count int) {
 	first, middle, last := i == 0, i == count/2, i == count-1
 	switch {
 	case middle && t.deletesCRDs:
-		t.deleteCRDs()
+		deleteCRDs(t)
 	case middle && t.seed%trialsPerUninstall == 0:
-		t.uninstall()
+		uninstall(t)
 	case first && t.seed%trialsPerRun == 1:
 		t.waitForGroup(time.Second)
-		t.backUp()
+		backUp(t)
 	case first && t.seed%trialsPerRun == 2:
-		t.backUpStoppedWorld()
+		backUpStoppedWorld(t)
 	case last && t.seed%trialsPerRun == 3:
-		t.restoreWorld()
+		restoreWorld(t)
 	default:
 		t.takeRandomStep()
 	}
@@ -250,7 +252,7 @@ func (t *trial) pause() {
 func (t *trial) waitForGroup(limit time.Duration) {
 	ctx, cancel := context.WithTimeout(t.ctx, limit)
 	defer cancel()
-	for ctx.Err() == nil && t.checkGroupRunning() != nil {
+	for ctx.Err() == nil && t.user.checkGroupRunning() != nil {
 		sleep(ctx, 50*time.Millisecond)
 	}
 }
@@ -260,9 +262,9 @@ func (t *trial) waitForGroup(limit time.Duration) {
 // fastClock.
 func (t *trial) triggerReconcile() {
 	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata":{"annotations":{"worlds.test/trigger":"%d"}}}`, time.Now().UnixNano()))
-	_ = t.userClient.Patch(t.ctx, &v1alpha1.Network{ObjectMeta: t.objectMeta(networkName)}, patch)
-	_ = t.userClient.Patch(t.ctx, &v1alpha1.ServerGroup{ObjectMeta: t.objectMeta(groupName)}, patch)
-	for _, server := range t.listServers() {
+	_ = t.userClient.Patch(t.ctx, &v1alpha1.Network{ObjectMeta: t.user.objectMeta(networkName)}, patch)
+	_ = t.userClient.Patch(t.ctx, &v1alpha1.ServerGroup{ObjectMeta: t.user.objectMeta(groupName)}, patch)
+	for _, server := range t.user.listServers() {
 		_ = t.userClient.Patch(t.ctx, &server, patch)
 	}
 	t.triggerRuns(patch)
@@ -278,6 +280,6 @@ func (t *trial) cleanUp() {
 	} {
 		_ = t.userClient.DeleteAllOf(t.ctx, kind, inNamespace)
 	}
-	t.removeFinalizers()
+	t.user.removeFinalizers()
 	_ = t.userClient.DeleteAllOf(t.ctx, &corev1.Pod{}, inNamespace, client.GracePeriodSeconds(0))
 }
