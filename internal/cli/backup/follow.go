@@ -16,9 +16,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/await"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/cli/waiting"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -81,7 +81,7 @@ func explain(conditions []metav1.Condition) string {
 
 // follower waits for runs, and prints their progress to stderr.
 type follower struct {
-	waiting.Command
+	await.Command
 
 	started time.Time
 	// logsDenied is true if the caller may not read pods or their logs.
@@ -102,7 +102,7 @@ func (f *follower) command(arguments string) string {
 
 // follow updates a run's object until the run has ended. It returns an error only if it stops earlier.
 func (f *follower) follow(ctx context.Context, r *run) error {
-	return f.FollowAccepted(ctx, waiting.Task{
+	return f.FollowAccepted(ctx, await.Task{
 		Name: r.String(), Started: f.started,
 		Watch: f.command(fmt.Sprintf("get mc%s %s --watch", strings.ToLower(r.kind), r.object.GetName())),
 		Poll: func(ctx context.Context) (bool, error) {
@@ -179,7 +179,7 @@ func (f *follower) readLog(ctx context.Context, r *run) (string, error) {
 		return "", err
 	}
 	// A node that does not answer must not hold up the next poll for long.
-	ctx, cancel := context.WithTimeout(ctx, 10*waiting.PollInterval)
+	ctx, cancel := context.WithTimeout(ctx, 10*await.PollInterval)
 	defer cancel()
 	log, err := api.GetLogs(pods.Items[0].Name, &corev1.PodLogOptions{Container: podspec.ContainerRestic, Timestamps: true, TailLines: new(logLines)}).Do(ctx).Raw()
 	return string(log), err

@@ -15,14 +15,14 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/spawnery/spawnery-operator/internal/cli/await"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/cli/waiting"
 )
 
 // operation is one run of a command.
 type operation struct {
-	waiting.Command
+	await.Command
 
 	yes bool
 }
@@ -85,7 +85,7 @@ type progress struct {
 }
 
 // task returns a task that prints each change of the progress. The name says what is followed.
-func (o *operation) task(name string, check func(context.Context) (progress, error)) waiting.Task {
+func (o *operation) task(name string, check func(context.Context) (progress, error)) await.Task {
 	var last progress
 	poll := func(ctx context.Context) (bool, error) {
 		current, err := check(ctx)
@@ -105,7 +105,7 @@ func (o *operation) task(name string, check func(context.Context) (progress, err
 		last.stage, last.text = max(last.stage, current.stage), current.text
 		return current.stage == done, nil
 	}
-	return waiting.Task{
+	return await.Task{
 		Name: name, Watch: cluster.Hint(o.Cmd, "status", "--watch"), Started: time.Now(),
 		Poll: poll, Reacted: func() bool { return last.stage != requested },
 	}

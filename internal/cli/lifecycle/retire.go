@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/await"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
-	"github.com/spawnery/spawnery-operator/internal/cli/waiting"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 )
 
@@ -80,7 +80,7 @@ func (r *retirementChange) run(ctx context.Context) error {
 		return fmt.Errorf("annotating server %s: %w", r.server.Name, cluster.NameRole(err, "spawnery-admin"))
 	}
 	err = r.Follow(ctx, r.task("the request to "+r.Cmd.Name()+" "+r.server.Name, r.check))
-	if errors.Is(err, waiting.ErrNoManager) {
+	if errors.Is(err, await.ErrNoManager) {
 		return r.withdraw(ctx)
 	}
 	return err
@@ -153,10 +153,10 @@ func (r *retirementChange) withdraw(ctx context.Context) error {
 	})
 	switch {
 	case err != nil:
-		return fmt.Errorf("%w, and the request could not be withdrawn: %w", waiting.ErrNoManager, err)
+		return fmt.Errorf("%w, and the request could not be withdrawn: %w", await.ErrNoManager, err)
 	case !withdrawn:
 		return fmt.Errorf("timed out just as the request was handled; to see the result: %s", cluster.Hint(r.Cmd, "status"))
 	}
 	return fmt.Errorf("%w, so the request was withdrawn and %s is unchanged. The manager is not running, or is too old for this command; to check it: %s",
-		waiting.ErrNoManager, r.server.Name, cluster.Hint(r.Cmd, "doctor"))
+		await.ErrNoManager, r.server.Name, cluster.Hint(r.Cmd, "doctor"))
 }

@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/syncmap"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
 )
 
 // Versions remembers the resource version that a controller's last write of each object replaced.

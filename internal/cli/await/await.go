@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package waiting holds what the commands share that ask the manager for something and wait for it.
-package waiting
+// Package await holds what the commands share that ask the manager for something and wait for it.
+package await
 
 import (
 	"context"
