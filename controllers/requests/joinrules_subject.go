@@ -71,7 +71,7 @@ func lists(players []string, player string) bool {
 	return slices.ContainsFunc(players, func(listed string) bool { return strings.EqualFold(listed, player) })
 }
 
-// label returns the value of rulelist.LabelSubject.
+// label returns the value of joinrules.LabelSubject.
 func (s ruleSubject) label() string {
 	return joinrules.SubjectDigest(s.kind, s.entry, s.group)
 }

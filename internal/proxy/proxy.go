@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package proxy runs the Minecraft proxy of a network. It only wires the parts, in wire.go.
-// A player's way leads down the left side, and an arrow means "calls":
+// A player's way leads down the left side, and player.Player serves the last four steps. An arrow to
+// the side means "calls":
 //
 //	accept    front.Server         → guard, front/serverlist
 //	               ↓
@@ -152,7 +153,7 @@ func (p *Proxy) channelConfig() channel.Config {
 	return config
 }
 
-// report builds a full report of this proxy's state.
+// report builds a full report of this proxy's state. The roster provides all that concerns players.
 func (p *Proxy) report() *agentv1alpha1.ProxyMessage {
 	view := p.store.View()
 	report := p.roster.Report(view, p.config.Clock.Now())

@@ -57,6 +57,17 @@ func TestCRDHasEveryField(t *testing.T) {
 	}
 }
 
+// The API reference and kubectl explain tell users that all other fields apply to running servers.
+func TestSpecNamesTheFieldsThatReplaceServers(t *testing.T) {
+	listed, _, _ := strings.Cut(specSchema(t, "servergroups").Description, "replaces the servers")
+	named := strings.Fields(strings.ReplaceAll(listed, ",", " "))
+	for path, change := range serverFieldChanges() {
+		if field, _, _ := strings.Cut(path, "."); change.affectsPod && !slices.Contains(named, field) {
+			t.Errorf("a change of %s replaces the servers; say so in the comment on ServerGroup.Spec, and run make manifests docs bundle", field)
+		}
+	}
+}
+
 func TestExplicitDefaultsKeepDigest(t *testing.T) {
 	tests := map[string]func(*v1alpha1.Network, *v1alpha1.ServerGroup){
 		"default forwarding secret name": func(n *v1alpha1.Network, _ *v1alpha1.ServerGroup) {

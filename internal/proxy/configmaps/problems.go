@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 const (
@@ -23,7 +24,7 @@ const (
 func newProblem(part agentv1alpha1.ConfigPart, key, reason string) *agentv1alpha1.ConfigProblem {
 	reason = strings.ToValidUTF8(strings.Join(strings.Fields(reason), " "), "?")
 	if len(reason) > maxReasonBytes {
-		reason = strings.ToValidUTF8(reason[:maxReasonBytes-len("…")], "") + "…"
+		reason = shorten.Bytes(reason, maxReasonBytes-len("…")) + "…"
 	}
 	return &agentv1alpha1.ConfigProblem{Part: part, Key: key, Reason: reason}
 }

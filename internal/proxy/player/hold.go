@@ -124,8 +124,8 @@ func (h *hold) continueInQueue(ctx context.Context, noPlace *placement.NoPlaceEr
 	return wait.Outcome{State: wait.Waiting}
 }
 
-// End implements wait.Case.
-func (h *hold) End(outcome wait.Outcome) {
+// Finish implements wait.Case.
+func (h *hold) Finish(outcome wait.Outcome) {
 	if outcome.State == wait.Failed {
 		h.c.player.Disconnect(outcome.Message)
 	}

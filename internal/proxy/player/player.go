@@ -36,7 +36,9 @@ type Player struct {
 	address  netip.Addr
 	log      logr.Logger
 	joinedAt time.Time
-	ticket   *ticket.Ticket // nil unless the player was transferred here
+	// ticket is nil unless the player was transferred here. If the client brought no valid one, it
+	// comes from the TransferCache, and Transferred is false.
+	ticket *ticket.Ticket
 
 	client      *relay.Client
 	coordinator *coordinator
@@ -76,7 +78,8 @@ func New(deps *Dependencies, client *login.Client, mode login.Mode, address neti
 // errSessionEnded is the cancellation cause of a session whose client has disconnected.
 var errSessionEnded = errors.New("the player has disconnected")
 
-// Run serves the player until they leave or ctx ends, and returns the cause.
+// Run serves the player until they leave or ctx ends, and returns the error that ended the client's
+// connection.
 func (p *Player) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancelCause(logr.NewContext(ctx, p.log))
 	stop := context.AfterFunc(ctx, func() { p.login.Conn.Close() })
@@ -141,10 +144,10 @@ func (p *Player) Hops() int {
 	return p.ticket.Hops
 }
 
-// Bypass returns the maintenances that the player has bypassed, here or on a previous proxy.
+// Bypass returns the maintenances that a permission has let the player into, here or on a previous proxy.
 func (p *Player) Bypass() ticket.Bypass { return *p.bypass.Load() }
 
-// SetBypass records the maintenances that the player has bypassed.
+// SetBypass sets the result of Bypass.
 func (p *Player) SetBypass(bypass ticket.Bypass) {
 	if bypass != p.Bypass() {
 		p.bypass.Store(new(bypass))
@@ -178,13 +181,13 @@ func (c ServerConn) Player() *Player { return c.player }
 // Server returns the name of the server.
 func (c ServerConn) Server() string { return c.server.Name() }
 
-// InPlay is relay.Server.InPlay.
+// InPlay reports whether the server's plugins can receive messages.
 func (c ServerConn) InPlay() bool { return c.server.InPlay() }
 
-// Send is relay.Server.Send.
+// Send queues a message for the server's plugins. It returns false if the queue is full.
 func (c ServerConn) Send(data []byte) bool { return c.server.Send(data) }
 
-// AllowRelayedRequest is relay.Server.AllowRelayedRequest.
+// AllowRelayedRequest applies the rate limit for messages that involve other proxies.
 func (c ServerConn) AllowRelayedRequest() bool { return c.server.AllowRelayedRequest() }
 
 // ServerConn returns the connection to the player's current server, or false if there is none.

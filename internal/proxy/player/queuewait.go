@@ -73,8 +73,8 @@ func (w *queueWait) Try(ctx context.Context) wait.Outcome {
 	return wait.Outcome{State: wait.Waiting, Display: w.display(status)}
 }
 
-// End implements wait.Case.
-func (w *queueWait) End(outcome wait.Outcome) {
+// Finish implements wait.Case.
+func (w *queueWait) Finish(outcome wait.Outcome) {
 	c := w.c
 	w.entry.Leave()
 	c.location.update(func(loc *Location) { loc.Queue = nil })

@@ -81,8 +81,8 @@ func (w *wakeWait) Try(ctx context.Context) wait.Outcome {
 	return wait.Outcome{State: wait.Waiting, Message: messages.Text(messages.HoldEnded, name)}
 }
 
-// End implements wait.Case.
-func (w *wakeWait) End(outcome wait.Outcome) {
+// Finish implements wait.Case.
+func (w *wakeWait) Finish(outcome wait.Outcome) {
 	c := w.c
 	c.location.update(func(loc *Location) { loc.WaitingFor = "" })
 	if outcome.State == wait.Failed {

@@ -40,11 +40,13 @@ type Display struct {
 	Since time.Time
 }
 
+// show chooses where a wait appears. Only a player without a server has a wait ForSeat, and such a
+// player can see nothing but a dialog.
 func (m *Machine) show(w *Wait, d Display) {
 	now := m.clock.Now()
 	if atProxy := m.cases[ForSeat]; atProxy != nil {
 		// All waits share one dialog.
-		shownAt := &atProxy.state().shownAt
+		shownAt := &atProxy.common().shownAt
 		if d.Progress != nil && now.Sub(d.Since) >= dialogDelay && now.Sub(*shownAt) >= dialogInterval {
 			*shownAt = now
 			m.client.ShowDialog(d.Title, append([]protocol.Text{*d.Progress}, d.Notes...)...)

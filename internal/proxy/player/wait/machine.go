@@ -34,7 +34,7 @@ func NewMachine(clk clock.Clock, client Client) *Machine { return &Machine{clock
 
 // Begin starts a wait. It cancels another wait with the same reason.
 func (m *Machine) Begin(c Case) {
-	w := c.state()
+	w := c.common()
 	m.Cancel(w.Reason, m.client.QueueChat)
 	m.cases[w.Reason] = c
 	m.schedule(w)
@@ -49,7 +49,7 @@ func (m *Machine) End(reason Reason) { m.end(reason, Outcome{State: Done}) }
 // Cancel is End for a wait that the player gives up. It passes the wait's message to tell.
 func (m *Machine) Cancel(reason Reason, tell func(protocol.Text)) {
 	if c := m.cases[reason]; c != nil {
-		tell(c.state().Cancelled)
+		tell(c.common().Cancelled)
 		m.End(reason)
 	}
 }
@@ -57,21 +57,21 @@ func (m *Machine) Cancel(reason Reason, tell func(protocol.Text)) {
 func (m *Machine) end(reason Reason, outcome Outcome) {
 	if c := m.cases[reason]; c != nil {
 		m.cases[reason] = nil
-		c.End(outcome)
+		c.Finish(outcome)
 	}
 }
 
 // Hurry makes the next attempt of a wait due now.
 func (m *Machine) Hurry(reason Reason) {
 	if c := m.cases[reason]; c != nil {
-		c.state().next = time.Time{}
+		c.common().next = time.Time{}
 	}
 }
 
 // IsDue reports whether the player has a wait with that reason whose next attempt is due.
 func (m *Machine) IsDue(reason Reason) bool {
 	c := m.cases[reason]
-	return c != nil && !m.clock.Now().Before(c.state().next)
+	return c != nil && !m.clock.Now().Before(c.common().next)
 }
 
 // Due returns a channel that is ready when the next attempt is due. It is nil if there is no wait.
@@ -89,12 +89,12 @@ func (m *Machine) Due() <-chan time.Time {
 // Signal returns the Signal of a wait. It is nil if there is no such wait.
 func (m *Machine) Signal(reason Reason) <-chan struct{} {
 	if c := m.cases[reason]; c != nil {
-		return c.state().Signal
+		return c.common().Signal
 	}
 	return nil
 }
 
-// TryNext makes the attempt that Due has announced.
+// TryNext makes the earliest attempt. Call it only after a receive from Due.
 func (m *Machine) TryNext(ctx context.Context) { m.Try(ctx, m.earliest().Reason) }
 
 // Try makes one attempt for the wait with that reason, which must exist. The wait of a player who is
@@ -105,7 +105,7 @@ func (m *Machine) Try(ctx context.Context, reason Reason) {
 		return
 	}
 	c, began := m.cases[reason], m.clock.Now()
-	outcome, w := c.Try(ctx), c.state()
+	outcome, w := c.Try(ctx), c.common()
 	if m.cases[reason] != c {
 		return
 	}
@@ -133,8 +133,8 @@ func (m *Machine) schedule(w *Wait) {
 func (m *Machine) earliest() *Wait {
 	var first *Wait
 	for _, c := range m.cases {
-		if c != nil && (first == nil || c.state().next.Before(first.next)) {
-			first = c.state()
+		if c != nil && (first == nil || c.common().next.Before(first.next)) {
+			first = c.common()
 		}
 	}
 	return first

@@ -43,7 +43,7 @@ func (s *script) Try(context.Context) Outcome {
 	return s.outcome
 }
 
-func (s *script) End(outcome Outcome) { s.ends = append(s.ends, outcome) }
+func (s *script) Finish(outcome Outcome) { s.ends = append(s.ends, outcome) }
 
 type fixture struct {
 	*Machine

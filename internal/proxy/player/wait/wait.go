@@ -4,7 +4,7 @@
 // display and an outcome.
 //
 //	Begin ──► waiting ──► Case.Try ─┬─► Done or Failed ────────────────┐
-//	           │  ▲                 ├─► Waiting after the deadline ────┼──► Case.End
+//	           │  ▲                 ├─► Waiting after the deadline ────┼──► Case.Finish
 //	           │  └─────────────────┴── Waiting (Display) or Retry     │
 //	           └──► End or Cancel ─────────────────────────────────────┘
 //
@@ -47,16 +47,16 @@ type Wait struct {
 	shownAt   time.Time
 }
 
-func (w *Wait) state() *Wait { return w }
+func (w *Wait) common() *Wait { return w }
 
-// Case is the part of a wait that depends on its reason.
+// Case is one kind of wait. It has the behaviour that depends on the reason.
 type Case interface {
 	// Try makes one attempt to get what the player waits for. It may begin and end waits. If it ends
 	// its own, the outcome is ignored.
 	Try(ctx context.Context) Outcome
-	// End releases what the wait holds, and tells the player about a failure. It is called once.
-	End(outcome Outcome)
-	state() *Wait
+	// Finish releases what the wait holds, and tells the player about a failure. It is called once.
+	Finish(outcome Outcome)
+	common() *Wait
 }
 
 // State is the result of an attempt.
