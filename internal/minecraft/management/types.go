@@ -43,12 +43,16 @@ type Method string
 
 // Methods that the client calls or the test server implements.
 const (
-	MethodStatus      Method = "minecraft:server/status"
-	MethodPlayers     Method = "minecraft:players"
-	MethodSave        Method = "minecraft:server/save"
-	MethodStop        Method = "minecraft:server/stop"
-	MethodAutosave    Method = "minecraft:serversettings/autosave"
-	MethodSetAutosave Method = "minecraft:serversettings/autosave/set"
+	MethodStatus        Method = "minecraft:server/status"
+	MethodPlayers       Method = "minecraft:players"
+	MethodSave          Method = "minecraft:server/save"
+	MethodStop          Method = "minecraft:server/stop"
+	MethodKick          Method = "minecraft:players/kick"
+	MethodSystemMessage Method = "minecraft:server/system_message"
+	MethodMaxPlayers    Method = "minecraft:serversettings/max_players"
+	MethodAutosave      Method = "minecraft:serversettings/autosave"
+	MethodSetAutosave   Method = "minecraft:serversettings/autosave/set"
+	MethodDiscover      Method = "rpc.discover"
 )
 
 // Event is the name of a notification.

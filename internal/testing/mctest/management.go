@@ -22,6 +22,7 @@ import (
 	"github.com/sourcegraph/jsonrpc2"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
 // managementServer serves the management protocol.
@@ -201,7 +202,11 @@ func (m *managementServer) call(method management.Method, params *json.RawMessag
 	if err := m.admit(method); err != nil {
 		return nil, err
 	}
-	if method != management.MethodSave {
+	return m.execute(method, params)
+}
+
+func (m *managementServer) execute(method management.Method, params *json.RawMessage) (any, error) {
+	if method != management.MethodSave && method != management.MethodDiscover {
 		// Wait for the main thread. MethodSave is excluded because Server.save locks mainThread
 		// itself.
 		m.server.mainThread.Lock()
@@ -216,16 +221,72 @@ func (m *managementServer) dispatch(method management.Method, params *json.RawMe
 		return m.server.Autosave(), nil
 	case management.MethodSetAutosave:
 		return m.setAutosave(params)
+	case management.MethodDiscover:
+		return map[string]any{
+			"openrpc": "1.3.2", "methods": []any{},
+			"info": map[string]any{"title": "Minecraft Server JSON-RPC", "version": "2.0.0"},
+		}, nil
 	case management.MethodStatus:
 		return m.server.managementStatus(), nil
 	case management.MethodPlayers:
 		return m.server.managementStatus().Players, nil
+	case management.MethodMaxPlayers:
+		return m.server.settings.MaxPlayers, nil
 	case management.MethodSave:
 		return true, m.server.save()
 	case management.MethodStop:
 		return true, nil
+	case management.MethodKick:
+		return m.kick(params)
+	case management.MethodSystemMessage:
+		return m.broadcast(params)
 	}
 	return nil, &jsonrpc2.Error{Code: jsonrpc2.CodeMethodNotFound, Message: "Method not found: " + string(method)}
+}
+
+// message is a text in the format of the management protocol.
+type message struct {
+	Literal      string `json:"literal"`
+	Translatable string `json:"translatable"`
+}
+
+func (m message) text() protocol.Text {
+	return protocol.Text{Text: m.Literal, Translate: m.Translatable}
+}
+
+func (m *managementServer) kick(params *json.RawMessage) (any, error) {
+	var args [][]struct {
+		Player  management.Player `json:"player"`
+		Message message           `json:"message"`
+	}
+	if err := decodeParams(params, &args); err != nil {
+		return nil, err
+	}
+	kicked := []management.Player{}
+	for _, arg := range args {
+		for _, request := range arg {
+			for _, profile := range m.server.Players() {
+				if profile.ID == request.Player.ID || strings.EqualFold(profile.Name, request.Player.Name) {
+					_ = m.server.Kick(profile.Name, request.Message.text())
+					kicked = append(kicked, management.Player{ID: profile.ID, Name: profile.Name})
+				}
+			}
+		}
+	}
+	return kicked, nil
+}
+
+func (m *managementServer) broadcast(params *json.RawMessage) (any, error) {
+	var args []struct {
+		Message message `json:"message"`
+	}
+	if err := decodeParams(params, &args); err != nil {
+		return nil, err
+	}
+	for _, arg := range args {
+		m.server.Broadcast(arg.Message.text().String())
+	}
+	return len(args) > 0, nil
 }
 
 func decodeParams(params *json.RawMessage, into any) error {
