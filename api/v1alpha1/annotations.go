@@ -16,6 +16,10 @@ const (
 	// the pod digest, so changing it starts a rollout of all servers or proxies of the group.
 	AnnotationRestartedAt = GroupName + "/restartedAt"
 
+	// AnnotationAwakePrefix, followed by the name of a world's Server, keeps that world of a ServerGroup
+	// with spec.sleep awake. The value is the end of the request, in RFC 3339 format.
+	AnnotationAwakePrefix = "awake." + GroupName + "/"
+
 	// AnnotationRetire on a Server requests its retirement with "true", and cancels a requested
 	// retirement with "false". The operator removes the annotation when it has handled the request.
 	AnnotationRetire = GroupName + "/retire"

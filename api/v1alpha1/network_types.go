@@ -56,6 +56,15 @@ type NetworkSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="LuckPerms",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	LuckPerms LuckPerms `json:"luckPerms,omitzero"`
 
+	// maxConcurrentRollouts limits how many Ephemeral groups may run extra servers for a rollout at the
+	// same time. The other groups wait for their turn. If unset, there is no limit.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Maximum concurrent rollouts",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:number","urn:alm:descriptor:com.tectonic.ui:advanced"}
+	MaxConcurrentRollouts int32 `json:"maxConcurrentRollouts,omitempty"`
+
 	// networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup.
 	// Ingress allows only this Network's proxies to reach the game and the agent, and opens the
 	// group's additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and

@@ -139,6 +139,15 @@ type ServerDrain struct {
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=604800
 	TimeoutSeconds int32 `json:"timeoutSeconds,omitempty"`
+
+	// returnSeconds is how long the players who had to leave a restarting world wait for it. They are
+	// moved back when it is Ready, unless they have chosen another server. It applies only to a
+	// Persistent group. If unset, the players stay where they were moved.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=3600
+	ReturnSeconds int32 `json:"returnSeconds,omitempty"`
 }
 
 // Flavor is the kind of server software. It selects the configuration files that the agent

@@ -2,6 +2,8 @@
 
 package v1alpha1
 
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 // Scaling configures how an Ephemeral group scales with the number of free seats.
 //
 // +kubebuilder:validation:XValidation:rule="self.minReplicas <= self.maxReplicas",message="minReplicas must not exceed maxReplicas"
@@ -49,6 +51,55 @@ type Scaling struct {
 	// +optional
 	// +default="Disabled"
 	Consolidation Consolidation `json:"consolidation,omitempty"`
+
+	// schedules lists recurring windows in which the group has more servers. The operator creates a
+	// ScaleBoost for each window. A change restarts no pods.
+	//
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=16
+	Schedules []BoostSchedule `json:"schedules,omitempty"`
+}
+
+// BoostSchedule raises the minimum size of a group in a recurring window.
+type BoostSchedule struct {
+	// name identifies the entry. It is part of the names of its boosts.
+	//
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=32
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	Name string `json:"name,omitempty"`
+
+	Window `json:",inline"`
+
+	// replicas is the number of servers that are added to minReplicas. maxReplicas still applies.
+	//
+	// +required
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000
+	Replicas int32 `json:"replicas,omitempty"`
+}
+
+// BoostScheduleStatus is the state of one entry of spec.scaling.schedules.
+type BoostScheduleStatus struct {
+	// name is the name of the entry.
+	//
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=32
+	Name string `json:"name,omitempty"`
+
+	// lastScheduleTime is the start of the last window for which a boost was created.
+	//
+	// +optional
+	LastScheduleTime *metav1.Time `json:"lastScheduleTime,omitempty"`
+
+	// nextScheduleTime is the start of the next window. It is unset if the entry is invalid.
+	//
+	// +optional
+	NextScheduleTime *metav1.Time `json:"nextScheduleTime,omitempty"`
 }
 
 // Consolidation selects whether a group retires servers that have few players.

@@ -48,6 +48,13 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Ready servers"
 	ReadyReplicas *int32 `json:"readyReplicas,omitempty"`
 
+	// sleepingReplicas is the number of worlds that are asleep. It is unset unless spec.sleep is set.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Sleeping worlds"
+	SleepingReplicas *int32 `json:"sleepingReplicas,omitempty"`
+
 	// updatedReplicas is the number of servers that were created from the current spec.
 	//
 	// +optional
@@ -134,6 +141,30 @@ type ServerGroupStatus struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Scheduled restarts"
 	ScheduledRestart ScheduledRestartStatus `json:"scheduledRestart,omitzero"`
+
+	// worlds has the state of each ordinal below spec.replicas, in order. It is unset unless spec.sleep
+	// or spec.stoppedOrdinals is set.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=1000
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Worlds"
+	Worlds []WorldStatus `json:"worlds,omitempty"`
+
+	// boostSchedules has the state of each entry of spec.scaling.schedules.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Boost schedules"
+	BoostSchedules []BoostScheduleStatus `json:"boostSchedules,omitempty"`
+
+	// updateDeferredSince is the time from which spec.deferUpdate.maxDelaySeconds is measured. It is
+	// set while the group has spec.deferUpdate and a server has an old spec.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Update deferred since"
+	UpdateDeferredSince *metav1.Time `json:"updateDeferredSince,omitempty"`
 
 	// lastDecision describes the latest scaling decision, with its reason and the numbers that it
 	// is based on. It is updated when the decision changes.

@@ -174,6 +174,31 @@ type ServerGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Scheduled restart (Persistent)"
 	ScheduledRestart ScheduledRestart `json:"scheduledRestart,omitzero"`
 
+	// sleep stops a world that has no players, and starts it again when a player joins. It applies
+	// only to a Persistent group. A change restarts no pods.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Sleep (Persistent)"
+	Sleep Sleep `json:"sleep,omitzero"`
+
+	// stoppedOrdinals lists the worlds that must not run. Their servers are drained and deleted, their
+	// claims are kept, and no player can wake them. It applies only to a Persistent group.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=1000
+	// +kubebuilder:validation:items:Minimum=0
+	// +kubebuilder:validation:items:Maximum=999
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Stopped worlds (Persistent)",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	StoppedOrdinals []int32 `json:"stoppedOrdinals,omitempty"`
+
+	// deferUpdate lets each server keep an old spec until its world is empty or asleep. It applies
+	// only to a Persistent group. If unset, the servers are recreated at once, one at a time.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Defer updates (Persistent)",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	DeferUpdate DeferUpdate `json:"deferUpdate,omitzero"`
+
 	// drain limits how long a server waits for its players to be moved before it is deleted.
 	//
 	// +optional
@@ -350,6 +375,13 @@ type ServerGroupSpec struct {
 	// +kubebuilder:validation:MaxItems=16
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Configuration overlay",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	ConfigOverlay []ConfigOverlay `json:"configOverlay,omitempty"`
+
+	// rolloutOnConfigMapChange replaces the servers when the content of a ConfigMap that they use
+	// changes. Setting or removing it also replaces them. Secrets are not followed. Defaults to false.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Roll out on ConfigMap changes",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:booleanSwitch","urn:alm:descriptor:com.tectonic.ui:advanced"}
+	RolloutOnConfigMapChange *bool `json:"rolloutOnConfigMapChange,omitempty"`
 
 	// resources are the compute resources of the game container. Defaults to the Network's
 	// defaults.resources.

@@ -44,4 +44,7 @@ const (
 	// CapabilityRosterDeltas means that a manager accepts RosterDelta, or that a proxy accepts
 	// ResendRoster.
 	CapabilityRosterDeltas = "roster-deltas"
+	// CapabilitySleep means that a proxy wakes sleeping worlds, or that a manager lets worlds sleep
+	// and respects ServerReport.awake_until.
+	CapabilitySleep = "sleep"
 )

@@ -100,6 +100,9 @@ func serverFieldChanges() map[string]fieldChange {
 		"replicas":                      runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Replicas = new(int32(7)) }),
 		"storage":                       runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Storage.Size = new(resource.MustParse("99Gi")) }),
 		"scheduledRestart":              runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.ScheduledRestart.Schedule = "@daily" }),
+		"sleep":                         runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Sleep.AfterSeconds = 4321 }),
+		"stoppedOrdinals":               runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.StoppedOrdinals = []int32{0} }),
+		"deferUpdate":                   runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.DeferUpdate.Until = v1alpha1.UntilEmpty }),
 		"backup":                        runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Backup.Schedule = "@daily" }),
 		"drain":                         runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Drain.TimeoutSeconds = 4321 }),
 		"startupDeadlineSeconds":        runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.StartupDeadlineSeconds = 4321 }),
@@ -181,6 +184,9 @@ func networkFieldChanges() map[string]fieldChange {
 		}},
 		"permissions": {false, func(n *v1alpha1.Network, _ *v1alpha1.ServerGroup) {
 			n.Spec.Permissions = []v1alpha1.PermissionGroup{{Name: "changed"}}
+		}},
+		"maxConcurrentRollouts": {false, func(n *v1alpha1.Network, _ *v1alpha1.ServerGroup) {
+			n.Spec.MaxConcurrentRollouts = 1
 		}},
 		"luckPerms": {false, func(n *v1alpha1.Network, _ *v1alpha1.ServerGroup) {
 			n.Spec.LuckPerms.SecretRef.Name = "changed"

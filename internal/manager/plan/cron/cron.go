@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package cron parses the schedules of backups and restarts, and computes when they are due.
+// Package cron parses schedules, and computes when they are due.
 package cron
 
 import (

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// Sleep defines when the worlds of a Persistent group sleep. A sleeping world has no Server and no
+// pod, and keeps its claim. A player who joins it wakes it.
+type Sleep struct {
+	// afterSeconds is how long a world must be without players before it saves and stops.
+	//
+	// +required
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=604800
+	AfterSeconds int32 `json:"afterSeconds,omitempty"`
+
+	// awake lists recurring windows in which all worlds of the group run, even without players.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	Awake []Window `json:"awake,omitempty"`
+}
+
+// Window is a period that recurs on a schedule.
+type Window struct {
+	// schedule is a cron expression with five fields, such as "30 18 * * 5". The window starts at
+	// that time.
+	//
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=128
+	Schedule string `json:"schedule,omitempty"`
+
+	// timeZone is the IANA name of the time zone of the schedule, such as Europe/Berlin. Defaults to
+	// UTC.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	TimeZone string `json:"timeZone,omitempty"`
+
+	// durationSeconds is the length of the window, at most seven days.
+	//
+	// +required
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=604800
+	DurationSeconds int32 `json:"durationSeconds,omitempty"`
+}
+
+// WorldStatus is the state of one ordinal of a Persistent group.
+type WorldStatus struct {
+	// ordinal is the number of the world.
+	//
+	// +required
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=999
+	Ordinal *int32 `json:"ordinal,omitempty"`
+
+	// state is Awake, Waking, Stopping, Asleep or Stopped. Later versions may add values.
+	//
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	State WorldState `json:"state,omitempty"`
+
+	// reason says why an Awake or Waking world runs: Players, Window, Requested, Plugin, FirstStart,
+	// ProxiesOutdated, InvalidSchedule or Idle. It is unset if the group has no spec.sleep. Later
+	// versions may add values.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	Reason AwakeReason `json:"reason,omitempty"`
+
+	// awakeUntil is the earliest time at which the world may sleep. It is unset if that time is
+	// unknown, for example while the world has players.
+	//
+	// +optional
+	AwakeUntil *metav1.Time `json:"awakeUntil,omitempty"`
+
+	// delay says why a Waking world does not start yet: Backup, BackOff or Failed. It is unset if
+	// nothing delays the start. Later versions may add values.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	Delay WakeDelay `json:"delay,omitempty"`
+
+	// stoppedAt is set while the world has no Server. The world has not run since that time.
+	//
+	// +optional
+	StoppedAt *metav1.Time `json:"stoppedAt,omitempty"`
+
+	// lastStartSeconds is how long the world's last start took, from the creation of its Server until
+	// it was Ready. It is unset until a start has succeeded.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	LastStartSeconds int32 `json:"lastStartSeconds,omitempty"`
+}
+
+// WorldState says whether a world runs. It is no enum, because OLM v1 refuses an upgrade that changes
+// the validation of a field.
+type WorldState string
+
+const (
+	// WorldAwake means that the world has a Ready server.
+	WorldAwake WorldState = "Awake"
+	// WorldWaking means that the world must run, and has no Ready server yet.
+	WorldWaking WorldState = "Waking"
+	// WorldStopping means that the world's server saves and stops, and will not be recreated.
+	WorldStopping WorldState = "Stopping"
+	// WorldAsleep means that the world has no Server, and that a player can wake it.
+	WorldAsleep WorldState = "Asleep"
+	// WorldStopped means that the world has no Server, because spec.stoppedOrdinals lists it.
+	WorldStopped WorldState = "Stopped"
+)
+
+// AwakeReason says why a world of a group with spec.sleep runs.
+type AwakeReason string
+
+const (
+	// AwakePlayers means that the world has players, that players wait for it, or that their number
+	// is unknown.
+	AwakePlayers AwakeReason = "Players"
+	// AwakeWindow means that a window of spec.sleep.awake is open.
+	AwakeWindow AwakeReason = "Window"
+	// AwakeRequested means that an annotation with the prefix awake.spawnery.cloud/ names the world.
+	AwakeRequested AwakeReason = "Requested"
+	// AwakePlugin means that a plugin keeps its server awake.
+	AwakePlugin AwakeReason = "Plugin"
+	// AwakeFirstStart means that a new world starts once, so that a wrong spec shows at once.
+	AwakeFirstStart AwakeReason = "FirstStart"
+	// AwakeProxiesOutdated means that a proxy is too old to wake a world.
+	AwakeProxiesOutdated AwakeReason = "ProxiesOutdated"
+	// AwakeInvalidSchedule means that a window of spec.sleep.awake cannot be read.
+	AwakeInvalidSchedule AwakeReason = "InvalidSchedule"
+	// AwakeIdle means that the world is empty, and waits for spec.sleep.afterSeconds to pass.
+	AwakeIdle AwakeReason = "Idle"
+)
+
+// WakeDelay says why a world that must run does not start yet.
+type WakeDelay string
+
+const (
+	// WakeAfterBackup means that a backup of the world must end first.
+	WakeAfterBackup WakeDelay = "Backup"
+	// WakeAfterBackOff means that a start has failed, and that the group tries again soon.
+	WakeAfterBackOff WakeDelay = "BackOff"
+	// WakeFailed means that the world does not start until its owner acts.
+	WakeFailed WakeDelay = "Failed"
+)
