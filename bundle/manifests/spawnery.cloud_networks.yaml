@@ -817,6 +817,14 @@ spec:
                 required:
                 - secretRef
                 type: object
+              maxConcurrentRollouts:
+                description: |-
+                  maxConcurrentRollouts limits how many Ephemeral groups may run extra servers for a rollout at the
+                  same time. The other groups wait for their turn. If unset, there is no limit.
+                format: int32
+                maximum: 1000
+                minimum: 1
+                type: integer
               networkPolicy:
                 default: Ingress
                 description: |-

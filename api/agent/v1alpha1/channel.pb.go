@@ -631,6 +631,62 @@ func (RoutingStrategy) EnumDescriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{9}
 }
 
+// WakeDelay is the reason why a world does not start yet.
+type WakeDelay int32
+
+const (
+	WakeDelay_WAKE_DELAY_UNSPECIFIED WakeDelay = 0
+	// A backup of the world must end first.
+	WakeDelay_WAKE_DELAY_BACKUP WakeDelay = 1
+	// A start has failed, and the group tries again soon.
+	WakeDelay_WAKE_DELAY_BACK_OFF WakeDelay = 2
+	// The world does not start until its owner acts.
+	WakeDelay_WAKE_DELAY_FAILED WakeDelay = 3
+)
+
+// Enum value maps for WakeDelay.
+var (
+	WakeDelay_name = map[int32]string{
+		0: "WAKE_DELAY_UNSPECIFIED",
+		1: "WAKE_DELAY_BACKUP",
+		2: "WAKE_DELAY_BACK_OFF",
+		3: "WAKE_DELAY_FAILED",
+	}
+	WakeDelay_value = map[string]int32{
+		"WAKE_DELAY_UNSPECIFIED": 0,
+		"WAKE_DELAY_BACKUP":      1,
+		"WAKE_DELAY_BACK_OFF":    2,
+		"WAKE_DELAY_FAILED":      3,
+	}
+)
+
+func (x WakeDelay) Enum() *WakeDelay {
+	p := new(WakeDelay)
+	*p = x
+	return p
+}
+
+func (x WakeDelay) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (WakeDelay) Descriptor() protoreflect.EnumDescriptor {
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[10].Descriptor()
+}
+
+func (WakeDelay) Type() protoreflect.EnumType {
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[10]
+}
+
+func (x WakeDelay) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use WakeDelay.Descriptor instead.
+func (WakeDelay) EnumDescriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{10}
+}
+
 // JoinMode selects whether players may join if the permission is neither granted nor denied to
 // them.
 type JoinMode int32
@@ -668,11 +724,11 @@ func (x JoinMode) String() string {
 }
 
 func (JoinMode) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[10].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[11].Descriptor()
 }
 
 func (JoinMode) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[10]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[11]
 }
 
 func (x JoinMode) Number() protoreflect.EnumNumber {
@@ -681,7 +737,7 @@ func (x JoinMode) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinMode.Descriptor instead.
 func (JoinMode) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{10}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{11}
 }
 
 // DoorState selects which players a proxy may send to a server.
@@ -728,11 +784,11 @@ func (x DoorState) String() string {
 }
 
 func (DoorState) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[11].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[12].Descriptor()
 }
 
 func (DoorState) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[11]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[12]
 }
 
 func (x DoorState) Number() protoreflect.EnumNumber {
@@ -741,7 +797,7 @@ func (x DoorState) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use DoorState.Descriptor instead.
 func (DoorState) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{11}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{12}
 }
 
 // Hello opens a session and announces the sender's capabilities.
@@ -1593,8 +1649,13 @@ type ServerReport struct {
 	// The digest of the forwarding secret that is mounted in the pod now. It is empty if the Secret
 	// has no usable value.
 	MountedSecretDigest string `protobuf:"bytes,16,opt,name=mounted_secret_digest,json=mountedSecretDigest,proto3" json:"mounted_secret_digest,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	// The time until which a plugin keeps the server from sleeping, by the same clock as sent_at.
+	AwakeUntil *timestamppb.Timestamp `protobuf:"bytes,100,opt,name=awake_until,json=awakeUntil,proto3" json:"awake_until,omitempty"`
+	// The ConfigMaps whose content differs from the content with which the server started. The agent
+	// follows them only if the group sets rolloutOnConfigMapChange.
+	ChangedConfigMaps []string `protobuf:"bytes,101,rep,name=changed_config_maps,json=changedConfigMaps,proto3" json:"changed_config_maps,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *ServerReport) Reset() {
@@ -1737,6 +1798,20 @@ func (x *ServerReport) GetMountedSecretDigest() string {
 		return x.MountedSecretDigest
 	}
 	return ""
+}
+
+func (x *ServerReport) GetAwakeUntil() *timestamppb.Timestamp {
+	if x != nil {
+		return x.AwakeUntil
+	}
+	return nil
+}
+
+func (x *ServerReport) GetChangedConfigMaps() []string {
+	if x != nil {
+		return x.ChangedConfigMaps
+	}
+	return nil
 }
 
 // SaveResult is the response to a SaveOrder.
@@ -5342,7 +5417,10 @@ type WaitingPlayers struct {
 	// The names of the waiting players. The list can be longer than the count, because several
 	// waiting players can count as one. A player is no longer counted when a newer report shows the
 	// player on a server. Players far back in a queue are counted without their names.
-	Names         []string `protobuf:"bytes,3,rep,name=names,proto3" json:"names,omitempty"`
+	Names []string `protobuf:"bytes,3,rep,name=names,proto3" json:"names,omitempty"`
+	// The Server of a Persistent group that these players wait for. It wakes that world, and keeps it
+	// from sleeping. If it is empty, no world wakes.
+	Server        string `protobuf:"bytes,100,opt,name=server,proto3" json:"server,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5396,6 +5474,13 @@ func (x *WaitingPlayers) GetNames() []string {
 		return x.Names
 	}
 	return nil
+}
+
+func (x *WaitingPlayers) GetServer() string {
+	if x != nil {
+		return x.Server
+	}
+	return ""
 }
 
 // MoveProgress is the progress of moving players off a server.
@@ -6831,8 +6916,22 @@ type DirectoryGroup struct {
 	// The maximum length of the group's queue, or 0 if it has no queue. An older proxy that ignores
 	// this field lets its players pass the queue.
 	MaxQueueLength int32 `protobuf:"varint,80,opt,name=max_queue_length,json=maxQueueLength,proto3" json:"max_queue_length,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// True if the worlds of this Persistent group sleep. Its worlds are named <group>-<ordinal>, for
+	// each ordinal below max_servers. A world that has no joinable server starts when a proxy names it
+	// in WaitingPlayers.server.
+	Sleeps bool `protobuf:"varint,100,opt,name=sleeps,proto3" json:"sleeps,omitempty"`
+	// The worlds that are stopped. They do not wake, and no player waits for them.
+	StoppedOrdinals []int32 `protobuf:"varint,101,rep,packed,name=stopped_ordinals,json=stoppedOrdinals,proto3" json:"stopped_ordinals,omitempty"`
+	// How long the last start of each world took, by ordinal. A missing entry or 0 means unknown. For
+	// display only.
+	LastStartSeconds []int32 `protobuf:"varint,102,rep,packed,name=last_start_seconds,json=lastStartSeconds,proto3" json:"last_start_seconds,omitempty"`
+	// The worlds that must run but do not start yet.
+	DelayedWorlds []*DelayedWorld `protobuf:"bytes,103,rep,name=delayed_worlds,json=delayedWorlds,proto3" json:"delayed_worlds,omitempty"`
+	// How long the players who had to leave a server of this Persistent group wait to return to it. With
+	// 0, they do not return.
+	ReturnSeconds int32 `protobuf:"varint,104,opt,name=return_seconds,json=returnSeconds,proto3" json:"return_seconds,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DirectoryGroup) Reset() {
@@ -6963,6 +7062,94 @@ func (x *DirectoryGroup) GetMaxQueueLength() int32 {
 	return 0
 }
 
+func (x *DirectoryGroup) GetSleeps() bool {
+	if x != nil {
+		return x.Sleeps
+	}
+	return false
+}
+
+func (x *DirectoryGroup) GetStoppedOrdinals() []int32 {
+	if x != nil {
+		return x.StoppedOrdinals
+	}
+	return nil
+}
+
+func (x *DirectoryGroup) GetLastStartSeconds() []int32 {
+	if x != nil {
+		return x.LastStartSeconds
+	}
+	return nil
+}
+
+func (x *DirectoryGroup) GetDelayedWorlds() []*DelayedWorld {
+	if x != nil {
+		return x.DelayedWorlds
+	}
+	return nil
+}
+
+func (x *DirectoryGroup) GetReturnSeconds() int32 {
+	if x != nil {
+		return x.ReturnSeconds
+	}
+	return 0
+}
+
+// DelayedWorld explains why a world that must run does not start yet.
+type DelayedWorld struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Ordinal       int32                  `protobuf:"varint,1,opt,name=ordinal,proto3" json:"ordinal,omitempty"`
+	Delay         WakeDelay              `protobuf:"varint,2,opt,name=delay,proto3,enum=spawnery.agent.v1alpha1.WakeDelay" json:"delay,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DelayedWorld) Reset() {
+	*x = DelayedWorld{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DelayedWorld) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DelayedWorld) ProtoMessage() {}
+
+func (x *DelayedWorld) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DelayedWorld.ProtoReflect.Descriptor instead.
+func (*DelayedWorld) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
+}
+
+func (x *DelayedWorld) GetOrdinal() int32 {
+	if x != nil {
+		return x.Ordinal
+	}
+	return 0
+}
+
+func (x *DelayedWorld) GetDelay() WakeDelay {
+	if x != nil {
+		return x.Delay
+	}
+	return WakeDelay_WAKE_DELAY_UNSPECIFIED
+}
+
 // JoinPermission is the permission that a player needs to join a group, whether the player or the
 // proxy chose the group.
 type JoinPermission struct {
@@ -6976,7 +7163,7 @@ type JoinPermission struct {
 
 func (x *JoinPermission) Reset() {
 	*x = JoinPermission{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6988,7 +7175,7 @@ func (x *JoinPermission) String() string {
 func (*JoinPermission) ProtoMessage() {}
 
 func (x *JoinPermission) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7001,7 +7188,7 @@ func (x *JoinPermission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinPermission.ProtoReflect.Descriptor instead.
 func (*JoinPermission) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *JoinPermission) GetNode() string {
@@ -7046,7 +7233,7 @@ type DirectoryServer struct {
 
 func (x *DirectoryServer) Reset() {
 	*x = DirectoryServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7058,7 +7245,7 @@ func (x *DirectoryServer) String() string {
 func (*DirectoryServer) ProtoMessage() {}
 
 func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7071,7 +7258,7 @@ func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryServer.ProtoReflect.Descriptor instead.
 func (*DirectoryServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *DirectoryServer) GetName() string {
@@ -7202,7 +7389,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\breplicas\x18\x02 \x01(\x05R\breplicas\x129\n" +
 	"\n" +
-	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xed\x05\n" +
+	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xda\x06\n" +
 	"\fServerReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12A\n" +
@@ -7226,7 +7413,10 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"roundEnded\x12%\n" +
 	"\x0enetwork_wanted\x18\x0e \x01(\bR\rnetworkWanted\x12#\n" +
 	"\rsecret_digest\x18\x0f \x01(\tR\fsecretDigest\x122\n" +
-	"\x15mounted_secret_digest\x18\x10 \x01(\tR\x13mountedSecretDigestB\x11\n" +
+	"\x15mounted_secret_digest\x18\x10 \x01(\tR\x13mountedSecretDigest\x12;\n" +
+	"\vawake_until\x18d \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"awakeUntil\x12.\n" +
+	"\x13changed_config_maps\x18e \x03(\tR\x11changedConfigMapsB\x11\n" +
 	"\x0f_playable_slots\"2\n" +
 	"\n" +
 	"SaveResult\x12\x0e\n" +
@@ -7471,11 +7661,12 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\x05R\bposition\x12\x12\n" +
 	"\x04turn\x18\x03 \x01(\bR\x04turn\x12\x16\n" +
-	"\x06number\x18\x04 \x01(\x03R\x06number\"V\n" +
+	"\x06number\x18\x04 \x01(\x03R\x06number\"n\n" +
 	"\x0eWaitingPlayers\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x18\n" +
 	"\aplayers\x18\x02 \x01(\x05R\aplayers\x12\x14\n" +
-	"\x05names\x18\x03 \x03(\tR\x05names\"g\n" +
+	"\x05names\x18\x03 \x03(\tR\x05names\x12\x16\n" +
+	"\x06server\x18d \x01(\tR\x06server\"g\n" +
 	"\fMoveProgress\x12\x16\n" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12\x1c\n" +
 	"\tremaining\x18\x02 \x01(\x05R\tremaining\x12!\n" +
@@ -7583,7 +7774,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x10DirectoryProxies\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x18\n" +
 	"\aproxies\x18\x02 \x01(\x05R\aproxies\x12\x18\n" +
-	"\aplayers\x18\x03 \x01(\x05R\aplayers\"\xc9\x04\n" +
+	"\aplayers\x18\x03 \x01(\x05R\aplayers\"\xaf\x06\n" +
 	"\x0eDirectoryGroup\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12!\n" +
 	"\fdisplay_name\x18\x02 \x01(\tR\vdisplayName\x12P\n" +
@@ -7600,8 +7791,16 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x0fstaying_servers\x18/ \x01(\x05R\x0estayingServers\x12+\n" +
 	"\x11restarting_server\x18Z \x01(\tR\x10restartingServer\x12=\n" +
 	"\frestart_time\x18[ \x01(\v2\x1a.google.protobuf.TimestampR\vrestartTime\x12(\n" +
-	"\x10max_queue_length\x18P \x01(\x05R\x0emaxQueueLengthB\t\n" +
-	"\a_pinned\"[\n" +
+	"\x10max_queue_length\x18P \x01(\x05R\x0emaxQueueLength\x12\x16\n" +
+	"\x06sleeps\x18d \x01(\bR\x06sleeps\x12)\n" +
+	"\x10stopped_ordinals\x18e \x03(\x05R\x0fstoppedOrdinals\x12,\n" +
+	"\x12last_start_seconds\x18f \x03(\x05R\x10lastStartSeconds\x12L\n" +
+	"\x0edelayed_worlds\x18g \x03(\v2%.spawnery.agent.v1alpha1.DelayedWorldR\rdelayedWorlds\x12%\n" +
+	"\x0ereturn_seconds\x18h \x01(\x05R\rreturnSecondsB\t\n" +
+	"\a_pinned\"b\n" +
+	"\fDelayedWorld\x12\x18\n" +
+	"\aordinal\x18\x01 \x01(\x05R\aordinal\x128\n" +
+	"\x05delay\x18\x02 \x01(\x0e2\".spawnery.agent.v1alpha1.WakeDelayR\x05delay\"[\n" +
 	"\x0eJoinPermission\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x125\n" +
 	"\x04mode\x18\x02 \x01(\x0e2!.spawnery.agent.v1alpha1.JoinModeR\x04mode\"\x91\x03\n" +
@@ -7684,7 +7883,12 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x1cROUTING_STRATEGY_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17ROUTING_STRATEGY_SPREAD\x10\x01\x12\x19\n" +
 	"\x15ROUTING_STRATEGY_FILL\x10\x02\x12\x1d\n" +
-	"\x19ROUTING_STRATEGY_ADAPTIVE\x10\x03*V\n" +
+	"\x19ROUTING_STRATEGY_ADAPTIVE\x10\x03*n\n" +
+	"\tWakeDelay\x12\x1a\n" +
+	"\x16WAKE_DELAY_UNSPECIFIED\x10\x00\x12\x15\n" +
+	"\x11WAKE_DELAY_BACKUP\x10\x01\x12\x17\n" +
+	"\x13WAKE_DELAY_BACK_OFF\x10\x02\x12\x15\n" +
+	"\x11WAKE_DELAY_FAILED\x10\x03*V\n" +
 	"\bJoinMode\x12\x19\n" +
 	"\x15JOIN_MODE_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12JOIN_MODE_REQUIRED\x10\x01\x12\x17\n" +
@@ -7711,8 +7915,8 @@ func file_api_agent_v1alpha1_channel_proto_rawDescGZIP() []byte {
 	return file_api_agent_v1alpha1_channel_proto_rawDescData
 }
 
-var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 12)
-var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 79)
+var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 13)
+var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 80)
 var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Verdict)(0),                  // 0: spawnery.agent.v1alpha1.Verdict
 	(GameState)(0),                // 1: spawnery.agent.v1alpha1.GameState
@@ -7724,231 +7928,236 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(ConfigPart)(0),               // 7: spawnery.agent.v1alpha1.ConfigPart
 	(LuckPermsState)(0),           // 8: spawnery.agent.v1alpha1.LuckPermsState
 	(RoutingStrategy)(0),          // 9: spawnery.agent.v1alpha1.RoutingStrategy
-	(JoinMode)(0),                 // 10: spawnery.agent.v1alpha1.JoinMode
-	(DoorState)(0),                // 11: spawnery.agent.v1alpha1.DoorState
-	(*Hello)(nil),                 // 12: spawnery.agent.v1alpha1.Hello
-	(*Welcome)(nil),               // 13: spawnery.agent.v1alpha1.Welcome
-	(*Player)(nil),                // 14: spawnery.agent.v1alpha1.Player
-	(*ServerMessage)(nil),         // 15: spawnery.agent.v1alpha1.ServerMessage
-	(*Ask)(nil),                   // 16: spawnery.agent.v1alpha1.Ask
-	(*AddBoost)(nil),              // 17: spawnery.agent.v1alpha1.AddBoost
-	(*ListBoosts)(nil),            // 18: spawnery.agent.v1alpha1.ListBoosts
-	(*EndBoost)(nil),              // 19: spawnery.agent.v1alpha1.EndBoost
-	(*Retire)(nil),                // 20: spawnery.agent.v1alpha1.Retire
-	(*Connect)(nil),               // 21: spawnery.agent.v1alpha1.Connect
-	(*Answer)(nil),                // 22: spawnery.agent.v1alpha1.Answer
-	(*OwnBoost)(nil),              // 23: spawnery.agent.v1alpha1.OwnBoost
-	(*ServerReport)(nil),          // 24: spawnery.agent.v1alpha1.ServerReport
-	(*SaveResult)(nil),            // 25: spawnery.agent.v1alpha1.SaveResult
-	(*ServerOrder)(nil),           // 26: spawnery.agent.v1alpha1.ServerOrder
-	(*ServerSettings)(nil),        // 27: spawnery.agent.v1alpha1.ServerSettings
-	(*Watchers)(nil),              // 28: spawnery.agent.v1alpha1.Watchers
-	(*SaveOrder)(nil),             // 29: spawnery.agent.v1alpha1.SaveOrder
-	(*ProxyMessage)(nil),          // 30: spawnery.agent.v1alpha1.ProxyMessage
-	(*Newcomer)(nil),              // 31: spawnery.agent.v1alpha1.Newcomer
-	(*NewcomerAnswer)(nil),        // 32: spawnery.agent.v1alpha1.NewcomerAnswer
-	(*MakeWay)(nil),               // 33: spawnery.agent.v1alpha1.MakeWay
-	(*MakeWayResult)(nil),         // 34: spawnery.agent.v1alpha1.MakeWayResult
-	(*TicketUse)(nil),             // 35: spawnery.agent.v1alpha1.TicketUse
-	(*TicketAnswer)(nil),          // 36: spawnery.agent.v1alpha1.TicketAnswer
-	(*Handover)(nil),              // 37: spawnery.agent.v1alpha1.Handover
-	(*PutHandover)(nil),           // 38: spawnery.agent.v1alpha1.PutHandover
-	(*TakeHandover)(nil),          // 39: spawnery.agent.v1alpha1.TakeHandover
-	(*HandoverAnswer)(nil),        // 40: spawnery.agent.v1alpha1.HandoverAnswer
-	(*Errand)(nil),                // 41: spawnery.agent.v1alpha1.Errand
-	(*ListPlayers)(nil),           // 42: spawnery.agent.v1alpha1.ListPlayers
-	(*FindPlayer)(nil),            // 43: spawnery.agent.v1alpha1.FindPlayer
-	(*SendPlayer)(nil),            // 44: spawnery.agent.v1alpha1.SendPlayer
-	(*TellPlayers)(nil),           // 45: spawnery.agent.v1alpha1.TellPlayers
-	(*DisconnectPlayer)(nil),      // 46: spawnery.agent.v1alpha1.DisconnectPlayer
-	(*PluginPayload)(nil),         // 47: spawnery.agent.v1alpha1.PluginPayload
-	(*ErrandResult)(nil),          // 48: spawnery.agent.v1alpha1.ErrandResult
-	(*CloudAsk)(nil),              // 49: spawnery.agent.v1alpha1.CloudAsk
-	(*RuleChange)(nil),            // 50: spawnery.agent.v1alpha1.RuleChange
-	(*JoinRules)(nil),             // 51: spawnery.agent.v1alpha1.JoinRules
-	(*JoinRule)(nil),              // 52: spawnery.agent.v1alpha1.JoinRule
-	(*ScaleGroup)(nil),            // 53: spawnery.agent.v1alpha1.ScaleGroup
-	(*GroupName)(nil),             // 54: spawnery.agent.v1alpha1.GroupName
-	(*ServerName)(nil),            // 55: spawnery.agent.v1alpha1.ServerName
-	(*MovePlayers)(nil),           // 56: spawnery.agent.v1alpha1.MovePlayers
-	(*Everybody)(nil),             // 57: spawnery.agent.v1alpha1.Everybody
-	(*NamePlayers)(nil),           // 58: spawnery.agent.v1alpha1.NamePlayers
-	(*CloudAnswer)(nil),           // 59: spawnery.agent.v1alpha1.CloudAnswer
-	(*ConnectResult)(nil),         // 60: spawnery.agent.v1alpha1.ConnectResult
-	(*ProxyReport)(nil),           // 61: spawnery.agent.v1alpha1.ProxyReport
-	(*RosterDelta)(nil),           // 62: spawnery.agent.v1alpha1.RosterDelta
-	(*ResendRoster)(nil),          // 63: spawnery.agent.v1alpha1.ResendRoster
-	(*LoginOrigins)(nil),          // 64: spawnery.agent.v1alpha1.LoginOrigins
-	(*LuckPermsStatus)(nil),       // 65: spawnery.agent.v1alpha1.LuckPermsStatus
-	(*ConfigProblem)(nil),         // 66: spawnery.agent.v1alpha1.ConfigProblem
-	(*RosterEntry)(nil),           // 67: spawnery.agent.v1alpha1.RosterEntry
-	(*QueueEntry)(nil),            // 68: spawnery.agent.v1alpha1.QueueEntry
-	(*Queues)(nil),                // 69: spawnery.agent.v1alpha1.Queues
-	(*QueueState)(nil),            // 70: spawnery.agent.v1alpha1.QueueState
-	(*QueuePlace)(nil),            // 71: spawnery.agent.v1alpha1.QueuePlace
-	(*WaitingPlayers)(nil),        // 72: spawnery.agent.v1alpha1.WaitingPlayers
-	(*MoveProgress)(nil),          // 73: spawnery.agent.v1alpha1.MoveProgress
-	(*ForwardingProblem)(nil),     // 74: spawnery.agent.v1alpha1.ForwardingProblem
-	(*ProxyOrder)(nil),            // 75: spawnery.agent.v1alpha1.ProxyOrder
-	(*ConnectOrder)(nil),          // 76: spawnery.agent.v1alpha1.ConnectOrder
-	(*ProxySettings)(nil),         // 77: spawnery.agent.v1alpha1.ProxySettings
-	(*Upstream)(nil),              // 78: spawnery.agent.v1alpha1.Upstream
-	(*SessionServerLimits)(nil),   // 79: spawnery.agent.v1alpha1.SessionServerLimits
-	(*Transfer)(nil),              // 80: spawnery.agent.v1alpha1.Transfer
-	(*RateLimits)(nil),            // 81: spawnery.agent.v1alpha1.RateLimits
-	(*Commands)(nil),              // 82: spawnery.agent.v1alpha1.Commands
-	(*ProxyProtocol)(nil),         // 83: spawnery.agent.v1alpha1.ProxyProtocol
-	(*ForcedHost)(nil),            // 84: spawnery.agent.v1alpha1.ForcedHost
-	(*PermissionGroup)(nil),       // 85: spawnery.agent.v1alpha1.PermissionGroup
-	(*Directory)(nil),             // 86: spawnery.agent.v1alpha1.Directory
-	(*DirectoryProxies)(nil),      // 87: spawnery.agent.v1alpha1.DirectoryProxies
-	(*DirectoryGroup)(nil),        // 88: spawnery.agent.v1alpha1.DirectoryGroup
-	(*JoinPermission)(nil),        // 89: spawnery.agent.v1alpha1.JoinPermission
-	(*DirectoryServer)(nil),       // 90: spawnery.agent.v1alpha1.DirectoryServer
-	(*timestamppb.Timestamp)(nil), // 91: google.protobuf.Timestamp
+	(WakeDelay)(0),                // 10: spawnery.agent.v1alpha1.WakeDelay
+	(JoinMode)(0),                 // 11: spawnery.agent.v1alpha1.JoinMode
+	(DoorState)(0),                // 12: spawnery.agent.v1alpha1.DoorState
+	(*Hello)(nil),                 // 13: spawnery.agent.v1alpha1.Hello
+	(*Welcome)(nil),               // 14: spawnery.agent.v1alpha1.Welcome
+	(*Player)(nil),                // 15: spawnery.agent.v1alpha1.Player
+	(*ServerMessage)(nil),         // 16: spawnery.agent.v1alpha1.ServerMessage
+	(*Ask)(nil),                   // 17: spawnery.agent.v1alpha1.Ask
+	(*AddBoost)(nil),              // 18: spawnery.agent.v1alpha1.AddBoost
+	(*ListBoosts)(nil),            // 19: spawnery.agent.v1alpha1.ListBoosts
+	(*EndBoost)(nil),              // 20: spawnery.agent.v1alpha1.EndBoost
+	(*Retire)(nil),                // 21: spawnery.agent.v1alpha1.Retire
+	(*Connect)(nil),               // 22: spawnery.agent.v1alpha1.Connect
+	(*Answer)(nil),                // 23: spawnery.agent.v1alpha1.Answer
+	(*OwnBoost)(nil),              // 24: spawnery.agent.v1alpha1.OwnBoost
+	(*ServerReport)(nil),          // 25: spawnery.agent.v1alpha1.ServerReport
+	(*SaveResult)(nil),            // 26: spawnery.agent.v1alpha1.SaveResult
+	(*ServerOrder)(nil),           // 27: spawnery.agent.v1alpha1.ServerOrder
+	(*ServerSettings)(nil),        // 28: spawnery.agent.v1alpha1.ServerSettings
+	(*Watchers)(nil),              // 29: spawnery.agent.v1alpha1.Watchers
+	(*SaveOrder)(nil),             // 30: spawnery.agent.v1alpha1.SaveOrder
+	(*ProxyMessage)(nil),          // 31: spawnery.agent.v1alpha1.ProxyMessage
+	(*Newcomer)(nil),              // 32: spawnery.agent.v1alpha1.Newcomer
+	(*NewcomerAnswer)(nil),        // 33: spawnery.agent.v1alpha1.NewcomerAnswer
+	(*MakeWay)(nil),               // 34: spawnery.agent.v1alpha1.MakeWay
+	(*MakeWayResult)(nil),         // 35: spawnery.agent.v1alpha1.MakeWayResult
+	(*TicketUse)(nil),             // 36: spawnery.agent.v1alpha1.TicketUse
+	(*TicketAnswer)(nil),          // 37: spawnery.agent.v1alpha1.TicketAnswer
+	(*Handover)(nil),              // 38: spawnery.agent.v1alpha1.Handover
+	(*PutHandover)(nil),           // 39: spawnery.agent.v1alpha1.PutHandover
+	(*TakeHandover)(nil),          // 40: spawnery.agent.v1alpha1.TakeHandover
+	(*HandoverAnswer)(nil),        // 41: spawnery.agent.v1alpha1.HandoverAnswer
+	(*Errand)(nil),                // 42: spawnery.agent.v1alpha1.Errand
+	(*ListPlayers)(nil),           // 43: spawnery.agent.v1alpha1.ListPlayers
+	(*FindPlayer)(nil),            // 44: spawnery.agent.v1alpha1.FindPlayer
+	(*SendPlayer)(nil),            // 45: spawnery.agent.v1alpha1.SendPlayer
+	(*TellPlayers)(nil),           // 46: spawnery.agent.v1alpha1.TellPlayers
+	(*DisconnectPlayer)(nil),      // 47: spawnery.agent.v1alpha1.DisconnectPlayer
+	(*PluginPayload)(nil),         // 48: spawnery.agent.v1alpha1.PluginPayload
+	(*ErrandResult)(nil),          // 49: spawnery.agent.v1alpha1.ErrandResult
+	(*CloudAsk)(nil),              // 50: spawnery.agent.v1alpha1.CloudAsk
+	(*RuleChange)(nil),            // 51: spawnery.agent.v1alpha1.RuleChange
+	(*JoinRules)(nil),             // 52: spawnery.agent.v1alpha1.JoinRules
+	(*JoinRule)(nil),              // 53: spawnery.agent.v1alpha1.JoinRule
+	(*ScaleGroup)(nil),            // 54: spawnery.agent.v1alpha1.ScaleGroup
+	(*GroupName)(nil),             // 55: spawnery.agent.v1alpha1.GroupName
+	(*ServerName)(nil),            // 56: spawnery.agent.v1alpha1.ServerName
+	(*MovePlayers)(nil),           // 57: spawnery.agent.v1alpha1.MovePlayers
+	(*Everybody)(nil),             // 58: spawnery.agent.v1alpha1.Everybody
+	(*NamePlayers)(nil),           // 59: spawnery.agent.v1alpha1.NamePlayers
+	(*CloudAnswer)(nil),           // 60: spawnery.agent.v1alpha1.CloudAnswer
+	(*ConnectResult)(nil),         // 61: spawnery.agent.v1alpha1.ConnectResult
+	(*ProxyReport)(nil),           // 62: spawnery.agent.v1alpha1.ProxyReport
+	(*RosterDelta)(nil),           // 63: spawnery.agent.v1alpha1.RosterDelta
+	(*ResendRoster)(nil),          // 64: spawnery.agent.v1alpha1.ResendRoster
+	(*LoginOrigins)(nil),          // 65: spawnery.agent.v1alpha1.LoginOrigins
+	(*LuckPermsStatus)(nil),       // 66: spawnery.agent.v1alpha1.LuckPermsStatus
+	(*ConfigProblem)(nil),         // 67: spawnery.agent.v1alpha1.ConfigProblem
+	(*RosterEntry)(nil),           // 68: spawnery.agent.v1alpha1.RosterEntry
+	(*QueueEntry)(nil),            // 69: spawnery.agent.v1alpha1.QueueEntry
+	(*Queues)(nil),                // 70: spawnery.agent.v1alpha1.Queues
+	(*QueueState)(nil),            // 71: spawnery.agent.v1alpha1.QueueState
+	(*QueuePlace)(nil),            // 72: spawnery.agent.v1alpha1.QueuePlace
+	(*WaitingPlayers)(nil),        // 73: spawnery.agent.v1alpha1.WaitingPlayers
+	(*MoveProgress)(nil),          // 74: spawnery.agent.v1alpha1.MoveProgress
+	(*ForwardingProblem)(nil),     // 75: spawnery.agent.v1alpha1.ForwardingProblem
+	(*ProxyOrder)(nil),            // 76: spawnery.agent.v1alpha1.ProxyOrder
+	(*ConnectOrder)(nil),          // 77: spawnery.agent.v1alpha1.ConnectOrder
+	(*ProxySettings)(nil),         // 78: spawnery.agent.v1alpha1.ProxySettings
+	(*Upstream)(nil),              // 79: spawnery.agent.v1alpha1.Upstream
+	(*SessionServerLimits)(nil),   // 80: spawnery.agent.v1alpha1.SessionServerLimits
+	(*Transfer)(nil),              // 81: spawnery.agent.v1alpha1.Transfer
+	(*RateLimits)(nil),            // 82: spawnery.agent.v1alpha1.RateLimits
+	(*Commands)(nil),              // 83: spawnery.agent.v1alpha1.Commands
+	(*ProxyProtocol)(nil),         // 84: spawnery.agent.v1alpha1.ProxyProtocol
+	(*ForcedHost)(nil),            // 85: spawnery.agent.v1alpha1.ForcedHost
+	(*PermissionGroup)(nil),       // 86: spawnery.agent.v1alpha1.PermissionGroup
+	(*Directory)(nil),             // 87: spawnery.agent.v1alpha1.Directory
+	(*DirectoryProxies)(nil),      // 88: spawnery.agent.v1alpha1.DirectoryProxies
+	(*DirectoryGroup)(nil),        // 89: spawnery.agent.v1alpha1.DirectoryGroup
+	(*DelayedWorld)(nil),          // 90: spawnery.agent.v1alpha1.DelayedWorld
+	(*JoinPermission)(nil),        // 91: spawnery.agent.v1alpha1.JoinPermission
+	(*DirectoryServer)(nil),       // 92: spawnery.agent.v1alpha1.DirectoryServer
+	(*timestamppb.Timestamp)(nil), // 93: google.protobuf.Timestamp
 }
 var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
-	12,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	24,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
-	25,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
-	16,  // 3: spawnery.agent.v1alpha1.ServerMessage.ask:type_name -> spawnery.agent.v1alpha1.Ask
-	17,  // 4: spawnery.agent.v1alpha1.Ask.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
-	18,  // 5: spawnery.agent.v1alpha1.Ask.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
-	19,  // 6: spawnery.agent.v1alpha1.Ask.end_boost:type_name -> spawnery.agent.v1alpha1.EndBoost
-	20,  // 7: spawnery.agent.v1alpha1.Ask.retire:type_name -> spawnery.agent.v1alpha1.Retire
-	21,  // 8: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
-	14,  // 9: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
+	13,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
+	25,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
+	26,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
+	17,  // 3: spawnery.agent.v1alpha1.ServerMessage.ask:type_name -> spawnery.agent.v1alpha1.Ask
+	18,  // 4: spawnery.agent.v1alpha1.Ask.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
+	19,  // 5: spawnery.agent.v1alpha1.Ask.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
+	20,  // 6: spawnery.agent.v1alpha1.Ask.end_boost:type_name -> spawnery.agent.v1alpha1.EndBoost
+	21,  // 7: spawnery.agent.v1alpha1.Ask.retire:type_name -> spawnery.agent.v1alpha1.Retire
+	22,  // 8: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
+	15,  // 9: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
 	0,   // 10: spawnery.agent.v1alpha1.Answer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	23,  // 11: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	91,  // 12: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
-	91,  // 13: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
+	24,  // 11: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	93,  // 12: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
+	93,  // 13: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
 	1,   // 14: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
 	2,   // 15: spawnery.agent.v1alpha1.ServerReport.forwarding:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	14,  // 16: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
-	91,  // 17: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
-	14,  // 18: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
-	13,  // 19: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	27,  // 20: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
-	29,  // 21: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
-	28,  // 22: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
-	86,  // 23: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
-	22,  // 24: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
-	14,  // 25: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
-	12,  // 26: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	61,  // 27: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
-	60,  // 28: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
-	49,  // 29: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
-	31,  // 30: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
-	34,  // 31: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
-	41,  // 32: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	48,  // 33: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	35,  // 34: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
-	38,  // 35: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
-	39,  // 36: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
-	14,  // 37: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
-	3,   // 38: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	4,   // 39: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
-	14,  // 40: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
-	3,   // 41: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	4,   // 42: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
-	5,   // 43: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
-	37,  // 44: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	37,  // 45: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	42,  // 46: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
-	43,  // 47: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
-	44,  // 48: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
-	45,  // 49: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
-	46,  // 50: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
-	47,  // 51: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
-	14,  // 52: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	14,  // 53: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	14,  // 54: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	14,  // 55: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	14,  // 56: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 57: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	67,  // 58: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	14,  // 59: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
-	53,  // 60: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	53,  // 61: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	54,  // 62: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
-	54,  // 63: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
-	55,  // 64: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	55,  // 65: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	56,  // 66: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
-	58,  // 67: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
-	50,  // 68: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	50,  // 69: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	6,   // 70: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	52,  // 71: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	6,   // 72: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	91,  // 73: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
-	14,  // 74: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	57,  // 75: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
-	0,   // 76: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	23,  // 77: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	67,  // 78: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	52,  // 79: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	0,   // 80: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	91,  // 81: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
-	67,  // 82: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	72,  // 83: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
-	73,  // 84: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
-	74,  // 85: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
-	91,  // 86: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
-	66,  // 87: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
-	65,  // 88: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
-	64,  // 89: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
-	62,  // 90: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
-	67,  // 91: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	8,   // 92: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
-	7,   // 93: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
-	14,  // 94: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
-	68,  // 95: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
-	70,  // 96: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
-	71,  // 97: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
-	2,   // 98: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	13,  // 99: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	77,  // 100: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
-	86,  // 101: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
-	76,  // 102: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
-	59,  // 103: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
-	32,  // 104: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
-	33,  // 105: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
-	41,  // 106: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	48,  // 107: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	36,  // 108: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
-	51,  // 109: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
-	40,  // 110: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
-	63,  // 111: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
-	69,  // 112: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
-	14,  // 113: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
-	9,   // 114: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	85,  // 115: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
-	84,  // 116: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
-	83,  // 117: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
-	81,  // 118: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
-	82,  // 119: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
-	80,  // 120: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
-	79,  // 121: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
-	78,  // 122: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
-	90,  // 123: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
-	88,  // 124: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
-	87,  // 125: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
-	89,  // 126: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
-	91,  // 127: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
-	91,  // 128: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
-	10,  // 129: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	11,  // 130: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
-	91,  // 131: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
-	15,  // 132: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	30,  // 133: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	26,  // 134: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	75,  // 135: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	134, // [134:136] is the sub-list for method output_type
-	132, // [132:134] is the sub-list for method input_type
-	132, // [132:132] is the sub-list for extension type_name
-	132, // [132:132] is the sub-list for extension extendee
-	0,   // [0:132] is the sub-list for field type_name
+	15,  // 16: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
+	93,  // 17: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
+	15,  // 18: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
+	93,  // 19: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
+	14,  // 20: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	28,  // 21: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
+	30,  // 22: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
+	29,  // 23: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
+	87,  // 24: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
+	23,  // 25: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
+	15,  // 26: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
+	13,  // 27: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
+	62,  // 28: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
+	61,  // 29: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
+	50,  // 30: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
+	32,  // 31: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
+	35,  // 32: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
+	42,  // 33: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	49,  // 34: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	36,  // 35: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
+	39,  // 36: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
+	40,  // 37: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
+	15,  // 38: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
+	3,   // 39: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	4,   // 40: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
+	15,  // 41: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
+	3,   // 42: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	4,   // 43: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
+	5,   // 44: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
+	38,  // 45: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	38,  // 46: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	43,  // 47: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
+	44,  // 48: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	45,  // 49: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
+	46,  // 50: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
+	47,  // 51: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
+	48,  // 52: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
+	15,  // 53: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	15,  // 54: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	15,  // 55: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	15,  // 56: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	15,  // 57: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
+	0,   // 58: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	68,  // 59: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	15,  // 60: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
+	54,  // 61: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	54,  // 62: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	55,  // 63: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
+	55,  // 64: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
+	56,  // 65: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	56,  // 66: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	57,  // 67: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
+	59,  // 68: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
+	51,  // 69: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	51,  // 70: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	6,   // 71: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	53,  // 72: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	6,   // 73: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	93,  // 74: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
+	15,  // 75: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	58,  // 76: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
+	0,   // 77: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	24,  // 78: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	68,  // 79: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	53,  // 80: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	0,   // 81: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	93,  // 82: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
+	68,  // 83: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	73,  // 84: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
+	74,  // 85: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
+	75,  // 86: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
+	93,  // 87: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
+	67,  // 88: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
+	66,  // 89: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
+	65,  // 90: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
+	63,  // 91: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
+	68,  // 92: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	8,   // 93: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
+	7,   // 94: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
+	15,  // 95: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
+	69,  // 96: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
+	71,  // 97: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
+	72,  // 98: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
+	2,   // 99: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
+	14,  // 100: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	78,  // 101: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
+	87,  // 102: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
+	77,  // 103: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
+	60,  // 104: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
+	33,  // 105: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
+	34,  // 106: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
+	42,  // 107: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	49,  // 108: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	37,  // 109: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
+	52,  // 110: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
+	41,  // 111: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
+	64,  // 112: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
+	70,  // 113: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
+	15,  // 114: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
+	9,   // 115: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
+	86,  // 116: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
+	85,  // 117: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
+	84,  // 118: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
+	82,  // 119: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
+	83,  // 120: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
+	81,  // 121: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
+	80,  // 122: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
+	79,  // 123: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
+	92,  // 124: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
+	89,  // 125: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
+	88,  // 126: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
+	91,  // 127: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
+	93,  // 128: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
+	93,  // 129: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
+	90,  // 130: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
+	10,  // 131: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
+	11,  // 132: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
+	12,  // 133: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
+	93,  // 134: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
+	16,  // 135: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	31,  // 136: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	27,  // 137: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	76,  // 138: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	137, // [137:139] is the sub-list for method output_type
+	135, // [135:137] is the sub-list for method input_type
+	135, // [135:135] is the sub-list for extension type_name
+	135, // [135:135] is the sub-list for extension extendee
+	0,   // [0:135] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }
@@ -8035,14 +8244,14 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 	}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[65].OneofWrappers = []any{}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[76].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[78].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[79].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_agent_v1alpha1_channel_proto_rawDesc), len(file_api_agent_v1alpha1_channel_proto_rawDesc)),
-			NumEnums:      12,
-			NumMessages:   79,
+			NumEnums:      13,
+			NumMessages:   80,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -30,6 +30,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.BackupSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("BackupStatus"):
 		return &apiv1alpha1.BackupStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("BoostSchedule"):
+		return &apiv1alpha1.BoostScheduleApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("BoostScheduleStatus"):
+		return &apiv1alpha1.BoostScheduleStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ClaimVolume"):
 		return &apiv1alpha1.ClaimVolumeApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ConfigOverlay"):
@@ -40,6 +44,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ContainerApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ContainerEnvVar"):
 		return &apiv1alpha1.ContainerEnvVarApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("DeferUpdate"):
+		return &apiv1alpha1.DeferUpdateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("EgressPort"):
 		return &apiv1alpha1.EgressPortApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("EgressRule"):
@@ -174,6 +180,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ServicePortApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("SessionServerLimits"):
 		return &apiv1alpha1.SessionServerLimitsApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Sleep"):
+		return &apiv1alpha1.SleepApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Storage"):
 		return &apiv1alpha1.StorageApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("TemplateLayer"):
@@ -184,10 +192,14 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.VolumeApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("VolumeMount"):
 		return &apiv1alpha1.VolumeMountApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Window"):
+		return &apiv1alpha1.WindowApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("WorldBackupStatus"):
 		return &apiv1alpha1.WorldBackupStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("WorldDrillStatus"):
 		return &apiv1alpha1.WorldDrillStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("WorldStatus"):
+		return &apiv1alpha1.WorldStatusApplyConfiguration{}
 
 	}
 	return nil

@@ -393,6 +393,30 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic
+              deferUpdate:
+                description: |-
+                  deferUpdate lets each server keep an old spec until its world is empty or asleep. It applies
+                  only to a Persistent group. If unset, the servers are recreated at once, one at a time.
+                properties:
+                  maxDelaySeconds:
+                    description: |-
+                      maxDelaySeconds is how long a server may keep an old spec. It is then drained and recreated, even
+                      if it has players. If unset, there is no limit.
+                    format: int32
+                    maximum: 2592000
+                    minimum: 1
+                    type: integer
+                  until:
+                    description: |-
+                      until is Empty or Asleep. With Empty, a server is recreated when it has no players. With Asleep,
+                      it keeps running, and gets the new spec when its world next wakes.
+                    enum:
+                    - Empty
+                    - Asleep
+                    type: string
+                required:
+                - until
+                type: object
               displayName:
                 description: displayName is the name of the group that players see.
                   Defaults to metadata.name.
@@ -406,6 +430,15 @@ spec:
                   to be moved before it is deleted.
                 minProperties: 1
                 properties:
+                  returnSeconds:
+                    description: |-
+                      returnSeconds is how long the players who had to leave a restarting world wait for it. They are
+                      moved back when it is Ready, unless they have chosen another server. It applies only to a
+                      Persistent group. If unset, the players stay where they were moved.
+                    format: int32
+                    maximum: 3600
+                    minimum: 1
+                    type: integer
                   timeoutSeconds:
                     default: 60
                     description: |-
@@ -1204,6 +1237,11 @@ spec:
                       x-kubernetes-int-or-string: true
                     type: object
                 type: object
+              rolloutOnConfigMapChange:
+                description: |-
+                  rolloutOnConfigMapChange replaces the servers when the content of a ConfigMap that they use
+                  changes. Setting or removing it also replaces them. Secrets are not followed. Defaults to false.
+                type: boolean
               scaling:
                 description: |-
                   scaling configures autoscaling. It is required for an Ephemeral group and not allowed for a
@@ -1247,6 +1285,60 @@ spec:
                     maximum: 604800
                     minimum: 0
                     type: integer
+                  schedules:
+                    description: |-
+                      schedules lists recurring windows in which the group has more servers. The operator creates a
+                      ScaleBoost for each window. A change restarts no pods.
+                    items:
+                      description: BoostSchedule raises the minimum size of a group
+                        in a recurring window.
+                      properties:
+                        durationSeconds:
+                          description: durationSeconds is the length of the window,
+                            at most seven days.
+                          format: int32
+                          maximum: 604800
+                          minimum: 1
+                          type: integer
+                        name:
+                          description: name identifies the entry. It is part of the
+                            names of its boosts.
+                          maxLength: 32
+                          minLength: 1
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          type: string
+                        replicas:
+                          description: replicas is the number of servers that are
+                            added to minReplicas. maxReplicas still applies.
+                          format: int32
+                          maximum: 1000
+                          minimum: 1
+                          type: integer
+                        schedule:
+                          description: |-
+                            schedule is a cron expression with five fields, such as "30 18 * * 5". The window starts at
+                            that time.
+                          maxLength: 128
+                          minLength: 1
+                          type: string
+                        timeZone:
+                          description: |-
+                            timeZone is the IANA name of the time zone of the schedule, such as Europe/Berlin. Defaults to
+                            UTC.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                      required:
+                      - durationSeconds
+                      - name
+                      - replicas
+                      - schedule
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
                   spareSlots:
                     description: |-
                       spareSlots is the number of free seats that the group keeps available. The group adds servers
@@ -2483,6 +2575,55 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              sleep:
+                description: |-
+                  sleep stops a world that has no players, and starts it again when a player joins. It applies
+                  only to a Persistent group. A change restarts no pods.
+                properties:
+                  afterSeconds:
+                    description: afterSeconds is how long a world must be without
+                      players before it saves and stops.
+                    format: int32
+                    maximum: 604800
+                    minimum: 1
+                    type: integer
+                  awake:
+                    description: awake lists recurring windows in which all worlds
+                      of the group run, even without players.
+                    items:
+                      description: Window is a period that recurs on a schedule.
+                      properties:
+                        durationSeconds:
+                          description: durationSeconds is the length of the window,
+                            at most seven days.
+                          format: int32
+                          maximum: 604800
+                          minimum: 1
+                          type: integer
+                        schedule:
+                          description: |-
+                            schedule is a cron expression with five fields, such as "30 18 * * 5". The window starts at
+                            that time.
+                          maxLength: 128
+                          minLength: 1
+                          type: string
+                        timeZone:
+                          description: |-
+                            timeZone is the IANA name of the time zone of the schedule, such as Europe/Berlin. Defaults to
+                            UTC.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                      required:
+                      - durationSeconds
+                      - schedule
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                required:
+                - afterSeconds
+                type: object
               slowRetrySeconds:
                 description: |-
                   slowRetrySeconds makes the group try again after six starts in a row have failed. It waits this
@@ -2501,6 +2642,18 @@ spec:
                 maximum: 604800
                 minimum: 1
                 type: integer
+              stoppedOrdinals:
+                description: |-
+                  stoppedOrdinals lists the worlds that must not run. Their servers are drained and deleted, their
+                  claims are kept, and no player can wake them. It applies only to a Persistent group.
+                items:
+                  format: int32
+                  maximum: 999
+                  minimum: 0
+                  type: integer
+                maxItems: 1000
+                type: array
+                x-kubernetes-list-type: set
               storage:
                 description: |-
                   storage defines the PersistentVolumeClaim of each server. It is required for a Persistent
@@ -3105,6 +3258,32 @@ spec:
                     - ordinal
                     x-kubernetes-list-type: map
                 type: object
+              boostSchedules:
+                description: boostSchedules has the state of each entry of spec.scaling.schedules.
+                items:
+                  description: BoostScheduleStatus is the state of one entry of spec.scaling.schedules.
+                  properties:
+                    lastScheduleTime:
+                      description: lastScheduleTime is the start of the last window
+                        for which a boost was created.
+                      format: date-time
+                      type: string
+                    name:
+                      description: name is the name of the entry.
+                      maxLength: 32
+                      minLength: 1
+                      type: string
+                    nextScheduleTime:
+                      description: nextScheduleTime is the start of the next window.
+                        It is unset if the entry is invalid.
+                      format: date-time
+                      type: string
+                  required:
+                  - name
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
               boostedReplicas:
                 description: |-
                   boostedReplicas is the sum of the replicas of all active Add boosts, even if maxReplicas
@@ -3386,12 +3565,84 @@ spec:
                     format: date-time
                     type: string
                 type: object
+              sleepingReplicas:
+                description: sleepingReplicas is the number of worlds that are asleep.
+                  It is unset unless spec.sleep is set.
+                format: int32
+                minimum: 0
+                type: integer
+              updateDeferredSince:
+                description: |-
+                  updateDeferredSince is the time from which spec.deferUpdate.maxDelaySeconds is measured. It is
+                  set while the group has spec.deferUpdate and a server has an old spec.
+                format: date-time
+                type: string
               updatedReplicas:
                 description: updatedReplicas is the number of servers that were created
                   from the current spec.
                 format: int32
                 minimum: 0
                 type: integer
+              worlds:
+                description: |-
+                  worlds has the state of each ordinal below spec.replicas, in order. It is unset unless spec.sleep
+                  or spec.stoppedOrdinals is set.
+                items:
+                  description: WorldStatus is the state of one ordinal of a Persistent
+                    group.
+                  properties:
+                    awakeUntil:
+                      description: |-
+                        awakeUntil is the earliest time at which the world may sleep. It is unset if that time is
+                        unknown, for example while the world has players.
+                      format: date-time
+                      type: string
+                    delay:
+                      description: |-
+                        delay says why a Waking world does not start yet: Backup, BackOff or Failed. It is unset if
+                        nothing delays the start. Later versions may add values.
+                      maxLength: 64
+                      minLength: 1
+                      type: string
+                    lastStartSeconds:
+                      description: |-
+                        lastStartSeconds is how long the world's last start took, from the creation of its Server until
+                        it was Ready. It is unset until a start has succeeded.
+                      format: int32
+                      minimum: 1
+                      type: integer
+                    ordinal:
+                      description: ordinal is the number of the world.
+                      format: int32
+                      maximum: 999
+                      minimum: 0
+                      type: integer
+                    reason:
+                      description: |-
+                        reason says why an Awake or Waking world runs: Players, Window, Requested, Plugin, FirstStart,
+                        ProxiesOutdated, InvalidSchedule or Idle. It is unset if the group has no spec.sleep. Later
+                        versions may add values.
+                      maxLength: 64
+                      minLength: 1
+                      type: string
+                    state:
+                      description: state is Awake, Waking, Stopping, Asleep or Stopped.
+                        Later versions may add values.
+                      maxLength: 64
+                      minLength: 1
+                      type: string
+                    stoppedAt:
+                      description: stoppedAt is set while the world has no Server.
+                        The world has not run since that time.
+                      format: date-time
+                      type: string
+                  required:
+                  - ordinal
+                  - state
+                  type: object
+                maxItems: 1000
+                type: array
+                x-kubernetes-list-type: atomic
             type: object
         required:
         - spec

@@ -213,6 +213,14 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
+          maxConcurrentRollouts limits how many Ephemeral groups may run extra servers for a rollout at the
+          same time. The other groups wait for their turn. If unset, there is no limit.
+        displayName: Maximum concurrent rollouts
+        path: maxConcurrentRollouts
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:number
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
           networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup.
           Ingress allows only this Network's proxies to reach the game and the agent, and opens the
           group's additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and
@@ -599,6 +607,13 @@ spec:
         path: configOverlay
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          deferUpdate lets each server keep an old spec until its world is empty or asleep. It applies
+          only to a Persistent group. If unset, the servers are recreated at once, one at a time.
+        displayName: Defer updates (Persistent)
+        path: deferUpdate
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: displayName is the name of the group that players see. Defaults
           to metadata.name.
         displayName: Display name
@@ -718,6 +733,14 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:resourceRequirements
       - description: |-
+          rolloutOnConfigMapChange replaces the servers when the content of a ConfigMap that they use
+          changes. Setting or removing it also replaces them. Secrets are not followed. Defaults to false.
+        displayName: Roll out on ConfigMap changes
+        path: rolloutOnConfigMapChange
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:booleanSwitch
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
           scaling configures autoscaling. It is required for an Ephemeral group and not allowed for a
           Persistent group.
         displayName: Scaling (Ephemeral)
@@ -755,6 +778,11 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
+          sleep stops a world that has no players, and starts it again when a player joins. It applies
+          only to a Persistent group. A change restarts no pods.
+        displayName: Sleep (Persistent)
+        path: sleep
+      - description: |-
           slowRetrySeconds makes the group try again after six starts in a row have failed. It waits this
           many seconds after each further failure, and stays Degraded until a start succeeds. If unset,
           the group waits for a change of its spec or of the annotation spawnery.cloud/retry.
@@ -771,6 +799,13 @@ spec:
         path: startupDeadlineSeconds
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:number
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          stoppedOrdinals lists the worlds that must not run. Their servers are drained and deleted, their
+          claims are kept, and no player can wake them. It applies only to a Persistent group.
+        displayName: Stopped worlds (Persistent)
+        path: stoppedOrdinals
+        x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           storage defines the PersistentVolumeClaim of each server. It is required for a Persistent
@@ -821,6 +856,9 @@ spec:
           is set.
         displayName: Backups
         path: backup
+      - description: boostSchedules has the state of each entry of spec.scaling.schedules.
+        displayName: Boost schedules
+        path: boostSchedules
       - description: |-
           boostedReplicas is the sum of the replicas of all active Add boosts, even if maxReplicas
           limits their effect. It is 0 while the group is pinned.
@@ -907,10 +945,24 @@ spec:
           is set and valid.
         displayName: Scheduled restarts
         path: scheduledRestart
+      - description: sleepingReplicas is the number of worlds that are asleep. It
+          is unset unless spec.sleep is set.
+        displayName: Sleeping worlds
+        path: sleepingReplicas
+      - description: |-
+          updateDeferredSince is the time from which spec.deferUpdate.maxDelaySeconds is measured. It is
+          set while the group has spec.deferUpdate and a server has an old spec.
+        displayName: Update deferred since
+        path: updateDeferredSince
       - description: updatedReplicas is the number of servers that were created from
           the current spec.
         displayName: Up-to-date servers
         path: updatedReplicas
+      - description: |-
+          worlds has the state of each ordinal below spec.replicas, in order. It is unset unless spec.sleep
+          or spec.stoppedOrdinals is set.
+        displayName: Worlds
+        path: worlds
       version: v1alpha1
     - description: |-
         Server is a single Minecraft server of a ServerGroup. The operator creates it. Deleting a Server

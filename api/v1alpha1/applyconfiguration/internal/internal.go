@@ -27,6 +27,8 @@ var parser *typed.Parser
 var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.AccessMode
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.AwakeReason
+  scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Backup
   map:
     fields:
@@ -181,6 +183,36 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.BoostMode
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.BoostSchedule
+  map:
+    fields:
+    - name: durationSeconds
+      type:
+        scalar: numeric
+    - name: name
+      type:
+        scalar: string
+    - name: replicas
+      type:
+        scalar: numeric
+    - name: schedule
+      type:
+        scalar: string
+    - name: timeZone
+      type:
+        scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.BoostScheduleStatus
+  map:
+    fields:
+    - name: lastScheduleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: name
+      type:
+        scalar: string
+    - name: nextScheduleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ClaimVolume
   map:
     fields:
@@ -281,6 +313,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: valueFrom
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.EnvVarSource
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.DeferUpdate
+  map:
+    fields:
+    - name: maxDelaySeconds
+      type:
+        scalar: numeric
+    - name: until
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.UpdateMoment
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.DrillResult
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.EgressPort
@@ -709,6 +750,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: luckPerms
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.LuckPerms
+    - name: maxConcurrentRollouts
+      type:
+        scalar: numeric
     - name: networkPolicy
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.PolicyMode
@@ -1194,6 +1238,14 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: numeric
       default: 300
+    - name: schedules
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.BoostSchedule
+          elementRelationship: associative
+          keys:
+          - name
     - name: spareSlots
       type:
         scalar: numeric
@@ -1326,6 +1378,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerDrain
   map:
     fields:
+    - name: returnSeconds
+      type:
+        scalar: numeric
     - name: timeoutSeconds
       type:
         scalar: numeric
@@ -1375,6 +1430,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ConfigOverlay
           elementRelationship: atomic
+    - name: deferUpdate
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.DeferUpdate
     - name: displayName
       type:
         scalar: string
@@ -1453,6 +1511,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: resources
       type:
         namedType: io.k8s.api.core.v1.ResourceRequirements
+    - name: rolloutOnConfigMapChange
+      type:
+        scalar: boolean
     - name: scaling
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Scaling
@@ -1478,12 +1539,21 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - name
+    - name: sleep
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Sleep
     - name: slowRetrySeconds
       type:
         scalar: numeric
     - name: startupDeadlineSeconds
       type:
         scalar: numeric
+    - name: stoppedOrdinals
+      type:
+        list:
+          elementType:
+            scalar: numeric
+          elementRelationship: associative
     - name: storage
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Storage
@@ -1519,6 +1589,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: backup
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupPolicyStatus
+    - name: boostSchedules
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.BoostScheduleStatus
+          elementRelationship: atomic
     - name: boostedReplicas
       type:
         scalar: numeric
@@ -1575,9 +1651,21 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: scheduledRestart
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ScheduledRestartStatus
+    - name: sleepingReplicas
+      type:
+        scalar: numeric
+    - name: updateDeferredSince
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: updatedReplicas
       type:
         scalar: numeric
+    - name: worlds
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldStatus
+          elementRelationship: atomic
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerPhase
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerPort
@@ -1783,6 +1871,18 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: numeric
       default: 60
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.Sleep
+  map:
+    fields:
+    - name: afterSeconds
+      type:
+        scalar: numeric
+    - name: awake
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Window
+          elementRelationship: atomic
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Storage
   map:
     fields:
@@ -1841,6 +1941,8 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.UnknownKeys
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.UpdateMoment
+  scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.UpdateStrategy
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Upstream
@@ -1891,6 +1993,20 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
     - name: subPathExpr
+      type:
+        scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.WakeDelay
+  scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.Window
+  map:
+    fields:
+    - name: durationSeconds
+      type:
+        scalar: numeric
+    - name: schedule
+      type:
+        scalar: string
+    - name: timeZone
       type:
         scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldBackupStatus
@@ -1953,6 +2069,32 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: result
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.DrillResult
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldState
+  scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldStatus
+  map:
+    fields:
+    - name: awakeUntil
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: delay
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WakeDelay
+    - name: lastStartSeconds
+      type:
+        scalar: numeric
+    - name: ordinal
+      type:
+        scalar: numeric
+    - name: reason
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.AwakeReason
+    - name: state
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldState
+    - name: stoppedAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: io.k8s.api.core.v1.Affinity
   map:
     fields:

@@ -33,6 +33,9 @@ type NetworkSpecApplyConfiguration struct {
 	// neither grants nor denies. Its grants apply only to authenticated players. Setting or removing
 	// it replaces the proxies one at a time.
 	LuckPerms *LuckPermsApplyConfiguration `json:"luckPerms,omitempty"`
+	// maxConcurrentRollouts limits how many Ephemeral groups may run extra servers for a rollout at the
+	// same time. The other groups wait for their turn. If unset, there is no limit.
+	MaxConcurrentRollouts *int32 `json:"maxConcurrentRollouts,omitempty"`
 	// networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup.
 	// Ingress allows only this Network's proxies to reach the game and the agent, and opens the
 	// group's additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and
@@ -92,6 +95,14 @@ func (b *NetworkSpecApplyConfiguration) WithPermissions(values ...*PermissionGro
 // If called multiple times, the LuckPerms field is set to the value of the last call.
 func (b *NetworkSpecApplyConfiguration) WithLuckPerms(value *LuckPermsApplyConfiguration) *NetworkSpecApplyConfiguration {
 	b.LuckPerms = value
+	return b
+}
+
+// WithMaxConcurrentRollouts sets the MaxConcurrentRollouts field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MaxConcurrentRollouts field is set to the value of the last call.
+func (b *NetworkSpecApplyConfiguration) WithMaxConcurrentRollouts(value int32) *NetworkSpecApplyConfiguration {
+	b.MaxConcurrentRollouts = &value
 	return b
 }
 

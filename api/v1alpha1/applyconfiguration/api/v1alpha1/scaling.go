@@ -32,6 +32,9 @@ type ScalingApplyConfiguration struct {
 	// retirement. The players stay until they leave. Reversible also unretires such a server when
 	// the group needs seats again. Defaults to Disabled.
 	Consolidation *apiv1alpha1.Consolidation `json:"consolidation,omitempty"`
+	// schedules lists recurring windows in which the group has more servers. The operator creates a
+	// ScaleBoost for each window. A change restarts no pods.
+	Schedules []BoostScheduleApplyConfiguration `json:"schedules,omitempty"`
 }
 
 // ScalingApplyConfiguration constructs a declarative configuration of the Scaling type for use with
@@ -77,5 +80,18 @@ func (b *ScalingApplyConfiguration) WithScaleDownStabilizationSeconds(value int3
 // If called multiple times, the Consolidation field is set to the value of the last call.
 func (b *ScalingApplyConfiguration) WithConsolidation(value apiv1alpha1.Consolidation) *ScalingApplyConfiguration {
 	b.Consolidation = &value
+	return b
+}
+
+// WithSchedules adds the given value to the Schedules field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Schedules field.
+func (b *ScalingApplyConfiguration) WithSchedules(values ...*BoostScheduleApplyConfiguration) *ScalingApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithSchedules")
+		}
+		b.Schedules = append(b.Schedules, *values[i])
+	}
 	return b
 }

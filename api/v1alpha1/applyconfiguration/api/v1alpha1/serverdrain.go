@@ -13,6 +13,10 @@ type ServerDrainApplyConfiguration struct {
 	// draining server. The server then stops, which disconnects the remaining players. A change
 	// also applies to running servers. Defaults to 60.
 	TimeoutSeconds *int32 `json:"timeoutSeconds,omitempty"`
+	// returnSeconds is how long the players who had to leave a restarting world wait for it. They are
+	// moved back when it is Ready, unless they have chosen another server. It applies only to a
+	// Persistent group. If unset, the players stay where they were moved.
+	ReturnSeconds *int32 `json:"returnSeconds,omitempty"`
 }
 
 // ServerDrainApplyConfiguration constructs a declarative configuration of the ServerDrain type for use with
@@ -26,5 +30,13 @@ func ServerDrain() *ServerDrainApplyConfiguration {
 // If called multiple times, the TimeoutSeconds field is set to the value of the last call.
 func (b *ServerDrainApplyConfiguration) WithTimeoutSeconds(value int32) *ServerDrainApplyConfiguration {
 	b.TimeoutSeconds = &value
+	return b
+}
+
+// WithReturnSeconds sets the ReturnSeconds field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ReturnSeconds field is set to the value of the last call.
+func (b *ServerDrainApplyConfiguration) WithReturnSeconds(value int32) *ServerDrainApplyConfiguration {
+	b.ReturnSeconds = &value
 	return b
 }

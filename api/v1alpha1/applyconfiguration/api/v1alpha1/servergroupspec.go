@@ -60,6 +60,15 @@ type ServerGroupSpecApplyConfiguration struct {
 	// scheduledRestart restarts the servers at fixed times. It is only allowed for a Persistent group.
 	// A change restarts no pods.
 	ScheduledRestart *ScheduledRestartApplyConfiguration `json:"scheduledRestart,omitempty"`
+	// sleep stops a world that has no players, and starts it again when a player joins. It applies
+	// only to a Persistent group. A change restarts no pods.
+	Sleep *SleepApplyConfiguration `json:"sleep,omitempty"`
+	// stoppedOrdinals lists the worlds that must not run. Their servers are drained and deleted, their
+	// claims are kept, and no player can wake them. It applies only to a Persistent group.
+	StoppedOrdinals []int32 `json:"stoppedOrdinals,omitempty"`
+	// deferUpdate lets each server keep an old spec until its world is empty or asleep. It applies
+	// only to a Persistent group. If unset, the servers are recreated at once, one at a time.
+	DeferUpdate *DeferUpdateApplyConfiguration `json:"deferUpdate,omitempty"`
 	// drain limits how long a server waits for its players to be moved before it is deleted.
 	Drain *ServerDrainApplyConfiguration `json:"drain,omitempty"`
 	// startupDeadlineSeconds is the number of seconds that a server may take to become ready. After
@@ -120,6 +129,9 @@ type ServerGroupSpecApplyConfiguration struct {
 	// server.overlayEnv. Write $${ for a literal ${. Keys that the operator manages are rejected.
 	// Edits to a ConfigMap apply only to servers that start later.
 	ConfigOverlay []ConfigOverlayApplyConfiguration `json:"configOverlay,omitempty"`
+	// rolloutOnConfigMapChange replaces the servers when the content of a ConfigMap that they use
+	// changes. Setting or removing it also replaces them. Secrets are not followed. Defaults to false.
+	RolloutOnConfigMapChange *bool `json:"rolloutOnConfigMapChange,omitempty"`
 	// resources are the compute resources of the game container. Defaults to the Network's
 	// defaults.resources.
 	Resources *v1.ResourceRequirements `json:"resources,omitempty"`
@@ -249,6 +261,32 @@ func (b *ServerGroupSpecApplyConfiguration) WithBackup(value *BackupPolicyApplyC
 // If called multiple times, the ScheduledRestart field is set to the value of the last call.
 func (b *ServerGroupSpecApplyConfiguration) WithScheduledRestart(value *ScheduledRestartApplyConfiguration) *ServerGroupSpecApplyConfiguration {
 	b.ScheduledRestart = value
+	return b
+}
+
+// WithSleep sets the Sleep field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Sleep field is set to the value of the last call.
+func (b *ServerGroupSpecApplyConfiguration) WithSleep(value *SleepApplyConfiguration) *ServerGroupSpecApplyConfiguration {
+	b.Sleep = value
+	return b
+}
+
+// WithStoppedOrdinals adds the given value to the StoppedOrdinals field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the StoppedOrdinals field.
+func (b *ServerGroupSpecApplyConfiguration) WithStoppedOrdinals(values ...int32) *ServerGroupSpecApplyConfiguration {
+	for i := range values {
+		b.StoppedOrdinals = append(b.StoppedOrdinals, values[i])
+	}
+	return b
+}
+
+// WithDeferUpdate sets the DeferUpdate field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DeferUpdate field is set to the value of the last call.
+func (b *ServerGroupSpecApplyConfiguration) WithDeferUpdate(value *DeferUpdateApplyConfiguration) *ServerGroupSpecApplyConfiguration {
+	b.DeferUpdate = value
 	return b
 }
 
@@ -442,6 +480,14 @@ func (b *ServerGroupSpecApplyConfiguration) WithConfigOverlay(values ...*ConfigO
 		}
 		b.ConfigOverlay = append(b.ConfigOverlay, *values[i])
 	}
+	return b
+}
+
+// WithRolloutOnConfigMapChange sets the RolloutOnConfigMapChange field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the RolloutOnConfigMapChange field is set to the value of the last call.
+func (b *ServerGroupSpecApplyConfiguration) WithRolloutOnConfigMapChange(value bool) *ServerGroupSpecApplyConfiguration {
+	b.RolloutOnConfigMapChange = &value
 	return b
 }
 

@@ -29,6 +29,8 @@ type ServerGroupStatusApplyConfiguration struct {
 	Replicas *int32 `json:"replicas,omitempty"`
 	// readyReplicas is the number of servers that accept players.
 	ReadyReplicas *int32 `json:"readyReplicas,omitempty"`
+	// sleepingReplicas is the number of worlds that are asleep. It is unset unless spec.sleep is set.
+	SleepingReplicas *int32 `json:"sleepingReplicas,omitempty"`
 	// updatedReplicas is the number of servers that were created from the current spec.
 	UpdatedReplicas *int32 `json:"updatedReplicas,omitempty"`
 	// onlinePlayers is the total number of players on the servers of this group.
@@ -60,6 +62,14 @@ type ServerGroupStatusApplyConfiguration struct {
 	// scheduledRestart is the state of the scheduled restarts. It is unset unless spec.scheduledRestart
 	// is set and valid.
 	ScheduledRestart *ScheduledRestartStatusApplyConfiguration `json:"scheduledRestart,omitempty"`
+	// worlds has the state of each ordinal below spec.replicas, in order. It is unset unless spec.sleep
+	// or spec.stoppedOrdinals is set.
+	Worlds []WorldStatusApplyConfiguration `json:"worlds,omitempty"`
+	// boostSchedules has the state of each entry of spec.scaling.schedules.
+	BoostSchedules []BoostScheduleStatusApplyConfiguration `json:"boostSchedules,omitempty"`
+	// updateDeferredSince is the time from which spec.deferUpdate.maxDelaySeconds is measured. It is
+	// set while the group has spec.deferUpdate and a server has an old spec.
+	UpdateDeferredSince *metav1.Time `json:"updateDeferredSince,omitempty"`
 	// lastDecision describes the latest scaling decision, with its reason and the numbers that it
 	// is based on. It is updated when the decision changes.
 	LastDecision *string `json:"lastDecision,omitempty"`
@@ -118,6 +128,14 @@ func (b *ServerGroupStatusApplyConfiguration) WithReplicas(value int32) *ServerG
 // If called multiple times, the ReadyReplicas field is set to the value of the last call.
 func (b *ServerGroupStatusApplyConfiguration) WithReadyReplicas(value int32) *ServerGroupStatusApplyConfiguration {
 	b.ReadyReplicas = &value
+	return b
+}
+
+// WithSleepingReplicas sets the SleepingReplicas field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the SleepingReplicas field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithSleepingReplicas(value int32) *ServerGroupStatusApplyConfiguration {
+	b.SleepingReplicas = &value
 	return b
 }
 
@@ -214,6 +232,40 @@ func (b *ServerGroupStatusApplyConfiguration) WithBackup(value *BackupPolicyStat
 // If called multiple times, the ScheduledRestart field is set to the value of the last call.
 func (b *ServerGroupStatusApplyConfiguration) WithScheduledRestart(value *ScheduledRestartStatusApplyConfiguration) *ServerGroupStatusApplyConfiguration {
 	b.ScheduledRestart = value
+	return b
+}
+
+// WithWorlds adds the given value to the Worlds field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Worlds field.
+func (b *ServerGroupStatusApplyConfiguration) WithWorlds(values ...*WorldStatusApplyConfiguration) *ServerGroupStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithWorlds")
+		}
+		b.Worlds = append(b.Worlds, *values[i])
+	}
+	return b
+}
+
+// WithBoostSchedules adds the given value to the BoostSchedules field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the BoostSchedules field.
+func (b *ServerGroupStatusApplyConfiguration) WithBoostSchedules(values ...*BoostScheduleStatusApplyConfiguration) *ServerGroupStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithBoostSchedules")
+		}
+		b.BoostSchedules = append(b.BoostSchedules, *values[i])
+	}
+	return b
+}
+
+// WithUpdateDeferredSince sets the UpdateDeferredSince field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the UpdateDeferredSince field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithUpdateDeferredSince(value metav1.Time) *ServerGroupStatusApplyConfiguration {
+	b.UpdateDeferredSince = &value
 	return b
 }
 
