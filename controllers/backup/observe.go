@@ -131,7 +131,7 @@ func (o *observation) expectsServerPod() bool {
 	case o.serverPod != nil, o.ordinal == nil, o.Group == nil, o.Group.DeletionTimestamp != nil, *o.ordinal >= ptr.Deref(o.Group.Spec.Replicas, 0):
 		return false
 	case o.server == nil, isStopping(o.server):
-		return true
+		return !claims.Rests(o.Group, *o.ordinal) && claims.WorldStatus(o.Group, *o.ordinal).Delay == ""
 	}
 	return cmp.Or(o.server.Status.Phase, v1alpha1.ServerPending) == v1alpha1.ServerPending && !isBlocked(o.server)
 }

@@ -117,6 +117,8 @@ func (o observation) worldOf(group *v1alpha1.ServerGroup, ordinal int32, owned m
 		return world, false
 	}
 	world.ClaimUID, world.Repository = string(claim.UID), group.Spec.Backup.Repository.Key()
+	world.Resting = claims.MayRest(group, ordinal) && o.findServer(name) == nil
+	world.StoppedAt = model.FromAPITime(claims.WorldStatus(group, ordinal).StoppedAt)
 	if claim.Annotations[v1alpha1.AnnotationRestoreUID] != "" {
 		world.RestoredAt = claim.CreationTimestamp.Time
 	}
@@ -182,8 +184,8 @@ func backupOf(object *v1alpha1.Backup, world *backups.World, claim *corev1.Persi
 	backup := backups.Backup{
 		Name: object.Name, Trigger: backups.TriggerOf(object.Name, world.Server, object.Labels[v1alpha1.LabelBackupTrigger]),
 		Phase: object.Status.Phase, Claim: object.Status.ClaimName,
-		Obsolete:    otherRepository || object.CreationTimestamp.Before(&claim.CreationTimestamp),
-		CompletedAt: model.FromAPITime(object.Status.CompletedAt),
+		Obsolete:  otherRepository || object.CreationTimestamp.Before(&claim.CreationTimestamp),
+		StartedAt: model.FromAPITime(object.Status.StartedAt), CompletedAt: model.FromAPITime(object.Status.CompletedAt),
 	}
 	if condition := apimeta.FindStatusCondition(object.Status.Conditions, v1alpha1.ConditionSucceeded); condition != nil {
 		backup.Reason, backup.Message = condition.Reason, condition.Reason+": "+condition.Message

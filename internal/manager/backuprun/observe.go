@@ -171,7 +171,9 @@ func (d *Driver) observeQueue(ctx context.Context, reader client.Reader, observe
 // addOther leaves out a run that can never start, so that it holds no place in the queue.
 func (o *Observation) addOther(run *Run, claim string, repository v1alpha1.BackupRepository) {
 	if run.Waiting() && run.GetUID() != o.Run.GetUID() && decoding.Problem(run) == "" {
-		o.Others = append(o.Others, Entry{Run: run, Claim: claim, Repository: podspec.RepositoryKey(resolveRepository(repository, o.findGroup(run.Group)))})
+		o.Others = append(o.Others, Entry{
+			Run: run, Claim: claim, Repository: podspec.RepositoryKey(resolveRepository(repository, o.findGroup(run.Group))), Awaited: o.isAwaited(run),
+		})
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -25,15 +26,30 @@ type Entry struct {
 	*Run
 	// Claim is the claim that it backs up or restores. Repository is a podspec.RepositoryKey.
 	Claim, Repository string
+	// Awaited is true for a backup of a world that is waking.
+	Awaited bool
 }
 
-// rank orders restores before backups, and drills last.
+// isAwaited reports whether a run is a backup of a world that is waking. After a change of the image,
+// that world would otherwise wait for the backups of all worlds that sleep.
+func (o *Observation) isAwaited(run *Run) bool {
+	backup, isBackup := run.Object.(*v1alpha1.Backup)
+	if !isBackup || backup.Spec.Ordinal == nil {
+		return false
+	}
+	group := o.findGroup(run.Group)
+	return group != nil && claims.WorldStatus(group, *backup.Spec.Ordinal).State == v1alpha1.WorldWaking
+}
+
+// rank orders restores first, then awaited backups, other backups and drills.
 func (e Entry) rank() int {
 	switch {
 	case e.Drill:
-		return 2
-	case e.Kind == podspec.KindBackup:
+		return 3
+	case e.Awaited:
 		return 1
+	case e.Kind == podspec.KindBackup:
+		return 2
 	}
 	return 0
 }
@@ -110,7 +126,7 @@ func (o *Observation) TakeTurn() Decision {
 			used.take(kind, pod.Annotations[podspec.AnnotationRepository], run)
 		}
 	}
-	own := Entry{Run: o.Run, Claim: o.Claim, Repository: podspec.RepositoryKey(o.Repository)}
+	own := Entry{Run: o.Run, Claim: o.Claim, Repository: podspec.RepositoryKey(o.Repository), Awaited: o.isAwaited(o.Run)}
 	for _, entry := range slices.SortedFunc(slices.Values(o.Others), compareEntries) {
 		if compareEntries(entry, own) >= 0 {
 			break

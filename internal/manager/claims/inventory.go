@@ -33,8 +33,8 @@ type Input struct {
 type State string
 
 const (
-	// InService means that a Server, in any phase, mounts the claim or is to mount it, or that a
-	// ServerGroup copies files from the claim or has it in volumes.
+	// InService means that a Server, in any phase, mounts the claim or is to mount it, that its world
+	// sleeps or is stopped, or that a ServerGroup copies files from the claim or has it in volumes.
 	InService State = "InService"
 	// Waiting means that the group needs the claim's ordinal, but the ordinal has no Server. The
 	// Server has not been created yet, or it failed to start.
@@ -239,9 +239,17 @@ func (idx *index) classifyOrdinal(ordinal Ordinal, claim string) (State, string)
 		return InService, "Server " + idx.serverNames[ordinal]
 	case ordinal.Ordinal >= replicas(group):
 		return Orphaned, fmt.Sprintf("ServerGroup %s has replicas %d", ordinal.Group, replicas(group))
+	case staysWithoutServer(group, ordinal.Ordinal):
+		return InService, podspec.PersistentServerName(ordinal.Group, ordinal.Ordinal) + " sleeps or is stopped"
 	}
 	return Waiting, fmt.Sprintf("ServerGroup %s has replicas %d and no Server %s",
 		ordinal.Group, replicas(group), podspec.PersistentServerName(ordinal.Group, ordinal.Ordinal))
+}
+
+// staysWithoutServer reports whether an ordinal rests. The worlds of a group that is being deleted are
+// listed as waiting, to warn that their claims become orphans.
+func staysWithoutServer(group *v1alpha1.ServerGroup, ordinal int32) bool {
+	return group.DeletionTimestamp == nil && Rests(group, ordinal)
 }
 
 // claimOf returns the name of the claim that a group's spec gives an ordinal.
@@ -264,7 +272,7 @@ func (idx *index) waitingOrdinals(group *v1alpha1.ServerGroup, claimNames map[ob
 	reason, message := waitReason(group)
 	for ordinal := range replicas(group) {
 		key := Ordinal{group.Namespace, group.Name, ordinal}
-		if idx.serverNames[key] == "" {
+		if idx.serverNames[key] == "" && !staysWithoutServer(group, ordinal) {
 			claim := claimNames[objectKey{group.Namespace, claimOf(group, ordinal)}]
 			found = append(found, WaitingOrdinal{Ordinal: key, Claim: claim, Reason: reason, Message: message})
 		}

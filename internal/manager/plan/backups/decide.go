@@ -127,12 +127,7 @@ func updateRecord(in *Input, world *World) Record {
 			record.LastFailure = model.Later(backup.CompletedAt, record.LastFailure)
 		}
 	}
-	switch {
-	case world.Ordinal < in.Replicas || world.Pod != PodNone:
-		record.StoppedAt = time.Time{}
-	case record.StoppedAt.IsZero():
-		record.StoppedAt = in.Now.Truncate(time.Second)
-	}
+	record.updateStop(in, world)
 	return record
 }
 
@@ -147,7 +142,7 @@ func (p *Plan) schedule(in *Input, world *World, record *Record) {
 		return
 	}
 	// More backups of an unchanged world would only push its older snapshots out of the repository.
-	if world.Content == ContentEmpty || (!record.StoppedAt.IsZero() && !record.LastSuccess.Before(record.StoppedAt)) {
+	if world.Content == ContentEmpty || isUnchanged(in, world, record) {
 		record.LastSchedule = in.Due
 		return
 	}

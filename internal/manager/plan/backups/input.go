@@ -44,6 +44,10 @@ type World struct {
 	RestoredAt time.Time
 	Content    Content
 	Pod        Pod
+	// Resting is true if the ordinal has no Server, and may sleep or is stopped. StoppedAt is from
+	// status.worlds, and may be zero.
+	Resting   bool
+	StoppedAt time.Time
 	// Record is the world's entry in the group's status, or the zero value.
 	Record Record
 	// Backups are the Backups of the ordinal or the claim that name no repository of their own.
@@ -100,8 +104,8 @@ type Backup struct {
 	Claim string
 	// Obsolete is true if the Backup used another repository, or an earlier claim with the same name.
 	Obsolete bool
-	// CompletedAt comes from the manager's clock, as the due times do.
-	CompletedAt time.Time
+	// StartedAt and CompletedAt come from the manager's clock, as the due times do.
+	StartedAt, CompletedAt time.Time
 	// Message is the reason and the message of the condition Succeeded.
 	Message string
 	// Reason is the reason alone. Warning is the warning of a successful Backup, if it has one.

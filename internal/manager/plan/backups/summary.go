@@ -52,7 +52,7 @@ func describe(in *Input, records []Record, oldest time.Time) (string, string) {
 	if oldest.IsZero() {
 		return v1alpha1.ReasonNoBackupYet, "no ordinal below replicas has a world yet"
 	}
-	return v1alpha1.ReasonBackedUp, "each world has a backup from " + model.FormatTime(oldest) + " or later" + describeWarning(in)
+	return v1alpha1.ReasonBackedUp, "each world has a backup from " + model.FormatTime(oldest) + " or later" + describeUnchanged(in, records) + describeWarning(in)
 }
 
 // describeWarning quotes the first warning among the last successful Backups of the worlds.

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backups
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+)
+
+// updateStop records since when no game has run on a world's claim. A new record begins now, because
+// the ordinal's own stop says nothing about a claim that it has just been given.
+func (r *Record) updateStop(in *Input, world *World) {
+	switch {
+	case world.Pod != PodNone || world.Ordinal < in.Replicas && !world.Resting:
+		r.StoppedAt = time.Time{}
+	case r.StoppedAt.IsZero():
+		r.StoppedAt = model.Later(in.Now.Truncate(time.Second), world.StoppedAt)
+	default:
+		r.StoppedAt = model.Later(r.StoppedAt, world.StoppedAt)
+	}
+}
+
+// isUnchanged reports whether the last successful backup holds the world as it is now. For a sleeping
+// or stopped world, any doubt means no: a failure since, or a Backup object that is gone.
+func isUnchanged(in *Input, world *World, record *Record) bool {
+	switch {
+	case record.StoppedAt.IsZero() || record.LastSuccess.Before(record.StoppedAt):
+		return false
+	case world.Ordinal >= in.Replicas:
+		return true
+	case world.StoppedAt.IsZero() || record.Failing():
+		return false
+	case record.Drill.Result == v1alpha1.DrillFailed && !record.Drill.CompletedAt.Before(record.LastSuccess):
+		return false
+	}
+	// Both times are whole seconds, so a backup from the second of the stop may have begun before it.
+	last := newest(world, v1alpha1.RunSucceeded)
+	return last.StartedAt.After(record.StoppedAt) && last.Reason != v1alpha1.ReasonSnapshotRemoved
+}
+
+// describeUnchanged explains why the backups of some worlds below replicas may be old.
+func describeUnchanged(in *Input, records []Record) string {
+	count := 0
+	for i := range records {
+		if records[i].Ordinal < in.Replicas && isUnchanged(in, &in.Worlds[i], &records[i]) {
+			count++
+		}
+	}
+	if count == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; worlds that have not run since their backup: %d", count)
+}
