@@ -73,6 +73,9 @@ const (
 	// ConditionForwardingSecretCurrent indicates whether a server uses the value that the forwarding
 	// Secret holds now.
 	ConditionForwardingSecretCurrent = "ForwardingSecretCurrent"
+	// ConditionConfigMapsCurrent indicates whether a server's ConfigMaps still have the content with
+	// which it started. It is present only if the group sets rolloutOnConfigMapChange.
+	ConditionConfigMapsCurrent = "ConfigMapsCurrent"
 	// ConditionCountsAgree indicates whether the game and the proxies report the same player count
 	// for a server.
 	ConditionCountsAgree = "CountsAgree"
@@ -160,11 +163,20 @@ const (
 	ReasonServerFailed        = "ServerFailed"
 )
 
+// Reasons of the condition ConfigMapsCurrent.
+const (
+	ReasonConfigMapsUnchanged = "ConfigMapsUnchanged"
+	ReasonConfigMapChanged    = "ConfigMapChanged"
+	ReasonConfigMapIncomplete = "ConfigMapIncomplete"
+)
+
 // Reasons of the other conditions of ServerGroups and ProxyGroups.
 const (
 	ReasonMinimumReplicasReady   = "MinimumReplicasReady"
 	ReasonMinimumReplicasUnready = "MinimumReplicasUnready"
 	ReasonRollingOut             = "RollingOut"
+	ReasonUpdateDeferred         = "UpdateDeferred"
+	ReasonRolloutQueued          = "RolloutQueued"
 	ReasonScalingUp              = "ScalingUp"
 	ReasonSettled                = "Settled"
 	ReasonNoNodeToSurge          = "NoNodeToSurge"

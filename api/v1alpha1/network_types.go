@@ -57,7 +57,8 @@ type NetworkSpec struct {
 	LuckPerms LuckPerms `json:"luckPerms,omitzero"`
 
 	// maxConcurrentRollouts limits how many Ephemeral groups may run extra servers for a rollout at the
-	// same time. The other groups wait for their turn. If unset, there is no limit.
+	// same time. The other groups wait for their turn. A group that makes no progress for ten minutes
+	// loses its turn. If unset, there is no limit.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1

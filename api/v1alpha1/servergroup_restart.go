@@ -63,7 +63,8 @@ type ScheduledRestartStatus struct {
 	// +optional
 	InProgress *bool `json:"inProgress,omitempty"`
 
-	// announcedServer is the server whose players are being warned.
+	// announcedServer is the server whose players are being warned, of a scheduled restart or of the
+	// end of spec.deferUpdate.maxDelaySeconds.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1

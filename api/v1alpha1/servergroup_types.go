@@ -368,7 +368,7 @@ type ServerGroupSpec struct {
 	// Later entries are applied on top of earlier entries. The files may contain
 	// ${SPAWNERY_SERVER}, ${SPAWNERY_GROUP}, ${SPAWNERY_ORDINAL}, and ${env:NAME} for variables in
 	// server.overlayEnv. Write $${ for a literal ${. Keys that the operator manages are rejected.
-	// Edits to a ConfigMap apply only to servers that start later.
+	// Edits to a ConfigMap apply only to servers that start later; see rolloutOnConfigMapChange.
 	//
 	// +optional
 	// +listType=atomic
@@ -441,8 +441,8 @@ type ServerGroup struct {
 	metav1.ObjectMeta `json:"metadata,omitzero"`
 
 	// spec is the desired state of the ServerGroup. Changing image, maxPlayers, server,
-	// configOverlay, ports, command, args, env, envFrom, mounts, volumes, volumeMounts,
-	// initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
+	// configOverlay, rolloutOnConfigMapChange, ports, command, args, env, envFrom, mounts, volumes,
+	// volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
 	// terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows the settings
 	// in update. A Persistent group drains and recreates one server at a time, and keeps each
 	// server's claim. An entry of storage.existingClaims replaces only the server of its ordinal.

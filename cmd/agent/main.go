@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command agent runs in each server's pod. Its subcommands install, template and prepare run in
-// init containers and set up the data directory. The subcommand run is the game's sidecar. On a
+// Command agent runs in each server's pod. Its subcommands configmaps, install, template and prepare
+// run in init containers and set up the pod. The subcommand run is the game's sidecar. On a
 // plugin author's machine, "agent serve --local" serves the plugin API without a cluster or a game.
 package main
 
@@ -21,6 +21,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/agent"
+	"github.com/spawnery/spawnery-operator/internal/agent/configmaps"
 	"github.com/spawnery/spawnery-operator/internal/agent/layers"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
@@ -34,23 +35,24 @@ import (
 // version is set at link time.
 var version = "dev"
 
-const usage = `usage: agent <install|template|prepare|run|rcon|backup|restore|serve> [flags]
+const usage = `usage: agent <configmaps|install|template|prepare|run|rcon|backup|restore|serve> [flags]
 
-install   copy this binary to --program-dir, for a container with another image
-template  copy the layers of server.template into the data directory
-prepare   write the game's configuration files into the data directory
-run       count players, grant seats and stop the game cleanly
-rcon      run one command in the game, and print its answer as JSON
-backup    copy a world to a restic repository, in the pod of a Backup
-restore   fill an empty claim from a restic repository, in the pod of a Restore
-drill     read a snapshot back without writing its files, in the pod of a drill
-serve     with --local, serve the plugin API for a fake server
+configmaps  record the content of the pod's ConfigMaps, so that run notices a change
+install     copy this binary to --program-dir, for a container with another image
+template    copy the layers of server.template into the data directory
+prepare     write the game's configuration files into the data directory
+run         count players, grant seats and stop the game cleanly
+rcon        run one command in the game, and print its answer as JSON
+backup      copy a world to a restic repository, in the pod of a Backup
+restore     fill an empty claim from a restic repository, in the pod of a Restore
+drill       read a snapshot back without writing its files, in the pod of a drill
+serve       with --local, serve the plugin API for a fake server
 `
 
 // options holds the flag values. The defaults are correct in a pod.
 type options struct {
 	specFile, runDir, forwardingDir, overlayDir, channelDir, tokenFile, terminationLog, listen, listenLocal string
-	programDir, layersDataDir                                                                               string
+	programDir, layersDataDir, configMapsDir                                                                string
 	verbosity                                                                                               int
 }
 
@@ -77,6 +79,8 @@ func main() {
 	ctx = logr.NewContext(ctx, log)
 	var err error
 	switch command {
+	case "configmaps":
+		err = recordFailure(opts, recordConfigMaps(opts))
 	case "install":
 		err = recordFailure(opts, layers.Install(opts.programDir))
 	case "template", "prepare":
@@ -100,6 +104,7 @@ func parseFlags(command string, args []string) options {
 	flags.StringVar(&opts.runDir, "run-dir", serverspec.RunDir, "directory that prepare and run share")
 	flags.StringVar(&opts.forwardingDir, "forwarding-dir", serverspec.ForwardingDir, "directory with the forwarding secret")
 	flags.StringVar(&opts.overlayDir, "overlay-dir", serverspec.OverlayDir, "directory with the ConfigMaps of configOverlay")
+	flags.StringVar(&opts.configMapsDir, "configmaps-dir", serverspec.ConfigMapsDir, "directory with the ConfigMaps whose changes are reported")
 	flags.StringVar(&opts.channelDir, "channel-dir", serverspec.ChannelDir, "directory with the manager's address and CA")
 	flags.StringVar(&opts.tokenFile, "token-file", serverspec.TokenFile, "file with the pod's token")
 	flags.StringVar(&opts.terminationLog, "termination-log", serverspec.TerminationLog, "file that receives the reason for a failure")
@@ -110,6 +115,14 @@ func parseFlags(command string, args []string) options {
 	flags.IntVar(&opts.verbosity, "v", 0, "log verbosity")
 	_ = flags.Parse(args) // exits on error
 	return opts
+}
+
+func recordConfigMaps(opts options) error {
+	spec, err := readSpec(opts.specFile)
+	if err != nil {
+		return err
+	}
+	return configmaps.Record(configmaps.Config{ConfigMaps: spec.ConfigMaps, Dir: opts.configMapsDir, RunDir: opts.runDir})
 }
 
 // writeData runs the command template or prepare.
@@ -166,6 +179,7 @@ func run(ctx context.Context, opts options) error {
 	sidecar, err := agent.New(agent.Config{
 		Spec: spec, GameHost: "127.0.0.1", Listener: listener, LocalListener: plugins, RunDir: opts.runDir,
 		ManagementSecret: management, ForwardingSecrets: [][]byte{forwarding}, ForwardingDir: opts.forwardingDir,
+		ConfigMapsDir: opts.configMapsDir,
 		Channel: channel.Config{
 			Directory: opts.channelDir, TokenFile: opts.tokenFile,
 			Version: version, Clock: clock.RealClock{},

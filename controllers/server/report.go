@@ -39,6 +39,7 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 		r.reportForwarding(conditions, rs)
 	}
 	reportSecret(conditions, rs)
+	reportConfigMaps(conditions, rs)
 	reportSidecars(conditions, rs.observed)
 	reportCounts(conditions, rs.observed.counts)
 	r.reportDrain(conditions, rs)

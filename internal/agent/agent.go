@@ -21,6 +21,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/autosave"
+	"github.com/spawnery/spawnery-operator/internal/agent/configmaps"
 	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
@@ -50,6 +51,8 @@ type Config struct {
 	// ForwardingDir is the directory in which the forwarding Secret is mounted. If it is empty, the
 	// agent reports no digests.
 	ForwardingDir string
+	// ConfigMapsDir is the directory in which the ConfigMaps of Spec.ConfigMaps are mounted.
+	ConfigMapsDir string
 	// Listener serves probes, the preStop hook, seat requests and backups. LocalListener serves the
 	// plugin API on the loopback address. Run closes both.
 	Listener, LocalListener net.Listener
@@ -68,6 +71,8 @@ type Agent struct {
 	watcher   *players.Watcher
 	verifier  *seatrequest.Verifier
 	pauser    *autosave.Pauser
+	// configMaps is used only by watchConfigMaps.
+	configMaps *configmaps.Tracker
 	// A send on reportTrigger requests a report, and a send on probeTrigger requests a probe login.
 	// Both channels have a buffer size of 1.
 	reportTrigger, probeTrigger chan struct{}
@@ -113,6 +118,9 @@ func New(cfg Config) (*Agent, error) {
 	if cfg.ForwardingDir != "" {
 		a.state.secretDigest, a.state.mountedDigest = secretdigest.Of(cfg.ForwardingSecrets[0]), a.readMountedDigest()
 	}
+	if err := a.openConfigMaps(); err != nil {
+		return nil, err
+	}
 	a.manager = newManagerClient(a.clock, a.reportTrigger)
 	a.occupancy = occupancy.New(cfg.Spec.Server, a.state.limits())
 	managementPort := cfg.Spec.ManagementPort()
@@ -142,6 +150,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	loops.Go(func() { a.pauser.Run(ctx) })
 	loops.Go(func() { a.runForwardingProbes(ctx) })
 	loops.Go(func() { a.watchMountedSecret(ctx) })
+	loops.Go(func() { a.watchConfigMaps(ctx) })
 	loops.Go(func() { _ = channel.RunServer(ctx, a.cfg.Channel, a.peer()) })
 	for _, e := range endpoints {
 		servers.Go(e.serve)
@@ -226,6 +235,7 @@ func (a *Agent) buildReport() *agentv1alpha1.ServerReport {
 	report := a.state.report(a.occupancy.Pending(now), a.occupancy.Admitted(now))
 	report.NetworkWanted = a.manager.subscribed()
 	report.SecretDigest, report.MountedSecretDigest = a.state.secretDigest, a.state.mountedDigest
+	report.ChangedConfigMaps, report.MissingConfigMaps = a.state.configMaps.Changed, a.state.configMaps.Missing
 	return report
 }
 

@@ -49,6 +49,8 @@ type pod struct {
 	forwardingSecrets []string
 	// forwardingDir is the directory with the mounted Secret. Most tests have none.
 	forwardingDir string
+	// configMapsDir is the directory with the ConfigMaps of spec.ConfigMaps.
+	configMapsDir string
 	// clock is the agent's clock.
 	clock clock.WithTicker
 	// channel configures the gRPC connection to the manager. Most tests have no manager.
@@ -149,7 +151,7 @@ func (p *pod) startAgent() {
 	sidecar, err := agent.New(agent.Config{
 		Spec: p.spec, GameHost: p.ip, Listener: listener, LocalListener: localListener, RunDir: p.runDir,
 		ManagementSecret: p.managementSecret, ForwardingSecrets: secrets, ForwardingDir: p.forwardingDir,
-		Channel: p.channel,
+		ConfigMapsDir: p.configMapsDir, Channel: p.channel,
 	})
 	if err != nil {
 		p.t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/agent/configmaps"
 	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
@@ -21,6 +22,8 @@ type state struct {
 	// secretDigest identifies the game's forwarding secret, and mountedDigest the secret that is
 	// mounted now.
 	secretDigest, mountedDigest string
+	// configMaps names the ConfigMaps that are not as they were when the pod started.
+	configMaps configmaps.Differences
 
 	spec       serverspec.Spec
 	game       players.Observation

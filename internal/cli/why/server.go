@@ -93,6 +93,9 @@ func (s serverExplainer) explainState(server overview.Server) {
 	if cause, retired := retireCauses[s.in.Retire]; retired {
 		s.reason("It was retired because %s.", cause)
 	}
+	if configMaps := conditionOf(s.object.Status.Conditions, v1alpha1.ConditionConfigMapsCurrent); configMaps.Reason == v1alpha1.ReasonConfigMapChanged {
+		s.reason("%s since it started, so its group replaces it.", configMaps.Message)
+	}
 	if ready.Reason == v1alpha1.ReasonSurplusOrdinal {
 		s.reason("Its ordinal is not below the group's spec.replicas. Its claim is kept.")
 	}

@@ -39,7 +39,7 @@ const (
 
 // Mount paths and file names.
 const (
-	// RunDir is an in-memory volume that only the prepare and agent containers share.
+	// RunDir is an in-memory volume that only the operator's containers share.
 	RunDir = "/run/spawnery"
 	// ForwardingDir holds the forwarding secret in the prepare and agent containers.
 	ForwardingDir = "/etc/spawnery/forwarding"
@@ -47,6 +47,8 @@ const (
 	ForwardingKey = "secret"
 	// OverlayDir holds the user's ConfigMaps in the prepare container, one per subdirectory.
 	OverlayDir = "/etc/spawnery/overlay"
+	// ConfigMapsDir holds the ConfigMaps of Spec.ConfigMaps, each in a subdirectory with its name.
+	ConfigMapsDir = "/etc/spawnery/configmaps"
 	// InternalFileMarker is part of the name of each file that the prepare container creates for
 	// its own use.
 	InternalFileMarker = ".spawnery-"
@@ -119,6 +121,15 @@ type OverlayFile struct {
 	UnknownKeys UnknownKeys `json:"unknownKeys,omitempty"`
 }
 
+// ConfigMap is a ConfigMap that the pod uses. Its directory has only the keys that the pod uses.
+type ConfigMap struct {
+	Name string `json:"name"`
+	// Required is true if a pod cannot start without the ConfigMap.
+	Required bool `json:"required,omitempty"`
+	// RequiredKeys are the keys without which a pod cannot start.
+	RequiredKeys []string `json:"requiredKeys,omitempty"`
+}
+
 // Spec holds the settings of a server that are fixed for the life of its pod. Readers ignore
 // unknown fields.
 type Spec struct {
@@ -156,6 +167,8 @@ type Spec struct {
 	// OverlayEnv names the environment variables of the prepare container that overlays may use as
 	// placeholders.
 	OverlayEnv []string `json:"overlayEnv,omitempty"`
+	// ConfigMaps lists the ConfigMaps whose changes the agent reports, sorted by name.
+	ConfigMaps []ConfigMap `json:"configMaps,omitempty"`
 	// GraceSeconds is the pod's terminationGracePeriodSeconds.
 	GraceSeconds int32 `json:"graceSeconds"`
 	// StopToken is the value of StopHeader in this pod's preStop hook. It is random for each pod.

@@ -35,6 +35,13 @@ const (
 	SpecOld
 )
 
+// ConfigChange describes an edit of ConfigMaps that makes a server's spec old. It is zero if there is none.
+type ConfigChange struct {
+	// Note names the ConfigMaps.
+	Note      string
+	NoticedAt time.Time
+}
+
 // PodState is the state of a server's pod according to the pod cache.
 type PodState uint8
 
@@ -156,6 +163,8 @@ type Server struct {
 	Resize    Resize
 	Claim     ClaimState
 	Outage    Outage
+
+	ConfigChange ConfigChange
 
 	Seats
 	Presence

@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -129,6 +130,9 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 	if outdated(server, group.PodHash) {
 		observed.Spec = model.SpecOld
 	}
+	if changed := changedConfigMaps(server); changed != nil {
+		observed.ConfigChange = model.ConfigChange{Note: changed.Message, NoticedAt: changed.LastTransitionTime.Time}
+	}
 	// The seats of a server that the proxies cannot log in to are no capacity, as behind a closed door.
 	if !ptr.Deref(server.Status.JoinsOpen, true) || apimeta.IsStatusConditionFalse(server.Status.Conditions, v1alpha1.ConditionForwardingActive) {
 		observed.Door = model.DoorClosed
@@ -145,11 +149,20 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 	return observed
 }
 
-// outdated reports whether a server must be replaced, because its group's spec or the forwarding
-// secret has changed.
+// outdated reports whether a server must be replaced, because its group's spec, the forwarding
+// secret or a ConfigMap has changed.
 func outdated(server *v1alpha1.Server, podHash string) bool {
 	secret := apimeta.FindStatusCondition(server.Status.Conditions, v1alpha1.ConditionForwardingSecretCurrent)
-	return server.Spec.PodHash != podHash || (secret != nil && secret.Reason == v1alpha1.ReasonSecretOutdated)
+	return server.Spec.PodHash != podHash || (secret != nil && secret.Reason == v1alpha1.ReasonSecretOutdated) || changedConfigMaps(server) != nil
+}
+
+// changedConfigMaps returns the condition that says which ConfigMaps of a server have changed, or nil.
+func changedConfigMaps(server *v1alpha1.Server) *metav1.Condition {
+	condition := apimeta.FindStatusCondition(server.Status.Conditions, v1alpha1.ConditionConfigMapsCurrent)
+	if condition == nil || condition.Reason != v1alpha1.ReasonConfigMapChanged {
+		return nil
+	}
+	return condition
 }
 
 // PodNameTaken reports whether the last reconcile of the Server found another pod with its name.

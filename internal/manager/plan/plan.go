@@ -115,6 +115,7 @@ func Decide(in Input) Plan {
 	} else {
 		result.planPersistent(in)
 	}
+	result.nameConfigChanges(in.Servers)
 	result.Recheck = model.Earliest(result.Recheck, failures.Recheck)
 	return result
 }
@@ -203,7 +204,7 @@ func (p *Plan) planPersistent(in Input) {
 	p.Note, p.NodeWait, p.Restarts = sizePlan.Note, sizePlan.NodeWait, sizePlan.Restarts
 	p.Recheck = model.Earliest(sizePlan.Recheck, p.Backups.Recheck, p.BackupTimes.Next, p.DrillTimes.Next)
 	p.Floor, p.Unready = replicas, sizePlan.Unready
-	p.Rollout.Note = sizePlan.Update.Note
+	p.Rollout.Note = withConfigChanges(sizePlan.Update.Note, in.Servers)
 	p.Rollout.Progress = rollout.Progress{
 		Updated: sizePlan.Update.Updated, Old: sizePlan.Update.Old, Leaving: sizePlan.Update.Leaving,
 	}

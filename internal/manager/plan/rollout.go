@@ -25,6 +25,7 @@ func (p *Plan) planRollout(in Input) {
 		Channel:        in.Channel,
 		LeaderSince:    in.LeaderSince,
 	})
+	p.Rollout.Note = withConfigChanges(p.Rollout.Note, in.Servers)
 	p.Unretire = append(p.Unretire, p.Rollout.Unretirements...)
 	p.Retire = append(p.Retire, p.Rollout.Retirements...)
 	p.Remove = append(p.Remove, p.Rollout.Removals...)

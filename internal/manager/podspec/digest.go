@@ -45,6 +45,8 @@ func Digest(in Inputs) string {
 		ManagementServer: omitDefault(in.managementServer, v1alpha1.ManagementServerEnabled),
 		AgentResources:   normalizeQuantities(in.agentOverrides),
 		extension:        in.extension,
+
+		FollowsConfigMaps: in.followsConfigMaps,
 	}
 	return document.sum()
 }
@@ -106,7 +108,7 @@ type serverDigest struct {
 	User       v1alpha1.ServerUser      `json:"user,omitzero"`
 	Env        []corev1.EnvVar          `json:"env,omitempty"`
 	Mounts     []v1alpha1.Mount         `json:"mounts,omitempty"`
-	// Overlay holds the references, not the content, so editing a ConfigMap replaces no pods.
+	// Overlay holds the references, not the content, which the manager does not read.
 	Overlay      []v1alpha1.ConfigOverlay `json:"configOverlay,omitempty"`
 	OverlayEnv   []string                 `json:"overlayEnv,omitempty"`
 	Ports        []v1alpha1.ServerPort    `json:"ports,omitempty"`
@@ -114,6 +116,8 @@ type serverDigest struct {
 	RestartedAt  string                   `json:"restartedAt,omitempty"`
 
 	ManagementServer v1alpha1.ManagementServer `json:"managementServer,omitempty"`
+
+	FollowsConfigMaps bool `json:"rolloutOnConfigMapChange,omitempty"`
 
 	AgentResources map[string]map[corev1.ResourceName]string `json:"agentResources,omitempty"`
 }

@@ -151,6 +151,7 @@ func serverFieldChanges() map[string]fieldChange {
 		"configOverlay": podChange(func(s *v1alpha1.ServerGroupSpec) {
 			s.ConfigOverlay = append(s.ConfigOverlay, v1alpha1.ConfigOverlay{ConfigMap: v1alpha1.LocalReference{Name: "changed"}})
 		}),
+		"rolloutOnConfigMapChange": podChange(func(s *v1alpha1.ServerGroupSpec) { s.RolloutOnConfigMapChange = new(true) }),
 		"ports": podChange(func(s *v1alpha1.ServerGroupSpec) {
 			s.Ports = append(s.Ports, v1alpha1.ServerPort{Name: "changed", Port: 4321})
 		}),

@@ -54,6 +54,8 @@ type Inputs struct {
 	mounts     []v1alpha1.Mount
 	overlay    []v1alpha1.ConfigOverlay
 	overlayEnv []string
+	// followsConfigMaps is true if the agent reports changes of the ConfigMaps that the pod uses.
+	followsConfigMaps bool
 	// ports are sorted by name. Their From field is cleared, because it only affects the
 	// NetworkPolicy.
 	ports        []v1alpha1.ServerPort
@@ -119,6 +121,8 @@ func ResolveServer(network *v1alpha1.Network, group *v1alpha1.ServerGroup) Input
 		graceSeconds: cmp.Or(spec.TerminationGracePeriodSeconds, defaultGraceSeconds),
 		extension:    resolveExtension(spec),
 		restartedAt:  group.Annotations[v1alpha1.AnnotationRestartedAt],
+
+		followsConfigMaps: isTrue(spec.RolloutOnConfigMapChange),
 
 		managementServer: cmp.Or(server.ManagementServer, v1alpha1.ManagementServerEnabled),
 		agentOverrides:   *cmp.Or(spec.AgentResources, defaults.AgentResources, &corev1.ResourceRequirements{}).DeepCopy(),

@@ -19,6 +19,8 @@ import (
 
 // Names of the containers of a server pod.
 const (
+	// ContainerConfigMaps records the content of the pod's ConfigMaps, for rolloutOnConfigMapChange.
+	ContainerConfigMaps = "spawnery-configmaps"
 	// ContainerInstall copies the agent binary to a volume, so that ContainerTemplate can run it in
 	// the game image.
 	ContainerInstall = "install"
@@ -35,7 +37,7 @@ const (
 // PreparingContainers returns the names of the init containers that must finish before the game
 // server starts, in the order in which they run.
 func PreparingContainers() []string {
-	return []string{ContainerInstall, ContainerTemplate, ContainerPrepare}
+	return []string{ContainerConfigMaps, ContainerInstall, ContainerTemplate, ContainerPrepare}
 }
 
 // agentFailureThreshold tolerates ten seconds of failed probes. The threshold is high, because a
@@ -61,6 +63,8 @@ type serverPod struct {
 	Inputs
 	Runtime
 
+	configMaps []followedConfigMap
+
 	spec serverspec.Spec
 	// document is the spec field above, encoded and escaped for use in an environment variable.
 	document string
@@ -71,6 +75,8 @@ type serverPod struct {
 func BuildServerPod(in Inputs, runtime Runtime) (*corev1.Pod, error) {
 	pod := serverPod{Inputs: in, Runtime: runtime, spec: agentSpec(in, runtime)}
 	pod.spec.EnvFrom = in.envFromCheck(pod.spec)
+	pod.configMaps = pod.followedConfigMaps()
+	pod.spec.ConfigMaps = agentConfigMaps(pod.configMaps)
 	document, err := pod.spec.Encode()
 	if err != nil {
 		return nil, err
@@ -145,6 +151,7 @@ func (p serverPod) render() *corev1.Pod {
 	}}
 	applyScheduling(&pod.Spec, p.scheduling)
 	p.applyExistingClaim(pod)
+	p.followConfigMaps(pod)
 	return pod
 }
 

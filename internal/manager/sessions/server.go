@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -260,6 +261,8 @@ type decisionFields struct {
 	roundEnded bool
 	// secret and mountedSecret are digests.
 	secret, mountedSecret string
+	// changedConfigMaps and missingConfigMaps are joined, so that the fields can be compared.
+	changedConfigMaps, missingConfigMaps string
 }
 
 func decisionFieldsOf(report *agentv1alpha1.ServerReport) decisionFields {
@@ -272,6 +275,8 @@ func decisionFieldsOf(report *agentv1alpha1.ServerReport) decisionFields {
 		slots: report.GetSlots(), playable: playable, joinsOpen: report.GetJoinsOpen(),
 		roundEnded: report.GetRoundEnded(),
 		secret:     report.GetSecretDigest(), mountedSecret: report.GetMountedSecretDigest(),
+		changedConfigMaps: strings.Join(report.GetChangedConfigMaps(), ","),
+		missingConfigMaps: strings.Join(report.GetMissingConfigMaps(), ","),
 	}
 }
 

@@ -55,8 +55,8 @@ func IsProblem(condition metav1.Condition) bool {
 		return condition.Status == metav1.ConditionTrue
 	case v1alpha1.ConditionProgressing, v1alpha1.ConditionAvailable:
 		return condition.Reason == v1alpha1.ReasonAgentOutdated
-	case v1alpha1.ConditionForwardingSecretRotating, v1alpha1.ConditionForwardingSecretCurrent:
-		return condition.Reason == v1alpha1.ReasonSecretMismatch || condition.Reason == v1alpha1.ReasonSecretMissing
+	case v1alpha1.ConditionForwardingSecretRotating, v1alpha1.ConditionForwardingSecretCurrent, v1alpha1.ConditionConfigMapsCurrent:
+		return slices.Contains([]string{v1alpha1.ReasonSecretMismatch, v1alpha1.ReasonSecretMissing, v1alpha1.ReasonConfigMapIncomplete}, condition.Reason)
 	case v1alpha1.ConditionBackedUp:
 		return condition.Status == metav1.ConditionFalse && condition.Reason != v1alpha1.ReasonNoBackupYet
 	case v1alpha1.ConditionRestorable:

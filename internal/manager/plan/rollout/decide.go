@@ -58,6 +58,8 @@ func (g *group) pauseReason() string {
 		return "most agents are unreachable, so no server is retired"
 	case g.syncState == model.Syncing:
 		return "waiting for the servers to report to a new leader"
+	case !g.noticeDeadline().IsZero():
+		return "waiting until " + model.FormatTime(g.noticeDeadline()) + " at most for the other servers to notice the change"
 	}
 	switch g.Gate.State() {
 	case model.GateWaiting:
@@ -161,7 +163,7 @@ func (g *group) unretirements() []model.Action {
 func (g *group) recheck() time.Time {
 	var first time.Time
 	if len(g.old) > 0 {
-		first = model.Earliest(g.Gate.OpensAt(), g.syncDeadline)
+		first = model.Earliest(g.Gate.OpensAt(), g.syncDeadline, g.noticeDeadline())
 	}
 	for _, s := range slices.Concat(g.old, g.returning) {
 		first = model.Earliest(first, s.ClearsAt(g.Now))

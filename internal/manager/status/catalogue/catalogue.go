@@ -184,6 +184,8 @@ func serverGroupConditions() []Entry {
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionProgressing,
 		isTrue(v1alpha1.ReasonRollingOut, "Outdated servers are being replaced. The message gives the progress and the next step."),
+		isTrue(v1alpha1.ReasonUpdateDeferred, "`deferUpdate` lets the remaining old servers keep running. The message names them, and gives the latest time."),
+		isTrue(v1alpha1.ReasonRolloutQueued, "The rollout waits for its turn under the Network's `maxConcurrentRollouts`. The message names the groups ahead of it."),
 	)...)
 	rows = append(rows, progressing(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionScalingLimited,
@@ -250,6 +252,7 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonSecretOutdated, "The forwarding Secret has changed, so the group replaces the server in a rollout."),
 		isFalse(v1alpha1.ReasonSecretMissing, "The key `secret` of the forwarding Secret is missing or empty. The server keeps running."),
 	)...)
+	rows = append(rows, configMapsCurrent(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionSidecarsRunning,
 		isTrue(v1alpha1.ReasonSidecarsRunning, "All containers of spec.sidecars are running. A server without sidecars does not have this condition."),
 		isFalse(v1alpha1.ReasonSidecarNotRunning, "A sidecar has exited or cannot start. The message names it. A running game keeps its players."),
@@ -263,6 +266,14 @@ func serverConditions() []Entry {
 		isTrue(v1alpha1.ReasonPlayersMoving, "Players are being moved to other servers."),
 		isFalse(v1alpha1.ReasonNoFallbackSeat, "The drain is waiting, because no server in the fallback groups has a free seat."),
 	)...)
+}
+
+func configMapsCurrent(kind string) []Entry {
+	return entries(kind, v1alpha1.ConditionConfigMapsCurrent,
+		isTrue(v1alpha1.ReasonConfigMapsUnchanged, "The ConfigMaps have the content with which the server started. Only a group with `rolloutOnConfigMapChange` has this condition."),
+		isFalse(v1alpha1.ReasonConfigMapChanged, "A ConfigMap has changed, so the group replaces the server in a rollout. The message names it."),
+		isFalse(v1alpha1.ReasonConfigMapIncomplete, "A ConfigMap or a key that a new pod needs is missing. The server keeps running. The message names the ConfigMap."),
+	)
 }
 
 func serverReadiness(kind string) []Entry {

@@ -18,7 +18,7 @@ var warnsWhen = map[metav1.ConditionStatus][]string{
 	metav1.ConditionTrue: strings.Fields(`
 		BackingOff ChannelDegraded ClientAddressHidden Degraded ForwardingSecretRotating NodeDraining ScalingLimited StartBlocked`),
 	metav1.ConditionFalse: strings.Fields(`
-		Accepted BackedUp ConfigApplied CountsAgree DrainProgressing ForwardingActive ForwardingSecretCurrent ForwardingSecretReady
+		Accepted BackedUp ConfigApplied ConfigMapsCurrent CountsAgree DrainProgressing ForwardingActive ForwardingSecretCurrent ForwardingSecretReady
 		JoinRulesEnforced LuckPermsConnected NamespacePrepared OnlineModeSettled Progressing Ready RestartScheduled Restorable
 		SidecarsRunning StorageResize Succeeded TicketKeyEnforced`),
 	never: {"Available", "Reconciling", "Stalled"},
