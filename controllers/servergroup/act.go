@@ -127,6 +127,8 @@ func buildServer(group *v1alpha1.ServerGroup, observed observation, creation pla
 	var annotations map[string]string
 	if creation.Standby {
 		annotations = map[string]string{podspec.AnnotationStandby: "true"}
+	} else if creation.Surge {
+		annotations = map[string]string{podspec.AnnotationSurge: "true"}
 	}
 	server := &v1alpha1.Server{
 		ObjectMeta: metav1.ObjectMeta{

@@ -61,7 +61,7 @@ func required(group *v1alpha1.ServerGroup, server *model.Server) bool {
 }
 
 func needsRestart(group *v1alpha1.ServerGroup, observed *observation, server *model.Server) bool {
-	return server.Spec == model.SpecOld || server.Node == model.NodeDeparting || server.Resize == model.ResizePending ||
+	return mayUpdate(group, server, observed.now) || server.Node == model.NodeDeparting || server.Resize == model.ResizePending ||
 		mayRestartOnSchedule(group, server, observed.now)
 }
 

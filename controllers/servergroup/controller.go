@@ -78,6 +78,7 @@ type Reconciler struct {
 	versions expectations.Versions
 	limits   writeLimits
 	resyncs  resyncTracker
+	turns    rolloutTurns
 	// consolidation stores, for each group, the timers that delay a consolidation (retiring a
 	// server with few players). They exist only in memory. A new leader restarts them, so a leader
 	// change can delay a consolidation but never make it happen earlier.
@@ -112,7 +113,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	decided := r.decide(group, observed)
+	decided, err := r.decideInTurn(ctx, group, observed)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
 	r.Metrics.RecordPlan(client.ObjectKeyFromObject(group), metrics.Plan{Floor: decided.Floor, Limit: decided.Limit, Waiting: observed.waiting})
 	// The NetworkPolicy is written before any Server is created. Its outcome is merged after the
 	// outcome of act, so that a problem with the Servers takes precedence in the status.
@@ -132,6 +136,7 @@ func (r *Reconciler) forget(group client.Object) {
 	r.budgets.Forget(group.GetUID())
 	r.versions.Forget(group.GetUID())
 	r.limits.forget(group.GetUID())
+	r.turns.forget(group.GetUID())
 	r.resyncs.last.Delete(client.ObjectKeyFromObject(group))
 	r.consolidation.Delete(group.GetUID())
 }

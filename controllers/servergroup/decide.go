@@ -20,6 +20,7 @@ func (r *Reconciler) decide(group *v1alpha1.ServerGroup, observed observation) p
 		Pending:             observed.pending.Creates,
 		Stranded:            observed.stranded,
 		Standby:             observed.standbyServers(),
+		RolloutsAhead:       observed.rolloutsAhead,
 		Claims:              observed.claims,
 		Schedules:           observed.schedules,
 		Boosts:              observed.boosts,

@@ -47,6 +47,8 @@ type observation struct {
 	leavingServers []leavingServer
 	// stranded names the servers on leaving nodes whose replacement pod would stay Pending.
 	stranded []string
+	// rolloutsAhead names the groups that keep the rollout from its turn. decideInTurn sets it.
+	rolloutsAhead []string
 	// claims describes the claims that the next pods of a Persistent group would mount.
 	claims ordinals.Claims
 	// backups and schedules are empty unless the group has spec.backup or spec.scheduledRestart.

@@ -51,6 +51,7 @@ func (r *Reconciler) report(
 	status := buildStatus(group, observed, decided)
 	status.Backup = reportBackups(conditions, group, observed, decided)
 	status.ScheduledRestart = restartStatus(group, observed, decided, outcome)
+	recordDeferral(&status, group, observed, decided)
 	status.Conditions = conditions.List()
 	// The decision neither causes nor hastens a write. It is written together with other changes.
 	previous.Decision = status.Decision
@@ -193,7 +194,7 @@ func reportSize(conditions *status.Conditions, observed observation, decided pla
 		conditions.False(v1alpha1.ConditionAvailable, v1alpha1.ReasonMinimumReplicasUnready, message)
 	}
 	if rolloutPlan := decided.Rollout; observed.Network != nil && rolloutPlan.Progress.RollingOut() {
-		conditions.True(v1alpha1.ConditionProgressing, v1alpha1.ReasonRollingOut, rolloutMessage(rolloutPlan))
+		conditions.True(v1alpha1.ConditionProgressing, rolloutReason(decided), rolloutMessage(rolloutPlan))
 		return
 	}
 	starting := len(decided.Create) + len(observed.pending.Creates)
@@ -213,6 +214,16 @@ func reportSize(conditions *status.Conditions, observed observation, decided pla
 		return
 	}
 	conditions.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonSettled, fmt.Sprintf("servers: %d, none starting", len(observed.servers)))
+}
+
+func rolloutReason(decided plan.Plan) string {
+	switch {
+	case decided.UpdateDeferred():
+		return v1alpha1.ReasonUpdateDeferred
+	case decided.Rollout.Queued:
+		return v1alpha1.ReasonRolloutQueued
+	}
+	return v1alpha1.ReasonRollingOut
 }
 
 func rolloutMessage(rolloutPlan rollout.Plan) string {

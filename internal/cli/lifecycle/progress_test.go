@@ -18,6 +18,8 @@ func TestRolloutProgress(t *testing.T) {
 		{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonRollingOut, Message: "0 of 1"},
 		{Type: v1alpha1.ConditionScalingLimited, Status: metav1.ConditionTrue, Message: "no room"},
 	}
+	deferred := []metav1.Condition{{Type: v1alpha1.ConditionProgressing, Reason: v1alpha1.ReasonUpdateDeferred, Message: "until it is empty"}}
+	queued := []metav1.Condition{{Type: v1alpha1.ConditionProgressing, Reason: v1alpha1.ReasonRolloutQueued, Message: "its turn after arena"}}
 	for name, tt := range map[string]struct {
 		annotation, version string
 		members             []member
@@ -26,6 +28,8 @@ func TestRolloutProgress(t *testing.T) {
 	}{
 		"the manager has not reacted": {"now", "1", []member{old}, nil, progress{stage: requested}},
 		"the rollout is blocked":      {"now", "1", []member{old}, blocked, progress{running, "0 of 1; no room"}},
+		"the update is deferred":      {"now", "2", []member{old}, deferred, progress{running, "until it is empty"}},
+		"the rollout is queued":       {"now", "2", []member{old}, queued, progress{running, "its turn after arena"}},
 		"an old server remains":       {"now", "2", []member{old, ready}, nil, progress{running, "old servers: 1, new and ready: 1"}},
 		"the new server is starting":  {"now", "2", []member{starting}, nil, progress{running, "old servers: 0, new and ready: 0"}},
 		"all are replaced":            {"now", "2", []member{ready}, nil, progress{done, "Restarted hub."}},

@@ -5,6 +5,8 @@ package lifecycle
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -77,9 +79,9 @@ func (o *operation) restart(ctx context.Context, object client.Object) error {
 }
 
 // confirmWorlds checks the drains of a Persistent group's rollout. An Ephemeral group starts its
-// new servers first.
+// new servers first. A deferred update without a latest time moves no player.
 func (o *operation) confirmWorlds(ctx context.Context, group *v1alpha1.ServerGroup) error {
-	if group.IsEphemeral() {
+	if deferral := group.Spec.DeferUpdate; group.IsEphemeral() || (deferral.Until != "" && deferral.MaxDelaySeconds == 0) {
 		return nil
 	}
 	servers, err := o.listServers(ctx, group.Name)
@@ -102,8 +104,8 @@ func (o *operation) restartGroup(ctx context.Context, group client.Object, read 
 		return fmt.Errorf("annotating group %s: %w", name, cluster.NameRole(err, "spawnery-admin"))
 	}
 	o.Say("Restarting the %s of %s.", before.noun, name)
-	if servers, ok := group.(*v1alpha1.ServerGroup); ok && servers.IsEphemeral() && ptr.Deref(servers.Status.OnlinePlayers, 0) > 0 {
-		o.Say("An old server stays until its players leave. To move them now: %s", cluster.Hint(o.Cmd, "drain", "SERVER"))
+	if servers, ok := group.(*v1alpha1.ServerGroup); ok {
+		o.explainWait(servers)
 	}
 	return o.follow(ctx, "the restart of "+name, func(ctx context.Context) (progress, error) {
 		current, err := read(ctx, name)
@@ -115,6 +117,20 @@ func (o *operation) restartGroup(ctx context.Context, group client.Object, read 
 		return rolloutProgress(before, current, group.GetResourceVersion()), nil
 	})
 }
+
+// explainWait says why the restart of a group may take long.
+func (o *operation) explainWait(group *v1alpha1.ServerGroup) {
+	switch until := group.Spec.DeferUpdate.Until; {
+	case group.IsEphemeral() && ptr.Deref(group.Status.OnlinePlayers, 0) > 0:
+		o.Say("An old server stays until its players leave. To move them now: %s", cluster.Hint(o.Cmd, "drain", "SERVER"))
+	case !group.IsEphemeral() && until != "":
+		o.Say("Each world waits until it is %s, because of spec.deferUpdate. To restart one now: %s",
+			strings.ToLower(string(until)), cluster.Hint(o.Cmd, "restart", "SERVER"))
+	}
+}
+
+// rolloutReasons are the reasons of the condition Progressing whose message describes a rollout.
+var rolloutReasons = []string{v1alpha1.ReasonRollingOut, v1alpha1.ReasonNoNodeToSurge, v1alpha1.ReasonUpdateDeferred, v1alpha1.ReasonRolloutQueued}
 
 // rolloutProgress compares a group with its state before the restart. An annotation does not change
 // the group's generation, so the status alone cannot show that the restart is over. version is the
@@ -130,7 +146,7 @@ func rolloutProgress(before, current groupState, version string) progress {
 	}
 	text := fmt.Sprintf("old %s: %d, new and ready: %d", current.noun, old, ready)
 	rollout := apimeta.FindStatusCondition(current.conditions, v1alpha1.ConditionProgressing)
-	if rollout != nil && (rollout.Reason == v1alpha1.ReasonRollingOut || rollout.Reason == v1alpha1.ReasonNoNodeToSurge) {
+	if rollout != nil && slices.Contains(rolloutReasons, rollout.Reason) {
 		text = rollout.Message
 	} else if current.object.GetResourceVersion() == version {
 		return progress{stage: requested}

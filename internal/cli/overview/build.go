@@ -76,6 +76,16 @@ func rollingOut(conditions []metav1.Condition) bool {
 	return progressing != nil && progressing.Reason == v1alpha1.ReasonRollingOut
 }
 
+// rolloutWaits describes the reasons of a rollout that waits as configured.
+var rolloutWaits = map[string]string{v1alpha1.ReasonUpdateDeferred: "update deferred", v1alpha1.ReasonRolloutQueued: "rollout queued"}
+
+func rolloutWait(conditions []metav1.Condition) string {
+	if progressing := apimeta.FindStatusCondition(conditions, v1alpha1.ConditionProgressing); progressing != nil && rolloutWaits[progressing.Reason] != "" {
+		return progressing.Reason
+	}
+	return ""
+}
+
 // network returns the entry of a Network. It adds a Missing one if there is none.
 func (b *builder) network(namespace, name string) *Network {
 	id := key{namespace, name}
@@ -118,7 +128,7 @@ func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
 	status := &object.Status
 	group := b.serverGroup(key{object.Namespace, object.Name}, object.Spec.NetworkRef.Name)
 	group.State, group.Type = stateOf(object, status.ObservedGeneration), object.Spec.Type
-	group.Phase, group.RollingOut = status.Phase, rollingOut(status.Conditions)
+	group.Phase, group.RollingOut, group.RolloutWait = status.Phase, rollingOut(status.Conditions), rolloutWait(status.Conditions)
 	group.Replicas, group.ReadyReplicas = status.Replicas, status.ReadyReplicas
 	group.Players, group.FreeSeats = status.OnlinePlayers, status.FreeSlots
 	if object.Spec.Backup.Repository.SecretRef.Name != "" && group.State != NoStatus {

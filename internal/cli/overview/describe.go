@@ -41,7 +41,7 @@ func (g *ServerGroup) Describe() string {
 	if g.Phase == "" {
 		return g.State.describe()
 	}
-	return phrases(string(g.Phase), g.State.describe(), when(g.RollingOut, "rolling out"), when(g.Maintenance, "under maintenance"),
+	return phrases(string(g.Phase), g.State.describe(), when(g.RollingOut, "rolling out"), rolloutWaits[g.RolloutWait], when(g.Maintenance, "under maintenance"),
 		describeReady(g.ReadyReplicas, g.Replicas, "servers"), g.describe(), describeCount(g.FreeSeats, "free seat"))
 }
 

@@ -71,13 +71,15 @@ type ProxyGroup struct {
 
 // ServerGroup is a ServerGroup with its boosts and servers.
 type ServerGroup struct {
-	Name          string              `json:"name"`
-	State         State               `json:"state"`
-	Type          v1alpha1.GroupType  `json:"type,omitempty"`
-	Phase         v1alpha1.GroupPhase `json:"phase,omitempty"`
-	RollingOut    bool                `json:"rollingOut"`
-	Replicas      *int32              `json:"replicas"`
-	ReadyReplicas *int32              `json:"readyReplicas"`
+	Name       string              `json:"name"`
+	State      State               `json:"state"`
+	Type       v1alpha1.GroupType  `json:"type,omitempty"`
+	Phase      v1alpha1.GroupPhase `json:"phase,omitempty"`
+	RollingOut bool                `json:"rollingOut"`
+	// RolloutWait is UpdateDeferred or RolloutQueued while a rollout waits as configured. RollingOut is then false.
+	RolloutWait   string `json:"rolloutWait,omitempty"`
+	Replicas      *int32 `json:"replicas"`
+	ReadyReplicas *int32 `json:"readyReplicas"`
 	Count
 	FreeSeats *int32   `json:"freeSeats"`
 	Boosts    []Boost  `json:"boosts"`

@@ -63,7 +63,7 @@ var (
 // keptMarks holds the labels and annotations whose values a program chooses.
 var keptMarks = sets.New(
 	podspec.LabelManagedBy, podspec.LabelNetwork, podspec.LabelGroup, podspec.LabelServer, podspec.LabelRole, podspec.LabelOccupied,
-	podspec.AnnotationPodHash, podspec.AnnotationStandby, v1alpha1.AnnotationConfirmOnlineMode,
+	podspec.AnnotationPodHash, podspec.AnnotationStandby, podspec.AnnotationSurge, v1alpha1.AnnotationConfirmOnlineMode,
 	"app.kubernetes.io/name", "app.kubernetes.io/component", "app.kubernetes.io/version", "app.kubernetes.io/managed-by",
 )
 

@@ -41,6 +41,7 @@ func (e *explainer) explainServerGroup(object *v1alpha1.ServerGroup) {
 		g.suggestSizes()
 	}
 	g.suggestRollout()
+	g.explainRolloutWait()
 	if apimeta.IsStatusConditionTrue(object.Status.Conditions, v1alpha1.ConditionNodeDraining) {
 		e.change("If a node is uncordoned and loses its drain taints, the servers that still run on it can stay.")
 	}
@@ -134,6 +135,8 @@ func (g groupExplainer) suggestRollout() {
 	update := g.object.Spec.Update
 	switch {
 	case !g.group.RollingOut:
+	case !g.object.IsEphemeral() && g.object.Spec.DeferUpdate.Until != "":
+		g.change("The rollout recreates one server at a time, when spec.deferUpdate allows it.")
 	case !g.object.IsEphemeral():
 		g.change("The rollout recreates one server at a time, from the highest ordinal down.")
 	case update.Strategy == v1alpha1.UpdateWhenEmpty:
@@ -143,6 +146,19 @@ func (g groupExplainer) suggestRollout() {
 		fallthrough
 	default:
 		g.change("The rollout retires up to %s at a time. Raise spec.update.maxUnavailable to retire more.", servers(int(max(1, update.MaxUnavailable))))
+	}
+}
+
+// explainRolloutWait adds to the last decision, which says what the rollout waits for.
+func (g groupExplainer) explainRolloutWait() {
+	switch g.group.RolloutWait {
+	case v1alpha1.ReasonUpdateDeferred:
+		if since := g.object.Status.UpdateDeferredSince; since != nil {
+			g.reason("The update has been deferred since %s.", g.at(since.Time))
+		}
+		g.change("Restart a server to update it now. Remove spec.deferUpdate to update all of them now.")
+	case v1alpha1.ReasonRolloutQueued:
+		g.change("The rollout goes on by itself in its turn. Raise spec.maxConcurrentRollouts of Network %s to go on now.", g.object.Spec.NetworkRef.Name)
 	}
 }
 

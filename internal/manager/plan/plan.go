@@ -49,6 +49,8 @@ type Input struct {
 	// Stranded names the servers of an ephemeral group that are on leaving nodes and for which no
 	// node could run a replacement. Standby names the servers that have podspec.AnnotationStandby.
 	Stranded, Standby []string
+	// RolloutsAhead names the groups that keep the rollout of an ephemeral group from its turn.
+	RolloutsAhead []string
 	// Claims describes the claims that the next pods of a persistent group would mount.
 	Claims    ordinals.Claims
 	Schedules Schedules
@@ -61,6 +63,8 @@ type Creation struct {
 	// Standby is true for a server that is created only so that a node autoscaler sees a Pending
 	// pod and adds a node for the stranded servers.
 	Standby bool
+	// Surge is true for an additional server that a rollout has requested.
+	Surge bool
 }
 
 // Plan lists the changes for one reconcile. It names each Server at most once.
@@ -79,6 +83,8 @@ type Plan struct {
 	// Rollout is the next step of a rollout. Its actions are already included in the lists
 	// above. For a persistent group only Progress and Note are set.
 	Rollout rollout.Plan
+	// Deferred is the state of spec.deferUpdate.
+	Deferred ordinals.Deferred
 	// Unready has one message for each ordinal below spec.replicas that is not Ready.
 	Unready []string
 	// NodeWait explains why the next server cannot move off its leaving node yet. It is empty if no
@@ -143,6 +149,9 @@ func (p *Plan) planEphemeral(in Input) {
 		ConsolidationTimers: in.ConsolidationTimers,
 	})
 	p.Create, p.CreateNote = make([]Creation, sizePlan.Creates), sizePlan.CreateNote
+	for i := range min(p.Rollout.Surge, len(p.Create)) {
+		p.Create[i].Surge = true
+	}
 	p.Remove = append(p.Remove, sizePlan.Removals...)
 	p.Retire = append(p.Retire, sizePlan.Retirements...)
 	p.Unretire = append(p.Unretire, sizePlan.Unretirements...)
@@ -188,6 +197,7 @@ func (p *Plan) planPersistent(in Input) {
 		Retention:      time.Duration(ptr.Deref(in.Group.Spec.FailedRetentionSeconds, 0)) * time.Second,
 		InvalidSpec:    in.InvalidSpec,
 		Claims:         in.Claims,
+		Deferral:       DeferralOf(in.Group),
 		Backups:        p.planBackups(in),
 		Schedule:       p.advanceRestarts(in),
 
@@ -205,6 +215,7 @@ func (p *Plan) planPersistent(in Input) {
 	p.Recheck = model.Earliest(sizePlan.Recheck, p.Backups.Recheck, p.BackupTimes.Next, p.DrillTimes.Next)
 	p.Floor, p.Unready = replicas, sizePlan.Unready
 	p.Rollout.Note = withConfigChanges(sizePlan.Update.Note, in.Servers)
+	p.Deferred = sizePlan.Deferred
 	p.Rollout.Progress = rollout.Progress{
 		Updated: sizePlan.Update.Updated, Old: sizePlan.Update.Old, Leaving: sizePlan.Update.Leaving,
 	}

@@ -24,6 +24,7 @@ func (p *Plan) planRollout(in Input) {
 		Gate:           backoff.MayCreate(p.Failures),
 		Channel:        in.Channel,
 		LeaderSince:    in.LeaderSince,
+		Ahead:          in.RolloutsAhead,
 	})
 	p.Rollout.Note = withConfigChanges(p.Rollout.Note, in.Servers)
 	p.Unretire = append(p.Unretire, p.Rollout.Unretirements...)

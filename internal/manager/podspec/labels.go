@@ -49,6 +49,8 @@ const (
 	// AnnotationStandby marks a Server that was created while no node could run it, so that a node
 	// autoscaler sees a Pending pod.
 	AnnotationStandby = prefix + "standby"
+	// AnnotationSurge marks a Server that a rollout has created in addition to the old ones.
+	AnnotationSurge = prefix + "surge"
 
 	annotationSafeToEvict  = "cluster-autoscaler.kubernetes.io/safe-to-evict"
 	annotationDoNotDisrupt = "karpenter.sh/do-not-disrupt"

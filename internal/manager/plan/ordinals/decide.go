@@ -34,6 +34,7 @@ type Input struct {
 	// spec is valid.
 	InvalidSpec string
 	Claims      Claims
+	Deferral    Deferral
 	Backups     Backups
 	Schedule    Schedule
 }
@@ -53,7 +54,8 @@ type Plan struct {
 	// never deleted, because it is unknown which of them should be kept.
 	Duplicates []int
 	// Update is the progress of a rollout.
-	Update Update
+	Update   Update
+	Deferred Deferred
 	// AwaitsBackup names the server that is deleted as soon as its world is backed up, or is empty.
 	AwaitsBackup string
 	Restarts     Restarts
@@ -91,6 +93,7 @@ func DecidePersistentSize(in Input) Plan {
 			plan.Waiting = append(plan.Waiting, ordinal)
 		}
 	}
+	plan.deferUpdate(&in, held)
 	syncState, syncDeadline := model.LeaderSyncState(in.Servers, in.LeaderSince, in.Now)
 	switch {
 	case in.Channel == model.ChannelDegraded:

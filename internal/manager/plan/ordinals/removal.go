@@ -18,6 +18,7 @@ func (p *Plan) selectRemoval(in *Input, held map[int]int) {
 	claimNote := p.changeClaim(in, held)
 	p.moveOffNode(in, held)
 	p.update(in, held)
+	p.warnOfUpdate(in, held)
 	p.Update.Note = cmp.Or(claimNote, p.Update.Note)
 	p.resize(in, held)
 }
@@ -85,7 +86,7 @@ func (p *Plan) update(in *Input, held map[int]int) {
 		p.Update.Note = skipped
 	case next == nil && p.Update.Leaving > 0:
 		p.Update.Note = leavingServer(in) + " is being removed"
-	case next == nil && p.Update.Old > 0:
+	case next == nil && p.Update.Old > 0 && len(p.Deferred.Servers) == 0:
 		p.Update.Note = "the remaining old servers are not Ready; they get the new spec when they are recreated"
 	case next == nil:
 	case p.Removal != nil:
@@ -107,11 +108,12 @@ func nextOutdated(in *Input, held map[int]int) (*model.Server, string) {
 		s := &in.Servers[i]
 		switch {
 		case !required(in, held, s) || !serves(s) || s.Current():
+		case in.Deferral.LeavesAlone(s, in.Now):
 		case claimBlocker(in, s) != "":
 			skipped = claimBlocker(in, s)
 		case s.Node == model.NodeDepartingVolumeBound:
 			skipped = s.Name + noteVolumeBound
-		default:
+		case !keepsOldSpec(in, s):
 			next = s
 		}
 	}

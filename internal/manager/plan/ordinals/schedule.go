@@ -75,6 +75,7 @@ func (p *Plan) restartOnSchedule(in *Input, held map[int]int) {
 	next := &servers[at]
 	if reason := cmp.Or(p.groupBlocker(in, held), serverBlocker(in, next)); reason != "" {
 		p.Restarts.Note = next.Name + " is waiting: " + reason
+		p.backUpForRestart(in, next.Name, reason)
 		for i := range servers {
 			p.recheckAt(in, servers[i].ClearsAt(in.Now), in.Gate.OpensAt())
 		}
@@ -145,6 +146,8 @@ func (p *Plan) groupBlocker(in *Input, held map[int]int) string {
 		return p.Removal.Name + " is being deleted"
 	case p.AwaitsBackup != "":
 		return p.AwaitsBackup + " is recreated first, after its backup"
+	case p.Deferred.Announced.Server != "":
+		return p.Deferred.Announced.Server + " is recreated first, for its update"
 	case leavingServer(in) != "":
 		return leavingServer(in) + " is being removed"
 	case len(unready) > 0:

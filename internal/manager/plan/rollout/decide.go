@@ -20,6 +20,7 @@ func Decide(in Input) Plan {
 	plan := Plan{Unretirements: g.unretirements(), Recheck: g.recheck()}
 	if len(g.old) > 0 {
 		g.proceed(&plan)
+		g.awaitTurn(&plan)
 	} else if len(g.leaving) > 0 {
 		plan.Note = pluralize(len(g.leaving), "the last old server is", "the last %d old servers are") + " being removed"
 	}

@@ -38,6 +38,8 @@ type Input struct {
 	Channel model.ChannelHealth
 	// LeaderSince is the time at which this manager became the leader.
 	LeaderSince time.Time
+	// Ahead names the groups that keep this one from its turn; see the function Ahead.
+	Ahead []string
 }
 
 // Progress counts the servers of a rollout by state.
@@ -68,6 +70,9 @@ type Plan struct {
 	Unretirements []model.Action
 	// Removals are the old servers to delete. They were never Ready, so no player or seat is lost.
 	Removals []model.Action
+	// NeedsTurn is true if the next step counts against the Network's maxConcurrentRollouts. Queued is
+	// true if that step was dropped because of Input.Ahead.
+	NeedsTurn, Queued bool
 
 	Progress Progress
 	// Note describes what the rollout is doing or waiting for. It is empty if there is no rollout.
