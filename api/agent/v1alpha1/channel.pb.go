@@ -1654,6 +1654,9 @@ type ServerReport struct {
 	// The ConfigMaps whose content differs from the content with which the server started. The agent
 	// follows them only if the group sets rolloutOnConfigMapChange.
 	ChangedConfigMaps []string `protobuf:"bytes,101,rep,name=changed_config_maps,json=changedConfigMaps,proto3" json:"changed_config_maps,omitempty"`
+	// The ConfigMaps that are missing, or lack a key, although a new pod could not start without them.
+	// They are not in changed_config_maps.
+	MissingConfigMaps []string `protobuf:"bytes,102,rep,name=missing_config_maps,json=missingConfigMaps,proto3" json:"missing_config_maps,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -1810,6 +1813,13 @@ func (x *ServerReport) GetAwakeUntil() *timestamppb.Timestamp {
 func (x *ServerReport) GetChangedConfigMaps() []string {
 	if x != nil {
 		return x.ChangedConfigMaps
+	}
+	return nil
+}
+
+func (x *ServerReport) GetMissingConfigMaps() []string {
+	if x != nil {
+		return x.MissingConfigMaps
 	}
 	return nil
 }
@@ -7389,7 +7399,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\breplicas\x18\x02 \x01(\x05R\breplicas\x129\n" +
 	"\n" +
-	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xda\x06\n" +
+	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\x8a\a\n" +
 	"\fServerReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12A\n" +
@@ -7416,7 +7426,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x15mounted_secret_digest\x18\x10 \x01(\tR\x13mountedSecretDigest\x12;\n" +
 	"\vawake_until\x18d \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"awakeUntil\x12.\n" +
-	"\x13changed_config_maps\x18e \x03(\tR\x11changedConfigMapsB\x11\n" +
+	"\x13changed_config_maps\x18e \x03(\tR\x11changedConfigMaps\x12.\n" +
+	"\x13missing_config_maps\x18f \x03(\tR\x11missingConfigMapsB\x11\n" +
 	"\x0f_playable_slots\"2\n" +
 	"\n" +
 	"SaveResult\x12\x0e\n" +

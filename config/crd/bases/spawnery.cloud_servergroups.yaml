@@ -79,8 +79,8 @@ spec:
           spec:
             description: |-
               spec is the desired state of the ServerGroup. Changing image, maxPlayers, server,
-              configOverlay, ports, command, args, env, envFrom, mounts, volumes, volumeMounts,
-              initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
+              configOverlay, rolloutOnConfigMapChange, ports, command, args, env, envFrom, mounts, volumes,
+              volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
               terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows the settings
               in update. A Persistent group drains and recreates one server at a time, and keeps each
               server's claim. An entry of storage.existingClaims replaces only the server of its ordinal.
@@ -319,7 +319,7 @@ spec:
                   Later entries are applied on top of earlier entries. The files may contain
                   ${SPAWNERY_SERVER}, ${SPAWNERY_GROUP}, ${SPAWNERY_ORDINAL}, and ${env:NAME} for variables in
                   server.overlayEnv. Write $${ for a literal ${. Keys that the operator manages are rejected.
-                  Edits to a ConfigMap apply only to servers that start later.
+                  Edits to a ConfigMap apply only to servers that start later; see rolloutOnConfigMapChange.
                 items:
                   description: ConfigOverlay applies files from a ConfigMap to the
                     server's data directory.
@@ -401,7 +401,7 @@ spec:
                   maxDelaySeconds:
                     description: |-
                       maxDelaySeconds is how long a server may keep an old spec. It is then drained and recreated, even
-                      if it has players. If unset, there is no limit.
+                      if it has players. They are warned in chat first. If unset, there is no limit.
                     format: int32
                     maximum: 2592000
                     minimum: 1
@@ -3535,8 +3535,9 @@ spec:
                 minProperties: 1
                 properties:
                   announcedServer:
-                    description: announcedServer is the server whose players are being
-                      warned.
+                    description: |-
+                      announcedServer is the server whose players are being warned, of a scheduled restart or of the
+                      end of spec.deferUpdate.maxDelaySeconds.
                     maxLength: 253
                     minLength: 1
                     type: string

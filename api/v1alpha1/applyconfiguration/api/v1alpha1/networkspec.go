@@ -34,7 +34,8 @@ type NetworkSpecApplyConfiguration struct {
 	// it replaces the proxies one at a time.
 	LuckPerms *LuckPermsApplyConfiguration `json:"luckPerms,omitempty"`
 	// maxConcurrentRollouts limits how many Ephemeral groups may run extra servers for a rollout at the
-	// same time. The other groups wait for their turn. If unset, there is no limit.
+	// same time. The other groups wait for their turn. A group that makes no progress for ten minutes
+	// loses its turn. If unset, there is no limit.
 	MaxConcurrentRollouts *int32 `json:"maxConcurrentRollouts,omitempty"`
 	// networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup.
 	// Ingress allows only this Network's proxies to reach the game and the agent, and opens the

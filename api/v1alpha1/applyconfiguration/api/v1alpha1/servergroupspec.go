@@ -127,7 +127,7 @@ type ServerGroupSpecApplyConfiguration struct {
 	// Later entries are applied on top of earlier entries. The files may contain
 	// ${SPAWNERY_SERVER}, ${SPAWNERY_GROUP}, ${SPAWNERY_ORDINAL}, and ${env:NAME} for variables in
 	// server.overlayEnv. Write $${ for a literal ${. Keys that the operator manages are rejected.
-	// Edits to a ConfigMap apply only to servers that start later.
+	// Edits to a ConfigMap apply only to servers that start later; see rolloutOnConfigMapChange.
 	ConfigOverlay []ConfigOverlayApplyConfiguration `json:"configOverlay,omitempty"`
 	// rolloutOnConfigMapChange replaces the servers when the content of a ConfigMap that they use
 	// changes. Setting or removing it also replaces them. Secrets are not followed. Defaults to false.
