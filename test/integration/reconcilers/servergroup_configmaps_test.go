@@ -38,7 +38,7 @@ var _ = Describe("An edit of a ConfigMap", Label("servergroup", "rollout", "conf
 	It("rolls out once, and outlasts a restart of the manager and a late report", func() {
 		old := f.startHub(following(newEphemeralGroup()), 7)[0]
 		Expect(f.get.serverCondition(old, "ConfigMapsCurrent")).To(HavePrefix("True ConfigMapsUnchanged"))
-		// The API server's real time must not be earlier than the time of the edit.
+		// Servers are created with the real time, so the edit must not be later than that.
 		f.clock.SetTime(get[v1alpha1.Server](old).CreationTimestamp.Time)
 		late := changed()
 		late.SentAt = timestamppb.New(f.clock.Now().Add(-time.Second))
@@ -58,8 +58,8 @@ var _ = Describe("An edit of a ConfigMap", Label("servergroup", "rollout", "conf
 		Expect(f.get.retireReason(old)).To(Equal(v1alpha1.RetireChangeover))
 
 		By("reverting the edit")
-		reportChanges(replacement, changed("files"))
 		reportChanges(old, changed())
+		reportChanges(replacement, changed("files"))
 		f.reconcileUntilStable(serverKind, old)
 		Expect(f.get.serverStatus(old).Phase).To(Equal(v1alpha1.ServerReady))
 		f.clock.Step(2 * time.Minute)

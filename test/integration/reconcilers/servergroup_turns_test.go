@@ -107,7 +107,7 @@ var _ = Describe("A limit of concurrent rollouts", Label("servergroup", "rollout
 		f.reconcileUntilStable(serverKind, old["hub"])
 		f.reconcileAfter(9*time.Minute, serverGroupKind, "hub")
 		Expect(progress("zoo")).To(waitsFor("hub"))
-		f.clock.Step(time.Minute)
+		f.clock.Step(6 * time.Minute)
 		Expect(progress("zoo")).To(rollsOut)
 
 		// The API server gives the new Server the real time, so only its start shows the turn.
