@@ -65,7 +65,11 @@ func leaves(in reflect.Type, path string) map[string]reflect.Type {
 			continue
 		}
 		if inner = element(inner); isAPIStruct(inner) {
-			maps.Copy(found, leaves(inner, name+"."))
+			// An inlined struct has no name of its own.
+			if name != path {
+				name += "."
+			}
+			maps.Copy(found, leaves(inner, name))
 		}
 	}
 	return found
