@@ -128,6 +128,53 @@ paths:
           $ref: "#/components/responses/Failure"
         "500":
           $ref: "#/components/responses/Failure"
+  /v1/awake:
+    get:
+      operationId: getAwake
+      summary: Get the time until which a plugin keeps this server awake.
+      responses:
+        "200":
+          $ref: "#/components/responses/Awake"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+    put:
+      operationId: keepAwake
+      summary: Keep this server from sleeping for a limited time.
+      description: >-
+        Replaces the previous request, and ends when the game exits. It does not
+        prevent a stop, a restart or a drain. Returns 409 in an ephemeral group,
+        or if the server is already stopping.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/KeepAwake"
+      responses:
+        "200":
+          $ref: "#/components/responses/Awake"
+        "400":
+          $ref: "#/components/responses/Failure"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "409":
+          $ref: "#/components/responses/Failure"
+        "415":
+          $ref: "#/components/responses/Failure"
+        "500":
+          $ref: "#/components/responses/Failure"
+        "501":
+          $ref: "#/components/responses/Unsupported"
+    delete:
+      operationId: allowSleep
+      summary: End the request to stay awake.
+      responses:
+        "200":
+          $ref: "#/components/responses/Awake"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "500":
+          $ref: "#/components/responses/Failure"
   /v1/events:
     get:
       operationId: streamEvents
@@ -325,8 +372,8 @@ paths:
         own request. If the move fails, the player stays and the response is 409
         with the reason. Returns 404 if the player is not on this server or the
         target does not exist. The move is recorded as an event on the group. If
-        the target is a sleeping group, the response is 503, and the proxy moves
-        the player when a server is ready. The same applies if the player has
+        the target is a sleeping group or world, the response is 503, and the proxy
+        moves the player when a server is ready. The same applies if the player has
         joined the queue of a full group.
       parameters:
         - $ref: "#/components/parameters/Key"
@@ -375,6 +422,12 @@ components:
         type: string
         pattern: "^[A-Za-z0-9._-]{1,64}$"
   responses:
+    Awake:
+      description: The current request to stay awake.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Awake"
     Boosts:
       description: The active boosts that this server has created.
       content:
@@ -424,6 +477,21 @@ components:
           schema:
             $ref: "#/components/schemas/Failure"
   schemas:
+    KeepAwake:
+      type: object
+      required: [for]
+      additionalProperties: false
+      properties:
+        for:
+          type: string
+          description: Duration from 1s to 24h, such as 30m.
+    Awake:
+      type: object
+      properties:
+        until:
+          type: string
+          format: date-time
+          description: Time before which the server does not sleep. Unset without a current request.
     NewBoost:
       type: object
       required: [replicas]
@@ -487,6 +555,11 @@ components:
           description: Existing servers that are or were registered with the proxies, sorted by name.
           items:
             $ref: "#/components/schemas/Server"
+        offlineWorlds:
+          type: array
+          description: The sleeping and the stopped worlds, by group and ordinal. Unset if there are none.
+          items:
+            $ref: "#/components/schemas/OfflineWorld"
         proxies:
           type: array
           description: The ProxyGroups that have a connected proxy.
@@ -535,6 +608,19 @@ components:
         freeSeats:
           type: integer
           description: Number of playable seats that routing can fill now. It is 0 if the door is closed.
+    OfflineWorld:
+      type: object
+      required: [name, group, state]
+      properties:
+        name:
+          type: string
+          description: Name that its Server has while it runs.
+        group:
+          type: string
+          description: Name of its ServerGroup.
+        state:
+          type: string
+          description: Asleep, which includes a world that is waking, or Stopped.
     Proxies:
       type: object
       required: [group, proxies, players]
@@ -598,6 +684,10 @@ components:
         roundEnded:
           type: boolean
           description: True from the end of the round until the door is opened again. Unset otherwise.
+        awakeUntil:
+          type: string
+          format: date-time
+          description: End of the last request to stay awake. It may have passed.
     Joins:
       type: string
       enum: [Open, Closed]

@@ -4,6 +4,8 @@ package agent
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"net/http"
 
 	"github.com/google/uuid"
@@ -11,6 +13,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
+	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 )
 
@@ -41,6 +44,24 @@ func (p *pluginBackend) UpdateOverrides(change func(*pluginapi.Overrides)) error
 		}
 	})
 	return err
+}
+
+// CanStayAwake refuses a request that would keep nothing awake. It needs no connected manager, because
+// no world falls asleep without a current report.
+func (p *pluginBackend) CanStayAwake() error {
+	refuse := func(status int, format string, args ...any) error {
+		return &pluginapi.StatusError{Status: status, Message: fmt.Sprintf(format, args...)}
+	}
+	self, _ := p.Self()
+	switch old, isOld := errors.AsType[*channel.UnsupportedError](p.tracker.Check(agentv1alpha1.CapabilitySleep)); {
+	case self.Ordinal == nil:
+		return refuse(http.StatusConflict, "%s belongs to an ephemeral group, whose servers do not sleep; a boost keeps the group from shrinking", self.Server)
+	case self.State == pluginapi.Stopping:
+		return refuse(http.StatusConflict, "%s is already stopping, so it cannot stay awake; ask again after its next start", self.Server)
+	case isOld:
+		return refuse(http.StatusNotImplemented, "the manager (version %s) lets no world sleep; this request requires an upgrade of the operator", old.ManagerVersion)
+	}
+	return nil
 }
 
 // ReportPlayers records a plugin's list of online players, for a game that can only be pinged.

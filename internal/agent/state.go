@@ -174,6 +174,9 @@ func (s *state) report(pending int, admitted []seatrequest.Player) *agentv1alpha
 	if s.overrides.PlayableSlots != nil {
 		report.PlayableSlots = new(int32(limits.Playable))
 	}
+	if until := s.overrides.AwakeUntil; !until.IsZero() {
+		report.AwakeUntil = timestamppb.New(until)
+	}
 	if !s.game.Counted {
 		return report
 	}

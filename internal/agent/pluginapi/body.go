@@ -24,6 +24,7 @@ type requestBody interface {
 
 func (*PlayableSlots) example() string { return `{"playableSlots": 12}` }
 func (*JoinsBody) example() string     { return `{"joins": "Closed"}` }
+func (*KeepAwake) example() string     { return `{"for": "30m"}` }
 func (*NewBoost) example() string      { return `{"replicas": 2, "for": "2h"}` }
 func (*Move) example() string          { return `{"player": "Ada", "to": "arena"}` }
 func (*Roster) example() string {

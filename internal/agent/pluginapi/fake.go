@@ -79,6 +79,9 @@ func (f *FakeAgent) UpdateOverrides(change func(*Overrides)) error {
 	return nil
 }
 
+// CanStayAwake implements Host. It never fails, so that a plugin for a persistent group can be tried.
+func (*FakeAgent) CanStayAwake() error { return nil }
+
 // ReportPlayers implements Host. It accepts any list.
 func (f *FakeAgent) ReportPlayers(online []Player) error {
 	f.mu.Lock()

@@ -19,6 +19,8 @@ type Network struct {
 	// Servers lists the servers that are registered with the proxies, and those that were
 	// registered and still exist. It is sorted by name.
 	Servers []Server `json:"servers"`
+	// OfflineWorlds lists the sleeping and the stopped worlds, by group and ordinal.
+	OfflineWorlds []OfflineWorld `json:"offlineWorlds,omitempty"`
 	// Proxies lists the ProxyGroups that have a connected proxy.
 	Proxies []Proxies `json:"proxies"`
 }
@@ -95,6 +97,7 @@ func (o *NetworkView) Network() (Network, bool) {
 	for i, group := range o.last.GetGroups() {
 		groupIndex[group.GetName()] = i
 		network.Groups = append(network.Groups, Group{Name: group.GetName(), DisplayName: group.GetDisplayName()})
+		network.OfflineWorlds = append(network.OfflineWorlds, o.offlineWorlds(group)...)
 	}
 	for _, name := range slices.Sorted(maps.Keys(o.servers)) {
 		server := toServer(o.servers[name])

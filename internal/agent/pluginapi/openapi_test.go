@@ -73,6 +73,7 @@ func TestOpenAPIMatchesFields(t *testing.T) {
 		"Self": Self{}, "Wishes": Overrides{}, "PlayableSlots": PlayableSlots{}, "JoinsBody": JoinsBody{}, "Failure": Failure{},
 		"Roster": Roster{}, "Person": Player{}, "NewBoost": NewBoost{}, "Boost": Boost{}, "Boosts": Boosts{}, "Move": Move{},
 		"Network": Network{}, "Group": Group{}, "Server": Server{}, "Proxies": Proxies{},
+		"KeepAwake": KeepAwake{}, "Awake": Awake{}, "OfflineWorld": OfflineWorld{},
 	} {
 		var all, required []string
 		kind := reflect.TypeOf(value)
@@ -113,6 +114,11 @@ func (h *unavailableManager) Ask(context.Context, *agentv1alpha1.Ask) (*agentv1a
 	return nil, h.err
 }
 
+// oldManager does not let worlds sleep.
+type oldManager struct{ *FakeAgent }
+
+func (*oldManager) CanStayAwake() error { return &StatusError{Status: http.StatusNotImplemented} }
+
 // failureCase is one way to make a request fail. It is tried on every route.
 type failureCase struct {
 	// wrap returns a failing Agent to use instead of the FakeAgent. If it is nil, the FakeAgent is
@@ -132,6 +138,7 @@ func failureCases() []failureCase {
 		{headers: []string{KeyHeader, "two words"}},
 		{body: "[]"},
 		{wrap: func(i *FakeAgent) Agent { return &failingHost{i} }},
+		{wrap: func(i *FakeAgent) Agent { return &oldManager{i} }},
 	}
 	for _, status := range []int{http.StatusNotImplemented, http.StatusServiceUnavailable, http.StatusGatewayTimeout} {
 		all = append(all, failureCase{wrap: func(i *FakeAgent) Agent { return &unavailableManager{i, &StatusError{Status: status}} }})
@@ -147,7 +154,7 @@ func failureCases() []failureCase {
 func TestOpenAPIMatchesStatuses(t *testing.T) {
 	bodies := map[string]string{
 		"PUT " + PlayableSlotsPath: `{"playableSlots": 1}`, "PUT " + JoinsPath: `{"joins": "Open"}`, "PUT " + PlayersPath: `{"players": []}`,
-		"POST " + BoostsPath: `{"replicas": 1}`, "POST " + ConnectPath: `{"player": "Ada", "to": "arena"}`,
+		"POST " + BoostsPath: `{"replicas": 1}`, "POST " + ConnectPath: `{"player": "Ada", "to": "arena"}`, "PUT " + AwakePath: `{"for": "1h"}`,
 	}
 	paths := readDocument(t).Paths
 	for _, route := range routes() {

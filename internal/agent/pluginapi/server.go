@@ -30,6 +30,7 @@ const (
 	PlayableSlotsPath = "/v1/playable-slots"
 	JoinsPath         = "/v1/joins"
 	RoundEndPath      = "/v1/round/end"
+	AwakePath         = "/v1/awake"
 	PlayersPath       = "/v1/players"
 	EventsPath        = "/v1/events"
 	NetworkPath       = "/v1/network"
@@ -98,6 +99,8 @@ type Overrides struct {
 	// RoundEnded is true from the end of the round until Joins is set to Open again. While it is
 	// true, an exit of the game with code 0 is expected and is not a failure.
 	RoundEnded bool `json:"roundEnded,omitempty"`
+	// AwakeUntil is the time before which the server must not sleep, in UTC. It may have passed.
+	AwakeUntil time.Time `json:"awakeUntil,omitzero"`
 }
 
 // EffectivePlayableSlots returns the number of slots that count as capacity. It uses the plugin's
@@ -146,6 +149,8 @@ type Host interface {
 	// UpdateOverrides applies a change to the overrides. If it returns an error, the overrides are
 	// unchanged.
 	UpdateOverrides(change func(*Overrides)) error
+	// CanStayAwake returns a *StatusError if a request to stay awake would have no effect.
+	CanStayAwake() error
 	// ReportPlayers records the online players for a limited time. It returns a *StatusError if the list is
 	// not used.
 	ReportPlayers(online []Player) error
@@ -171,6 +176,9 @@ func routes() []route {
 		{http.MethodDelete, PlayableSlotsPath, serveResetPlayableSlots},
 		{http.MethodPut, JoinsPath, serveJoins},
 		{http.MethodPost, RoundEndPath, serveRoundEnd},
+		{http.MethodGet, AwakePath, serveAwake},
+		{http.MethodPut, AwakePath, serveKeepAwake},
+		{http.MethodDelete, AwakePath, serveAllowSleep},
 		{http.MethodPut, PlayersPath, servePlayers},
 		{http.MethodGet, EventsPath, serveEvents},
 		{http.MethodGet, NetworkPath, serveNetwork},

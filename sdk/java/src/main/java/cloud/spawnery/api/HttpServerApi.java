@@ -10,9 +10,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -58,6 +61,30 @@ final class HttpServerApi implements ServerApi {
     }
 
     @Override
+    public CompletableFuture<Instant> keepAwake(Duration lasts) {
+        return ask("PUT", "/v1/awake", "{\"for\": \"" + lasts.toSeconds() + "s\"}", answer -> until(answer).orElseThrow());
+    }
+
+    @Override
+    public CompletableFuture<Optional<Instant>> awakeUntil() {
+        return ask("GET", "/v1/awake", null, HttpServerApi::until);
+    }
+
+    @Override
+    public CompletableFuture<Void> allowSleep() {
+        return ask("DELETE", "/v1/awake", null, answer -> null);
+    }
+
+    private static Optional<Instant> until(String json) {
+        String until = Json.text(Json.object(json), "until");
+        try {
+            return until.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(until));
+        } catch (DateTimeException e) {
+            throw new SpawneryException("the agent returned the invalid time \"" + until + "\"", e);
+        }
+    }
+
+    @Override
     public CompletableFuture<Self> online(Map<UUID, String> players) {
         String people = players.entrySet().stream()
                 .map(one -> "{\"uuid\": " + Json.quoted(one.getKey().toString()) + ", \"name\": " + Json.quoted(one.getValue()) + "}")
@@ -73,6 +100,11 @@ final class HttpServerApi implements ServerApi {
     @Override
     public CompletableFuture<Network> network() {
         return ask("GET", "/v1/network", null, Network::of);
+    }
+
+    @Override
+    public CompletableFuture<List<Network.OfflineWorld>> offlineWorlds() {
+        return ask("GET", "/v1/network", null, Network.OfflineWorld::listOf);
     }
 
     @Override

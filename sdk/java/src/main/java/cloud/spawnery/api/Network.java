@@ -69,6 +69,19 @@ public record Network(int players, List<Group> groups, List<Server> servers, Lis
     }
 
     /**
+     * A world of a persistent group that has no running server.
+     *
+     * @param name the name that its Server has while it runs
+     * @param group name of its ServerGroup
+     * @param state Asleep if a player who is sent there wakes it, or Stopped
+     */
+    public record OfflineWorld(String name, String group, String state) {
+        static List<OfflineWorld> listOf(String json) {
+            return list(Json.object(json), "offlineWorlds", all -> new OfflineWorld(text(all, "name"), text(all, "group"), text(all, "state")));
+        }
+    }
+
+    /**
      * The connected proxies of a ProxyGroup.
      *
      * @param group name of the ProxyGroup

@@ -3,8 +3,10 @@
 package cloud.spawnery.api;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -68,6 +70,36 @@ public interface ServerApi {
     CompletableFuture<Self> endRound();
 
     /**
+     * Keeps this server from sleeping, for example while it generates chunks. A
+     * call replaces the previous one. It does not prevent a stop or a restart.
+     *
+     * @param lasts from a second to 24 hours, counted from now
+     * @return the end of the request; fails in an ephemeral group, while the
+     *     server is stopping, and if the operator is too old
+     */
+    default CompletableFuture<Instant> keepAwake(Duration lasts) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("keepAwake"));
+    }
+
+    /**
+     * Returns the time until which a plugin keeps this server awake.
+     *
+     * @return empty without a current request
+     */
+    default CompletableFuture<Optional<Instant>> awakeUntil() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("awakeUntil"));
+    }
+
+    /**
+     * Ends the request of {@link #keepAwake}, if there is one.
+     *
+     * @return done once the request has ended
+     */
+    default CompletableFuture<Void> allowSleep() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("allowSleep"));
+    }
+
+    /**
      * Says who is online, for a game without the management protocol (before
      * 1.21.9, and games that are not Mojang's): a server list ping names only some
      * of its players. It counts for ten seconds, so call it at every join and
@@ -100,6 +132,15 @@ public interface ServerApi {
      * @return the network, at most a second old
      */
     CompletableFuture<Network> network();
+
+    /**
+     * Lists the sleeping and the stopped worlds, which {@link Network#servers} lacks.
+     *
+     * @return the worlds, by group and ordinal; fails without a manager
+     */
+    default CompletableFuture<List<Network.OfflineWorld>> offlineWorlds() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("offlineWorlds"));
+    }
 
     /**
      * Tells of the network: at once, and whenever it has changed, at most once a

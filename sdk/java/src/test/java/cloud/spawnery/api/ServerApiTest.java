@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
@@ -81,6 +82,26 @@ class ServerApiTest {
             assertEquals(Joins.CLOSED, ended.joins());
         }
         assertFalse(api.joins(Joins.OPEN).join().roundEnded());
+    }
+
+    @Test
+    void aServerStaysAwakeUntilItMaySleep() {
+        Instant before = Instant.now();
+        Instant until = api.keepAwake(Duration.ofHours(2)).join();
+        assertFalse(until.isBefore(before.plus(Duration.ofHours(2))));
+        assertEquals(Optional.of(until), api.awakeUntil().join());
+        wantRefused("from 1s to 24h", () -> api.keepAwake(Duration.ofHours(25)).join());
+        wantRefused("from 1s to 24h", () -> api.keepAwake(Duration.ZERO).join());
+        api.allowSleep().join();
+        assertEquals(Optional.empty(), api.awakeUntil().join());
+    }
+
+    @Test
+    void offlineWorldsAreListed() {
+        assertEquals(List.of(), api.offlineWorlds().join());
+        assertEquals(
+                List.of(new Network.OfflineWorld("isle-1", "isle", "Asleep")),
+                Network.OfflineWorld.listOf("{\"offlineWorlds\": [{\"name\": \"isle-1\", \"group\": \"isle\", \"state\": \"Asleep\"}]}"));
     }
 
     @Test
