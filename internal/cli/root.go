@@ -75,6 +75,9 @@ func NewCommand() *cobra.Command {
 		lifecycle.NewUnretireCommand(connection),
 		lifecycle.NewDrainCommand(connection),
 		lifecycle.NewRestartCommand(connection),
+		lifecycle.NewWakeCommand(connection),
+		lifecycle.NewStopCommand(connection),
+		lifecycle.NewStartCommand(connection),
 	)
 	addGroup(root, "Back up worlds:",
 		backup.NewCommand(connection),

@@ -69,7 +69,7 @@ func TestInvalidCommandLines(t *testing.T) {
 	const manifest = "simulate -f config/samples/lobby.yaml "
 	for name, row := range map[string]struct{ line, want string }{
 		"no such command":         {"frobnicate", `unknown command "frobnicate"; kubectl spawnery --help lists the commands`},
-		"a misspelled command":    {"stauts", `unknown command "stauts"; did you mean status?`},
+		"a misspelled command":    {"stauts", `unknown command "stauts"; did you mean status or start?`},
 		"no kubeconfig":           {"status --kubeconfig=/dev/null", "no cluster is configured; set KUBECONFIG, or use --kubeconfig"},
 		"no manifest":             {"simulate --shape friday", "-f is required; set it to the manifest of the ServerGroup"},
 		"a missing manifest":      {"simulate -f no.yaml --shape friday", "reading the manifest: open no.yaml: no such file or directory"},

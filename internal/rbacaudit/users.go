@@ -24,7 +24,7 @@ func UserRoles() []UserRole {
 	read := spawneryRules([]string{"get", "list", "watch"}, "Every command reads the network.",
 		"networks", "proxygroups", "servergroups", "servers", "scaleboosts", "joinrules", "backups", "restores")
 	edit := slices.Concat(
-		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "Users own these objects. `restart` annotates a group, and `import` creates JoinRules.",
+		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "Users own these objects. `restart` and `wake` annotate a group, `stop` and `start` edit it, and `import` creates JoinRules.",
 			"networks", "proxygroups", "servergroups", "scaleboosts", "joinrules"),
 		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "`backup` and `restore` create these objects.",
 			"backups", "restores"),

@@ -44,7 +44,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 			"  kubectl spawnery backup survival --ordinal 2\n" +
 			"  kubectl spawnery backup --claim survival-2-data",
 		Args:              o.checkArguments,
-		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Server),
+		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Worlds),
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args) },
 	}
 	cmd.Flags().Var(&o.ordinal, "ordinal", "back up only this ordinal of GROUP, which may be stopped")
@@ -130,7 +130,7 @@ func (o *backupOptions) findWorld(ctx context.Context, args []string) (v1alpha1.
 		spec.GroupRef.Name, err = o.groupOfClaim(ctx)
 		return spec, err
 	}
-	object, err := o.Client.Find(ctx, args[0], cluster.ServerGroup, cluster.Server)
+	object, err := o.Client.FindWithWorlds(ctx, args[0], cluster.ServerGroup, cluster.Server)
 	if err != nil {
 		return spec, err
 	}

@@ -63,6 +63,9 @@ func TestNextStep(t *testing.T) {
 	group.Spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(1)), Name: "old", SubPath: "it's"}}
 	waiting := &v1alpha1.ServerGroup{}
 	waiting.Spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(3)), Name: "new"}}
+	resting := group.DeepCopy()
+	resting.Name, resting.Spec.StoppedOrdinals = "smp", []int32{1}
+	resting.Status.Worlds = []v1alpha1.WorldStatus{{Ordinal: new(int32(0)), State: v1alpha1.WorldAsleep}}
 	for name, row := range map[string]struct {
 		step nextStep
 		want []string
@@ -73,10 +76,12 @@ func TestNextStep(t *testing.T) {
 		"replaces the ordinal's entry with its subPath": {nextStep{group: group, ordinal: new(int32(1))}, []string{
 			"existingClaims:\n    - {ordinal: 1, name: \"new\"}\n\n", "Its claim old is kept",
 		}},
-		"needs no change if the group names the claim": {nextStep{group: waiting}, []string{"already gives the claim to smp-3"}},
-		"explains a stopped ordinal":                   {nextStep{group: group, ordinal: new(int32(2))}, []string{"smp-2 starts when replicas is at least 3"}},
-		"does not guess the ordinal":                   {nextStep{group: group}, []string{"{ordinal: ORDINAL, name: \"new\"}"}},
-		"warns if the group has to exist":              {nextStep{ordinal: new(int32(0))}, []string{"An ordinal without an entry gets an empty world"}},
+		"does not promise a restart of a sleeping world": {nextStep{group: resting, ordinal: new(int32(0))}, []string{"uses the new claim when it wakes"}},
+		"says how to start a stopped world":              {nextStep{group: resting, ordinal: new(int32(1))}, []string{"after kubectl spawnery start smp-1"}},
+		"needs no change if the group names the claim":   {nextStep{group: waiting}, []string{"already gives the claim to smp-3"}},
+		"explains a stopped ordinal":                     {nextStep{group: group, ordinal: new(int32(2))}, []string{"smp-2 starts when replicas is at least 3"}},
+		"does not guess the ordinal":                     {nextStep{group: group}, []string{"{ordinal: ORDINAL, name: \"new\"}"}},
+		"warns if the group has to exist":                {nextStep{ordinal: new(int32(0))}, []string{"An ordinal without an entry gets an empty world"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			row.step.name, row.step.claim = "smp", "new"

@@ -32,7 +32,7 @@ func NewDrillCommand(connection *cluster.Connection) *cobra.Command {
 			"  kubectl spawnery drill survival-0\n" +
 			"  kubectl spawnery drill survival --ordinal 2",
 		Args:              cluster.Arguments("GROUP or SERVER"),
-		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Server),
+		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Worlds),
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), connection, args) },
 	}
 	cmd.Flags().Var(&o.ordinal, "ordinal", "test only this ordinal of GROUP, which may be stopped")

@@ -41,7 +41,7 @@ func NewListCommand(connection *cluster.Connection) *cobra.Command {
 			"repository, so it misses what you change there yourself. The role spawnery-viewer is enough.",
 		Example:           "  kubectl spawnery backups\n  kubectl spawnery backups survival-0\n  kubectl spawnery backups -A -o json",
 		Args:              cluster.OptionalArgument,
-		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Server),
+		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Worlds),
 		RunE:              connection.Run(o.run),
 	}
 	cmd.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "list the backups of all namespaces")

@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -53,7 +54,18 @@ func (n nextStep) text() string {
 		return text + fmt.Sprintf("%s starts when replicas is at least %d.\n", server, *n.ordinal+1)
 	}
 	old := cmp.Or(podspec.ExistingClaimOf(n.group, n.ordinal).Name, podspec.DataClaimName(server))
-	return text + fmt.Sprintf("%s is then drained and restarted. Its claim %s is kept, so you can undo the change.\n", server, old)
+	return text + fmt.Sprintf("%s %s. Its claim %s is kept, so you can undo the change.\n", server, n.effect(), old)
+}
+
+// effect says what the change does to a world below spec.replicas.
+func (n nextStep) effect() string {
+	switch world := (cluster.World{Group: n.group, Ordinal: *n.ordinal}); {
+	case world.IsStopped():
+		return "is stopped, and uses the new claim after " + n.command("spawnery start "+world.Name())
+	case world.IsAtRest():
+		return "is asleep, and uses the new claim when it wakes"
+	}
+	return "is then drained and restarted"
 }
 
 func (n nextStep) current() []v1alpha1.ExistingClaim {

@@ -49,15 +49,34 @@ func (c *Connection) names(ctx context.Context, kind schema.GroupVersionKind, pr
 	if err != nil {
 		return nil
 	}
+	return slices.DeleteFunc(cluster.listNames(ctx, kind), func(name string) bool { return !strings.HasPrefix(name, prefix) })
+}
+
+func (c *Client) listNames(ctx context.Context, kind schema.GroupVersionKind) []string {
+	if kind.Kind == string(Worlds) {
+		return c.listWorldNames(ctx)
+	}
 	list := &metav1.PartialObjectMetadataList{}
 	list.SetGroupVersionKind(kind)
-	if cluster.List(ctx, list, client.InNamespace(cluster.Namespace)) != nil {
+	if c.List(ctx, list, client.InNamespace(c.Namespace)) != nil {
+		return nil
+	}
+	names := make([]string, len(list.Items))
+	for i := range list.Items {
+		names[i] = list.Items[i].Name
+	}
+	return names
+}
+
+func (c *Client) listWorldNames(ctx context.Context) []string {
+	var groups v1alpha1.ServerGroupList
+	if c.List(ctx, &groups, client.InNamespace(c.Namespace)) != nil {
 		return nil
 	}
 	var names []string
-	for i := range list.Items {
-		if name := list.Items[i].Name; strings.HasPrefix(name, prefix) {
-			names = append(names, name)
+	for i := range groups.Items {
+		for _, world := range WorldsOf(&groups.Items[i]) {
+			names = append(names, world.Name())
 		}
 	}
 	return names

@@ -25,38 +25,48 @@ const (
 	ProxyGroup  Kind = "ProxyGroup"
 	Server      Kind = "Server"
 	ScaleBoost  Kind = "ScaleBoost"
+	// Worlds is only for completion. It stands for the worlds of all groups, with or without a Server.
+	Worlds Kind = "World"
 )
 
 // Find returns the object that an argument names. The argument is NAME or KIND/NAME. A bare name
-// that objects of two kinds have is refused, so that a command never acts on the wrong one.
+// that objects of two kinds have is refused, so that a command never acts on the wrong one. A world
+// counts as a Server even while it has none. The error is then a *NoServerError.
 func (c *Client) Find(ctx context.Context, argument string, kinds ...Kind) (client.Object, error) {
 	name, kinds, err := parseArgument(argument, kinds)
 	if err != nil {
 		return nil, err
 	}
 	var found client.Object
+	var absent error
 	var choices []string
 	for _, kind := range kinds {
 		object, err := c.get(ctx, kind, name)
-		if apierrors.IsNotFound(err) {
+		switch _, isWorld := AbsentWorld(err); {
+		case apierrors.IsNotFound(err):
 			continue
-		} else if err != nil {
+		case err != nil && !isWorld:
 			return nil, Explain(err)
 		}
-		found = object
+		found, absent = object, err
 		choices = append(choices, strings.ToLower(string(kind))+"/"+name)
 	}
 	switch len(choices) {
 	case 0:
 		return nil, fmt.Errorf("namespace %s has no %s named %q; %s", c.Namespace, anyOf(kinds), name, c.adviceFor(ctx, name))
 	case 1:
-		return found, nil
+		return found, absent
 	}
 	return nil, fmt.Errorf("the name %q is ambiguous; use %s", name, strings.Join(choices, " or "))
 }
 
 // adviceFor says what to do about a name that no object of the expected kinds has.
 func (c *Client) adviceFor(ctx context.Context, name string) string {
+	if world, ok := c.worldNamed(ctx, name); ok && world.Exists() {
+		return "that is a world of the ServerGroup " + world.Group.Name
+	} else if ok {
+		return world.BeyondReplicas()
+	}
 	for _, kind := range []Kind{ServerGroup, ProxyGroup, Server} {
 		if _, err := c.get(ctx, kind, name); err == nil {
 			return fmt.Sprintf("that is a %s, and kubectl spawnery status lists each group with its servers", kind)
@@ -87,7 +97,13 @@ func (c *Client) get(ctx context.Context, kind Kind, name string) (client.Object
 	object := map[Kind]client.Object{
 		ServerGroup: &v1alpha1.ServerGroup{}, ProxyGroup: &v1alpha1.ProxyGroup{}, Server: &v1alpha1.Server{}, ScaleBoost: &v1alpha1.ScaleBoost{},
 	}[kind]
-	if err := c.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, object); err != nil {
+	err := c.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, object)
+	if kind == Server && apierrors.IsNotFound(err) {
+		if world, ok := c.worldNamed(ctx, name); ok && world.Exists() {
+			return nil, &NoServerError{world}
+		}
+	}
+	if err != nil {
 		return nil, fmt.Errorf("reading %s %s: %w", kind, name, err)
 	}
 	return object, nil

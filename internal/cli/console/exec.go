@@ -13,6 +13,7 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -140,9 +141,7 @@ func (o *execOptions) exec(cmd *cobra.Command, connection *cluster.Connection, a
 		text = func() string { return found.text(terminal.ColoursFor(cmd.OutOrStdout())) }
 		cmd.PrintErrf("Running the command on %s.\n", english.Plural(len(found.Servers), "server", ""))
 	}
-	for _, name := range found.Skipped {
-		cmd.PrintErrf("Skipping %s, because its game is not running.\n", name)
-	}
+	cmd.PrintErr(found.skipNotes())
 	o.askAll(cmd.Context(), found.Servers, command)
 	for i := range found.Servers {
 		found.Servers[i].Error = cluster.HintsOf(cmd.Flags()).Complete(found.Servers[i].Error)
@@ -164,10 +163,35 @@ func findGames(ctx context.Context, c *cluster.Client, target client.Object) (re
 			found.Skipped = append(found.Skipped, pods[i].Name)
 		}
 	}
+	if group, ok := target.(*v1alpha1.ServerGroup); ok {
+		found.skipWorlds(group, pods)
+	}
 	if len(found.Servers) == 0 {
 		return report{}, fmt.Errorf("%s has no running game; kubectl spawnery why %[1]s gives the reason", target.GetName())
 	}
 	return found, nil
+}
+
+// skipWorlds adds the worlds without a pod, so that the caller learns that the command misses them.
+func (r *report) skipWorlds(group *v1alpha1.ServerGroup, pods []corev1.Pod) {
+	for _, world := range cluster.WorldsOf(group) {
+		if !slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return pod.Name == world.Name() }) {
+			r.Skipped = append(r.Skipped, world.Name())
+		}
+	}
+}
+
+// skipNotes names the first skipped servers, and counts the others.
+func (r *report) skipNotes() string {
+	const named = 10
+	var text strings.Builder
+	for _, name := range r.Skipped[:min(len(r.Skipped), named)] {
+		text.WriteString("Skipping " + name + ", because its game is not running.\n")
+	}
+	if more := len(r.Skipped) - named; more > 0 {
+		fmt.Fprintf(&text, "Skipping %d more; -o json lists them.\n", more)
+	}
+	return text.String()
 }
 
 // askAll fills in the results. A server that fails does not stop the others.

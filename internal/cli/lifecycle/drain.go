@@ -91,7 +91,10 @@ func (o *operation) restartServer(ctx context.Context, server *v1alpha1.Server) 
 // same name. An Ephemeral group only returns to its minimum size.
 func replacementProgress(stopped *v1alpha1.Server, group *v1alpha1.ServerGroup, servers []v1alpha1.Server) progress {
 	floor, ready := floorOf(group), 0
-	returns := !group.IsEphemeral() && int(ptr.Deref(stopped.Spec.Ordinal, 0)) < floor
+	world := cluster.World{Group: group, Ordinal: ptr.Deref(stopped.Spec.Ordinal, 0)}
+	if state := world.Status().State; state == v1alpha1.WorldAsleep || state == v1alpha1.WorldStopped {
+		return restProgress(world)
+	}
 	for i := range servers {
 		server := &servers[i]
 		switch successor := server.Name == stopped.Name; {
@@ -104,7 +107,7 @@ func replacementProgress(stopped *v1alpha1.Server, group *v1alpha1.ServerGroup, 
 		}
 	}
 	text := fmt.Sprintf("%s has stopped. Ready servers of %s: %d, minimum: %d", stopped.Name, group.Name, ready, floor)
-	if returns || ready < floor {
+	if world.Exists() || ready < floor {
 		return progress{running, text + obstacles(group.Status.Conditions)}
 	}
 	return progress{done, text + "."}

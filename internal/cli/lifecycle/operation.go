@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package lifecycle has the commands that take servers and proxies out of service: retire, unretire,
-// drain and restart. The manager does the work. A command asks for it and shows the progress.
+// Package lifecycle has the commands that take servers and proxies out of service, and back: retire,
+// unretire, drain, restart, wake, stop and start. The manager does the work. A command asks for it and
+// shows the progress.
 package lifecycle
 
 import (

@@ -107,6 +107,7 @@ func (o *operation) restartGroup(ctx context.Context, group client.Object, read 
 	if servers, ok := group.(*v1alpha1.ServerGroup); ok {
 		o.explainWait(servers)
 	}
+	o.noteRestingWorlds(group)
 	return o.follow(ctx, "the restart of "+name, func(ctx context.Context) (progress, error) {
 		current, err := read(ctx, name)
 		if apierrors.IsNotFound(err) {

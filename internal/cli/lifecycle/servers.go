@@ -71,7 +71,7 @@ func isReady(server *v1alpha1.Server) bool {
 // floorOf returns the number of servers that a group must have.
 func floorOf(group *v1alpha1.ServerGroup) int {
 	if !group.IsEphemeral() {
-		return int(ptr.Deref(group.Spec.Replicas, 0))
+		return int(ptr.Deref(group.Spec.Replicas, 0)) - restingWorlds(group)
 	}
 	boosted := ptr.Deref(group.Spec.Scaling.MinReplicas, 0) + ptr.Deref(group.Status.BoostedReplicas, 0)
 	return int(min(ptr.Deref(group.Status.PinnedReplicas, boosted), group.Spec.Scaling.MaxReplicas))

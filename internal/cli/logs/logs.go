@@ -52,7 +52,7 @@ With --follow, the command also follows pods that start later and containers tha
   # Print the end of the game's log before its last restart.
   kubectl spawnery logs survival-0 --previous`,
 		Args:              cluster.Arguments("GROUP|SERVER"),
-		ValidArgsFunction: connection.CompleteNames(0, kinds...),
+		ValidArgsFunction: connection.CompleteNames(0, append(kinds, cluster.Worlds)...),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if opts.since > 0 && !cmd.Flags().Changed("tail") {
 				opts.tail = -1
@@ -105,6 +105,10 @@ func (o options) run(cmd *cobra.Command, connection *cluster.Connection, name st
 		return err
 	}
 	owner, err := c.Find(cmd.Context(), name, kinds...)
+	if world, absent := cluster.AbsentWorld(err); absent && o.follow {
+		cmd.PrintErrf("%s has no server. Its log is shown when it starts.\n", world.Name())
+		owner, err = world.Placeholder(), nil
+	}
 	if err != nil {
 		return err
 	}

@@ -131,6 +131,7 @@ func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
 	group.Phase, group.RollingOut, group.RolloutWait = status.Phase, rollingOut(status.Conditions), rolloutWait(status.Conditions)
 	group.Replicas, group.ReadyReplicas = status.Replicas, status.ReadyReplicas
 	group.Players, group.FreeSeats = status.OnlinePlayers, status.FreeSlots
+	group.Worlds = worldsOf(object)
 	if object.Spec.Backup.Repository.SecretRef.Name != "" && group.State != NoStatus {
 		group.Backups = &Backups{LastSuccessfulTime: status.Backup.LastSuccessfulTime, NextScheduleTime: status.Backup.NextScheduleTime}
 		group.Drills = drillsOf(object)

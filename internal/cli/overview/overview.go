@@ -84,6 +84,8 @@ type ServerGroup struct {
 	FreeSeats *int32   `json:"freeSeats"`
 	Boosts    []Boost  `json:"boosts"`
 	Servers   []Server `json:"servers"`
+	// Worlds is empty unless the group has spec.sleep or spec.stoppedOrdinals.
+	Worlds []World `json:"worlds,omitempty"`
 	// Backups is nil unless the group has a repository.
 	Backups *Backups `json:"backups,omitempty"`
 	// Drills is nil unless the group has a schedule of drills, or the result of one.

@@ -102,7 +102,7 @@ func (l *list) keep(scope client.Object) {
 		case *v1alpha1.ServerGroup:
 			return p.Group != scope.Name && p.WaitingFor != scope.Name
 		case *v1alpha1.Server:
-			return p.Server != scope.Name && p.ConnectingTo != scope.Name
+			return p.Server != scope.Name && p.ConnectingTo != scope.Name && p.WaitingFor != scope.Name
 		}
 		return false
 	})

@@ -40,7 +40,7 @@ it prints the players of the others, names that proxy, and exits with code 1.`,
 			var scope client.Object
 			var err error
 			if len(args) > 0 {
-				if scope, err = c.Find(cmd.Context(), args[0], kinds...); err != nil {
+				if scope, err = c.FindWithWorlds(cmd.Context(), args[0], kinds...); err != nil {
 					return err
 				}
 			}

@@ -31,7 +31,7 @@ func NewSendCommand(connection *cluster.Connection) *cobra.Command {
 
 The rules of /cloud send apply: the player needs a free seat and the permission to join.
 A refused player stays on their server, and the command exits with code 1. If the group
-sleeps, the player keeps playing and is moved when a server is ready.`,
+or the world sleeps, the player keeps playing and is moved when a server is ready.`,
 		Example: `  # Move Ada to one server.
   kubectl spawnery send Ada survival-0
 
@@ -42,7 +42,7 @@ sleeps, the player keeps playing and is moved when a server is ready.`,
 			if len(args) == 0 {
 				return completePlayers(connection)(cmd, args, prefix)
 			}
-			return connection.CompleteNames(1, cluster.Server, cluster.ServerGroup)(cmd, args, prefix)
+			return connection.CompleteNames(1, cluster.Server, cluster.ServerGroup, cluster.Worlds)(cmd, args, prefix)
 		},
 		RunE: connection.Run(func(cmd *cobra.Command, c *cluster.Client, args []string) error {
 			to, err := findDestination(cmd.Context(), c, args[1])
@@ -67,12 +67,14 @@ sleeps, the player keeps playing and is moved when a server is ready.`,
 // findDestination returns the name that a proxy knows the argument by.
 func findDestination(ctx context.Context, c *cluster.Client, argument string) (string, error) {
 	target, err := c.Find(ctx, argument, cluster.Server, cluster.ServerGroup)
-	if err != nil {
+	if world, absent := cluster.AbsentWorld(err); absent && !world.IsStopped() {
+		return world.Name(), nil
+	} else if err != nil {
 		return "", err
 	}
 	if _, isGroup := target.(*v1alpha1.ServerGroup); isGroup {
 		// A proxy would choose the Server.
-		if _, err := c.Find(ctx, target.GetName(), cluster.Server); err == nil {
+		if _, err := c.FindWithWorlds(ctx, target.GetName(), cluster.Server); err == nil {
 			return "", fmt.Errorf("a Server has the same name as the group %s; name one of the group's servers instead", target.GetName())
 		}
 	}

@@ -45,7 +45,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "show the networks of all namespaces")
-	flags.BoolVar(&o.allServers, "all-servers", false, fmt.Sprintf("list every server, also in groups of more than %d servers", maxServers))
+	flags.BoolVar(&o.allServers, "all-servers", false, fmt.Sprintf("list every server and world, also in groups of more than %d", maxServers))
 	flags.BoolVarP(&o.watch, "watch", "w", false, "show each change, until Ctrl-C")
 	o.format.AddFlag(cmd)
 	return cmd

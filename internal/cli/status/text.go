@@ -99,6 +99,7 @@ func (p printer) network(network *overview.Network) string {
 		if len(folded) > 0 {
 			branch.AddNode(terminal.Clean(describeFolded(folded)))
 		}
+		p.addWorlds(branch, group)
 	}
 	return tree.String()
 }

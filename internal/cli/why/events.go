@@ -50,6 +50,10 @@ func readEvents(ctx context.Context, reader client.Reader, object client.Object)
 }
 
 func listEvents(ctx context.Context, reader client.Reader, namespace, uid string) ([]corev1.Event, error) {
+	// The placeholder of a world has no UID.
+	if uid == "" {
+		return nil, nil
+	}
 	var list corev1.EventList
 	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{"involvedObject.uid": uid})
 	return list.Items, err

@@ -61,6 +61,7 @@ func (e *explainer) explainServer(object *v1alpha1.Server) {
 	}
 	s.explainState(server)
 	s.explainPhase()
+	s.explainOwnWorld()
 	if e.Deadline != nil && e.now.After(e.Deadline.Add(overdueAfter)) {
 		e.suggest("The deadline has passed, but the phase has not changed. Check the manager.", "spawnery doctor")
 	}

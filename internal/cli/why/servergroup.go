@@ -70,14 +70,17 @@ func (g groupExplainer) explainDecision() {
 func (g groupExplainer) explainOrdinals() {
 	replicas := ptr.Deref(g.object.Spec.Replicas, 0)
 	g.reason("Last decision: %s", sentence(strings.TrimPrefix(g.object.Status.LastDecision, fmt.Sprintf("replicas %d: ", replicas))))
-	switch replicas {
-	case 0:
+	switch {
+	case replicas == 0:
 		g.reason("The group needs no server, because spec.replicas is 0.")
-	case 1:
+	case len(g.group.Worlds) > 0:
+		g.reason("The group has %s (spec.replicas).", english.Plural(int(replicas), "world", ""))
+	case replicas == 1:
 		g.reason("The group needs one server, with ordinal 0, because spec.replicas is 1.")
 	default:
 		g.reason("The group needs one server for each ordinal from 0 to %d, because spec.replicas is %d.", replicas-1, replicas)
 	}
+	g.explainWorlds()
 	// The numbers in the message are followed by the ordinals that are not ready.
 	if _, unready, found := strings.Cut(conditionOf(g.object.Status.Conditions, v1alpha1.ConditionAvailable).Message, "; "); found {
 		g.reason("Not ready: %s", sentence(unready))
@@ -120,11 +123,12 @@ func (g groupExplainer) suggestRetry() {
 	}
 	if !g.mayCreate() {
 		g.suggest("Failed starts hold back new servers. Fix the cause. A change of the spec then ends the wait, and so does this command.",
-			fmt.Sprintf(`annotate servergroup/%s --overwrite %s="$(date +%%s)"`, g.Name, v1alpha1.AnnotationRetry))
+			fmt.Sprintf(`annotate servergroup/%s --overwrite %s="$(date +%%s)"`, g.object.Name, v1alpha1.AnnotationRetry))
 	}
 }
 
 func (g groupExplainer) suggestOrdinals() {
+	g.suggestWorlds()
 	g.change("Raise spec.replicas to add ordinals.")
 	if ptr.Deref(g.object.Spec.Replicas, 0) > 0 {
 		g.change("Lower spec.replicas to drain and delete the highest ordinals, one at a time. Their claims are kept.")

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
@@ -26,13 +27,14 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Short: "Explain a group's size or a server's phase, and what would change it",
 		Long: "For a group, it explains the manager's last decision with its numbers. For a server,\n" +
 			"it explains the phase, what the server waits for, and its deadline. It then says\n" +
-			"what would change that. If two kinds share a name, write KIND/NAME.\n" +
+			"what would change that. For a world, it also says why it sleeps, is awake or is stopped.\n" +
+			"If two kinds share a name, write KIND/NAME.\n" +
 			"The role spawnery-viewer is enough. Recent events are shown if you may list them.",
 		Example: "  kubectl spawnery why lobby\n" +
 			"  kubectl spawnery why survival-0\n" +
 			"  kubectl spawnery why proxygroup/edge -o json",
 		Args:              cluster.Arguments("GROUP or SERVER"),
-		ValidArgsFunction: connection.CompleteNames(0, kinds...),
+		ValidArgsFunction: connection.CompleteNames(0, append(kinds, cluster.Worlds)...),
 		RunE: connection.Run(func(cmd *cobra.Command, client *cluster.Client, args []string) error {
 			answer, err := ask(cmd.Context(), client, args[0], cluster.HintsOf(cmd.Flags()))
 			if err != nil {
@@ -46,22 +48,33 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	return cmd
 }
 
+// find returns the object that an argument names, and its kind.
+func find(ctx context.Context, c *cluster.Client, argument string) (client.Object, string, error) {
+	object, err := c.Find(ctx, argument, kinds...)
+	if world, absent := cluster.AbsentWorld(err); absent {
+		return withGroupAsOwner(world), kindWorld, nil
+	} else if err != nil {
+		return nil, "", err
+	}
+	kind, err := c.GroupVersionKindFor(object)
+	if err != nil {
+		return nil, "", fmt.Errorf("finding the kind of %s: %w", object.GetName(), err)
+	}
+	return object, kind.Kind, nil
+}
+
 func ask(ctx context.Context, client *cluster.Client, argument string, hints cluster.Hints) (*explanation, error) {
-	object, err := client.Find(ctx, argument, kinds...)
+	object, kind, err := find(ctx, client, argument)
 	if err != nil {
 		return nil, err
-	}
-	kind, err := client.GroupVersionKindFor(object)
-	if err != nil {
-		return nil, fmt.Errorf("finding the kind of %s: %w", object.GetName(), err)
 	}
 	objects, err := overview.Read(ctx, client, client.Namespace)
 	if err != nil {
 		return nil, err
 	}
-	answer := explain(objects, target{kind.Kind, client.Namespace, object.GetName()}, time.Now(), hints)
+	answer := explain(objects, target{kind, client.Namespace, object.GetName()}, time.Now(), hints)
 	if answer == nil {
-		return nil, fmt.Errorf("%s %s has just been deleted", kind.Kind, object.GetName())
+		return nil, fmt.Errorf("%s %s has just been deleted", kind, object.GetName())
 	}
 	answer.Events, err = readEvents(ctx, client, object)
 	if err != nil {

@@ -74,6 +74,9 @@ func (n actionNetwork) addServer(ctx context.Context, group, name string, player
 	server := &v1alpha1.Server{ObjectMeta: n.meta(name)}
 	server.Labels, server.Finalizers = map[string]string{podspec.LabelGroup: group}, []string{v1alpha1.FinalizerDrain}
 	server.Spec.GroupRef.Name, server.Spec.NetworkRef.Name = group, "production"
+	if _, ordinal, isWorld := podspec.OrdinalOfDataClaim(podspec.DataClaimName(name)); isWorld {
+		server.Spec.Ordinal = &ordinal
+	}
 	Expect(env.Client.Create(ctx, server)).To(Succeed())
 	server.Status = v1alpha1.ServerStatus{Phase: v1alpha1.ServerReady, Players: &players, Slots: new(int32(10)), DrainTimeoutSeconds: 60}
 	Expect(env.Client.Status().Update(ctx, server)).To(Succeed())

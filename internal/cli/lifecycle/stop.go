@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/gitops"
+)
+
+// NewStopCommand returns the stop command.
+func NewStopCommand(connection *cluster.Connection) *cobra.Command {
+	var o operation
+	cmd := &cobra.Command{
+		Use:   "stop WORLD",
+		Short: "Stop one world, and keep its claim",
+		Long: "Adds a world of a Persistent group to the group's spec.stoppedOrdinals. Its players are moved\n" +
+			"to the fallback groups, and it saves and stops. No player can wake it. The command asks first\n" +
+			"if the fallback groups have too few free seats. Ctrl-C stops only the waiting.",
+		Example:           "  kubectl spawnery stop survival-1",
+		Args:              cluster.Arguments("WORLD"),
+		ValidArgsFunction: connection.CompleteNames(0, cluster.Worlds),
+	}
+	o.addYesFlag(cmd)
+	return o.bindWorlds(cmd, connection, o.stop)
+}
+
+// NewStartCommand returns the start command.
+func NewStartCommand(connection *cluster.Connection) *cobra.Command {
+	var o operation
+	return o.bindWorlds(&cobra.Command{
+		Use:   "start WORLD",
+		Short: "Let a stopped world run again",
+		Long: "Removes a world from its group's spec.stoppedOrdinals, and waits until it is ready. In a group\n" +
+			"with spec.sleep, the world then sleeps until a player joins. Ctrl-C stops only the waiting.",
+		Example:           "  kubectl spawnery start survival-1",
+		Args:              cluster.Arguments("WORLD"),
+		ValidArgsFunction: connection.CompleteNames(0, cluster.Worlds),
+	}, connection, o.start)
+}
+
+func (o *operation) stop(ctx context.Context, argument string) error {
+	world, err := worlds.Find(ctx, o.Client, argument)
+	if err != nil {
+		return err
+	}
+	players, err := o.confirmStop(ctx, world)
+	if err != nil {
+		return err
+	}
+	changed, err := worlds.Stop(ctx, o.Client, world)
+	if err != nil {
+		return err
+	}
+	if changed {
+		o.Say("Stopping %s.%s Its claim is kept. To undo: %s", world.Name(), players, cluster.Hint(o.Cmd, "start", world.Name()))
+		o.warnOfGitOps(world.Group)
+	}
+	return o.followStop(ctx, world, changed)
+}
+
+// confirmStop asks if the world's players have nowhere to go. It returns a note about them, or "".
+func (o *operation) confirmStop(ctx context.Context, world cluster.World) (string, error) {
+	view, err := o.readWorlds(ctx, world.Group.Name)
+	server := view.servers[world.Name()]
+	if err != nil || server == nil || world.IsStopped() {
+		return "", err
+	}
+	var note string
+	if online := int(ptr.Deref(server.Status.Players, 0)); online > 0 {
+		note = " " + players(online) + " will be moved to the fallback groups."
+	}
+	return note, o.confirmDrains(ctx, *server)
+}
+
+// followStop waits for the manager even without --wait, because an old one would ignore the request.
+func (o *operation) followStop(ctx context.Context, world cluster.World, changed bool) error {
+	var ignored bool
+	err := o.FollowAccepted(ctx, o.task("the stop of "+world.Name(), o.checkWorlds(world.Group.Name, func(view worldsView) progress {
+		if ignored = worlds.HasOldManager(view.group); ignored {
+			return progress{stage: done}
+		}
+		current := view.stopProgress(world.Ordinal)
+		if current.stage == running && !o.Wait {
+			return progress{stage: done}
+		}
+		return current
+	})))
+	if !ignored {
+		return err
+	}
+	if changed {
+		// The world would otherwise stop unexpectedly after an upgrade.
+		if _, err := worlds.Start(ctx, o.Client, world); err != nil {
+			return fmt.Errorf("%w, and the request could not be withdrawn: %w", worlds.ErrOldManager, err)
+		}
+		return fmt.Errorf("%w, so the request was withdrawn and %s keeps running; to check it: kubectl spawnery doctor", worlds.ErrOldManager, world.Name())
+	}
+	return fmt.Errorf("%w, so %s keeps running; to check it: kubectl spawnery doctor", worlds.ErrOldManager, world.Name())
+}
+
+func (v worldsView) stopProgress(ordinal int32) progress {
+	world := v.world(ordinal)
+	switch server := v.servers[world.Name()]; {
+	case !world.IsStopped():
+		return reverted(world)
+	case server != nil:
+		return progress{running, describeServer(server)}
+	case world.Exists() && world.Status().State != v1alpha1.WorldStopped:
+		return progress{stage: running}
+	}
+	return progress{done, world.Name() + " is stopped."}
+}
+
+func (o *operation) start(ctx context.Context, argument string) error {
+	world, err := worlds.Find(ctx, o.Client, argument)
+	if err != nil {
+		return err
+	}
+	changed, err := worlds.Start(ctx, o.Client, world)
+	if err != nil {
+		return err
+	}
+	if changed {
+		o.Say("%s is no longer stopped.", world.Name())
+		o.warnOfGitOps(world.Group)
+	} else {
+		o.Say("%s is not stopped.", world.Name())
+	}
+	wake := cluster.Hint(o.Cmd, "wake", world.Name())
+	return o.follow(ctx, "the start of "+world.Name(), o.checkWorlds(world.Group.Name, func(view worldsView) progress {
+		return view.startProgress(world.Ordinal, wake)
+	}))
+}
+
+// startProgress takes the command line that wakes the world.
+func (v worldsView) startProgress(ordinal int32, wake string) progress {
+	switch world := v.world(ordinal); {
+	case !world.Exists():
+		return progress{undone, world.BeyondReplicas()}
+	case world.IsStopped():
+		return reverted(world)
+	case world.Status().State == v1alpha1.WorldAsleep:
+		return progress{done, world.Name() + " is asleep, and starts when a player joins. To wake it now: " + wake}
+	default:
+		return v.bootProgress(world)
+	}
+}
+
+func reverted(world cluster.World) progress {
+	return progress{undone, fmt.Sprintf("the change of spec.stoppedOrdinals for %s was reverted; if a GitOps tool sets that field, change it at the source", world.Name())}
+}
+
+func (o *operation) warnOfGitOps(group *v1alpha1.ServerGroup) {
+	if gitops.Tracks(group) {
+		o.Cmd.PrintErrf("Warning: a GitOps tool or Helm tracks %s, and may undo this. Change spec.stoppedOrdinals at its source too.\n", group.Name)
+	}
+}

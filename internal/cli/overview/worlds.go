@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package overview
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/dustin/go-humanize/english"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// World is an entry of a group's status.worlds, with the name of its Server.
+type World struct {
+	Name string `json:"name"`
+	v1alpha1.WorldStatus
+}
+
+func worldsOf(group *v1alpha1.ServerGroup) []World {
+	worlds := make([]World, len(group.Status.Worlds))
+	for i, status := range group.Status.Worlds {
+		worlds[i] = World{podspec.PersistentServerName(group.Name, ptr.Deref(status.Ordinal, 0)), status}
+	}
+	return worlds
+}
+
+// IsAtRest reports whether the world has no Server and needs none.
+func (w *World) IsAtRest() bool {
+	return w.State == v1alpha1.WorldAsleep || w.State == v1alpha1.WorldStopped
+}
+
+var delays = map[v1alpha1.WakeDelay]string{
+	v1alpha1.WakeAfterBackup:  "waits for a backup",
+	v1alpha1.WakeAfterBackOff: "waits after a failed start",
+	v1alpha1.WakeFailed:       "cannot start",
+}
+
+// Describe returns the state of a world without a Server in a few words.
+func (w *World) Describe() string {
+	var since string
+	if w.IsAtRest() && w.StoppedAt != nil {
+		since = "has not run since " + model.FormatTime(w.StoppedAt.Time)
+	}
+	return phrases(string(w.State), delays[w.Delay], since)
+}
+
+// WorldsWithoutServer returns the worlds that Servers does not list.
+func (g *ServerGroup) WorldsWithoutServer() []World {
+	listed := map[string]bool{}
+	for i := range g.Servers {
+		listed[g.Servers[i].Name] = true
+	}
+	return slices.DeleteFunc(slices.Clone(g.Worlds), func(world World) bool { return listed[world.Name] })
+}
+
+// describeWorlds counts the worlds in a state. It returns "" if there is none.
+func (g *ServerGroup) describeWorlds(state v1alpha1.WorldState, word string) string {
+	var count int
+	for i := range g.Worlds {
+		if g.Worlds[i].State == state {
+			count++
+		}
+	}
+	return when(count > 0, fmt.Sprint(english.Plural(count, "world", ""), " ", word))
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package worlds
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+)
+
+var (
+	// ErrOldCRD means that the API server has dropped spec.stoppedOrdinals.
+	ErrOldCRD = errors.New("the ServerGroup CRD is too old for spec.stoppedOrdinals, so nothing was changed; " +
+		"upgrade the operator with its CRDs, and check them with kubectl spawnery doctor")
+	// ErrOldManager means that the manager ignores spec.sleep and spec.stoppedOrdinals.
+	ErrOldManager = errors.New("the manager is too old to stop worlds or let them sleep")
+)
+
+// Stop adds a world to spec.stoppedOrdinals. It returns false if it was listed already. Like the other
+// actions, it updates the group that it is given.
+func Stop(ctx context.Context, c client.Client, world cluster.World) (bool, error) {
+	spec := &world.Group.Spec
+	changed, err := edit(ctx, c, world.Group, func() error {
+		if !world.IsStopped() {
+			spec.StoppedOrdinals = append(spec.StoppedOrdinals, world.Ordinal)
+			slices.Sort(spec.StoppedOrdinals)
+		}
+		return checkExists(world)
+	})
+	if changed && !world.IsStopped() {
+		return false, ErrOldCRD
+	}
+	return changed, err
+}
+
+// Start removes a world from spec.stoppedOrdinals. It returns false if it was not listed. In a group
+// with spec.sleep, the world then sleeps until something wakes it.
+func Start(ctx context.Context, c client.Client, world cluster.World) (bool, error) {
+	spec := &world.Group.Spec
+	return edit(ctx, c, world.Group, func() error {
+		spec.StoppedOrdinals = slices.DeleteFunc(spec.StoppedOrdinals, func(ordinal int32) bool { return ordinal == world.Ordinal })
+		if len(spec.StoppedOrdinals) == 0 {
+			spec.StoppedOrdinals = nil
+		}
+		return checkExists(world)
+	})
+}
+
+// HasOldManager reports whether the manager has accepted a group with spec.sleep or
+// spec.stoppedOrdinals, and has ignored these fields. A newer manager describes each world.
+func HasOldManager(group *v1alpha1.ServerGroup) bool {
+	described := group.Spec.Sleep.AfterSeconds > 0 || len(group.Spec.StoppedOrdinals) > 0
+	return described && len(cluster.WorldsOf(group)) > 0 && len(group.Status.Worlds) == 0 &&
+		IsObserved(group) && apimeta.IsStatusConditionTrue(group.Status.Conditions, v1alpha1.ConditionAccepted)
+}

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package cli
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	"golang.org/x/sync/errgroup"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
+)
+
+const awake = v1alpha1.AnnotationAwakePrefix
+
+func (n actionNetwork) survival(ctx context.Context) *v1alpha1.ServerGroup {
+	GinkgoHelper()
+	group := &v1alpha1.ServerGroup{ObjectMeta: n.meta("survival")}
+	Expect(env.Client.Get(ctx, client.ObjectKeyFromObject(group), group)).To(Succeed())
+	return group
+}
+
+func (n actionNetwork) patch(ctx context.Context, object client.Object, patch string) {
+	GinkgoHelper()
+	Expect(env.Client.Patch(ctx, object, client.RawPatch(types.MergePatchType, []byte(patch)))).To(Succeed())
+}
+
+// observeWorlds writes the status of a manager that has seen the spec. An old one writes no states.
+func (n actionNetwork) observeWorlds(ctx context.Context, states ...v1alpha1.WorldState) {
+	GinkgoHelper()
+	group := n.survival(ctx)
+	group.Status = v1alpha1.ServerGroupStatus{
+		ObservedGeneration: &group.Generation, Conditions: []metav1.Condition{statusCondition(v1alpha1.ConditionAccepted, v1alpha1.ReasonAccepted, "accepted")},
+	}
+	for i, state := range states {
+		group.Status.Worlds = append(group.Status.Worlds, v1alpha1.WorldStatus{Ordinal: new(int32(i)), State: state})
+	}
+	Expect(env.Client.Status().Update(ctx, group)).To(Succeed())
+}
+
+func (n actionNetwork) waitForStopped(ctx context.Context, ordinals ...int32) {
+	GinkgoHelper()
+	Eventually(func() []int32 { return n.survival(ctx).Spec.StoppedOrdinals }, actionTimeout).Should(HaveExactElements(ordinals))
+}
+
+var _ = Describe("wake, stop and start", func() {
+	const asleep, stopped = v1alpha1.WorldAsleep, v1alpha1.WorldStopped
+	var n actionNetwork
+	BeforeEach(func(ctx SpecContext) {
+		n = newActionNetwork(ctx, env.Namespace(GinkgoTB()))
+		n.patch(ctx, n.survival(ctx), `{"spec":{"replicas":3,"sleep":{"afterSeconds":60},"stoppedOrdinals":[2]}}`)
+		n.observeWorlds(ctx, asleep, asleep, stopped)
+	})
+
+	It("explain each refusal, also in the commands that need a server", func(ctx SpecContext) {
+		n.addServer(ctx, "hub", "hub-a", 0)
+		for _, row := range [][]string{
+			{"hub is an Ephemeral group", "wake", "hub"},
+			{"hub is an Ephemeral group", "stop", "hub-a"},
+			{"name one of its worlds", "stop", "survival"},
+			{"spec.replicas of survival is 3, and must be at least 4", "start", "survival-3"},
+			{"nothing wakes a stopped world", "wake", "survival-2"},
+			{"one second to seven days", "wake", "survival-0", "--for", "8d"},
+			{`--for is "soon"`, "wake", "survival-0", "--for", "soon"},
+			{"survival-0 is asleep, so it has no server; to wake it", "exec", "survival-0", "--", "list"},
+			{"survival-0 is asleep", "console", "survival-0"},
+			{"survival-0 is asleep", "logs", "survival-0"},
+			{"survival-0 is asleep", "restart", "survival-0"},
+			{"survival-2 is stopped, so it has no server; to start it", "drain", "survival-2"},
+			{"survival-2 is stopped", "send", "Ada", "survival-2"},
+			{"found no running proxy", "send", "Ada", "survival-0"},
+		} {
+			Expect(n.refusal(ctx, "admin", row[1:]...)).To(ContainSubstring(row[0]))
+		}
+		for _, args := range [][]string{{"wake", "survival"}, {"stop", "survival-0"}, {"start", "survival-2"}} {
+			Expect(n.refusal(ctx, "booster", args...)).To(MatchRegexp("cannot patch.*ClusterRole spawnery-admin"))
+		}
+		n.patch(ctx, n.survival(ctx), `{"spec":{"sleep":null}}`)
+		Expect(n.refusal(ctx, "admin", "wake", "survival-0")).To(ContainSubstring("survival has no spec.sleep"))
+		Expect(n.survival(ctx).Annotations).To(BeEmpty())
+	})
+
+	It("let the other commands name a world without a Server", func(ctx SpecContext) {
+		Expect(spawnery(ctx, n.namespace, "__complete", "stop", "surv")).To(HavePrefix("survival-0\nsurvival-1\nsurvival-2\n:"))
+		Expect(n.as(ctx, "viewer", "why", "survival-0")).To(HavePrefix("World survival-0: Asleep"))
+		Expect(n.as(ctx, "admin", "backup", "survival-2", "--secret", "backups", "--wait=false")).To(HaveSuffix(" of survival-2.\n"))
+		Expect(n.as(ctx, "admin", "restart", "survival")).To(ContainSubstring("Skipping 3 sleeping or stopped worlds"))
+	})
+
+	It("wake a world until it is ready, prune expired requests, and end the request", func(ctx SpecContext) {
+		n.patch(ctx, n.survival(ctx), fmt.Sprintf(`{"metadata":{"annotations":{%q:%q,"built":%[2]q}}}`, awake+"survival-1", "2020-01-01T00:00:00Z"))
+		start := time.Now()
+		result := n.start(ctx, "wake", "survival-0", "--for", "2h")
+		Eventually(func() map[string]string { return n.survival(ctx).Annotations }, actionTimeout).Should(HaveKey(awake + "survival-0"))
+		group := n.survival(ctx)
+		Expect(group.Annotations).To(And(HaveLen(2), HaveKey("built")))
+		Expect(worlds.RequestedUntil(cluster.World{Group: group})).To(BeTemporally(">=", start.Add(2*time.Hour)))
+		Expect(group.ManagedFields).NotTo(ContainElement(HaveField("Manager", HavePrefix("kubectl"))), "Flux would remove the annotation")
+		n.addServer(ctx, "survival", "survival-0", 0)
+		n.observeWorlds(ctx, v1alpha1.WorldAwake, asleep, stopped)
+		Eventually(result, actionTimeout).Should(Receive(HaveSuffix("survival-0 is ready.\n")))
+
+		Expect(n.as(ctx, "admin", "wake", "survival", "--wait=false")).To(HaveSuffix("Skipped 1 stopped world.\n"))
+		Expect(n.as(ctx, "admin", "wake", "survival-1", "--end")).To(HavePrefix("Ended 1 request."))
+		Expect(n.survival(ctx).Annotations).To(And(HaveLen(2), HaveKey(awake+"survival-0")))
+		Expect(n.as(ctx, "admin", "wake", "survival", "--end")).To(HavePrefix("Ended 1 request."))
+		Expect(n.as(ctx, "admin", "wake", "survival", "--end")).To(HavePrefix("No request"))
+	})
+
+	It("ask before players are disconnected, or many worlds start", func(ctx SpecContext) {
+		n.addServer(ctx, "survival", "survival-0", 3)
+		Expect(n.refusal(ctx, "admin", "stop", "survival-0")).To(HaveSuffix("Nothing was changed; add --yes to go on anyway"))
+		n.waitForStopped(ctx, 2)
+		n.addServer(ctx, "hub", "hub-a", 0)
+		out, err := n.as(ctx, "admin", "stop", "survival-0", "--timeout", "50ms")
+		Expect(out).To(HavePrefix("Stopping survival-0. 3 players will be moved"))
+		Expect(err).To(MatchError(ContainSubstring("the stop of survival-0 starts when it does")))
+
+		n.patch(ctx, n.survival(ctx), `{"spec":{"replicas":11,"stoppedOrdinals":null}}`)
+		n.observeWorlds(ctx, slices.Repeat([]v1alpha1.WorldState{asleep}, 11)...)
+		Expect(n.refusal(ctx, "admin", "wake", "survival")).To(HavePrefix("This starts 11 worlds"))
+	})
+
+	It("stop and start a world, and wait for the manager", func(ctx SpecContext) {
+		result := n.start(ctx, "stop", "survival-1")
+		n.waitForStopped(ctx, 1, 2)
+		n.observeWorlds(ctx, asleep, stopped, stopped)
+		Eventually(result, actionTimeout).Should(Receive(HaveSuffix("survival-1 is stopped.\n")))
+		Expect(n.as(ctx, "admin", "stop", "survival-1")).To(Equal("survival-1 is stopped.\n"))
+
+		result = n.start(ctx, "start", "survival-2")
+		n.waitForStopped(ctx, 1)
+		n.observeWorlds(ctx, asleep, stopped, asleep)
+		Eventually(result, actionTimeout).Should(Receive(ContainSubstring("survival-2 is asleep")))
+	})
+
+	It("lose no concurrent edit", func(ctx SpecContext) {
+		n.patch(ctx, n.survival(ctx), `{"spec":{"replicas":6}}`)
+		var edits errgroup.Group
+		for ordinal := range int32(6) {
+			world, act := cluster.World{Group: n.survival(ctx), Ordinal: ordinal}, worlds.Stop
+			if world.IsStopped() {
+				act = worlds.Start
+			}
+			edits.Go(func() error {
+				_, err := act(ctx, env.Client, world)
+				return err
+			})
+		}
+		Expect(edits.Wait()).To(Succeed())
+		n.waitForStopped(ctx, 0, 1, 3, 4, 5)
+	})
+
+	It("withdraw a stop that an old manager ignores", func(ctx SpecContext) {
+		result := n.start(ctx, "stop", "survival-1", "--wait=false")
+		n.waitForStopped(ctx, 1, 2)
+		n.observeWorlds(ctx)
+		Eventually(result, actionTimeout).Should(Receive(ContainSubstring("error: the manager is too old")))
+		n.waitForStopped(ctx, 2)
+		n.observeWorlds(ctx)
+		Expect(n.refusal(ctx, "admin", "wake", "survival-0")).To(ContainSubstring("the manager is too old"))
+	})
+
+	It("notice that an old CRD has dropped the field", func(ctx SpecContext) {
+		base, err := client.NewWithWatch(env.Config, client.Options{Scheme: env.Client.Scheme()})
+		Expect(err).NotTo(HaveOccurred())
+		// The API server drops a misspelled field as it drops one that the CRD lacks.
+		oldCRD := interceptor.NewClient(base, interceptor.Funcs{
+			Patch: func(ctx context.Context, c client.WithWatch, object client.Object, patch client.Patch, options ...client.PatchOption) error {
+				data, err := patch.Data(object)
+				Expect(err).NotTo(HaveOccurred())
+				return c.Patch(ctx, object, client.RawPatch(patch.Type(), bytes.ReplaceAll(data, []byte("stoppedOrdinals"), []byte("unknown"))), options...)
+			},
+		})
+		n.patch(ctx, n.survival(ctx), `{"spec":{"stoppedOrdinals":null}}`)
+		Expect(worlds.Stop(ctx, oldCRD, cluster.World{Group: n.survival(ctx)})).Error().To(MatchError(worlds.ErrOldCRD))
+	})
+})
