@@ -23,6 +23,20 @@ spec:
           Servers of the Persistent group {{ $labels.group }} in namespace {{ $labels.namespace }} have failed to start
           {{ $value }} times in a row. The group stops after six attempts, which are 65 minutes apart by default.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryworlddoesnotstart
+    # For a wake that waits without failing. The alerts for failed starts replace it.
+    - alert: SpawneryWorldDoesNotWake
+      expr: |
+        max by (namespace, group) (spawnery_servergroup_longest_wake_seconds) > 15 * 60
+          unless on (namespace, group) spawnery_servergroup_consecutive_failures >= 1
+      for: 1m
+      labels:
+        severity: warning
+      annotations:
+        summary: A world of {{ $labels.group }} in {{ $labels.namespace }} does not wake
+        description: >-
+          A world of {{ $labels.group }} in namespace {{ $labels.namespace }} must run, and has had no Ready server for 15 minutes.
+          The group's status.worlds names it.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryworlddoesnotwake
     - alert: SpawneryGroupDegraded
       expr: spawnery_servergroup_degraded == 1
       for: 1m
@@ -68,8 +82,14 @@ spec:
           Most logins at the proxies of {{ $labels.group }} in namespace {{ $labels.namespace }} fail because the session
           server does not authenticate the players. Connected players are not affected.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerysessionserverfails
+    # Where many worlds sleep, some player always waits for a wake. The second part leaves those players out.
     - alert: SpawneryPlayersWait
-      expr: sum by (namespace, group) (spawnery_proxy_players_held) > 0
+      expr: |
+        sum by (namespace, group) (spawnery_proxy_players_held) > 0
+          unless on (namespace)
+        sum by (namespace) (spawnery_proxy_players_held) <= sum by (namespace) (
+          spawnery_servergroup_waiting_players and on (namespace, group) spawnery_servergroup_worlds{state="Waking"} > 0
+        )
       for: 10m
       labels:
         severity: warning

@@ -53,6 +53,7 @@ func (r *Reconciler) report(
 	status.ScheduledRestart = restartStatus(group, observed, decided, outcome)
 	recordDeferral(&status, group, observed, decided)
 	status.Conditions = conditions.List()
+	r.Metrics.RecordWorlds(group, status.Worlds, observed.now)
 	// The decision neither causes nor hastens a write. It is written together with other changes.
 	previous.Decision = status.Decision
 	if equality.Semantic.DeepEqual(previous, status) {

@@ -89,6 +89,24 @@ rows:
     queries:
     - legend: '{{outcome}}'
       expr: 60 * sum by (outcome) (rate(spawnery_drains_total{SCOPE, role="server"}[$__rate_interval]))
+- title: Sleep
+  graphs:
+  - title: Worlds by state
+    description: All are 0 without spec.sleep and spec.stoppedOrdinals.
+    stacked: true
+    queries:
+    - {legend: awake, expr: 'sum(spawnery_servergroup_worlds{SCOPE, state=~"Awake|Stopping"}) or vector(0)'}
+    - {legend: waking, expr: 'sum(spawnery_servergroup_worlds{SCOPE, state="Waking"}) or vector(0)'}
+    - {legend: asleep, expr: 'sum(spawnery_servergroup_worlds{SCOPE, state="Asleep"}) or vector(0)'}
+    - {legend: stopped, expr: 'sum(spawnery_servergroup_worlds{SCOPE, state="Stopped"}) or vector(0)'}
+  - title: Wakes
+    description: Sleeping worlds that begin to wake.
+    unit: cpm
+    queries: [{legend: wakes, expr: '60 * sum(rate(spawnery_servergroup_wakes_total{SCOPE}[$__rate_interval])) or vector(0)'}]
+  - title: Longest wake
+    description: How long the slowest waking world has been without a Ready server.
+    unit: s
+    queries: [{legend: longest, expr: 'max(spawnery_servergroup_longest_wake_seconds{SCOPE}) or vector(0)'}]
 - title: Backups
   graphs:
   - title: Worlds without a current backup

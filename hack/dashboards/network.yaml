@@ -20,6 +20,12 @@ rows:
   - title: Ready servers
     description: Servers in the phase Ready.
     queries: [{expr: 'sum(spawnery_servergroup_servers{SCOPE, phase="Ready"})'}]
+  - title: Sleeping worlds
+    description: Worlds that have no server until a player wakes them.
+    queries: [{expr: 'sum(spawnery_servergroup_worlds{SCOPE, state="Asleep"}) or vector(0)'}]
+  - title: Waking worlds
+    description: Worlds that must run and have no Ready server yet, in groups with spec.sleep or spec.stoppedOrdinals.
+    queries: [{expr: 'sum(spawnery_servergroup_worlds{SCOPE, state="Waking"}) or vector(0)'}]
   - title: Degraded groups
     description: Groups that have stopped retrying failed starts.
     warnFrom: 1

@@ -26,6 +26,51 @@ tests:
   - {eval_time: 75m, alertname: SpawneryWorldDoesNotStart}
   - {eval_time: 75m, alertname: SpawneryGroupDegraded}
 
+- name: worlds that sleep and wake one after another cause no alert
+  interval: 1m
+  input_series:
+  - {series: 'spawnery_manager_leader{namespace="spawnery-system"}', values: 1x40}
+  - {series: 'spawnery_servergroup_worlds{namespace="minecraft",group="islands",state="Asleep"}', values: 990x40}
+  - {series: 'spawnery_servergroup_worlds{namespace="minecraft",group="islands",state="Waking"}', values: 2x40}
+  - {series: 'spawnery_servergroup_longest_wake_seconds{namespace="minecraft",group="islands"}', values: 540x40}
+  - {series: 'spawnery_servergroup_waiting_players{namespace="minecraft",group="islands"}', values: 2x40}
+  - {series: 'spawnery_proxy_players_held{namespace="minecraft",group="edge",pod="a"}', values: 2x40}
+  - {series: 'spawnery_world_backup_last_success_timestamp_seconds{namespace="minecraft",group="islands",ordinal="0"}', values: 1x40}
+  - {series: 'spawnery_world_backup_due_timestamp_seconds{namespace="minecraft",group="islands",ordinal="0"}', values: 0x40}
+  promql_expr_test:
+  - {expr: ALERTS, eval_time: 30m}
+
+- name: a wake does not hide the players who wait for another group
+  interval: 1m
+  input_series:
+  - {series: 'spawnery_servergroup_worlds{namespace="minecraft",group="islands",state="Waking"}', values: 1x20}
+  - {series: 'spawnery_servergroup_waiting_players{namespace="minecraft",group="islands"}', values: 1x20}
+  - {series: 'spawnery_servergroup_waiting_players{namespace="minecraft",group="hub"}', values: 1x20}
+  - {series: 'spawnery_proxy_players_held{namespace="minecraft",group="edge",pod="a"}', values: 2x20}
+  promql_expr_test:
+  - expr: count(ALERTS{alertname="SpawneryPlayersWait",alertstate="firing"})
+    eval_time: 15m
+    exp_samples: [{labels: '{}', value: 1}]
+
+- name: a wake that hangs alerts until a start fails
+  interval: 1m
+  input_series:
+  - {series: 'spawnery_servergroup_longest_wake_seconds{namespace="minecraft",group="islands"}', values: 0+60x40}
+  - {series: 'spawnery_servergroup_consecutive_failures{namespace="minecraft",group="islands",type="Persistent"}', values: 0x24 1x15}
+  alert_rule_test:
+  - {eval_time: 15m, alertname: SpawneryWorldDoesNotWake}
+  - eval_time: 18m
+    alertname: SpawneryWorldDoesNotWake
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: minecraft, group: islands}
+      exp_annotations:
+        summary: A world of islands in minecraft does not wake
+        description: >-
+          A world of islands in namespace minecraft must run, and has had no Ready server for 15 minutes.
+          The group's status.worlds names it.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryworlddoesnotwake
+  - {eval_time: 30m, alertname: SpawneryWorldDoesNotWake}
+
 - name: a lobby that fails is no world
   interval: 1m
   input_series:

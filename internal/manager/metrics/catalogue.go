@@ -112,7 +112,7 @@ var (
 		"Seats that the group keeps free: scaling.spareSlots, or 0 for a Persistent group.")
 	serversMetric = perGroup(Gauge, "spawnery_servergroup_servers", "Servers, by phase.", phaseLabel)
 	floorMetric   = perGroup(Gauge, "spawnery_servergroup_floor_servers",
-		"Minimum number of servers: minReplicas plus boosts up to the ceiling, a pin, or the replicas of a Persistent group.")
+		"Minimum number of servers: minReplicas plus boosts up to the ceiling, a pin, or the worlds of a Persistent group that must run.")
 	ceilingMetric = perGroup(Gauge, "spawnery_servergroup_ceiling_servers",
 		"Maximum number of servers: maxReplicas, a lower pin, or the replicas of a Persistent group.")
 	withheldMetric = perGroup(Gauge, "spawnery_servergroup_withheld_servers",
@@ -131,7 +131,7 @@ var (
 		"1 if the group has stopped retrying failed starts and needs a user's action, otherwise 0.", typeLabel)
 
 	waitingOrdinalsMetric = perGroup(Gauge, "spawnery_waiting_ordinals",
-		"Number of ordinals that a Persistent group requires but that have no Server.")
+		"Number of ordinals that a Persistent group requires but that have no Server. Sleeping and stopped worlds do not count.")
 	orphansMetric = perGroup(Gauge, "spawnery_orphaned_claims",
 		"Number of managed claims that have no Server and whose ordinal no group requires. The group label "+
 			"comes from the claim's name and may name a deleted group.")
@@ -147,7 +147,7 @@ func All() []*Metric {
 		playersMetric, waitingPlayersMetric, queueLengthMetric, freeSeatsMetric, playableSeatsMetric, spareSeatsMetric,
 		serversMetric, floorMetric, ceilingMetric, withheldMetric, boostedMetric, pinnedMetric,
 		overdueMetric, readyMetric, failedServersMetric, failuresMetric, degradedMetric,
-		waitingOrdinalsMetric, orphansMetric, orphanBytesMetric,
+		worldsMetric, wakesMetric, longestWakeMetric, waitingOrdinalsMetric, orphansMetric, orphanBytesMetric,
 		backupSuccessMetric, backupFailureMetric, backupDueMetric, drillSuccessMetric, drillFailedMetric, drillDueMetric, invalidScheduleMetric,
 	}
 }

@@ -103,7 +103,9 @@ func (c *Collector) collectServerGroups(ctx context.Context, out output) error {
 		}
 	}
 	for name, totals := range groups {
-		totals.collect(out.forObject(name), c.Recorder.snapshot(groupKey{podspec.RoleServer, name}))
+		past := c.Recorder.snapshot(groupKey{podspec.RoleServer, name})
+		totals.collect(out.forObject(name), past)
+		collectWorlds(out.forObject(name), totals.group.Status.Worlds, past.wakes, now)
 		out.forObject(name).set(queueLengthMetric, int64(c.Sessions.QueueLength(name)))
 	}
 	return nil

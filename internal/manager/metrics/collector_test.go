@@ -246,9 +246,11 @@ func TestWithheldServersHaveOneCause(t *testing.T) {
 
 // docs/reference/metrics.md gives these numbers.
 func TestNumberOfSeriesDependsOnlyOnGroups(t *testing.T) {
-	const want = 3 + 3 + 9 + 53 + 56 + 3 + 6 // the manager, the Network, edge, hub, survival, its schedules and its world
+	const want = 3 + 3 + 9 + 53 + 56 + 3 + 6 + 7 // the manager, the Network, edge, hub, survival, its schedules, its backups and its sleep
 	for _, servers := range []int{0, 1, 100} {
-		cluster := builder(t).WithObjects(hub(), withSchedules(),
+		survival := withSchedules()
+		survival.Status.Worlds = worldsIn(v1alpha1.WorldAsleep)
+		cluster := builder(t).WithObjects(hub(), survival,
 			&v1alpha1.Network{ObjectMeta: named("production")}, &v1alpha1.ProxyGroup{ObjectMeta: named("edge")})
 		recorder := &Recorder{}
 		recorder.RecordPlan(hubKey, Plan{})

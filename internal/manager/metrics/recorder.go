@@ -37,6 +37,7 @@ type record struct {
 	plan             Plan
 	drains, failures map[string]int
 	starts           startTimes
+	wakes            wakes
 }
 
 // startBounds are the upper bounds of the buckets for the time to Ready, in seconds.

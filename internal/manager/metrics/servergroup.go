@@ -66,7 +66,7 @@ func (t *serverTotals) collect(out output, past record) {
 		// A new leader has not reconciled the group yet. A gap is more truthful than zeros.
 		return
 	}
-	floor, ceiling := int64(past.plan.Floor), int64(past.plan.Floor)
+	floor, ceiling := int64(past.plan.Floor), valueOf(spec.Replicas)
 	if t.group.IsEphemeral() {
 		ceiling = int64(past.plan.Limit.Allowed)
 	}
