@@ -113,7 +113,7 @@ func createRows() map[string]admissionRow {
 	for _, part := range []map[string]admissionRow{
 		networkRows(), proxyGroupRows(), routingRows(), proxyBoundsRows(), proxyProtocolRows(), upstreamRows(), proxyConfigMapRows(), rateLimitRows(), joinPermissionRows(), groupTypeRows(), groupNumberRows(),
 		updateStrategyRows(), gameServerRows(), environmentRows(), claimAnnotationRows(), existingClaimRows(), templateRows(),
-		agentResourcesRows(), scheduleRows(),
+		agentResourcesRows(), scheduleRows(), boostScheduleRows(), windowRows(), worldFieldRows(),
 		podExtensionRows(), runRows(), backupRows(), restoreRows(), joinRuleRows(),
 		portRows(), policyRows(), serverRows(), boostRows(), proxyUpdateRows(), maximumRows(),
 	} {
