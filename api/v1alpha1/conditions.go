@@ -14,6 +14,11 @@ const (
 	// ConditionScalingLimited indicates whether maxReplicas or a ScaleBoost of mode Exact keeps a
 	// group below its desired size.
 	ConditionScalingLimited = "ScalingLimited"
+	// ConditionBoostsScheduled indicates whether the windows of spec.scaling.schedules get their boosts.
+	ConditionBoostsScheduled = "BoostsScheduled"
+	// ConditionFieldsIgnored is True while the spec of a ServerGroup has a field that has no effect,
+	// and is absent otherwise.
+	ConditionFieldsIgnored = "FieldsIgnored"
 	// ConditionBackingOff indicates whether a failed start delays the next start.
 	ConditionBackingOff = "BackingOff"
 	// ConditionDegraded indicates whether the servers or proxies of a group keep failing to start.
@@ -201,6 +206,16 @@ const (
 	ReasonConfigApplied          = "ConfigApplied"
 	ReasonConfigMapInvalid       = "ConfigMapInvalid"
 	ReasonUpstreamSecretShared   = "UpstreamSecretShared"
+)
+
+// ReasonBoostRefused is a reason of the BoostsScheduled condition, which also uses ReasonScheduled and
+// ReasonInvalidSchedule.
+const ReasonBoostRefused = "BoostRefused"
+
+// Reasons of the FieldsIgnored condition.
+const (
+	ReasonPersistentOnly    = "PersistentOnly"
+	ReasonOrdinalOutOfRange = "OrdinalOutOfRange"
 )
 
 // Reasons of the LuckPermsConnected condition.

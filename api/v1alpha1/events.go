@@ -17,9 +17,9 @@ const (
 	EventBackupCreated = "BackupCreated"
 	// EventDrillCreated records that a drill was created for spec.backup.drillSchedule.
 	EventDrillCreated = "DrillCreated"
-	// EventBoostAdded records that a boost was created on request.
+	// EventBoostAdded records that a boost was created on request or on a schedule.
 	EventBoostAdded = "BoostAdded"
-	// EventBoostEnded records that a boost was ended on request.
+	// EventBoostEnded records that a boost was ended on request, or because its schedule no longer asks for it.
 	EventBoostEnded = "BoostEnded"
 	// EventJoinRuleAdded records that a JoinRule was created in the game.
 	EventJoinRuleAdded = "JoinRuleAdded"

@@ -96,6 +96,19 @@ type BoostScheduleStatus struct {
 	// +optional
 	LastScheduleTime *metav1.Time `json:"lastScheduleTime,omitempty"`
 
+	// openUntil is the end of that window. It is unset after the window has closed.
+	//
+	// +optional
+	OpenUntil *metav1.Time `json:"openUntil,omitempty"`
+
+	// boostName names the ScaleBoost of the open window. It is unset if that boost was ended early.
+	// The operator does not create it again in this window.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	BoostName string `json:"boostName,omitempty"`
+
 	// nextScheduleTime is the start of the next window. It is unset if the entry is invalid.
 	//
 	// +optional

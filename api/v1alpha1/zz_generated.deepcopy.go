@@ -263,6 +263,10 @@ func (in *BoostScheduleStatus) DeepCopyInto(out *BoostScheduleStatus) {
 		in, out := &in.LastScheduleTime, &out.LastScheduleTime
 		*out = (*in).DeepCopy()
 	}
+	if in.OpenUntil != nil {
+		in, out := &in.OpenUntil, &out.OpenUntil
+		*out = (*in).DeepCopy()
+	}
 	if in.NextScheduleTime != nil {
 		in, out := &in.NextScheduleTime, &out.NextScheduleTime
 		*out = (*in).DeepCopy()

@@ -11,7 +11,6 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 	"google.golang.org/protobuf/types/known/timestamppb"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -68,7 +67,7 @@ func (b groupBoosts) byPlugins(sender serverInfo) ([]v1alpha1.ScaleBoost, []v1al
 	var all, own []v1alpha1.ScaleBoost
 	for _, boost := range b.all {
 		creator := boost.Labels[podspec.LabelServer]
-		if creator == "" || !belongsTo(&boost, &sender.group) {
+		if creator == "" || !podspec.BoostBelongsTo(&boost, &sender.group) {
 			continue
 		}
 		all = append(all, boost)
@@ -77,13 +76,6 @@ func (b groupBoosts) byPlugins(sender serverInfo) ([]v1alpha1.ScaleBoost, []v1al
 		}
 	}
 	return all, own
-}
-
-// belongsTo reports whether the operator created a boost for the group. A boost that has lost its
-// owner reference is recognized by its labels. It is not adopted, because it is deleted when it
-// expires.
-func belongsTo(boost *v1alpha1.ScaleBoost, group *v1alpha1.ServerGroup) bool {
-	return kube.OwnedBy(boost, group.UID) || podspec.FormerGroup(boost) == group.Name
 }
 
 // addBoost creates a boost for a plugin. Its name is derived from the request, so a repeated
@@ -105,7 +97,7 @@ func (h *Handler) addBoost(ctx context.Context, sender serverInfo, body *agentv1
 	if denial != nil {
 		return h.deny(ctx, sender, moreServers(wanted.Replicas), denial), nil
 	}
-	boost := buildBoost(&sender.group, name, body.GetReplicas(), v1alpha1.BoostAdd, until)
+	boost := podspec.BuildBoost(&sender.group, name, body.GetReplicas(), until)
 	boost.Labels[podspec.LabelServer] = sender.server.Name
 	note := fmt.Sprintf("a plugin of server %s requested %s until %s", sender.server.Name, moreServers(wanted.Replicas), model.FormatTime(until))
 	if err := h.createBoost(ctx, &sender.group, boost, note); err != nil {
@@ -131,20 +123,6 @@ func (h *Handler) createBoost(ctx context.Context, group *v1alpha1.ServerGroup, 
 // boostName returns a name that is unique to one request from one pod.
 func boostName(group *v1alpha1.ServerGroup, podUID, requestID string) string {
 	return group.Name + "-" + podspec.ShortDigest(podUID+"/"+requestID)
-}
-
-func buildBoost(group *v1alpha1.ServerGroup, name string, replicas int32, mode v1alpha1.BoostMode, until time.Time) *v1alpha1.ScaleBoost {
-	labels := podspec.LabelsForGroup(group)
-	return &v1alpha1.ScaleBoost{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: group.Namespace, Name: name, Labels: labels,
-			OwnerReferences: []metav1.OwnerReference{podspec.ControlledBy(podspec.KindServerGroup, group)},
-		},
-		Spec: v1alpha1.ScaleBoostSpec{
-			GroupRef: v1alpha1.GroupReference{Name: group.Name}, Mode: mode,
-			Replicas: &replicas, ExpiresAt: model.ToAPITime(until),
-		},
-	}
 }
 
 func (h *Handler) listBoosts(ctx context.Context, sender serverInfo) (*agentv1alpha1.Answer, error) {

@@ -35,7 +35,7 @@ func sizeOf(group *v1alpha1.ServerGroup) requestrules.Size {
 type boostsByCreator struct {
 	groupBoosts
 
-	// byOperator are the boosts that the operator created, for plugins or for staff.
+	// byOperator are the boosts that the operator created, for plugins, for staff or on a schedule.
 	byOperator []v1alpha1.ScaleBoost
 	// byStaff are the boosts in byOperator that staff requested with /cloud.
 	byStaff []v1alpha1.ScaleBoost
@@ -48,10 +48,10 @@ func (h *Handler) readBoostsByCreator(ctx context.Context, group *v1alpha1.Serve
 	sorted := boostsByCreator{groupBoosts: current}
 	for _, boost := range current.all {
 		switch {
-		case boost.Labels[podspec.LabelManagedBy] != podspec.ManagedBy || !belongsTo(&boost, group):
+		case boost.Labels[podspec.LabelManagedBy] != podspec.ManagedBy || !podspec.BoostBelongsTo(&boost, group):
 			sorted.byUsers = append(sorted.byUsers, boost)
 			continue
-		case boost.Labels[podspec.LabelServer] == "":
+		case boost.Labels[podspec.LabelServer] == "" && boost.Labels[podspec.LabelSchedule] == "":
 			sorted.byStaff = append(sorted.byStaff, boost)
 		}
 		sorted.byOperator = append(sorted.byOperator, boost)
@@ -82,7 +82,8 @@ func (h *Handler) boostForStaff(
 	if denial != nil {
 		return h.denyStaff(ctx, sender, group, description, denial), nil
 	}
-	boost := buildBoost(group, name, body.GetReplicas(), mode, until)
+	boost := podspec.BuildBoost(group, name, body.GetReplicas(), until)
+	boost.Spec.Mode = mode
 	note := fmt.Sprintf("%s requested %s in the game, until %s", sender.displayName(), description, model.FormatTime(until))
 	if err := h.createBoost(ctx, group, boost, note); err != nil {
 		return nil, err

@@ -79,6 +79,8 @@ type Reconciler struct {
 	limits   writeLimits
 	resyncs  resyncTracker
 	turns    rolloutTurns
+	// boostRefusals delays the next attempt to write a scheduled boost.
+	boostRefusals syncmap.Map[types.UID, boostRefusals]
 	// consolidation stores, for each group, the timers that delay a consolidation (retiring a
 	// server with few players). They exist only in memory. A new leader restarts them, so a leader
 	// change can delay a consolidation but never make it happen earlier.
@@ -113,6 +115,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	r.reconcileBoosts(ctx, group, &observed)
 	decided, err := r.decideInTurn(ctx, group, observed)
 	if err != nil {
 		return ctrl.Result{}, err
@@ -134,6 +137,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 func (r *Reconciler) forget(group client.Object) {
 	r.writes.Forget(group.GetUID())
 	r.budgets.Forget(group.GetUID())
+	r.boostRefusals.Delete(group.GetUID())
 	r.versions.Forget(group.GetUID())
 	r.limits.forget(group.GetUID())
 	r.turns.forget(group.GetUID())

@@ -16,3 +16,9 @@ var (
 	backupEvent    = status.Event{Reason: v1alpha1.EventBackupCreated, Action: v1alpha1.EventActionCreate}
 	drillEvent     = status.Event{Reason: v1alpha1.EventDrillCreated, Action: v1alpha1.EventActionCreate}
 )
+
+// These events record the actions of a group on its scheduled boosts.
+var (
+	boostAddedEvent = status.Event{Reason: v1alpha1.EventBoostAdded, Action: v1alpha1.EventActionBoost}
+	boostEndedEvent = status.Event{Reason: v1alpha1.EventBoostEnded, Action: v1alpha1.EventActionBoost}
+)

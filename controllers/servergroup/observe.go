@@ -64,8 +64,11 @@ type observation struct {
 	// outdated is a message that names the agents that are too old for the manager, or is empty.
 	outdated string
 	pending  expectations.Pending
-	boosts   boosts.Effect
-	waiting  int
+	// boostObjects are the group's ScaleBoosts. reconcileBoosts sets boosts and scheduled from them.
+	boostObjects []v1alpha1.ScaleBoost
+	boosts       boosts.Effect
+	scheduled    scheduledBoosts
+	waiting      int
 	// isResync is true if this reconcile is a periodic resync.
 	isResync bool
 }
@@ -88,11 +91,9 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ServerGroup, s
 	if err := r.observeSchedules(ctx, group, &observed); err != nil {
 		return observed, err
 	}
-	boostObjects, err := kube.ListBoosts(ctx, r.Client, group.Namespace, group.Name)
-	if err != nil {
+	if err := r.observeBoosts(ctx, group, &observed); err != nil {
 		return observed, err
 	}
-	observed.boosts = boosts.EffectAt(observed.now, group.Spec.Type, observe.BoostsOf(boostObjects))
 	return observed, nil
 }
 

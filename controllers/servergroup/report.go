@@ -37,12 +37,14 @@ func (r *Reconciler) report(
 	previous := group.Status
 	conditions := status.NewConditions(previous.Conditions, group.Generation, observed.now)
 	reportAccepted(conditions, group, observed, outcome)
+	reportIgnoredFields(conditions, group)
 	reportSize(conditions, observed, decided)
 	reportBlocked(conditions, group, observed, decided)
 	reportFailures(conditions, decided)
 	reportNodes(conditions, observed, decided)
 	if group.IsEphemeral() {
 		reportLimit(conditions, decided)
+		reportBoostSchedules(conditions, observed.scheduled)
 	} else {
 		reportResize(conditions, observed)
 	}
@@ -88,6 +90,7 @@ func buildStatus(group *v1alpha1.ServerGroup, observed observation, decided plan
 		OnlinePlayers:       new(int32(count.players)),
 		FreeSlots:           new(int32(count.free)),
 		BoostedReplicas:     new(int32(observed.boosts.Added)),
+		BoostSchedules:      observed.scheduled.statuses,
 		ConsecutiveFailures: new(int32(decided.Failures.Streak.Failures)),
 		LastFailureAt:       model.ToAPITime(decided.Failures.Streak.LastFailureAt),
 		FirstRegisteredAt:   previous.FirstRegisteredAt,

@@ -30,7 +30,7 @@ func apiPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "scaleboosts", Verbs: []string{"get", "list", "watch", "create", "delete"},
-			Reason: "Active boosts change the size of a group. The manager creates and ends boosts for plugins and " +
+			Reason: "Active boosts change the size of a group. The manager creates and ends boosts for schedules, plugins and " +
 				"in-game commands, within the group's maxReplicas. It deletes expired boosts unless a GitOps tool tracks them.",
 		},
 		{

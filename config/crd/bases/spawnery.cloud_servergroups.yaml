@@ -3263,6 +3263,13 @@ spec:
                 items:
                   description: BoostScheduleStatus is the state of one entry of spec.scaling.schedules.
                   properties:
+                    boostName:
+                      description: |-
+                        boostName names the ScaleBoost of the open window. It is unset if that boost was ended early.
+                        The operator does not create it again in this window.
+                      maxLength: 253
+                      minLength: 1
+                      type: string
                     lastScheduleTime:
                       description: lastScheduleTime is the start of the last window
                         for which a boost was created.
@@ -3276,6 +3283,11 @@ spec:
                     nextScheduleTime:
                       description: nextScheduleTime is the start of the next window.
                         It is unset if the entry is invalid.
+                      format: date-time
+                      type: string
+                    openUntil:
+                      description: openUntil is the end of that window. It is unset
+                        after the window has closed.
                       format: date-time
                       type: string
                   required:

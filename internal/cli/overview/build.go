@@ -132,6 +132,7 @@ func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
 	group.Replicas, group.ReadyReplicas = status.Replicas, status.ReadyReplicas
 	group.Players, group.FreeSeats = status.OnlinePlayers, status.FreeSlots
 	group.Worlds = worldsOf(object)
+	group.Schedules = schedulesOf(object)
 	if object.Spec.Backup.Repository.SecretRef.Name != "" && group.State != NoStatus {
 		group.Backups = &Backups{LastSuccessfulTime: status.Backup.LastSuccessfulTime, NextScheduleTime: status.Backup.NextScheduleTime}
 		group.Drills = drillsOf(object)

@@ -86,6 +86,8 @@ type ServerGroup struct {
 	Servers   []Server `json:"servers"`
 	// Worlds is empty unless the group has spec.sleep or spec.stoppedOrdinals.
 	Worlds []World `json:"worlds,omitempty"`
+	// Schedules has the entries of spec.scaling.schedules.
+	Schedules []Schedule `json:"schedules,omitempty"`
 	// Backups is nil unless the group has a repository.
 	Backups *Backups `json:"backups,omitempty"`
 	// Drills is nil unless the group has a schedule of drills, or the result of one.

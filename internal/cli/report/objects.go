@@ -28,6 +28,8 @@ var (
 		secretKeyRef.name secretKeyRef.key configMapKeyRef.name configMapKeyRef.key secretRef.name configMapRef.name fieldRef.fieldPath
 		spec.type spec.mode spec.podHash spec.retireReason spec.networkPolicy status.podName status.podUID kept.reason kept.servers
 		scaling.consolidation update.strategy update.transfer joinPermission.node joinPermission.mode
+		schedules.name schedules.schedule schedules.timeZone boostSchedules.name boostSchedules.boostName
+		awake.schedule awake.timeZone deferUpdate.until worlds.state worlds.reason worlds.delay
 		storage.size storage.storageClassName storage.accessModes existingClaims.name user.policy
 		backup.schedule backup.timeZone scheduledRestart.schedule scheduledRestart.timeZone repository.claimName
 		spec.claimName spec.size status.claimName status.snapshotID source.snapshotID source.group source.namespace
@@ -62,7 +64,7 @@ var (
 
 // keptMarks holds the labels and annotations whose values a program chooses.
 var keptMarks = sets.New(
-	podspec.LabelManagedBy, podspec.LabelNetwork, podspec.LabelGroup, podspec.LabelServer, podspec.LabelRole, podspec.LabelOccupied,
+	podspec.LabelManagedBy, podspec.LabelNetwork, podspec.LabelGroup, podspec.LabelServer, podspec.LabelRole, podspec.LabelOccupied, podspec.LabelSchedule,
 	podspec.AnnotationPodHash, podspec.AnnotationStandby, podspec.AnnotationSurge, v1alpha1.AnnotationConfirmOnlineMode,
 	"app.kubernetes.io/name", "app.kubernetes.io/component", "app.kubernetes.io/version", "app.kubernetes.io/managed-by",
 )

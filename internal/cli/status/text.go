@@ -86,6 +86,9 @@ func (p printer) network(network *overview.Network) string {
 		for _, boost := range group.Boosts {
 			branch.AddNode(terminal.Clean(boost.Label() + ": " + boost.Describe()))
 		}
+		for i := range group.Schedules {
+			branch.AddNode(terminal.Clean("schedule " + group.Schedules[i].Name + ": " + group.Schedules[i].Describe()))
+		}
 		if group.Backups != nil {
 			branch.AddNode("backups: " + group.Backups.Describe(p.now))
 		}

@@ -29,6 +29,7 @@ func (e *explainer) explainServerGroup(object *v1alpha1.ServerGroup) {
 	e.addProblemsOf(overview.KindNetwork, object.Spec.NetworkRef.Name)
 	e.addProblemsOf(overview.KindServerGroup, object.Name)
 	g.explainDecision()
+	g.explainSchedules()
 	g.explainProgress()
 	if e.held(g.group.State, object.Status.Conditions) || g.channelDegraded() {
 		return

@@ -8,6 +8,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 // BoostsOf converts ScaleBoosts to the input of boosts.EffectAt. It skips those that are being deleted.
@@ -24,6 +25,20 @@ func BoostsOf(objects []v1alpha1.ScaleBoost) []boosts.Boost {
 			Replicas:  int(ptr.Deref(objects[i].Spec.Replicas, 0)),
 			ExpiresAt: model.FromAPITime(objects[i].Spec.ExpiresAt),
 		})
+	}
+	return all
+}
+
+// BoostsOfGroup is like BoostsOf, and also marks the boosts that the group created for its schedules.
+func BoostsOfGroup(group *v1alpha1.ServerGroup, objects []v1alpha1.ScaleBoost) []boosts.Boost {
+	all := make([]boosts.Boost, 0, len(objects))
+	for i := range objects {
+		for _, boost := range BoostsOf(objects[i : i+1]) {
+			if podspec.BoostBelongsTo(&objects[i], group) {
+				boost.Schedule = objects[i].Labels[podspec.LabelSchedule]
+			}
+			all = append(all, boost)
+		}
 	}
 	return all
 }

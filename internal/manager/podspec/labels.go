@@ -24,6 +24,8 @@ const (
 	LabelGroup = prefix + "group"
 	// LabelServer names the Server an object belongs to.
 	LabelServer = prefix + "server"
+	// LabelSchedule names the entry of spec.scaling.schedules for which a ScaleBoost was created.
+	LabelSchedule = prefix + "schedule"
 	// LabelRole distinguishes the pods of servers, proxies, backups, restores and drills.
 	LabelRole = prefix + "role"
 	// LabelOccupied is set only on pods that have players.

@@ -51,7 +51,7 @@ func IsProblem(condition metav1.Condition) bool {
 	switch condition.Type {
 	case v1alpha1.ConditionBackingOff, v1alpha1.ConditionDegraded, v1alpha1.ConditionScalingLimited, v1alpha1.ConditionStartBlocked:
 		return condition.Status == metav1.ConditionTrue
-	case v1alpha1.ConditionChannelDegraded, v1alpha1.ConditionClientAddressHidden, v1alpha1.ConditionNodeDraining:
+	case v1alpha1.ConditionChannelDegraded, v1alpha1.ConditionClientAddressHidden, v1alpha1.ConditionNodeDraining, v1alpha1.ConditionFieldsIgnored:
 		return condition.Status == metav1.ConditionTrue
 	case v1alpha1.ConditionProgressing, v1alpha1.ConditionAvailable:
 		return condition.Reason == v1alpha1.ReasonAgentOutdated

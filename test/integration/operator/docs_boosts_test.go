@@ -23,6 +23,17 @@ var _ = Describe("docs/guides/boosts.md", Label("docs", "scaling"), func() {
 		c.shell.run(page.block("delete boost hub-friday"))
 		c.shell.waitForRow(getHub, row{"BOOSTED": "0"})
 
+		By("scheduling a boost")
+		c.shell.run(page.block("name: friday"))
+		Eventually(func() []v1alpha1.BoostScheduleStatus { return c.group("hub").Status.BoostSchedules }).Should(HaveLen(1))
+		Expect(c.shell.run(page.block("BoostsScheduled"))).To(MatchRegexp(`^the next window opens at \S+T1[67]:30:00Z, for schedule friday\n$`))
+		// This also shows that the manager may write the boosts, whatever the day is.
+		c.shell.run(`kubectl patch servergroup hub -n minecraft --type json ` +
+			`-p '[{"op": "replace", "path": "/spec/scaling/schedules/0/schedule", "value": "@hourly"}]'`)
+		c.shell.waitForRow(getHub, row{"BOOSTED": "2"})
+		c.shell.run(page.block(`"op": "remove"`))
+		c.shell.waitForRow(getHub, row{"BOOSTED": "0"})
+
 		By("pinning the group to 3")
 		c.shell.run(page.block("name: hub-exact"))
 		Eventually(c.hubPinnedReplicas).Should(HaveValue(BeEquivalentTo(3)))

@@ -204,6 +204,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.BoostScheduleStatus
   map:
     fields:
+    - name: boostName
+      type:
+        scalar: string
     - name: lastScheduleTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -211,6 +214,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
     - name: nextScheduleTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: openUntil
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ClaimVolume

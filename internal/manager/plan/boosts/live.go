@@ -15,6 +15,9 @@ import (
 type Boost struct {
 	Name string
 	Mode v1alpha1.BoostMode
+	// Schedule names the entry of spec.scaling.schedules for which the group created the boost. It is
+	// empty for any other boost.
+	Schedule string
 	// Replicas is the number of servers to add, or the exact size for a pin.
 	Replicas int
 	// CreatedAt decides which of several pins is the newest.

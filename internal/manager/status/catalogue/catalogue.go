@@ -193,6 +193,8 @@ func serverGroupConditions() []Entry {
 		isTrue(v1alpha1.ReasonPinned, "The desired size exceeds the size of an Exact boost. The message gives the boost and the desired size."),
 		isFalse(v1alpha1.ReasonWithinLimits, "The desired size is within the group's limits."),
 	)...)
+	rows = append(rows, boostsScheduled(kind)...)
+	rows = append(rows, fieldsIgnored(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionBackingOff,
 		isTrue(v1alpha1.ReasonCrashLoopBackoff, "A server failed to start. The message gives the time of the next attempt."),
 		isFalse(v1alpha1.ReasonNoRecentFailures, "No failed start is delaying the next start."),

@@ -16,9 +16,9 @@ import (
 // warnsWhen lists each type of condition under the status that can need a user's attention.
 var warnsWhen = map[metav1.ConditionStatus][]string{
 	metav1.ConditionTrue: strings.Fields(`
-		BackingOff ChannelDegraded ClientAddressHidden Degraded ForwardingSecretRotating NodeDraining ScalingLimited StartBlocked`),
+		BackingOff ChannelDegraded ClientAddressHidden Degraded FieldsIgnored ForwardingSecretRotating NodeDraining ScalingLimited StartBlocked`),
 	metav1.ConditionFalse: strings.Fields(`
-		Accepted BackedUp ConfigApplied ConfigMapsCurrent CountsAgree DrainProgressing ForwardingActive ForwardingSecretCurrent ForwardingSecretReady
+		Accepted BackedUp BoostsScheduled ConfigApplied ConfigMapsCurrent CountsAgree DrainProgressing ForwardingActive ForwardingSecretCurrent ForwardingSecretReady
 		JoinRulesEnforced LuckPermsConnected NamespacePrepared OnlineModeSettled Progressing Ready RestartScheduled Restorable
 		SidecarsRunning StorageResize Succeeded TicketKeyEnforced`),
 	never: {"Available", "Reconciling", "Stalled"},

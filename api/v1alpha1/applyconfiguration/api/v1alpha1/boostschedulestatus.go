@@ -17,6 +17,11 @@ type BoostScheduleStatusApplyConfiguration struct {
 	Name *string `json:"name,omitempty"`
 	// lastScheduleTime is the start of the last window for which a boost was created.
 	LastScheduleTime *v1.Time `json:"lastScheduleTime,omitempty"`
+	// openUntil is the end of that window. It is unset after the window has closed.
+	OpenUntil *v1.Time `json:"openUntil,omitempty"`
+	// boostName names the ScaleBoost of the open window. It is unset if that boost was ended early.
+	// The operator does not create it again in this window.
+	BoostName *string `json:"boostName,omitempty"`
 	// nextScheduleTime is the start of the next window. It is unset if the entry is invalid.
 	NextScheduleTime *v1.Time `json:"nextScheduleTime,omitempty"`
 }
@@ -40,6 +45,22 @@ func (b *BoostScheduleStatusApplyConfiguration) WithName(value string) *BoostSch
 // If called multiple times, the LastScheduleTime field is set to the value of the last call.
 func (b *BoostScheduleStatusApplyConfiguration) WithLastScheduleTime(value v1.Time) *BoostScheduleStatusApplyConfiguration {
 	b.LastScheduleTime = &value
+	return b
+}
+
+// WithOpenUntil sets the OpenUntil field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the OpenUntil field is set to the value of the last call.
+func (b *BoostScheduleStatusApplyConfiguration) WithOpenUntil(value v1.Time) *BoostScheduleStatusApplyConfiguration {
+	b.OpenUntil = &value
+	return b
+}
+
+// WithBoostName sets the BoostName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the BoostName field is set to the value of the last call.
+func (b *BoostScheduleStatusApplyConfiguration) WithBoostName(value string) *BoostScheduleStatusApplyConfiguration {
+	b.BoostName = &value
 	return b
 }
 
