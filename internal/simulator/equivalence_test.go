@@ -103,6 +103,18 @@ func TestSkipSteadyDoesNotChangeResults(t *testing.T) {
 	}
 }
 
+func TestSkipSteadyDoesNotChangeResultsWithSchedules(t *testing.T) {
+	s := randomWeek(1)
+	s.End, s.Faults = s.Start.Add(24*time.Hour), nil
+	s.Groups[0].Spec = ephemeralSpec(12, 1, 30, 6)
+	s.Groups[0].Spec.Scaling.Consolidation = v1alpha1.ConsolidationEnabled
+	s.Groups[0].Spec.Scaling.Schedules = []v1alpha1.BoostSchedule{
+		{Name: "short", Window: v1alpha1.Window{Schedule: "0 */3 * * *", DurationSeconds: 3600}, Replicas: 8},
+		{Name: "overlapping", Window: v1alpha1.Window{Schedule: "0 12-18 * * *", DurationSeconds: 7200}, Replicas: 3},
+	}
+	compareSkipping(t, *s)
+}
+
 func compareSkipping(t *testing.T, s Scenario) {
 	t.Helper()
 	want, wantResult := journalOf(&s)

@@ -31,6 +31,7 @@ type group struct {
 	podHash      string
 	boosts       []boosts.Boost
 	cachedBoosts []boosts.Boost
+	schedules    boostSchedules
 	// servers are sorted by name. They include deleted Servers that are still in the cache.
 	servers []*server
 	// images overrides the behaviour of images by name. Other images use the boot time in config.

@@ -36,6 +36,7 @@ type groupReconcile struct {
 }
 
 func (m *manager) reconcileGroup(g *group) {
+	m.applySchedules(g)
 	if recheck, steady := g.isSteady(m.trigger()); steady {
 		m.requeueGroup(g, recheck, m.trigger())
 		return

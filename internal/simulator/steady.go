@@ -9,6 +9,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
 )
 
@@ -85,6 +86,7 @@ func (s *steadyGroup) reset() { s.byWaiting = s.byWaiting[:0] }
 type groupInputs struct {
 	object      *v1alpha1.ServerGroup
 	channel     model.ChannelHealth
+	boosts      boosts.Effect
 	leaderSince time.Time
 }
 
@@ -163,7 +165,10 @@ func (s *server) setView(view *model.Server) {
 }
 
 func (g *group) inputs() groupInputs {
-	return groupInputs{object: g.cached, channel: g.w.manager.cachedChannel, leaderSince: g.w.manager.leaderSince}
+	return groupInputs{
+		object: g.cached, channel: g.w.manager.cachedChannel, leaderSince: g.w.manager.leaderSince,
+		boosts: boosts.EffectAt(g.w.now, g.cached.Spec.Type, g.cachedBoosts),
+	}
 }
 
 // load refreshes the views of the servers and sums their taken seats.
@@ -187,7 +192,7 @@ func (g *group) load() load {
 // isSteady reports whether a reconcile of the group would change nothing. It also returns the time
 // at which the group must be reconciled again.
 func (g *group) isSteady(trigger scaling.Trigger) (time.Time, bool) {
-	if len(g.steady.byWaiting) == 0 || len(g.cachedBoosts) > 0 || g.inputs() != g.steady.inputs {
+	if len(g.steady.byWaiting) == 0 || g.inputs() != g.steady.inputs {
 		return time.Time{}, false
 	}
 	// Compute the load first, because g.load may reset g.steady.
@@ -202,11 +207,13 @@ func (g *group) recordSteady(rec *groupReconcile) {
 	if !g.w.scenario.SkipSteady {
 		return
 	}
-	if !rec.idle() || g.cached != g.stored || len(g.cachedBoosts) > 0 || !sizedByLoadAlone(rec.in.Servers) {
+	inputs := g.inputs()
+	// A pin compares individual servers when it retires them.
+	if !rec.idle() || g.cached != g.stored || inputs.boosts.Pin.Active() || !sizedByLoadAlone(rec.in.Servers) {
 		g.steady.reset()
 		return
 	}
-	if inputs := g.inputs(); inputs != g.steady.inputs {
+	if inputs != g.steady.inputs {
 		g.steady.reset()
 		g.steady.inputs = inputs
 	}

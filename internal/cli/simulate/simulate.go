@@ -43,8 +43,8 @@ func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "simulate -f MANIFEST (--shape NAME | --trace FILE)",
 		Short: "Compare the scaling settings of a group on a day or week of players",
-		Long: "Shows how minReplicas, maxReplicas and spareSlots of a ServerGroup affect its players and its cost.\n" +
-			"It needs no cluster.\n\nShapes:" + whatif.DescribeShapes(),
+		Long: "Shows how minReplicas, maxReplicas, spareSlots and the schedules of a ServerGroup affect its players\n" +
+			"and its cost. It needs no cluster.\n\nShapes:" + whatif.DescribeShapes(),
 		Example: "  kubectl spawnery simulate -f lobby.yaml --shape friday --peak 400",
 		Args:    cluster.Arguments(),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return o.run(cmd) },
@@ -97,6 +97,7 @@ func (o *options) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&o.traceOptions.TimeColumn, "time-column", "", "name of the trace's time column")
 	flags.StringArrayVar(&o.traceOptions.PlayersColumns, "players-column", nil, "name of the trace's player count column; repeat the flag to add up columns")
 	flags.StringVar((*string)(&o.traceOptions.TimeFormat), "time-format", "", "how to read ambiguous times: day-first, month-first, seconds or spreadsheet")
+	flags.StringVar(&o.request.TimeZone, "time-zone", "", "IANA time zone of a shape or of times without a zone; defaults to that of the group's schedules")
 	flags.StringVar((*string)(&o.traceOptions.Decimal), "decimal", "", "decimal mark of ambiguous numbers such as 1.035: point or comma")
 	flags.IntVar(&o.peak, "peak", 200, "highest number of players in the trace of --shape")
 	flags.DurationVar(&o.request.Boot, "boot", 40*time.Second, "startup time of a server; each start takes up to a quarter longer, at random")

@@ -31,6 +31,9 @@ func (r *Report) String() string {
 	writeLine("routing strategy: %s", base.routing)
 	writeLine("%s; %s from %s; a server starts in %s to %s; seed %d", req.Trace.Name, formatDuration(r.end.Sub(r.start)),
 		r.start.Format("Mon 15:04"), formatDuration(req.Boot), formatDuration(req.Boot+req.Boot/4), req.Seed)
+	for _, line := range r.scheduleLines() {
+		writeLine("%s", line)
+	}
 	fmt.Fprintf(out, "\n%sone column is %s\n\n", drawCharts(result, r.step), formatDuration(r.step))
 	writeLine("server-hours  %.1f, at most %d servers at once", result.ServerTime.Hours(), result.PeakServers)
 	writeLine("players       %d joined, at most %d at once", r.joins, result.PeakPlayers)
@@ -40,6 +43,9 @@ func (r *Report) String() string {
 		writeLine("lost          %s lost their server", english.Plural(result.Lost, "player", ""))
 	}
 	writeLine("spare seats   %s", r.spareSummary())
+	if r.unscheduled != nil {
+		writeLine("schedules     %s", r.scheduleCost())
+	}
 	out.WriteString("\nother settings, with the same players\n\n")
 	r.writeTable(out)
 	return out.String()

@@ -32,6 +32,8 @@ const (
 	firstSerial, lastSerial = 36526, 73051
 	// firstUnix and lastUnix are the years 2001 and 2100 in Unix time.
 	firstUnix, lastUnix = 1e9, 4.1e9
+	// minUnixSeconds and maxUnixSeconds limit the numbers that are read as Unix time in seconds.
+	minUnixSeconds, maxUnixSeconds = 1e8, 1e11
 )
 
 var (
@@ -68,6 +70,7 @@ func (r *traceReader) readTimes(rows []row) ([]time.Time, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.trace.Zoned = hasZone(rows[0].time)
 	if isClock(rows[0].time) {
 		return times, r.rollOverMidnight(rows, times)
 	}
@@ -176,6 +179,11 @@ func zoneLayout(zone string) string {
 	return "Z07:00"
 }
 
+func hasZone(text string) bool {
+	parts := timeForm.FindStringSubmatch(text)
+	return parts != nil && parts[4] != ""
+}
+
 func isClock(text string) bool {
 	_, kind := parseTime(text, DayFirst)
 	return kind == clockOnly
@@ -223,6 +231,7 @@ func (r *traceReader) readNumericTimes(rows []row) ([]time.Time, error) {
 		return nil, err
 	}
 	convert := fromSeconds
+	r.trace.Zoned = format == Seconds && numbers[0] >= minUnixSeconds
 	if format == Spreadsheet {
 		convert = fromDays
 	}
@@ -263,7 +272,6 @@ func (r *traceReader) numericFormat(rows []row, numbers []float64) (TimeFormat, 
 // seconds, milliseconds, microseconds or nanoseconds. It returns the zero time for any other
 // number.
 func fromSeconds(n float64) time.Time {
-	const minUnixSeconds, maxUnixSeconds = 1e8, 1e11
 	if n < minUnixSeconds {
 		return friday.Add(time.Duration(n * float64(time.Second)).Round(time.Millisecond))
 	}

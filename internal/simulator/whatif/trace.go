@@ -27,6 +27,9 @@ type Trace struct {
 	Name   string
 	Counts []Count
 	Flows  []Flow
+	// Zoned is true if the times are instants, because they have a UTC offset or are Unix time. Other
+	// times are readings of a wall clock, and are stored as UTC.
+	Zoned bool
 	// Notes describe what was skipped or assumed while reading, each with file and line.
 	Notes []string
 }

@@ -24,9 +24,9 @@ func TestReadTrace(t *testing.T) {
 		"clock past midnight": {"time,players\n23:30,4\n00:30,5\n", Trace{Counts: []Count{{at(23, 30), 4}, {at(24, 30), 5}}}},
 		"clock with seconds":  {"time,players\n10:00:30,4\n10:01:00,5\n", Trace{Counts: []Count{{at(10, 0).Add(30 * time.Second), 4}, {at(10, 1), 5}}}},
 		"date and clock":      {"time,players\n2026-09-18 10:00,4\n2026-09-18 11:00,5\n", Trace{Counts: []Count{{at(10, 0), 4}, {at(11, 0), 5}}}},
-		"RFC 3339":            {"time,players\n2026-09-18T10:00:00Z,4\n2026-09-18T11:00:00Z,5\n", Trace{Counts: []Count{{at(10, 0), 4}, {at(11, 0), 5}}}},
+		"RFC 3339":            {"time,players\n2026-09-18T10:00:00Z,4\n2026-09-18T11:00:00Z,5\n", Trace{Zoned: true, Counts: []Count{{at(10, 0), 4}, {at(11, 0), 5}}}},
 		"seconds":             {"time,players\n0,4\n60,5\n", Trace{Counts: []Count{{at(0, 0), 4}, {at(0, 1), 5}}}},
-		"Unix time":           {"time,players\n1789718400,4\n1789718460,5\n", Trace{Counts: []Count{{at(8, 0), 4}, {at(8, 1), 5}}}},
+		"Unix time":           {"time,players\n1789718400,4\n1789718460,5\n", Trace{Zoned: true, Counts: []Count{{at(8, 0), 4}, {at(8, 1), 5}}}},
 		"joins and leaves": {
 			"time,joins,leaves\n10:00,5,0\n10:05,2,7\n",
 			Trace{Flows: []Flow{{at(10, 0), 5, 0}, {at(10, 5), 2, 7}}},

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
 	"github.com/spawnery/spawnery-operator/internal/simulator"
 )
@@ -44,6 +45,8 @@ type Request struct {
 	Hold time.Duration
 	// Strategy is the proxies' routing strategy. The default is Spread.
 	Strategy v1alpha1.RoutingStrategy
+	// TimeZone is the zone of a trace whose times have none. The default is the zone of the schedules.
+	TimeZone string
 	// Width is the width of the report, in characters.
 	Width int
 	// Progress is optional. It is called whenever the completed percentage increases. The calls are
@@ -60,6 +63,12 @@ type Report struct {
 	joins    int
 	result   *simulator.Result
 	variants []variant
+	// windows has one item for each entry of spec.scaling.schedules. unscheduled is the result without
+	// them, or nil if there are none.
+	windows     []cron.Window
+	unscheduled *simulator.Result
+	// zone is nil unless the times of the trace were read in a zone.
+	zone *time.Location
 }
 
 // variant is the result of a run with one set of settings.
@@ -116,9 +125,13 @@ func Simulate(req *Request) (*Report, error) {
 		return nil, err
 	}
 	r := &Report{request: req}
-	r.start, r.end = req.Trace.span()
+	trace, err := r.placeOnCalendar()
+	if err != nil {
+		return nil, err
+	}
+	r.start, r.end = trace.span()
 	r.step = columnDuration(r.end.Sub(r.start), req.Width)
-	visits := generateVisits(req.Trace, req.Stay, req.Seed)
+	visits := generateVisits(trace, req.Stay, req.Seed)
 	for i := range visits {
 		if !visits[i].At.Before(r.start) {
 			r.joins++
@@ -131,20 +144,31 @@ func Simulate(req *Request) (*Report, error) {
 			r.variants = append(r.variants, variant{settings: s})
 		}
 	}
-	progress := sharedProgress(req.Progress, len(r.variants))
-	runs := errgroup.Group{}
-	runs.SetLimit(runtime.GOMAXPROCS(0))
-	for i := range r.variants {
-		runs.Go(func() error {
-			r.variants[i].result = r.run(r.variants[i].settings, visits, progress)
-			return nil
-		})
-	}
-	if err := runs.Wait(); err != nil {
+	if err := r.runAll(visits); err != nil {
 		return nil, err
 	}
 	r.result = r.variants[0].result
 	return r, nil
+}
+
+// runAll simulates each variant. A group with schedules gets one more run without them.
+func (r *Report) runAll(visits []simulator.Visit) error {
+	progress := sharedProgress(r.request.Progress, len(r.variants)+min(1, len(r.windows)))
+	runs := errgroup.Group{}
+	runs.SetLimit(runtime.GOMAXPROCS(0))
+	for i := range r.variants {
+		runs.Go(func() error {
+			r.variants[i].result = r.run(r.variants[i].settings, r.request.Group.Spec.Scaling.Schedules, visits, progress)
+			return nil
+		})
+	}
+	if len(r.windows) > 0 {
+		runs.Go(func() error {
+			r.unscheduled = r.run(r.variants[0].settings, nil, visits, progress)
+			return nil
+		})
+	}
+	return runs.Wait()
 }
 
 // sharedProgress combines the progress of several runs into one percentage.
@@ -166,11 +190,11 @@ func sharedProgress(report func(percent int), runs int) func() {
 }
 
 // run simulates the visits with one set of settings.
-func (r *Report) run(s settings, visits []simulator.Visit, progress func()) *simulator.Result {
+func (r *Report) run(s settings, schedules []v1alpha1.BoostSchedule, visits []simulator.Visit, progress func()) *simulator.Result {
 	req := r.request
 	spec := req.Group.Spec.DeepCopy()
 	spec.Scaling.MinReplicas, spec.Scaling.MaxReplicas, spec.Scaling.SpareSlots = &s.minReplicas, s.maxReplicas, &s.spare
-	spec.Scaling.Consolidation = s.consolidation
+	spec.Scaling.Consolidation, spec.Scaling.Schedules = s.consolidation, schedules
 	return simulator.Run(&simulator.Scenario{
 		Seed:      req.Seed,
 		Start:     r.start.Add(-warmUp),
