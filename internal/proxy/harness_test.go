@@ -49,6 +49,8 @@ type network struct {
 	joinPermissions map[string]*agentv1alpha1.JoinPermission
 	// sizes holds the type and the maximum size of groups. They exist even without a server.
 	sizes map[string]groupSize
+	// worlds replaces the directory entry of its group. It is optional.
+	worlds *agentv1alpha1.DirectoryGroup
 
 	mu       sync.Mutex
 	revision uint64
@@ -202,6 +204,10 @@ func (n *network) publish() {
 	}
 	for group := range n.sizes {
 		groups[group] = true
+	}
+	if n.worlds != nil {
+		delete(groups, n.worlds.GetName())
+		d.Groups = append(d.Groups, n.worlds)
 	}
 	for group := range groups {
 		d.Groups = append(d.Groups, &agentv1alpha1.DirectoryGroup{

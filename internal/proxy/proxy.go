@@ -145,7 +145,7 @@ func (p *Proxy) channelConfig() channel.Config {
 	config.Capabilities = []string{
 		agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
 		agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityJoinRules,
-		agentv1alpha1.CapabilityAddressBans, agentv1alpha1.CapabilityQueues,
+		agentv1alpha1.CapabilityAddressBans, agentv1alpha1.CapabilityQueues, agentv1alpha1.CapabilitySleep,
 	}
 	if p.keys.HasTicketKey() {
 		config.Capabilities = append(config.Capabilities, agentv1alpha1.CapabilityTicketKey)

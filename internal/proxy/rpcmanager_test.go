@@ -102,6 +102,9 @@ func (m *rpcManager) publish() {
 	defer m.n.mu.Unlock()
 	directory := sessions.Directory{}
 	groups := map[string]bool{}
+	if worlds := m.n.worlds; worlds != nil {
+		groups[worlds.GetName()], directory.Groups = true, append(directory.Groups, worlds)
+	}
 	for _, s := range m.n.servers {
 		entry := proto.CloneOf(s.entry)
 		entry.Players = new(int32(len(s.Players())))

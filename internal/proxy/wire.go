@@ -63,7 +63,7 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 	finder.OnSeatRequest = p.metrics.ObserveSeatRequest
 	players := &player.Dependencies{
 		Clock: config.Clock, Log: log, Store: p.store, Localizer: p.translator(), Metrics: p.metrics, Traffic: &p.metrics.ServerTraffic,
-		Finder: finder, Held: held, Queues: p.orders.Queues, MoveSlots: make(chan struct{}, maxConcurrentMoves),
+		Finder: finder, Held: held, Returns: player.NewReturnPacer(), Queues: p.orders.Queues, MoveSlots: make(chan struct{}, maxConcurrentMoves),
 		Secrets: p.keys.Forwarding, Tickets: p.keys.Tickets, Transfers: player.NewTransferCache(),
 		Grants: p.checker, QueuePriority: p.checker.HasQueuePriority,
 		Commands: console, Plugins: pluginHandler, KeepCommandTrees: p.luckPerms != nil,

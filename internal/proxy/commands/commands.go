@@ -39,6 +39,12 @@ type Caller interface {
 	Send(ctx context.Context, to Target) *protocol.Text
 }
 
+// ReturningCaller is a Caller who may be waiting to return to a world.
+type ReturningCaller interface {
+	// Stay ends that wait. It returns the messages for the player.
+	Stay() []protocol.Text
+}
+
 // Manager sends requests to the operator's manager, for commands that the proxy cannot handle
 // alone.
 type Manager interface {

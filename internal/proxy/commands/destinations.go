@@ -84,9 +84,18 @@ func moveTo(caller Caller, to Target) Reply {
 	}}
 }
 
-// hub moves the player to the first fallback group that has a seat. A player who is already in a
-// fallback group is only moved to a group that comes earlier in the list.
+// hub also tells the proxy that the player does not want to return to a world, wherever they are.
 func (c *playerCommands) hub(caller Caller, _ []string) Reply {
+	reply := c.moveToFallback(caller)
+	if player, ok := caller.(ReturningCaller); ok {
+		reply.Lines = append(reply.Lines, player.Stay()...)
+	}
+	return reply
+}
+
+// moveToFallback moves the player to the first fallback group that has a seat. A player who is already
+// in a fallback group is only moved to a group that comes earlier in the list.
+func (c *playerCommands) moveToFallback(caller Caller) Reply {
 	view := c.store.View()
 	currentGroup := view.Server(caller.Server()).GetGroup()
 	var groups []string
@@ -113,7 +122,7 @@ func (c *playerCommands) hub(caller Caller, _ []string) Reply {
 }
 
 // listDestinations lists the servers that the player may join, by group. It includes sleeping
-// groups.
+// groups, and worlds that sleep or are stopped.
 func (c *playerCommands) listDestinations(caller Caller) []protocol.Text {
 	view := c.store.View()
 	lines := []protocol.Text{messages.Text(messages.CommandServerNowhere)}
@@ -121,7 +130,7 @@ func (c *playerCommands) listDestinations(caller Caller) []protocol.Text {
 		lines[0] = messages.Text(messages.CommandServerHere, protocol.Plain(at))
 	}
 	for _, group := range view.Groups() {
-		servers := slices.DeleteFunc(view.Servers(group.GetName()), func(s *agentv1alpha1.DirectoryServer) bool { return !directory.Joinable(s) })
+		servers := destinationLinks(view, group.GetName())
 		if (len(servers) > 0 || view.Wakes(group.GetName(), caller.Server())) && c.grants.MayJoin(caller.Identity(), group.GetName()) {
 			lines = append(lines, formatGroupDestinations(view, group, servers))
 		}
@@ -129,7 +138,21 @@ func (c *playerCommands) listDestinations(caller Caller) []protocol.Text {
 	return lines
 }
 
-func formatGroupDestinations(view *directory.View, group *agentv1alpha1.DirectoryGroup, servers []*agentv1alpha1.DirectoryServer) protocol.Text {
+// destinationLinks returns the entries of /server for a group, with the joinable servers first.
+func destinationLinks(view *directory.View, group string) []protocol.Text {
+	var links []protocol.Text
+	for _, s := range view.Servers(group) {
+		if directory.Joinable(s) {
+			links = append(links, serverLink(s.GetName(), listServer(s)))
+		}
+	}
+	for _, world := range dormantWorlds(view, group) {
+		links = append(links, worldLink(world))
+	}
+	return links
+}
+
+func formatGroupDestinations(view *directory.View, group *agentv1alpha1.DirectoryGroup, servers []protocol.Text) protocol.Text {
 	name := serverLink(group.GetName(), messages.Text(messages.CommandServerJoin, protocol.Plain(view.DisplayName(group.GetName()))))
 	name.Color = groupColor
 	if len(servers) == 0 {
@@ -144,7 +167,7 @@ func formatGroupDestinations(view *directory.View, group *agentv1alpha1.Director
 		if i > 0 {
 			list.Extra = append(list.Extra, protocol.Plain(" "))
 		}
-		list.Extra = append(list.Extra, serverLink(s.GetName(), listServer(s)))
+		list.Extra = append(list.Extra, s)
 	}
 	return messages.Text(messages.CommandServerGroup, name, list)
 }
@@ -165,7 +188,7 @@ func (c *playerCommands) suggestServer(player permissions.Player, before []strin
 }
 
 // destinations returns the names of the groups for which include returns true, and the names of
-// their servers that players can join by name.
+// their servers and worlds that players can join by name.
 func (c *playerCommands) destinations(include func(group string) bool) []string {
 	view := c.store.View()
 	var names []string
@@ -177,6 +200,11 @@ func (c *playerCommands) destinations(include func(group string) bool) []string 
 		for _, s := range view.Servers(group.GetName()) {
 			if directory.Joinable(s) {
 				names = append(names, s.GetName())
+			}
+		}
+		for _, world := range dormantWorlds(view, group.GetName()) {
+			if world.Wakes() {
+				names = append(names, world.Name)
 			}
 		}
 	}

@@ -30,7 +30,16 @@ func (c *overview) serverNames() []string {
 	return names
 }
 
-func (c *overview) groupsAndServers() []string { return append(c.groupNames(), c.serverNames()...) }
+// groupsAndServers includes the worlds that have no server.
+func (c *overview) groupsAndServers() []string {
+	names := append(c.groupNames(), c.serverNames()...)
+	for _, group := range c.groupNames() {
+		for _, world := range dormantWorlds(c.store.View(), group) {
+			names = append(names, world.Name)
+		}
+	}
+	return names
+}
 
 // list shows all groups, or the named group, with their servers.
 func (c *overview) list(_ Caller, arguments []string) Reply {
@@ -64,7 +73,7 @@ func listGroup(view *directory.View, group string) []protocol.Text {
 	head := messages.Text(messages.CommandListGroup, protocol.Plain(group), number(players), number(free), number(len(servers)))
 	head.Color = groupColor
 	head.Click = protocol.Click{Action: protocol.SuggestCommand, Value: "/" + cloudCommand + " list " + group}
-	return append([]protocol.Text{head}, lines...)
+	return slices.Concat([]protocol.Text{head}, lines, listWorlds(view, group))
 }
 
 func listServer(s *agentv1alpha1.DirectoryServer) protocol.Text {
@@ -84,6 +93,9 @@ func (c *overview) info(caller Caller, arguments []string) Reply {
 	view, name := c.store.View(), arguments[0]
 	if server := view.Server(name); server != nil {
 		return replyWith(infoServer(server)...)
+	}
+	if world := view.World(name); world.State() != directory.Down {
+		return replyWith(listWorld(world))
 	}
 	if group := view.Group(name); group != nil {
 		return replyWith(append(slices.Concat(infoGroup(view, group), infoQueue(caller, group)), messages.Text(messages.CommandGrants))...)

@@ -131,6 +131,9 @@ func (v *View) ScaledToZero(name string) bool {
 	return group.GetType() != "" && ceiling(group) == 0
 }
 
+// Closed reports whether no server of a group will start: it is scaled to zero, or its worlds are stopped.
+func (v *View) Closed(name string) bool { return v.ScaledToZero(name) || v.AllStopped(name) }
+
 // ceiling returns the largest number of servers that a group may have now.
 func ceiling(group *agentv1alpha1.DirectoryGroup) int32 {
 	if group.Pinned != nil {

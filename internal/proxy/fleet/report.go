@@ -51,6 +51,8 @@ type playerCounts struct {
 // manager scales the group.
 type demandKey struct {
 	group string
+	// world is the world of the group that the players wait for, if any.
+	world string
 	// from is the client's address. It is set only in offline mode, so that many fake names from
 	// one address count as one player.
 	from netip.Prefix
@@ -77,12 +79,11 @@ func (c *playerCounts) count(profile protocol.Profile, from netip.Addr, state pl
 		Server: state.Server, Destination: state.Destination, Watches: state.Spectator,
 	}
 	c.report.Roster = append(c.report.Roster, entry)
-	if state.Queue != nil {
-		entry.Queue = state.Queue.Report(c.now)
+	if place := cmp.Or(state.Queue, state.ReturnPlace); place != nil {
+		entry.Queue = place.Report(c.now)
 	}
-	// A player with a destination has a seat and no longer counts as waiting.
-	if state.AwaitedGroup() != "" && state.Destination == "" {
-		c.countDemand(profile.Name, from, state)
+	if worlds := state.AwaitedWorlds(); len(worlds) > 0 || state.AwaitedGroup() != "" {
+		c.countDemand(profile.Name, from, state, worlds)
 	}
 	if progress := c.moving[state.Server]; progress != nil {
 		progress.Remaining++
@@ -94,15 +95,26 @@ func (c *playerCounts) count(profile protocol.Profile, from netip.Addr, state pl
 
 // countDemand counts a waiting player. A queued player without a server can wait for two groups: the
 // group of the queue, and a fallback group.
-func (c *playerCounts) countDemand(name string, from netip.Addr, state player.Location) {
+func (c *playerCounts) countDemand(name string, from netip.Addr, state player.Location, worlds []string) {
 	key := demandKey{from: guard.PrefixOf(from)}
 	if c.view.Settings.GetOnlineMode() {
 		key = demandKey{name: name}
 	}
+	// A world is named until the player is on it, so that it does not fall asleep during their login.
+	var named []string
+	for _, key.world = range worlds {
+		if key.group = c.view.World(key.world).Group.GetName(); key.group != "" {
+			c.demand[key], named = append(c.demand[key], name), append(named, key.group)
+		}
+	}
+	if state.Destination != "" {
+		return // The player has a seat.
+	}
+	key.world = ""
 	farBack := state.Queue != nil && isFarBack(state.Queue.Status())
 	for _, key.group = range slices.Compact([]string{state.AwaitedGroup(), state.WaitingFor}) {
 		switch {
-		case key.group == "":
+		case key.group == "" || slices.Contains(named, key.group):
 		case farBack:
 			c.farBack[key] = true
 		default:
@@ -123,7 +135,7 @@ func (c *playerCounts) waiting() []*agentv1alpha1.WaitingPlayers {
 	list := make([]*agentv1alpha1.WaitingPlayers, 0, len(c.demand))
 	for key, names := range c.demand {
 		slices.Sort(names)
-		list = append(list, &agentv1alpha1.WaitingPlayers{Group: key.group, Players: 1, Names: names})
+		list = append(list, &agentv1alpha1.WaitingPlayers{Group: key.group, Server: key.world, Players: 1, Names: names})
 	}
 	unnamed := map[string]int32{}
 	for key := range c.farBack {
@@ -135,7 +147,7 @@ func (c *playerCounts) waiting() []*agentv1alpha1.WaitingPlayers {
 		list = append(list, &agentv1alpha1.WaitingPlayers{Group: group, Players: players})
 	}
 	slices.SortFunc(list, func(a, b *agentv1alpha1.WaitingPlayers) int {
-		return cmp.Or(cmp.Compare(a.GetGroup(), b.GetGroup()), slices.Compare(a.GetNames(), b.GetNames()))
+		return cmp.Or(cmp.Compare(a.GetGroup(), b.GetGroup()), cmp.Compare(a.GetServer(), b.GetServer()), slices.Compare(a.GetNames(), b.GetNames()))
 	})
 	return list
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/utils/clock"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/configmaps"
@@ -254,22 +255,31 @@ func (s *Server) runSession(ctx context.Context, p *player.Player) {
 // ServerListEntry returns the data for a server list ping to a host name.
 func (s *Server) ServerListEntry(host string) serverlist.Info {
 	view := s.Store.View()
-	return serverlist.Info{
+	info := serverlist.Info{
 		MOTD:    s.motd(view, host),
 		Favicon: s.ConfigMaps.Content().Favicon,
 		Online:  s.Roster.NetworkPlayers(view),
 		Limit:   int(view.Settings.GetPlayerLimit()),
 	}
+	if key := worldNotice(view, host, s.Clock.Now()); key != "" {
+		info.Notice = new(s.Players.Localizer.Render("", messages.Text(key)))
+	}
+	return info
 }
 
-// motd returns the text for the server list of a client that connects to host. The maintenance of
-// a group shows on the forced hosts that try this group first.
-func (s *Server) motd(view *directory.View, host string) string {
-	now := s.Clock.Now()
+// maintenanceOf returns the maintenance that the server list shows for a host, or nil. The maintenance
+// of a group shows on the forced hosts that try this group first.
+func maintenanceOf(view *directory.View, host string, now time.Time) *agentv1alpha1.JoinRule {
 	rule := view.Rules.NetworkMaintenance(now)
 	if groups := player.ForcedGroups(view.Settings, host); rule == nil && len(groups) > 0 {
 		rule = view.Rules.GroupMaintenance(groups[0], now)
 	}
+	return rule
+}
+
+// motd returns the text for the server list of a client that connects to host.
+func (s *Server) motd(view *directory.View, host string) string {
+	rule := maintenanceOf(view, host, s.Clock.Now())
 	switch {
 	case rule == nil:
 		return view.Settings.GetMotd()

@@ -21,8 +21,6 @@ const (
 	// maxComparisons limits the servers at which improve compares seats, including the server of
 	// the first seat.
 	maxComparisons = 3
-	// phaseRetiring is the phase of a server that keeps its players but gets no new players.
-	phaseRetiring = "Retiring"
 )
 
 // Finder finds and reserves seats. It is safe for concurrent use.
@@ -47,7 +45,12 @@ func (f *Finder) Find(ctx context.Context, r Request) (*Place, error) {
 	r.strategy = strategyOf(view)
 	ranking := f.rank(view, r)
 	reason := reasonFor(ranking.Shortage)
+	var unavailable []string
 	for i, candidate := range ranking.Candidates {
+		if r.waitsBefore(view, candidate.Group, unavailable) {
+			reason = NoServers
+			break
+		}
 		place, err := f.requestSeat(ctx, view.Server(candidate.Server), r)
 		if err == nil {
 			return f.improve(ctx, place, r.alternatives(view, ranking.Candidates[i:]), r), nil
@@ -58,12 +61,17 @@ func (f *Finder) Find(ctx context.Context, r Request) (*Place, error) {
 		if _, refused := errors.AsType[*seatrequest.Refusal](err); refused {
 			reason = NoSeats
 		}
+		if !isFull(err) {
+			unavailable = append(unavailable, candidate.Server)
+		}
 	}
 	group := r.preferredGroup(view)
 	if pinnedToZero(view, group) {
 		reason = PinnedToZero
+	} else if view.AllStopped(group) {
+		reason = Stopped
 	}
-	return nil, &NoPlaceError{Reason: reason, Group: group}
+	return nil, &NoPlaceError{Reason: reason, Group: group, World: r.worldToWake(view, unavailable)}
 }
 
 // Rejoin reserves a seat on r.Server for a player who has just left it. It does not rank the
@@ -71,7 +79,7 @@ func (f *Finder) Find(ctx context.Context, r Request) (*Place, error) {
 // still count the player's old seat. The error is a *NoPlaceError or comes from the agent.
 func (f *Finder) Rejoin(ctx context.Context, r Request) (*Place, error) {
 	server := f.store.View().Server(r.Server)
-	if !admitsPlayers(server) && server.GetPhase() != phaseRetiring {
+	if !admitsPlayers(server) && server.GetPhase() != directory.PhaseRetiring {
 		return nil, &NoPlaceError{Reason: NoServers, Group: server.GetGroup()}
 	}
 	return f.requestSeat(ctx, server, r)

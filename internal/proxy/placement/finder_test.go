@@ -176,12 +176,12 @@ func TestFindReportsWhyThereIsNoPlace(t *testing.T) {
 		prepare func(n *network)
 		want    NoPlaceError
 	}{
-		"there are no servers":     {prepare: func(*network) {}, want: NoPlaceError{NoServers, "lobby"}},
-		"every door is closed":     {prepare: func(n *network) { n.add("lobby-a", 0, 9, 9).Door = closed }, want: NoPlaceError{NoServers, "lobby"}},
-		"every seat is taken":      {prepare: func(n *network) { n.add("lobby-a", 9, 9, 9) }, want: NoPlaceError{NoSeats, "lobby"}},
-		"the second group is full": {prepare: func(n *network) { n.add("hub-a", 9, 9, 9) }, want: NoPlaceError{NoSeats, "lobby"}},
-		"the agent refuses":        {prepare: func(n *network) { n.add("lobby-a", 9, 9, 9).Players = new(int32(2)) }, want: NoPlaceError{NoSeats, "lobby"}},
-		"the agent is unreachable": {prepare: func(n *network) { n.add("lobby-a", 0, 9, 9); n.agents["lobby-a"].Close() }, want: NoPlaceError{AgentsUnreachable, "lobby"}},
+		"there are no servers":     {prepare: func(*network) {}, want: NoPlaceError{Reason: NoServers, Group: "lobby"}},
+		"every door is closed":     {prepare: func(n *network) { n.add("lobby-a", 0, 9, 9).Door = closed }, want: NoPlaceError{Reason: NoServers, Group: "lobby"}},
+		"every seat is taken":      {prepare: func(n *network) { n.add("lobby-a", 9, 9, 9) }, want: NoPlaceError{Reason: NoSeats, Group: "lobby"}},
+		"the second group is full": {prepare: func(n *network) { n.add("hub-a", 9, 9, 9) }, want: NoPlaceError{Reason: NoSeats, Group: "lobby"}},
+		"the agent refuses":        {prepare: func(n *network) { n.add("lobby-a", 9, 9, 9).Players = new(int32(2)) }, want: NoPlaceError{Reason: NoSeats, Group: "lobby"}},
+		"the agent is unreachable": {prepare: func(n *network) { n.add("lobby-a", 0, 9, 9); n.agents["lobby-a"].Close() }, want: NoPlaceError{Reason: AgentsUnreachable, Group: "lobby"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNetwork(t)
@@ -199,7 +199,7 @@ func TestPreferredGroupSkipsUnknownGroups(t *testing.T) {
 	n := newNetwork(t)
 	n.store.Apply(&agentv1alpha1.Directory{Revision: 1, Full: true, Groups: []*agentv1alpha1.DirectoryGroup{{Name: "hub"}}})
 	_, err := n.finder(clock.RealClock{}).Find(t.Context(), n.request(routing.ByChoice, "misspelt", "hub"))
-	if got := noPlace(err); got == nil || *got != (NoPlaceError{NoServers, "hub"}) {
+	if got := noPlace(err); got == nil || *got != (NoPlaceError{Reason: NoServers, Group: "hub"}) {
 		t.Errorf("Find() error = %v, want no servers with preferred group hub", err)
 	}
 }

@@ -28,6 +28,8 @@ type Request struct {
 	HasTurn bool
 	// Privilege returns the player's privilege in a group. It is optional.
 	Privilege func(group string) routing.Privilege
+	// Waking decides which world a NoPlaceError names.
+	Waking Waking
 
 	strategy routing.Strategy // the network's strategy when the search began
 }
@@ -48,11 +50,11 @@ func (r Request) way() seatrequest.Way {
 }
 
 // preferredGroup returns the group that the player waits for if no seat is found: the first group
-// that exists and is not pinned to 0 servers. If there is no such group, it returns the first group
-// that exists.
+// that exists, is not pinned to 0 servers, and is not stopped. If there is no such group, it returns
+// the first group that exists.
 func (r Request) preferredGroup(view *directory.View) string {
 	for _, group := range r.Groups {
-		if view.HasGroup(group) && !pinnedToZero(view, group) {
+		if view.HasGroup(group) && !pinnedToZero(view, group) && !view.AllStopped(group) {
 			return group
 		}
 	}
@@ -82,6 +84,8 @@ const (
 	NotPermitted
 	// PinnedToZero means that every group is pinned to 0, so no server will start.
 	PinnedToZero
+	// Stopped means that the owner has stopped the worlds that the player could join.
+	Stopped
 )
 
 var reasonTexts = map[Reason]string{
@@ -90,6 +94,7 @@ var reasonTexts = map[Reason]string{
 	AgentsUnreachable: "no agent responded",
 	NotPermitted:      "the player may not join any group",
 	PinnedToZero:      "every group is pinned to 0",
+	Stopped:           "every world is stopped",
 }
 
 // NoPlaceError is returned when no server has a seat for the player.
@@ -97,6 +102,8 @@ type NoPlaceError struct {
 	Reason Reason
 	// Group is the player's preferred group.
 	Group string
+	// World is a world that may have a seat if the player waits for it. It is optional.
+	World string
 }
 
 // Error implements error.

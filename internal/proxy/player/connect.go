@@ -4,6 +4,7 @@ package player
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"regexp"
@@ -36,6 +37,11 @@ var wrongSecret = regexp.MustCompile(`Unable to verify player details|Invalid pr
 // current server. The player must have no server yet. A failed login is recorded in c.search.
 func (c *coordinator) connect(ctx context.Context, place *placement.Place) {
 	conn, err := c.logIn(ctx, place)
+	if err != nil && c.stops.missedLogin(ctx, place.Server, err) {
+		c.search.backOff(place.Server.GetName(), c.deps.Clock.Now())
+		c.search.missedWorld = place.Server.GetName()
+		return
+	}
 	if err != nil {
 		c.search.recordFailure(place.Server.GetName(), err, c.deps.Clock.Now())
 		if name := place.Server.GetName(); name == c.search.returningTo {
@@ -63,23 +69,26 @@ func (c *coordinator) logInToAny(ctx context.Context, req moveRequest, attempts 
 	if c.drainCancelled(req) {
 		return nil, errDrainCancelled
 	}
+	for _, server := range req.avoid {
+		attempts.avoid(server)
+	}
 	var lastErr error
 	for range moveAttempts {
 		now := c.deps.Clock.Now()
 		req.placement.Exclude = attempts.excluded(now)
 		place, err := c.deps.Finder.Find(ctx, req.placement)
 		if err != nil {
-			if lastErr != nil {
-				return nil, lastErr
-			}
-			return nil, err
+			return nil, cmp.Or(lastErr, err)
 		}
 		conn, err := c.logIn(ctx, place)
 		if err == nil {
 			return relay.NewServer(c.client, place, conn), nil
 		}
-		lastErr = err
 		attempts.recordFailure(place.Server.GetName(), err, now)
+		lastErr = err
+		if req.from == "" && c.stops.missedLogin(ctx, place.Server, err) {
+			return nil, &placement.NoPlaceError{Reason: placement.NoServers, Group: place.Server.GetGroup(), World: place.Server.GetName()}
+		}
 		if req.placement.Kind == routing.ByName {
 			break
 		}
@@ -150,7 +159,7 @@ func (c *coordinator) switchTo(ctx context.Context, server *relay.Server) error 
 	c.current = server
 	c.client.Attach(server)
 	c.location.update(func(loc *Location) {
-		*loc = Location{Server: server.Name(), Spectator: server.Place().Spectator(), Queue: loc.Queue}
+		loc.Server, loc.Spectator, loc.Destination, loc.WaitingFor = server.Name(), server.Place().Spectator(), "", ""
 	})
 	// Start the server reader after the location is updated. The server's first packet may be a
 	// plugin message that queries the player's location.

@@ -6,11 +6,13 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-logr/logr"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
@@ -24,7 +26,7 @@ import (
 const configurationTimeout = 10 * time.Minute
 
 // coordinator decides which server a player is on. One goroutine owns it, and other goroutines only
-// send to its channels.
+// send to its channels and set stays.
 type coordinator struct {
 	player   *Player
 	deps     *Dependencies
@@ -37,27 +39,32 @@ type coordinator struct {
 	moves     chan moveRequest
 	transfers chan TransferRequest
 	lost      chan *relay.Server // servers that ended the connection or failed
+	stays     atomic.Bool        // the player does not want to return to a world
 
 	current    *relay.Server
 	search     *search // nil while the player is in a world
 	lastSearch *search // the last successful search
 	waits      *wait.Machine
+	stops      worldStops
 }
 
 func newCoordinator(p *Player) *coordinator {
-	return &coordinator{
+	c := &coordinator{
 		player: p, deps: p.deps, log: p.log, login: p.login, client: p.client, groups: &p.groups, location: &p.location,
 		moves: make(chan moveRequest, 1), transfers: make(chan TransferRequest, 1), lost: make(chan *relay.Server, 1),
 		waits: wait.NewMachine(p.deps.Clock, p.client),
 	}
+	c.stops.c = c
+	return c
 }
 
 // run finds the player a server, and another one whenever they leave it, until ctx ends.
 func (c *coordinator) run(ctx context.Context) {
 	defer c.leaveCurrent()
 	defer c.waits.End(wait.ForTurn)
+	defer c.waits.End(wait.ForReturn)
 	c.search = c.initialSearch()
-	c.resumeQueue()
+	c.resumeWaits()
 	c.reportDeniedGroups()
 	for c.runSearch(ctx) {
 		// Only a player whose session is ending has neither a search nor a server.
@@ -77,13 +84,17 @@ func (c *coordinator) handleEvent(ctx context.Context, moves <-chan moveRequest,
 	case req := <-transfers:
 		c.handleTransferRequest(ctx, req)
 	case server := <-c.lost:
-		c.onServerLost(server)
+		c.onServerLost(ctx, server)
 	case <-c.waits.Due():
 		c.waits.TryNext(ctx)
 	case <-c.waits.Signal(wait.ForTurn):
 		c.waits.Try(ctx, wait.ForTurn)
 	case <-c.waits.Signal(wait.ForSeat):
 		c.waits.Try(ctx, wait.ForSeat)
+	case <-c.waits.Signal(wait.ForStart):
+		c.waits.Try(ctx, wait.ForStart)
+	case <-c.waits.Signal(wait.ForReturn):
+		c.waits.Try(ctx, wait.ForReturn)
 	}
 }
 
@@ -106,8 +117,8 @@ func (c *coordinator) runSearch(ctx context.Context) bool {
 			beginHold(c)
 		case c.waits.IsDue(wait.ForSeat):
 			c.waits.Try(ctx, wait.ForSeat)
-		case c.queued() != nil:
-			// Unlike a hold, a queue has no end that a drain could wait for.
+		case c.queued() != nil || c.returning() != nil:
+			// Unlike a hold, a queue or a return can last longer than a drain could wait.
 			c.handleEvent(ctx, nil, c.transfers)
 		default:
 			c.handleEvent(ctx, nil, c.transfersDuringSearch())
@@ -132,7 +143,7 @@ func (c *coordinator) waitForWorld(ctx context.Context) bool {
 		c.lastSearch, c.search = c.search, nil
 		return true
 	case server := <-c.lost:
-		c.onServerLost(server)
+		c.onServerLost(ctx, server)
 		if c.current == nil && c.client.NeedsNewConnection() {
 			// Call checkKick before giveUp transfers the player. It sets search.refused, which the
 			// ticket carries to the proxy that continues the search.
@@ -148,7 +159,7 @@ func (c *coordinator) waitForWorld(ctx context.Context) bool {
 
 // onServerLost handles the loss of the current server. It starts a new search, or continues the
 // current search if the player had not entered the world yet.
-func (c *coordinator) onServerLost(server *relay.Server) {
+func (c *coordinator) onServerLost(ctx context.Context, server *relay.Server) {
 	if server != c.current {
 		return
 	}
@@ -158,7 +169,7 @@ func (c *coordinator) onServerLost(server *relay.Server) {
 		reason = end.Reason
 	}
 	c.log.Info("player lost the connection to the server", "server", server.Name(), "kicked", end.Kicked, "cause", end.Cause.Error())
-	name := protocol.Plain(server.Name())
+	name, stayed := protocol.Plain(server.Name()), c.timeInWorld()
 	if c.search == nil {
 		c.search = c.beginSearch(routing.ByNeed)
 		c.search.inheritExclusions(c.lastSearch, c.deps.Clock.Now())
@@ -172,22 +183,40 @@ func (c *coordinator) onServerLost(server *relay.Server) {
 	if c.client.HasEnteredWorld() {
 		c.client.ChatInNextWorld(messages.Text(messages.Fallback, name, reason))
 	}
+	c.stops.onLost(ctx, server.Place().Server, stayed)
+}
+
+// timeInWorld returns how long ago the player arrived. It is negative during a search.
+func (c *coordinator) timeInWorld() time.Duration {
+	if c.search != nil {
+		return -1
+	}
+	return c.deps.Clock.Since(c.lastSearch.arrivedAt)
 }
 
 // reportDeniedGroups queues a chat message for each group of the player's forced host that the
-// player has no permission to join. A transferred player gets no such message.
+// player has no permission to join, or that cannot start. A transferred player gets no message.
 func (c *coordinator) reportDeniedGroups() {
-	allowed := c.groups.joinable(c.search.preferredGroups)
+	view, allowed := c.deps.Store.View(), c.groups.joinable(c.search.preferredGroups)
 	for _, group := range c.search.preferredGroups {
-		if !slices.Contains(allowed, group) && !c.player.Transferred() {
+		switch {
+		case c.player.Transferred():
+		case !slices.Contains(allowed, group):
 			c.client.ChatInNextWorld(c.groups.deniedText(group))
+		case view.AllStopped(group):
+			c.client.ChatInNextWorld(messages.Text(messages.JoinStopped, c.groups.groupName(group)))
+		case !view.MayHaveSeat(group) && view.WorldToWake(group, "", nil).State() == directory.Failed:
+			c.client.ChatInNextWorld(messages.Text(messages.WakeFailed, c.groups.groupName(group)))
 		}
 	}
 }
 
 func (c *coordinator) beginSearch(kind routing.JoinKind) *search {
-	hold := time.Duration(c.deps.Store.View().Settings.GetHoldSeconds()) * time.Second
-	return newSearch(kind, c.deps.Clock.Now(), hold)
+	return newSearch(kind, c.deps.Clock.Now(), c.holdTimeout())
+}
+
+func (c *coordinator) holdTimeout() time.Duration {
+	return time.Duration(c.deps.Store.View().Settings.GetHoldSeconds()) * time.Second
 }
 
 // giveUp handles a client that cannot be moved to any server on this connection. If the client

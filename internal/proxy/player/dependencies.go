@@ -79,6 +79,7 @@ type Dependencies struct {
 	// server.
 	ReportForwarding func(server string, state agentv1alpha1.ForwardingState)
 	Held             *HeldPlayers
+	Returns          *ReturnPacer
 	Transfers        *TransferCache
 	// Handovers is set only if the clients are connections of an upstream proxy.
 	Handovers Handovers

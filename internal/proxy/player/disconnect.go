@@ -23,10 +23,10 @@ func (p *Player) Leaving() bool { return p.client.Ending() }
 func (p *Player) Disconnect(reason protocol.Text) { p.disconnect(reason, nil) }
 
 // DisconnectForShutdown disconnects the player because the proxy is stopping. Behind an upstream
-// proxy, the player may return to the same server and queue through another proxy.
+// proxy, the player may return to the same server and waits through another proxy.
 func (p *Player) DisconnectForShutdown() {
 	loc := p.Location()
-	t := &ticket.Ticket{Server: loc.Server, Queue: queuePlace(loc.Queue), Bypass: p.Bypass()}
+	t := &ticket.Ticket{Server: loc.Server, Queue: queuePlace(loc.Queue), Bypass: p.Bypass(), Wake: loc.Wake, Return: p.coordinator.pendingReturn()}
 	if t.Server == "" {
 		t.Groups = p.groups.forcedGroups()
 	}

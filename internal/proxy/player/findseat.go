@@ -3,6 +3,7 @@
 package player
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -37,13 +38,14 @@ func (c *coordinator) findPlace(ctx context.Context) (*placement.Place, error) {
 			return place, nil
 		}
 	}
-	request := c.groups.newPlacementRequest(c.search.kind)
-	groups := mergeGroups(c.search.preferredGroups, view.Settings.GetFallbackGroups())
+	if noPlace := c.awaitedWorld(view); noPlace != nil {
+		return nil, noPlace
+	}
+	request, groups := c.seatRequest(now), c.search.groups(view)
 	request.Groups = c.groups.joinable(groups)
 	if len(request.Groups) == 0 && len(groups) > 0 {
 		return nil, &placement.NoPlaceError{Reason: placement.NotPermitted, Group: groups[0]}
 	}
-	request.Exclude = c.search.excluded(now)
 	place, err := c.findOrQueue(ctx, view, request)
 	if err == nil || now.Before(c.search.deadline) || request.Kind != routing.ByChoice || c.queued() != nil {
 		return place, err
@@ -57,14 +59,48 @@ func (c *coordinator) findPlace(ctx context.Context) (*placement.Place, error) {
 	return c.deps.Finder.Find(ctx, request)
 }
 
+// awaitedWorld returns the result of an attempt that looks for no seat, because the player waits for a
+// world instead. Otherwise it returns nil.
+func (c *coordinator) awaitedWorld(view *directory.View) *placement.NoPlaceError {
+	missed := c.search.missedWorld
+	c.search.missedWorld = ""
+	switch {
+	case c.queued() != nil:
+		return nil
+	case c.waking() != nil:
+		return &placement.NoPlaceError{Group: cmp.Or(c.location.get().WaitingFor, c.waking().group)}
+	case missed != "" && !slices.Contains(c.search.waking.Except, view.GroupOf(missed)):
+		return &placement.NoPlaceError{Group: view.GroupOf(missed), World: missed}
+	}
+	return nil
+}
+
+// seatRequest returns the request for one attempt of the search, without its groups.
+func (c *coordinator) seatRequest(now time.Time) placement.Request {
+	request := c.groups.newPlacementRequest(c.search.kind)
+	request.Exclude, request.Waking = c.search.excluded(now), c.search.waking
+	// A player who has lost their server takes any seat.
+	request.Waking.KeepsOrder = request.Kind == routing.ByChoice && c.search.mayWake(now) && c.queued() == nil
+	if w := c.returning(); w != nil {
+		// The return has its own time, and the player needs no other world of that group.
+		request.Exclude = append(request.Exclude, w.world)
+		request.Waking.Except = append(slices.Clone(request.Waking.Except), w.group)
+	}
+	return request
+}
+
 // findPreviousServer tries once to get a seat on the server that the player was on before the
-// transfer. It returns nil if there is no seat.
+// transfer. It returns nil if there is no seat. A world may have begun to stop during the transfer.
 func (c *coordinator) findPreviousServer(ctx context.Context) *placement.Place {
 	name := c.search.previousServer
 	server := c.deps.Store.View().Server(name)
 	c.search.previousServer = ""
+	if server == nil {
+		c.stops.onLeft(name, 0)
+		return nil
+	}
 	// A player who stayed on a server in maintenance may have nowhere else to go.
-	if server == nil || c.groups.isDenied(server.GetGroup()) && !c.groups.underMaintenance(server.GetGroup()) {
+	if c.groups.isDenied(server.GetGroup()) && !c.groups.underMaintenance(server.GetGroup()) {
 		return nil
 	}
 	request := c.groups.newPlacementRequest(routing.ByName)
@@ -72,6 +108,9 @@ func (c *coordinator) findPreviousServer(ctx context.Context) *placement.Place {
 	place, err := c.deps.Finder.Rejoin(ctx, request)
 	if err != nil && ctx.Err() == nil {
 		c.client.ChatInNextWorld(messages.Text(messages.Fallback, protocol.Plain(name), refusalText(protocol.Plain(name), err)))
+	}
+	if _, closed := errors.AsType[*placement.NoPlaceError](err); closed || isShut(err) {
+		c.stops.onLeft(name, 0)
 	}
 	c.search.returningTo = name
 	return place
@@ -89,6 +128,8 @@ func (c *coordinator) findOrQueue(ctx context.Context, view *directory.View, req
 	noPlace, noSeat := errors.AsType[*placement.NoPlaceError](err)
 	if err == nil {
 		groups = groups[:slices.Index(groups, place.Server.GetGroup())]
+	} else if noSeat && request.Waking.KeepsOrder {
+		groups = groupsUpTo(groups, view.GroupOf(noPlace.World))
 	}
 	if joining && (err == nil || noSeat) {
 		c.queueForFirst(view, groups)
@@ -106,25 +147,31 @@ func (c *coordinator) findOrQueue(ctx context.Context, view *directory.View, req
 func (c *coordinator) checkKick(ctx context.Context) {
 	name := c.search.kickedBy
 	c.search.kickedBy = ""
-	if c.candidate(name) == nil {
+	if c.candidate(name) == nil || !c.awaitShutdown(ctx) {
 		return
 	}
+	if server := c.candidate(name); server != nil && c.answersPing(ctx, server) {
+		c.search.refused = true
+	}
+}
+
+// awaitShutdown gives a stopping server the time to close its port. It returns false if ctx has ended.
+func (c *coordinator) awaitShutdown(ctx context.Context) bool {
 	timer := c.deps.Clock.NewTimer(shutdownGrace)
 	defer timer.Stop()
 	select {
 	case <-timer.C():
+		return true
 	case <-ctx.Done():
-		return
+		return false
 	}
-	server := c.candidate(name)
-	if server == nil {
-		return
-	}
+}
+
+func (c *coordinator) answersPing(ctx context.Context, server *agentv1alpha1.DirectoryServer) bool {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	if _, err := ping.Ping(ctx, server.GetAddress(), c.login.Protocol.Number); err == nil {
-		c.search.refused = true
-	}
+	_, err := ping.Ping(ctx, server.GetAddress(), c.login.Protocol.Number)
+	return err == nil
 }
 
 // candidate returns the named server if its door is open and it is in one of the player's preferred
@@ -132,8 +179,7 @@ func (c *coordinator) checkKick(ctx context.Context) {
 func (c *coordinator) candidate(name string) *agentv1alpha1.DirectoryServer {
 	view := c.deps.Store.View()
 	server := view.Server(name)
-	groups := mergeGroups(c.search.preferredGroups, view.Settings.GetFallbackGroups())
-	if server.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_OPEN || !slices.Contains(groups, server.GetGroup()) {
+	if server.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_OPEN || !slices.Contains(c.search.groups(view), server.GetGroup()) {
 		return nil
 	}
 	return server

@@ -59,6 +59,13 @@ func (g *groupRules) newPlacementRequest(kind routing.JoinKind) placement.Reques
 	}
 }
 
+// moveToServer returns the request to move the player to one server.
+func (g *groupRules) moveToServer(name string) moveRequest {
+	req := moveRequest{target: name, placement: g.newPlacementRequest(routing.ByName)}
+	req.placement.Server = name
+	return req
+}
+
 // groupName returns the display name of a group.
 func (g *groupRules) groupName(group string) protocol.Text {
 	return protocol.Plain(g.deps.Store.View().DisplayName(group))
@@ -113,5 +120,5 @@ func mergeGroups(first, rest []string) []string {
 
 // hasQueue reports whether players can wait in a queue for the group.
 func hasQueue(view *directory.View, group string) bool {
-	return view.Group(group).GetMaxQueueLength() > 0 && !view.ScaledToZero(group)
+	return view.Group(group).GetMaxQueueLength() > 0 && !view.Closed(group)
 }

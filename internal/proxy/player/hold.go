@@ -5,6 +5,8 @@ package player
 import (
 	"context"
 	"errors"
+	"math"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -13,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player/wait"
 )
 
@@ -79,8 +82,15 @@ func (h *hold) Try(ctx context.Context) wait.Outcome {
 	if !ok {
 		return wait.Outcome{State: wait.Waiting} // The session has ended.
 	}
-	if c.queued() != nil {
+	switch {
+	case c.queued() != nil:
 		return h.continueInQueue(ctx, noPlace)
+	case c.waking() != nil || noPlace.World != "" && c.search.mayWake(c.deps.Clock.Now()):
+		return h.continueInWake(ctx, noPlace)
+	case c.returning() != nil:
+		// The player had a seat, so they are held even beyond maxHeld.
+		h.count(math.MaxInt)
+		return h.yield(ctx, noPlace)
 	}
 	name := c.groups.groupName(noPlace.Group)
 	if h.hasFailed(ctx, noPlace) {
@@ -111,16 +121,45 @@ func (h *hold) continueInQueue(ctx context.Context, noPlace *placement.NoPlaceEr
 			return wait.Outcome{State: wait.Retry}
 		}
 	}
+	h.uncount()
+	// The players of a long queue must not all search at every change of the directory.
+	h.Signal = nil
+	return h.yield(ctx, noPlace)
+}
+
+// continueInWake keeps a player at the proxy while a wakeWait looks for their seat. It begins that wait
+// if there is none.
+func (h *hold) continueInWake(ctx context.Context, noPlace *placement.NoPlaceError) wait.Outcome {
+	c, view := h.c, h.c.deps.Store.View()
+	if c.waking() == nil {
+		req := moveRequest{placement: c.groups.newPlacementRequest(c.search.kind), automatic: true, avoid: c.search.avoided()}
+		req.placement.Waking = c.search.waking
+		req.placement.Groups = slices.DeleteFunc(c.search.groups(view), func(group string) bool {
+			return c.search.kind == routing.ByChoice && c.groups.mustQueue(view, group)
+		})
+		newWorldWait(c, noPlace.World, req).begin()
+	}
+	c.search.woke, h.Signal = true, nil
+	// Even with maxHeld 0, one player must be able to wake a world.
+	if w := c.waking(); !h.count(max(1, maxHeld(view.Settings))) && c.returning() == nil {
+		c.search.waking.Except = append(c.search.waking.Except, w.group)
+		c.client.ChatInNextWorld(messages.Text(messages.HoldFull, w.name()))
+		c.waits.End(wait.ForStart)
+		return wait.Outcome{State: wait.Retry}
+	}
+	return h.yield(ctx, noPlace)
+}
+
+// yield keeps the player at the proxy, and leaves the dialog and the deadline to another wait.
+func (h *hold) yield(ctx context.Context, noPlace *placement.NoPlaceError) wait.Outcome {
+	c := h.c
 	if err := c.client.ToConfiguration(ctx); err != nil {
 		c.giveUp(ctx, err)
 		return wait.Outcome{State: wait.Done}
 	}
-	h.uncount()
-	if noPlace.Reason != placement.NotPermitted && noPlace.Reason != placement.PinnedToZero {
+	if !isClosed(noPlace) {
 		c.location.update(func(loc *Location) { loc.WaitingFor = noPlace.Group })
 	}
-	// The players of a long queue must not all search at every change of the directory.
-	h.Signal = nil
 	return wait.Outcome{State: wait.Waiting}
 }
 

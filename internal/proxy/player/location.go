@@ -3,8 +3,10 @@
 package player
 
 import (
+	"slices"
 	"sync/atomic"
 
+	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
 )
 
@@ -23,6 +25,27 @@ type Location struct {
 	Stuck bool
 	// Queue is set while the player is in the queue of a group.
 	Queue *queue.Entry
+	// QueueWorld is the world that must wake for the player's queue, if any.
+	QueueWorld string
+	// Wake is set while the player waits for a sleeping world, and Return while they wait for a world
+	// that they had to leave.
+	Wake, Return *ticket.WorldWait
+	// ReturnPlace is the place that a returning player has at the head of a queue.
+	ReturnPlace *queue.Entry
+}
+
+// AwaitedWorlds returns the worlds that the player waits for.
+func (l Location) AwaitedWorlds() []string {
+	var worlds []string
+	if l.QueueWorld != "" {
+		worlds = append(worlds, l.QueueWorld)
+	}
+	for _, w := range []*ticket.WorldWait{l.Wake, l.Return} {
+		if w != nil && !slices.Contains(worlds, w.World) {
+			worlds = append(worlds, w.World)
+		}
+	}
+	return worlds
 }
 
 // AwaitedGroup returns the group of the player's queue, or else WaitingFor.

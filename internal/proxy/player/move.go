@@ -22,13 +22,10 @@ var errQueueFull = errors.New("the queue is full")
 // handleMove moves a player who is in a world and reports the result.
 func (c *coordinator) handleMove(ctx context.Context, req moveRequest) {
 	start, view := c.deps.Clock.Now(), c.deps.Store.View()
-	err := c.moveOrQueue(ctx, view, req)
-	if _, queued := errors.AsType[*WaitingError](err); queued || errors.Is(err, errQueueFull) {
+	c.stops.wokeAgain = c.stops.wokeAgain && req.automatic
+	err := c.moveOrWait(ctx, view, req)
+	if _, waiting := errors.AsType[*WaitingError](err); waiting || errors.Is(err, errQueueFull) {
 		req.done <- err
-		return
-	}
-	if waiting := waitForStart(c, view, req, err); waiting != nil {
-		req.done <- waiting
 		return
 	}
 	if noPlace, ok := errors.AsType[*placement.NoPlaceError](err); ok && noPlace.Reason == placement.NoServers && view.ScaledToZero(noPlace.Group) {
@@ -48,6 +45,21 @@ func (c *coordinator) handleMove(ctx context.Context, req moveRequest) {
 	}
 }
 
+// moveOrWait is moveOrQueue for a target that may sleep. A wait for another group replaces a return.
+func (c *coordinator) moveOrWait(ctx context.Context, view *directory.View, req moveRequest) error {
+	err := c.moveOrQueue(ctx, view, req)
+	if noPlace, ok := errors.AsType[*placement.NoPlaceError](err); ok && view.World(noPlace.World).State() == directory.Failed {
+		return errWorldFailed
+	}
+	if waiting := waitForStart(c, view, req, err); waiting != nil {
+		err = waiting
+	}
+	if waiting, ok := errors.AsType[*WaitingError](err); ok && c.returning() != nil && c.returning().group != waiting.Group {
+		c.waits.Cancel(wait.ForReturn, c.client.QueueChat)
+	}
+	return err
+}
+
 // moveOrQueue moves a player who is in a world. If the move needs a seat in a group that is full or
 // has players in its queue, the player joins that queue, and the error is a *WaitingError. It is a
 // *SwitchError if the queue is full.
@@ -63,10 +75,17 @@ func (c *coordinator) moveOrQueue(ctx context.Context, view *directory.View, req
 	req.placement.Groups = slices.DeleteFunc(slices.Clone(req.placement.Groups), closed)
 	if len(req.placement.Groups) > 0 || req.placement.Kind == routing.ByName && !closed(queued[0]) {
 		err := c.move(ctx, req)
-		if _, noSeat := errors.AsType[*placement.NoPlaceError](err); !noSeat {
+		noPlace, noSeat := errors.AsType[*placement.NoPlaceError](err)
+		if !noSeat || noPlace.World != "" && !slices.Contains(queued, view.GroupOf(noPlace.World)) {
 			return err
 		}
 	}
+	return c.queueFor(queued, req)
+}
+
+// queueFor puts a player who is in a world into the queue of the first group, unless they are in one
+// of these queues.
+func (c *coordinator) queueFor(queued []string, req moveRequest) error {
 	switch {
 	case slices.Contains(queued, c.queued().group()):
 		c.queued().entry.SetServer(req.placement.Server)
@@ -85,11 +104,37 @@ func (c *coordinator) queuedGroups(view *directory.View, req moveRequest) []stri
 		return nil
 	}
 	groups := slices.Clone(req.placement.Groups)
-	if server := view.Server(req.placement.Server); server.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_OPEN {
-		groups = []string{server.GetGroup()}
+	if isQueueable(view, req.placement.Server) {
+		groups = []string{view.GroupOf(req.placement.Server)}
 	}
 	current := view.Server(c.current.Name()).GetGroup()
 	return slices.DeleteFunc(groups, func(group string) bool { return group == current || !hasQueue(view, group) })
+}
+
+// isQueueable reports whether a server is open, or is a world that will open when it wakes.
+func isQueueable(view *directory.View, name string) bool {
+	server := view.Server(name)
+	return server.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_OPEN || !directory.Joinable(server) && view.World(name).Wakes()
+}
+
+// moveOrEnter is the move at the end of a wait. The player may be in a world or at the proxy.
+func (c *coordinator) moveOrEnter(ctx context.Context, req moveRequest) error {
+	if c.current != nil {
+		return c.move(ctx, req)
+	}
+	server, err := c.logInToAny(ctx, req, newSearch(req.placement.Kind, c.deps.Clock.Now(), 0))
+	if err != nil {
+		return err
+	}
+	// If the server fails before the player is in its world, they look for another seat without
+	// waiting in a queue again.
+	entry := server.Place().Server
+	c.search.kind, c.search.preferredGroups = routing.ByNeed, mergeGroups([]string{entry.GetGroup()}, c.search.preferredGroups)
+	c.completeWaits(req, entry)
+	if err := c.switchTo(ctx, server); err != nil {
+		c.giveUp(ctx, err)
+	}
+	return nil
 }
 
 func (c *coordinator) move(ctx context.Context, req moveRequest) error {
@@ -115,7 +160,11 @@ func (c *coordinator) move(ctx context.Context, req moveRequest) error {
 	if err != nil {
 		return err
 	}
-	c.completeWaits(req, server.Place().Server.GetGroup())
+	c.completeWaits(req, server.Place().Server)
+	c.leaveCurrent()
+	if req.message == messages.FallbackClosing {
+		c.stops.onLeft(previous.Name(), c.timeInWorld())
+	}
 	// Start a search, so that the player gets another server if the new server fails before the
 	// player is in its world.
 	c.search = c.beginSearch(routing.ByNeed)
@@ -141,15 +190,21 @@ func (c *coordinator) drainCancelled(req moveRequest) bool {
 	return from != nil && from.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_MOVING
 }
 
-// completeWaits ends the waits of a player who is about to move to a group. A player keeps their
-// place in another group's queue only if the move was forced on them.
-func (c *coordinator) completeWaits(req moveRequest, group string) {
-	if w, ok := c.waits.Get(wait.ForStart).(*wakeWait); ok && slices.Contains(w.request.placement.Groups, group) {
+// completeWaits ends the waits of a player who is about to move to a server. A player keeps a return,
+// and their place in another group's queue, only if nobody has asked for the move.
+func (c *coordinator) completeWaits(req moveRequest, to *agentv1alpha1.DirectoryServer) {
+	if w := c.waking(); w != nil && (w.isFulfilledBy(to) || c.current == nil) {
 		c.waits.End(wait.ForStart)
 	}
-	if c.queued().group() == group {
+	if c.queued().group() == to.GetGroup() {
 		c.waits.End(wait.ForTurn)
-	} else if req.from == "" {
+	}
+	if w := c.returning(); w != nil && w.world == to.GetName() {
+		c.stops.returnedTo, c.stops.returnedAt = w.world, c.deps.Clock.Now()
+		c.waits.End(wait.ForReturn)
+	}
+	if !req.automatic {
 		c.waits.Cancel(wait.ForTurn, c.client.ChatInNextWorld)
+		c.waits.Cancel(wait.ForReturn, c.client.ChatInNextWorld)
 	}
 }

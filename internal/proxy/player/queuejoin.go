@@ -30,20 +30,19 @@ func (c *coordinator) joinQueue(request queue.Request) bool {
 	c.waits.Cancel(wait.ForStart, c.client.QueueChat)
 	c.waits.Begin(&queueWait{
 		Wait: wait.Wait{Reason: wait.ForTurn, Signal: entry.Changed(), Cancelled: messages.Text(messages.QueueLeft, c.groups.groupName(request.Group))},
-		c:    c, entry: entry, privileged: c.groups.mayJoinFull(request.Group),
+		c:    c, entry: entry, since: c.deps.Clock.Now(), privileged: c.groups.mayJoinFull(request.Group),
 	})
 	c.location.update(func(loc *Location) { loc.Queue = entry })
+	if c.deps.Store.View().Group(request.Group).GetSleeps() {
+		c.waits.Hurry(wait.ForTurn)
+	}
 	c.log.Info("player joined a queue", "group", request.Group, "priority", request.Priority)
 	return true
 }
 
 // resumeQueue gives a transferred player the place that they had on the previous proxy.
-func (c *coordinator) resumeQueue() {
-	t := c.player.ticket
-	if t == nil || t.Queue == nil {
-		return
-	}
-	request := queue.Request{Group: t.Queue.Group, Server: t.Queue.Server, Number: t.Queue.Number, Priority: t.Queue.Priority}
+func (c *coordinator) resumeQueue(place *ticket.QueuePlace) {
+	request := queue.Request{Group: place.Group, Server: place.Server, Number: place.Number, Priority: place.Priority}
 	if !hasQueue(c.deps.Store.View(), request.Group) || !c.joinQueue(request) {
 		c.client.ChatInNextWorld(messages.Text(messages.QueueLeft, c.groups.groupName(request.Group)))
 	}
@@ -56,24 +55,24 @@ func (c *coordinator) queueForFirst(view *directory.View, groups []string) {
 		return
 	}
 	if !c.joinQueue(queue.Request{Group: groups[i]}) {
-		c.giveUpQueue(groups[i], messages.Text(messages.HoldFull, c.groups.groupName(groups[i])))
+		c.search.queueEnded = true
+		c.giveUpGroup(groups[i], messages.Text(messages.HoldFull, c.groups.groupName(groups[i])))
 	}
 }
 
-// giveUpQueue continues the search without a place in the group's queue. The player is held only if
+// giveUpGroup continues the search after a wait for the group has failed. The player is held only if
 // another group can take them. They see the reason in the chat, or when the search fails.
-func (c *coordinator) giveUpQueue(group string, reason protocol.Text) {
+func (c *coordinator) giveUpGroup(group string, reason protocol.Text) {
 	view := c.deps.Store.View()
 	canTake := func(other string) bool {
-		return other != group && view.HasGroup(other) && !view.ScaledToZero(other) && !c.groups.mustQueue(view, other)
+		return other != group && view.HasGroup(other) && !view.Closed(other) && !c.groups.mustQueue(view, other)
 	}
-	if others := c.groups.joinable(mergeGroups(c.search.preferredGroups, view.Settings.GetFallbackGroups())); slices.ContainsFunc(others, canTake) {
+	if others := c.groups.joinable(c.search.groups(view)); slices.ContainsFunc(others, canTake) {
 		// A held player counts as demand for the first group.
 		c.search.preferredGroups = slices.DeleteFunc(others, func(other string) bool { return !canTake(other) })
 	} else {
 		c.search.deadline = c.deps.Clock.Now()
 	}
-	c.search.queueEnded = true
 	c.search.setReason(reason)
 	c.client.ChatInNextWorld(reason)
 }

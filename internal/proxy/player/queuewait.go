@@ -7,9 +7,10 @@ import (
 	"errors"
 	"math"
 	"strconv"
+	"time"
 
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/backend"
@@ -32,6 +33,7 @@ type queueWait struct {
 	wait.Wait
 	c        *coordinator
 	entry    *queue.Entry
+	since    time.Time
 	failures int
 	// privileged is set if the player had the permission to join a full group when the wait began.
 	privileged bool
@@ -62,7 +64,7 @@ func (w *queueWait) Try(ctx context.Context) wait.Outcome {
 		return wait.Fail(*end)
 	}
 	if w.mayAskForSeat(status) {
-		err := w.takeTurn(ctx, w.turnRequest(status))
+		err := c.moveOrEnter(ctx, w.turnRequest(status))
 		if err == nil {
 			return wait.Outcome{State: wait.Done}
 		}
@@ -70,14 +72,14 @@ func (w *queueWait) Try(ctx context.Context) wait.Outcome {
 			return wait.Fail(*end)
 		}
 	}
-	return wait.Outcome{State: wait.Waiting, Display: w.display(status)}
+	return wait.Outcome{State: wait.Waiting, Display: w.display(status, w.wakeWorld(status))}
 }
 
 // Finish implements wait.Case.
 func (w *queueWait) Finish(outcome wait.Outcome) {
 	c := w.c
 	w.entry.Leave()
-	c.location.update(func(loc *Location) { loc.Queue = nil })
+	c.location.update(func(loc *Location) { loc.Queue, loc.QueueWorld = nil, "" })
 	if outcome.State != wait.Failed {
 		return
 	}
@@ -90,7 +92,8 @@ func (w *queueWait) Finish(outcome wait.Outcome) {
 	}
 	c.log.Info("player lost their place in a queue", "group", w.group(), "cause", outcome.Message.String())
 	if w.atProxy() {
-		c.giveUpQueue(w.group(), outcome.Message)
+		c.search.queueEnded = true
+		c.giveUpGroup(w.group(), outcome.Message)
 	} else {
 		c.client.QueueChat(outcome.Message)
 	}
@@ -98,33 +101,32 @@ func (w *queueWait) Finish(outcome wait.Outcome) {
 
 func (w *queueWait) atProxy() bool { return w.c.current == nil }
 
-// takeTurn moves the player to a server of the group.
-func (w *queueWait) takeTurn(ctx context.Context, req moveRequest) error {
-	c := w.c
-	if !w.atProxy() {
-		return c.move(ctx, req)
+// wakeWorld names the world that must start before the player can get a seat, and returns it. The
+// permissions of players far back are not checked, so only those near the head wake a world.
+func (w *queueWait) wakeWorld(status queue.Status) directory.World {
+	view, request := w.c.deps.Store.View(), w.entry.Request()
+	var world directory.World
+	switch {
+	case !view.Group(request.Group).GetSleeps() || !w.isChecked(status) || !w.c.groups.mayJoin(request.Group):
+	case request.Server != "":
+		world = view.World(request.Server)
+	case !view.MayHaveSeat(request.Group):
+		world = view.WorldToWake(request.Group, w.c.location.get().QueueWorld, nil)
 	}
-	server, err := c.logInToAny(ctx, req, newSearch(routing.ByChoice, c.deps.Clock.Now(), 0))
-	if err != nil {
-		return err
-	}
-	// If the server fails before the player is in its world, they look for another seat without
-	// waiting again.
-	c.search.kind, c.search.preferredGroups = routing.ByNeed, mergeGroups([]string{w.group()}, c.search.preferredGroups)
-	c.waits.End(wait.ForTurn)
-	if err := c.switchTo(ctx, server); err != nil {
-		c.giveUp(ctx, err)
-	}
-	return nil
+	w.c.location.update(func(loc *Location) { loc.QueueWorld = world.Name })
+	return world
 }
 
-// display shows nothing until the position is known.
-func (w *queueWait) display(status queue.Status) wait.Display {
+// display shows nothing until the position is known. A world that is waking adds its progress.
+func (w *queueWait) display(status queue.Status, world directory.World) wait.Display {
 	if status.Position == 0 {
 		return wait.Display{}
 	}
 	name := w.c.groups.groupName(w.group())
 	position := positionText(messages.QueuePosition, name, status)
+	if world.Name != "" && world.State() != directory.Running {
+		position = protocol.Text{Extra: []protocol.Text{position, protocol.Plain(". "), startProgress(world, w.c.deps.Clock.Since(w.since))}}
+	}
 	if w.atProxy() {
 		return w.c.search.dialog(name, position, w.c.player.joinedAt)
 	}
@@ -144,9 +146,11 @@ func (w *queueWait) queueEnd(status queue.Status) *protocol.Text {
 	switch {
 	case !view.HasGroup(request.Group) || view.ScaledToZero(request.Group):
 		return new(messages.Text(messages.JoinClosed, name))
+	case view.AllStopped(request.Group):
+		return new(messages.Text(messages.JoinStopped, name))
 	case !hasQueue(view, request.Group):
 		return new(messages.Text(messages.QueueClosed, name))
-	case request.Server != "" && view.Server(request.Server).GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_OPEN:
+	case request.Server != "" && !isQueueable(view, request.Server):
 		return new(messages.Text(messages.JoinClosed, protocol.Plain(request.Server)))
 	case w.isChecked(status) && w.c.groups.isDenied(request.Group):
 		return new(w.c.groups.deniedText(request.Group))

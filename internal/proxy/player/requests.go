@@ -10,6 +10,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
+	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
@@ -25,11 +26,15 @@ type moveRequest struct {
 	target    string       // used in logs and messages
 	// skipsQueue is set if staff sent the player.
 	skipsQueue bool
+	// automatic is set if neither the player nor anybody else has asked for the move.
+	automatic bool
+	avoid     []string // servers to skip
 }
 
 var (
 	errBusy           = errors.New("the player is already being moved")
 	errDrainCancelled = errors.New("the server is no longer being drained")
+	errWorldFailed    = errors.New("the world cannot start")
 	errDenied         = errors.New("the player may not join the group")
 )
 
@@ -45,10 +50,12 @@ func (e *SwitchError) Error() string { return e.Reason.String() }
 // Unwrap returns the cause.
 func (e *SwitchError) Unwrap() error { return e.Cause }
 
-// WaitingError means that the player was not moved yet, but waits for a group to start a server
-// or in its queue. The player is told.
+// WaitingError means that the player was not moved yet, but waits for a group or a world to start,
+// or in a queue. The player is told.
 type WaitingError struct {
 	Group string
+	// World is set if the player waits for a world of the group.
+	World string
 	// Seconds is the time until the wait ends.
 	Seconds int
 	// Queued is set if the player is in the group's queue, which has no time limit.
@@ -59,6 +66,9 @@ type WaitingError struct {
 func (e *WaitingError) Error() string {
 	if e.Queued {
 		return fmt.Sprintf("the player is in the queue of group %s, and will be moved in turn", e.Group)
+	}
+	if e.World != "" {
+		return fmt.Sprintf("world %s is starting; the player will be moved if it is ready within %d seconds", e.World, e.Seconds)
 	}
 	return fmt.Sprintf("group %s is starting; the player will be moved if a server is ready within %d seconds", e.Group, e.Seconds)
 }
@@ -74,12 +84,12 @@ func (p *Player) MoveOffClosedGroup(server string) {
 
 func (p *Player) requestMoveOff(server string, message messages.Key) {
 	select {
-	case p.coordinator.moves <- moveRequest{placement: p.groups.newPlacementRequest(routing.ByNeed), from: server, message: message}:
+	case p.coordinator.moves <- moveRequest{placement: p.groups.newPlacementRequest(routing.ByNeed), from: server, message: message, automatic: true}:
 	default:
 	}
 }
 
-// Switch moves the player to a server, or to any server of a group. If it returns a *SwitchError,
+// Switch moves the player to a server or world, or to any server of a group. If it returns a *SwitchError,
 // the player was not moved. If it returns a *WaitingError, the player may be moved later.
 func (p *Player) Switch(ctx context.Context, target string) error {
 	return p.requestSwitch(ctx, moveRequest{target: target})
@@ -93,12 +103,15 @@ func (p *Player) SwitchPastQueue(ctx context.Context, target string) error {
 func (p *Player) requestSwitch(ctx context.Context, req moveRequest) error {
 	view, target := p.deps.Store.View(), req.target
 	switch {
-	case view.Server(target) != nil:
+	case view.GroupOf(target) != "":
 		if p.Location().Server == target {
 			return &SwitchError{Reason: messages.Text(messages.JoinHere, protocol.Plain(target))}
 		}
-		if group := view.Server(target).GetGroup(); !p.groups.mayJoin(group) {
+		if group := view.GroupOf(target); !p.groups.mayJoin(group) {
 			return p.groups.deniedError(group)
+		}
+		if view.World(target).State() == directory.Stopped {
+			return &SwitchError{Reason: messages.Text(messages.JoinStopped, protocol.Plain(target))}
 		}
 		req.placement = p.groups.newPlacementRequest(routing.ByName)
 		req.placement.Server = target
@@ -122,7 +135,7 @@ func (p *Player) Send(ctx context.Context, to commands.Target) *protocol.Text {
 		err = p.Switch(ctx, to.Name)
 	} else {
 		req := moveRequest{target: strings.Join(to.Groups, ", "), placement: p.groups.newPlacementRequest(routing.ByChoice)}
-		req.placement.Groups = to.Groups
+		req.placement.Groups, req.placement.Waking.KeepsOrder = to.Groups, true
 		err = p.submitMove(ctx, req)
 	}
 	if _, waiting := errors.AsType[*WaitingError](err); err == nil || waiting {

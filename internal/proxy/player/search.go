@@ -51,6 +51,11 @@ type search struct {
 	hasReason  bool // whether reason is set
 	refused    bool // a server refused this particular player, for example by a ban
 	queueEnded bool // the player lost their place in a queue or found it full, and joins no other
+	// waking holds the groups that the player has waited for in vain.
+	waking placement.Waking
+	woke   bool // the player has waited for a world during this search
+	// missedWorld is a world that stopped during the last login. The next attempt waits for it.
+	missedWorld string
 	// kickedBy is the server that last kicked the player. It is empty if there was no kick, or once
 	// checkKick has examined the kick.
 	kickedBy string
@@ -70,6 +75,11 @@ type exclusion struct {
 
 func newSearch(kind routing.JoinKind, now time.Time, hold time.Duration) *search {
 	return &search{kind: kind, holdTimeout: hold, deadline: now.Add(hold), exclusions: map[string]exclusion{}}
+}
+
+// groups returns the groups in which the player looks for a seat, in order.
+func (s *search) groups(view *directory.View) []string {
+	return mergeGroups(s.preferredGroups, view.Settings.GetFallbackGroups())
 }
 
 // avoid excludes a server that refused the player or was lost.
@@ -93,6 +103,18 @@ func (s *search) backOff(server string, now time.Time) {
 	entry.until = now.Add(min(backoffInitial<<min(entry.failures, 8), backoffMax))
 	entry.failures++
 	s.exclusions[server] = entry
+}
+
+// expectRestart lifts the exclusion of a server that stops, apart from a short pause. The player may
+// join the next server of that name, even if they never saw the directory without this one.
+func (s *search) expectRestart(server string, now time.Time) {
+	s.exclusions[server] = exclusion{until: now.Add(backoffInitial)}
+}
+
+// mayWake reports whether the player may begin to wait for a world. A player whom a server has refused
+// would otherwise wake one world after another.
+func (s *search) mayWake(now time.Time) bool {
+	return !s.refused && (!s.woke || now.Before(s.deadline))
 }
 
 // pruneExclusions drops the exclusions of servers that are removed or closed. A server that opens
@@ -154,13 +176,19 @@ func (s *search) recordFailure(server string, err error, now time.Time) {
 // group is available to the player, or when a server refused the player and no other server is
 // left.
 func (s *search) hasFailed(noPlace *placement.NoPlaceError, now time.Time) bool {
-	return !now.Before(s.deadline) || noPlace.Reason == placement.NotPermitted || noPlace.Reason == placement.PinnedToZero ||
-		s.refused && noPlace.Reason == placement.NoServers
+	return !now.Before(s.deadline) || isClosed(noPlace) || s.refused && noPlace.Reason == placement.NoServers
+}
+
+// isClosed reports whether waiting cannot get the player a seat.
+func isClosed(noPlace *placement.NoPlaceError) bool {
+	return noPlace.Reason == placement.NotPermitted || noPlace.Reason == placement.PinnedToZero || noPlace.Reason == placement.Stopped
 }
 
 // failureMessage returns the disconnect message of a failed search.
 func (s *search) failureMessage(noPlace *placement.NoPlaceError, group protocol.Text) protocol.Text {
 	switch {
+	case noPlace.Reason == placement.Stopped:
+		return messages.Text(messages.JoinStopped, group)
 	case s.hasReason:
 		return s.reason
 	case noPlace.Reason == placement.NotPermitted:
@@ -191,18 +219,24 @@ func refusalText(name protocol.Text, err error) protocol.Text {
 	if _, ok := errors.AsType[*backend.ForwardingError](err); ok {
 		return messages.Text(messages.JoinUnsafe, name)
 	}
+	if errors.Is(err, errWorldFailed) {
+		return messages.Text(messages.WakeFailed, name)
+	}
 	if _, refused := errors.AsType[*seatrequest.Refusal](err); refused {
 		return messages.Text(messages.JoinFull, name)
 	}
-	noPlace, ok := errors.AsType[*placement.NoPlaceError](err)
-	if ok && noPlace.Reason == placement.NoSeats {
-		return messages.Text(messages.JoinFull, name)
-	}
-	if ok && noPlace.Reason == placement.PinnedToZero {
-		return messages.Text(messages.JoinClosed, name)
-	}
-	if ok && noPlace.Reason == placement.NoServers {
-		return messages.Text(messages.JoinNone)
+	if noPlace, ok := errors.AsType[*placement.NoPlaceError](err); ok {
+		switch noPlace.Reason {
+		case placement.NoSeats:
+			return messages.Text(messages.JoinFull, name)
+		case placement.PinnedToZero:
+			return messages.Text(messages.JoinClosed, name)
+		case placement.Stopped:
+			return messages.Text(messages.JoinStopped, name)
+		case placement.NoServers:
+			return messages.Text(messages.JoinNone)
+		case placement.AgentsUnreachable, placement.NotPermitted:
+		}
 	}
 	return messages.Text(messages.JoinFailed, name, messages.Text(messages.JoinUnreachable))
 }

@@ -40,7 +40,7 @@ func (c *coordinator) initialSearch() *search {
 		return s
 	}
 	kind := routing.ByChoice
-	if t.Server != "" || len(t.Avoid) > 0 {
+	if t.Server != "" || len(t.Avoid) > 0 || t.Return != nil {
 		kind = routing.ByNeed
 	}
 	s := c.beginSearch(kind)
@@ -53,6 +53,20 @@ func (c *coordinator) initialSearch() *search {
 	}
 	s.refused = t.Refused
 	return s
+}
+
+// resumeWaits continues the waits that a transferred player had on the previous proxy.
+func (c *coordinator) resumeWaits() {
+	t := cmp.Or(c.player.ticket, &ticket.Ticket{})
+	if t.Queue != nil {
+		c.resumeQueue(t.Queue)
+	}
+	if t.Wake != nil && !t.Wake.ForSeat {
+		c.resumeWake(t.Wake)
+	}
+	if t.Return != nil {
+		beginReturn(c, t.Return.World, t.Return.Since, t.Return.Until)
+	}
 }
 
 // handlePendingTransfer carries out the pending transfer request, if there is one. It returns true
@@ -69,7 +83,7 @@ func (c *coordinator) handlePendingTransfer(ctx context.Context) bool {
 // transfersDuringSearch returns the requests that may interrupt a search. Behind Velocity, a player
 // who has or had a server first reaches a world, because their registries may be incomplete, and
 // older builds ignore a disconnect in a second configuration (Velocity issue 1603). runSearch makes an
-// exception for a queue.
+// exception for a queue and a return.
 func (c *coordinator) transfersDuringSearch() <-chan TransferRequest {
 	if c.deps.behindUpstream() && (c.current != nil || c.client.HasEnteredWorld()) {
 		return nil
@@ -113,6 +127,7 @@ func (c *coordinator) buildTicket() ticket.Ticket {
 	t := ticket.Ticket{
 		Profile: c.login.Profile, Authentication: c.groups.identity.Authentication, Address: c.player.address,
 		Network: c.deps.Store.View().Settings.GetNetwork(), Queue: queuePlace(c.location.get().Queue), Bypass: c.player.Bypass(),
+		Wake: c.location.get().Wake, Return: c.pendingReturn(),
 	}
 	if c.current != nil {
 		t.Server = c.current.Name()
@@ -128,7 +143,7 @@ func (c *coordinator) buildTicket() ticket.Ticket {
 		}
 	}
 	t.PendingChat = c.client.PendingChat()
-	if w, ok := c.waits.Get(wait.ForStart).(*wakeWait); ok {
+	if w := c.waking(); w != nil && t.Wake == nil {
 		t.PendingChat = append(t.PendingChat, w.Cancelled)
 	}
 	return t

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
@@ -17,77 +18,138 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/player/wait"
 )
 
-// wakeWait is a move that waits until a sleeping group has started a server. The player keeps
-// playing and is reported as demand of the group, like a held player. The wait does not count
-// against maxHeld, so that it cannot take the place of a player who has no server.
+// wakeWait is a move that waits until a sleeping group or world has started a server. The player is
+// reported as demand. A player on a server keeps playing and does not count against maxHeld, so that
+// they cannot take the place of a player who has no server. Only a world is also awaited at the proxy.
 type wakeWait struct {
 	wait.Wait
 	c       *coordinator
 	group   string
 	request moveRequest
+	since   time.Time
 	// The last attempt began at triedAt and failed with err.
 	triedAt time.Time
 	err     error
+
+	// world is the world that the player waits for. It is empty if the group is Ephemeral.
+	world string
+}
+
+// waking returns the player's wait for a sleeping group or world, or nil.
+func (c *coordinator) waking() *wakeWait {
+	w, _ := c.waits.Get(wait.ForStart).(*wakeWait)
+	return w
+}
+
+func newWakeWait(c *coordinator, group string, req moveRequest) *wakeWait {
+	w := &wakeWait{c: c, group: group, request: req, since: c.deps.Clock.Now()}
+	w.Wait = wait.Wait{Reason: wait.ForStart, Deadline: w.since.Add(c.holdTimeout()), Cancelled: messages.Text(messages.WakeCancelled, w.name())}
+	return w
 }
 
 // waitForStart handles a requested move that failed with err. If it found no seat and one of its
-// groups sleeps, the player waits for that group. Otherwise the result is nil. view must be from
+// groups or worlds sleeps, the player waits for that. Otherwise the result is nil. view must be from
 // before the move, or a server that has opened since then would cause a refusal.
 func waitForStart(c *coordinator, view *directory.View, req moveRequest, err error) *WaitingError {
-	if _, noSeat := errors.AsType[*placement.NoPlaceError](err); !noSeat || req.done == nil {
+	noPlace, noSeat := errors.AsType[*placement.NoPlaceError](err)
+	if !noSeat {
 		return nil
 	}
-	// A repeated request keeps its deadline.
-	w, ok := c.waits.Get(wait.ForStart).(*wakeWait)
-	if !ok || !slices.Contains(req.placement.Groups, w.group) {
+	w := c.waking()
+	switch {
+	case req.done == nil:
+		c.wakeFallback(req, noPlace.World)
+		return nil
+	case w != nil && w.isRepeatedBy(req): // A repeated request keeps its deadline.
+	case noPlace.World != "":
+		w = newWorldWait(c, noPlace.World, req)
+		w.begin()
+	default:
 		i := slices.IndexFunc(req.placement.Groups, func(group string) bool { return view.Wakes(group, c.current.Name()) })
 		if i < 0 {
 			return nil
 		}
-		w = &wakeWait{c: c, group: req.placement.Groups[i], request: req}
-		w.Wait = wait.Wait{
-			Reason:    wait.ForStart,
-			Deadline:  c.deps.Clock.Now().Add(time.Duration(view.Settings.GetHoldSeconds()) * time.Second),
-			Cancelled: messages.Text(messages.WakeCancelled, c.groups.groupName(w.group)),
-		}
-		c.waits.Begin(w)
-		c.location.update(func(loc *Location) { loc.WaitingFor = w.group })
-		c.log.Info("player waits for a group to start", "group", w.group)
+		w = newWakeWait(c, req.placement.Groups[i], req)
+		w.begin()
 	}
 	left := max(1, int(math.Ceil(w.Deadline.Sub(c.deps.Clock.Now()).Seconds())))
-	c.client.QueueChat(messages.Text(messages.WakeStarting, c.groups.groupName(w.group), protocol.Plain(strconv.Itoa(left))))
-	return &WaitingError{Group: w.group, Seconds: left}
+	c.client.QueueChat(messages.Text(messages.WakeStarting, w.name(), protocol.Plain(strconv.Itoa(left))))
+	return &WaitingError{Group: w.group, World: w.world, Seconds: left}
 }
 
-// Try implements wait.Case. Full servers do not end the wait, because the group may start another one.
+func (w *wakeWait) isRepeatedBy(req moveRequest) bool {
+	asked, before := req.placement, w.request.placement
+	return w.request.from == "" && asked.Server == before.Server && (asked.Server != "" || slices.Contains(asked.Groups, w.group))
+}
+
+func (w *wakeWait) isFulfilledBy(server *agentv1alpha1.DirectoryServer) bool {
+	return w.request.placement.Server == server.GetName() || slices.Contains(w.request.placement.Groups, server.GetGroup())
+}
+
+func (w *wakeWait) begin() {
+	c := w.c
+	c.waits.Begin(w)
+	if w.world != "" {
+		c.waits.Hurry(wait.ForStart)
+	}
+	w.report(w.group)
+	c.log.Info("player waits for a group to start", "group", w.group, "world", w.world)
+}
+
+// report makes the player demand of a group, and of the world if there is one.
+func (w *wakeWait) report(group string) {
+	w.c.location.update(func(loc *Location) { loc.WaitingFor, loc.Wake = group, w.describe(loc.Wake) })
+}
+
+// name returns what the player has asked for.
+func (w *wakeWait) name() protocol.Text {
+	if server := w.request.placement.Server; server != "" {
+		return protocol.Plain(server)
+	}
+	return w.c.groups.groupName(w.group)
+}
+
+// Try implements wait.Case. Full servers do not end the wait for an Ephemeral group, because the group
+// may start another one.
 func (w *wakeWait) Try(ctx context.Context) wait.Outcome {
 	c, req := w.c, w.request
 	w.triedAt, w.err = c.deps.Clock.Now(), errDenied
-	req.placement.Groups = c.groups.joinable(req.placement.Groups)
-	if !slices.Contains(req.placement.Groups, w.group) {
+	if !c.groups.mayJoin(w.group) {
 		return wait.Fail(c.groups.deniedText(w.group))
 	}
-	w.err = c.move(ctx, req)
-	view, name := c.deps.Store.View(), c.groups.groupName(w.group)
-	_, noSeat := errors.AsType[*placement.NoPlaceError](w.err)
+	req.placement.Groups, req.placement.Waking.Awaited = c.groups.joinable(req.placement.Groups), w.world
+	changed := c.deps.Store.Changed()
+	w.err = c.moveOrEnter(ctx, req)
+	view := c.deps.Store.View()
+	noPlace, noSeat := errors.AsType[*placement.NoPlaceError](w.err)
 	switch {
 	case w.err == nil:
 		return wait.Outcome{State: wait.Done}
 	case !noSeat:
-		return wait.Fail(refusalText(name, w.err))
+		return wait.Fail(refusalText(w.name(), w.err))
 	case !view.HasGroup(w.group) || view.ScaledToZero(w.group):
-		return wait.Fail(messages.Text(messages.JoinClosed, name))
+		return wait.Fail(messages.Text(messages.JoinClosed, w.name()))
+	case w.world != "":
+		w.Signal = changed
+		return w.continueForWorld(view, noPlace)
 	}
-	return wait.Outcome{State: wait.Waiting, Message: messages.Text(messages.HoldEnded, name)}
+	return wait.Outcome{State: wait.Waiting, Message: messages.Text(messages.HoldEnded, w.name())}
 }
 
 // Finish implements wait.Case.
 func (w *wakeWait) Finish(outcome wait.Outcome) {
 	c := w.c
-	c.location.update(func(loc *Location) { loc.WaitingFor = "" })
-	if outcome.State == wait.Failed {
-		c.log.Info("player stopped waiting for a group", "group", w.group, "cause", w.err.Error())
-		c.deps.Metrics.Switched(c.deps.Clock.Since(w.triedAt), w.err)
-		c.client.QueueChat(outcome.Message)
+	c.location.update(func(loc *Location) { loc.WaitingFor, loc.Wake = "", nil })
+	c.waits.Hurry(wait.ForSeat)
+	if outcome.State != wait.Failed || w.request.from != "" {
+		return
 	}
+	c.log.Info("player stopped waiting for a group", "group", w.group, "world", w.world, "cause", outcome.Message.String())
+	if c.current == nil {
+		c.search.waking.Except = append(c.search.waking.Except, w.group)
+		c.giveUpGroup(w.group, outcome.Message)
+		return
+	}
+	c.deps.Metrics.Switched(c.deps.Clock.Since(w.triedAt), w.err)
+	c.client.QueueChat(outcome.Message)
 }

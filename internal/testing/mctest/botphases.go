@@ -318,6 +318,7 @@ func (b *Bot) handleSystemChat(payload []byte) error {
 		return err
 	}
 	if position != protocol.InChat {
+		b.showInActionBar(text)
 		return nil
 	}
 	line := text.String()

@@ -19,6 +19,20 @@ type clientState struct {
 	pluginMessages []protocol.PluginMessage
 	commands       []string
 	dialog         dialogState
+	actionBar      string
+}
+
+func (s *clientState) showInActionBar(text protocol.Text) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.actionBar = text.String()
+}
+
+// ActionBar returns the last text that was shown above the hotbar.
+func (s *clientState) ActionBar() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.actionBar
 }
 
 // handlePluginMessage records a plugin message from the server.

@@ -22,20 +22,21 @@ import (
 
 // Agent is the fake agent of one server.
 type Agent struct {
-	server    string
-	http      *httptest.Server
-	once      sync.Once
-	closed    chan struct{}
-	mu        sync.Mutex
-	playable  int
-	slots     int
-	online    func() []string
-	refusal   *seatrequest.Refusal
-	granted   map[string]seatrequest.Request
-	next      int
-	requests  int
-	renewals  int
-	peakTaken int
+	server     string
+	http       *httptest.Server
+	once       sync.Once
+	closed     chan struct{}
+	mu         sync.Mutex
+	playable   int
+	slots      int
+	online     func() []string
+	refusal    *seatrequest.Refusal
+	granted    map[string]seatrequest.Request
+	next       int
+	requests   int
+	refuseFrom int
+	renewals   int
+	peakTaken  int
 }
 
 // Config describes the server.
@@ -83,10 +84,13 @@ func (a *Agent) Address() string { return strings.TrimPrefix(a.http.URL, "http:/
 
 // SetRefusal makes the agent refuse all seat requests with the given refusal. nil restores normal
 // behavior.
-func (a *Agent) SetRefusal(refusal *seatrequest.Refusal) {
+func (a *Agent) SetRefusal(refusal *seatrequest.Refusal) { a.RefuseAfter(0, refusal) }
+
+// RefuseAfter is SetRefusal from the time at which the agent has granted that many seats.
+func (a *Agent) RefuseAfter(seats int, refusal *seatrequest.Refusal) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.refusal = refusal
+	a.refusal, a.refuseFrom = refusal, seats
 }
 
 // Requests returns the number of seat requests received.
@@ -150,7 +154,7 @@ func (a *Agent) reserve(w http.ResponseWriter, r *http.Request) {
 func (a *Agent) checkLimits(request seatrequest.Request) *seatrequest.Refusal {
 	taken := a.taken()
 	switch {
-	case a.refusal != nil:
+	case a.refusal != nil && a.next >= a.refuseFrom:
 		return a.refusal
 	case request.Server != a.server:
 		return &seatrequest.Refusal{Reason: seatrequest.WrongServer, Message: "this is " + a.server}

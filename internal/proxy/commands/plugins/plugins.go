@@ -151,12 +151,11 @@ func (h *Handler) getServer(via player.ServerConn, _ bungee.Request) result {
 	return h.respond(via, bungee.GetServerResponse(via.Server()))
 }
 
-// resolveTarget returns the lower-case form of a server or group name, and whether it exists.
+// resolveTarget returns the lower-case form of a server, world or group name, and whether it exists.
 // Kubernetes names are lower case, but plugins may use any case.
 func (h *Handler) resolveTarget(name string) (string, bool) {
 	name = strings.ToLower(name)
-	view := h.Store.View()
-	return name, view.Server(name) != nil || view.HasGroup(name)
+	return name, h.Store.View().HasTarget(name)
 }
 
 // serversOf returns the names of the servers that target refers to. target is the name of a server

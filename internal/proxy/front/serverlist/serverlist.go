@@ -7,6 +7,7 @@ package serverlist
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
@@ -16,6 +17,8 @@ import (
 type Info struct {
 	// MOTD is the message of the day. It may contain the tags that messages.Markup supports.
 	MOTD string
+	// Notice replaces the second line of the MOTD, which is the last that clients show. It is optional.
+	Notice *protocol.Text
 	// Favicon is an optional image as a data URL.
 	Favicon string
 	// Online is the number of players on the whole network.
@@ -65,6 +68,9 @@ func Serve(conn *protocol.Conn, protocols *protocol.Table, client int32, getInfo
 // then the formatting of the MOTD.
 func (info Info) json(protocols *protocol.Table, client int32) string {
 	motd := messages.Markup(info.MOTD)
+	if info.Notice != nil {
+		motd = withNotice(motd, *info.Notice)
+	}
 	response := info.encode(protocols, client, motd)
 	if len(response) > maxResponse && info.Favicon != "" {
 		info.Favicon = ""
@@ -74,6 +80,23 @@ func (info Info) json(protocols *protocol.Table, client int32) string {
 		return info.encode(protocols, client, protocol.Plain(motd.String()))
 	}
 	return response
+}
+
+// withNotice returns the first line of a result of messages.Markup, and the notice below it.
+func withNotice(motd, notice protocol.Text) protocol.Text {
+	if notice.Translate != "" {
+		// Tools that read the server list know no translations.
+		notice = protocol.Text{Text: notice.String(), Color: "gray"}
+	}
+	var parts []protocol.Text
+	for _, part := range append([]protocol.Text{protocol.Plain(motd.Text)}, motd.Extra...) {
+		var isLast bool
+		part.Text, _, isLast = strings.Cut(part.Text, "\n")
+		if parts = append(parts, part); isLast {
+			break
+		}
+	}
+	return protocol.Text{Extra: append(parts, protocol.Plain("\n"), notice)}
 }
 
 // encode encodes the status response as JSON. client is the client's protocol number. If it is

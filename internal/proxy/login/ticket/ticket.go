@@ -92,6 +92,9 @@ type Ticket struct {
 	Queue *QueuePlace
 	// Bypass holds the maintenances that the player has bypassed.
 	Bypass Bypass
+	// Wake is the player's wait for a sleeping world, and Return their wait for a world that they had
+	// to leave. Both are optional, and older proxies ignore them.
+	Wake, Return *WorldWait
 
 	// ID and Expires are set by Seal.
 	ID      uuid.UUID
@@ -106,6 +109,18 @@ type QueuePlace struct {
 	// Number is 0 if no manager has assigned one.
 	Number   int64 `json:"number,omitempty"`
 	Priority bool  `json:"priority,omitempty"`
+}
+
+// WorldWait is a wait for a world. It must not be modified.
+type WorldWait struct {
+	World string `json:"world"`
+	// Groups are the groups in which any server will do. They are empty if the player wants only World.
+	Groups []string  `json:"groups,omitempty"`
+	Since  time.Time `json:"since"`
+	Until  time.Time `json:"until"`
+	// ForSeat is set if the player waits only because they need a seat. The next proxy finds that out
+	// itself.
+	ForSeat bool `json:"forSeat,omitempty"`
 }
 
 // Bypass holds the running maintenances that a player has bypassed. They are not checked again, so
@@ -136,6 +151,8 @@ type wireTicket struct {
 	Retries       int                 `json:"refusals,omitempty"`
 	Queue         *QueuePlace         `json:"queue,omitempty"`
 	Bypass        Bypass              `json:"bypass,omitzero"`
+	Wake          *WorldWait          `json:"wake,omitempty"`
+	Return        *WorldWait          `json:"return,omitempty"`
 }
 
 type key []byte
@@ -200,7 +217,7 @@ func (t Ticket) encodeAndSign(keys []key) ([]byte, error) {
 		UUID: t.Profile.ID, Name: t.Profile.Name, Properties: t.Profile.Properties,
 		Authenticated: t.Authentication == permissions.Authenticated,
 		Server:        t.Server, Groups: t.Groups, Avoid: t.Avoid, Refused: t.Refused, Hops: t.Hops, Retries: t.Retries,
-		Queue: t.Queue, Bypass: t.Bypass,
+		Queue: t.Queue, Bypass: t.Bypass, Wake: t.Wake, Return: t.Return,
 	}
 	if t.Reason != nil {
 		w.Reason = t.Reason.JSON(textProtocol)
@@ -273,6 +290,7 @@ func (w wireTicket) ticket() (*Ticket, error) {
 		Profile: protocol.Profile{ID: w.UUID, Name: w.Name, Properties: w.Properties},
 		Network: w.Network, Address: w.Address, Server: w.Server, Groups: w.Groups, Avoid: w.Avoid,
 		Refused: w.Refused, Hops: w.Hops, Retries: w.Retries, Queue: w.Queue, Bypass: w.Bypass, ID: w.ID, Expires: time.UnixMilli(w.Expires),
+		Wake: w.Wake, Return: w.Return,
 	}
 	if w.Authenticated {
 		t.Authentication = permissions.Authenticated

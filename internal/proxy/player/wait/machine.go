@@ -3,6 +3,7 @@
 package wait
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -49,7 +50,9 @@ func (m *Machine) End(reason Reason) { m.end(reason, Outcome{State: Done}) }
 // Cancel is End for a wait that the player gives up. It passes the wait's message to tell.
 func (m *Machine) Cancel(reason Reason, tell func(protocol.Text)) {
 	if c := m.cases[reason]; c != nil {
-		tell(c.common().Cancelled)
+		if message := c.common().Cancelled; message.String() != "" {
+			tell(message)
+		}
 		m.End(reason)
 	}
 }
@@ -124,7 +127,7 @@ func (m *Machine) Try(ctx context.Context, reason Reason) {
 }
 
 func (m *Machine) schedule(w *Wait) {
-	w.next = m.clock.Now().Add(interval)
+	w.next = m.clock.Now().Add(cmp.Or(w.Pause, interval))
 	if !w.Deadline.IsZero() && w.Deadline.Before(w.next) {
 		w.next = w.Deadline
 	}

@@ -27,8 +27,10 @@ const (
 	ForSeat Reason = iota
 	// ForTurn: the player is in the queue of a full group, on a server or at the proxy.
 	ForTurn
-	// ForStart: the player is on a server, and moves when a sleeping group has started one.
+	// ForStart: the player moves when a sleeping group or world has started a server.
 	ForStart
+	// ForReturn: the player had to leave a world, and moves back when it runs again.
+	ForReturn
 	reasonCount
 )
 
@@ -39,7 +41,9 @@ type Wait struct {
 	Deadline time.Time
 	// Signal asks for an attempt before the next regular one. It is optional.
 	Signal <-chan struct{}
-	// Cancelled is what the player reads if they give the wait up for something else.
+	// Pause replaces the second between two regular attempts. It is optional.
+	Pause time.Duration
+	// Cancelled is what the player reads if they give the wait up for something else. It is optional.
 	Cancelled protocol.Text
 
 	next      time.Time // the next attempt
