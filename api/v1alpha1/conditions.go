@@ -44,6 +44,8 @@ const (
 	ConditionRestorable = "Restorable"
 	// ConditionRestartScheduled indicates whether the scheduled restarts of a group take place.
 	ConditionRestartScheduled = "RestartScheduled"
+	// ConditionSleepReady indicates whether the worlds of a group can sleep and wake as spec.sleep says.
+	ConditionSleepReady = "SleepReady"
 	// ConditionNamespacePrepared indicates whether the namespace has the ServiceAccounts and the
 	// ConfigMap that pods need to connect to the manager, and the Secret with the ticket key.
 	ConditionNamespacePrepared = "NamespacePrepared"
@@ -239,6 +241,15 @@ const (
 	ReasonScheduled         = "Scheduled"
 	ReasonRestarting        = "Restarting"
 	ReasonRestartMissed     = "RestartMissed"
+)
+
+// Reasons of the SleepReady condition. It also uses ReasonInvalidSchedule.
+const (
+	ReasonWorldsMaySleep    = "WorldsMaySleep"
+	ReasonInvalidAnnotation = "InvalidAnnotation"
+	ReasonProxiesCannotWake = "ProxiesCannotWake"
+	ReasonWakeFailed        = "WakeFailed"
+	ReasonStartOutlastsHold = "StartOutlastsHold"
 )
 
 // Reasons of the Restorable condition. A drill that has passed has the first one too.

@@ -13,6 +13,12 @@ const (
 	EventServerTakenBack = "ServerTakenBack"
 	// EventServerDeleted records that a Server was deleted.
 	EventServerDeleted = "ServerDeleted"
+	// EventWorldWaking records that a world that was asleep or stopped must run again.
+	EventWorldWaking = "WorldWaking"
+	// EventWorldAsleep records that a world has fallen asleep.
+	EventWorldAsleep = "WorldAsleep"
+	// EventWorldStopped records that a world in spec.stoppedOrdinals has stopped.
+	EventWorldStopped = "WorldStopped"
 	// EventBackupCreated records that a Backup was created for spec.backup.
 	EventBackupCreated = "BackupCreated"
 	// EventDrillCreated records that a drill was created for spec.backup.drillSchedule.

@@ -30,7 +30,7 @@ const (
 // RetireReason is the reason why a server stopped accepting new players. It is empty unless the
 // server is retired.
 //
-// +kubebuilder:validation:Enum=Changeover;Pin;Consolidation;Requested;NodeDraining
+// +kubebuilder:validation:Enum=Changeover;Pin;Consolidation;Requested;NodeDraining;Sleep
 type RetireReason string
 
 const (
@@ -47,4 +47,7 @@ const (
 	RetireRequested RetireReason = "Requested"
 	// RetireNodeDraining means that the server's node is being drained.
 	RetireNodeDraining RetireReason = "NodeDraining"
+	// RetireSleep means that the server's world is about to fall asleep. The group cancels the
+	// retirement if a player was on the way.
+	RetireSleep RetireReason = "Sleep"
 )

@@ -22,6 +22,9 @@ type Sleep struct {
 	Awake []Window `json:"awake,omitempty"`
 }
 
+// Sleeps reports whether the group is Persistent and has spec.sleep.
+func (g *ServerGroup) Sleeps() bool { return !g.IsEphemeral() && g.Spec.Sleep.AfterSeconds > 0 }
+
 // Window is a period that recurs on a schedule.
 type Window struct {
 	// schedule is a cron expression with five fields, such as "30 18 * * 5". The window starts at
@@ -92,8 +95,15 @@ type WorldStatus struct {
 	// +optional
 	StoppedAt *metav1.Time `json:"stoppedAt,omitempty"`
 
-	// lastStartSeconds is how long the world's last start took, from the creation of its Server until
-	// it was Ready. It is unset until a start has succeeded.
+	// failedAt is the time at which the world's last server failed. Only a world with this field waits
+	// for the group's back-off. It is unset once the world is Ready or the back-off is reset, and if the
+	// group has no spec.sleep.
+	//
+	// +optional
+	FailedAt *metav1.Time `json:"failedAt,omitempty"`
+
+	// lastStartSeconds is how long the world's last start took, from the creation of its pod until it
+	// was Ready. It is unset until a start has succeeded.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -109,7 +119,8 @@ const (
 	WorldAwake WorldState = "Awake"
 	// WorldWaking means that the world must run, and has no Ready server yet.
 	WorldWaking WorldState = "Waking"
-	// WorldStopping means that the world's server saves and stops, and will not be recreated.
+	// WorldStopping means that the world's server saves and stops, or has failed and is kept for
+	// diagnosis. It will not be recreated.
 	WorldStopping WorldState = "Stopping"
 	// WorldAsleep means that the world has no Server, and that a player can wake it.
 	WorldAsleep WorldState = "Asleep"

@@ -10,8 +10,8 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 type ServerGroupStatus struct {
 	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
 	// StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-	// ScalingLimited, and a Persistent group also has StorageResize. BackedUp and RestartScheduled
-	// are present if spec.backup and spec.scheduledRestart are set.
+	// ScalingLimited, and a Persistent group also has StorageResize. BackedUp, RestartScheduled and
+	// SleepReady are present if spec.backup, spec.scheduledRestart and spec.sleep are set.
 	// Reconciling and Stalled are present only while they are True.
 	//
 	// +optional

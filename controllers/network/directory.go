@@ -35,8 +35,8 @@ func buildDirectory(observed observation) sessions.Directory {
 		directory.Groups = append(directory.Groups, entry)
 	}
 	for _, server := range observed.servers {
-		if inDirectory(server.Server) {
-			directory.Servers = append(directory.Servers, buildServerEntry(server, groups[server.Spec.GroupRef.Name]))
+		if group := groups[server.Spec.GroupRef.Name]; inDirectory(server.Server) || wakes(server.Server, group) {
+			directory.Servers = append(directory.Servers, buildServerEntry(server, group))
 		}
 	}
 	directory.Players = observed.players
@@ -58,6 +58,7 @@ func buildGroupEntry(group *v1alpha1.ServerGroup) *agentv1alpha1.DirectoryGroup 
 	if group.Spec.Type == v1alpha1.GroupPersistent {
 		entry.MinServers = ptr.Deref(group.Spec.Replicas, 0)
 		entry.MaxServers = entry.MinServers
+		describeWorlds(entry, group)
 	} else {
 		entry.MinServers, entry.MaxServers = ptr.Deref(group.Spec.Scaling.MinReplicas, 0), group.Spec.Scaling.MaxReplicas
 	}
@@ -114,7 +115,7 @@ func buildServerEntry(server observedServer, group *v1alpha1.ServerGroup) *agent
 		Address:     server.Status.Address,
 		SeatAddress: seatAddress(server.Status.Address),
 		Door:        observe.DoorOf(&server.Status),
-		Phase:       string(server.Status.Phase),
+		Phase:       string(cmp.Or(server.Status.Phase, v1alpha1.ServerPending)),
 		Forwarding:  true,
 	}
 	entry.DrainDeadline = drainDeadline(&server.Status)

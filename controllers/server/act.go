@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -75,6 +76,7 @@ func buildSettings(server *v1alpha1.Server, group *v1alpha1.ServerGroup) *agentv
 		Group:       group.Name,
 		DisplayName: cmp.Or(group.Spec.DisplayName, group.Name),
 		MaxPlayers:  group.Spec.MaxPlayers,
+		Closing:     observe.Closing(server),
 
 		EnforcePlayableSlots: ptr.Deref(group.Spec.EnforcePlayableSlots, false),
 	}

@@ -32,7 +32,7 @@ func (r *Reconciler) act(ctx context.Context, group *v1alpha1.ServerGroup, obser
 		r.unretire(ctx, group, observed, decided.Unretire),
 		r.retire(ctx, group, observed, decided.Retire),
 		result.FromError(r.remove(ctx, group, observed, decided.Remove)),
-		outcomeOfCreate(r.createAll(ctx, group, observed, decided)),
+		r.recordAndCreate(ctx, group, observed, decided),
 	)
 	if invalid := observed.invalidSpec; invalid != nil {
 		outcome = result.Join(result.Block(invalid.reason, invalid.message), outcome)

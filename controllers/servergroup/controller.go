@@ -44,6 +44,10 @@ type Sessions interface {
 	// CountPlayers counts each player who has a seat in a group, or waits for one, exactly once.
 	// The pods map contains the pod UID for each server name.
 	CountPlayers(group types.NamespacedName, pods map[string]types.UID) sessions.PlayerCounts
+	// AwaitedWorlds returns the names of the group's worlds that players wait for.
+	AwaitedWorlds(group types.NamespacedName) []string
+	// Proxy returns the state of the proxy in a pod.
+	Proxy(pod types.UID) sessions.ProxyState
 }
 
 // Reconciler reconciles ServerGroups.
@@ -90,7 +94,7 @@ type Reconciler struct {
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups,verbs=get;list;watch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups/status,verbs=get;patch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch;create;patch;delete
-// +kubebuilder:rbac:groups=spawnery.cloud,resources=networks;scaleboosts,verbs=get;list;watch
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=networks;proxygroups;scaleboosts,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups="",resources=nodes;persistentvolumeclaims,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=persistentvolumes,verbs=get

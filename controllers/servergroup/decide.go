@@ -23,6 +23,7 @@ func (r *Reconciler) decide(group *v1alpha1.ServerGroup, observed observation) p
 		RolloutsAhead:       observed.rolloutsAhead,
 		Claims:              observed.claims,
 		Schedules:           observed.schedules,
+		Sleep:               observed.sleep.Sleep,
 		Boosts:              observed.boosts,
 		Waiting:             observed.waiting,
 		Channel:             observed.channel,

@@ -61,6 +61,8 @@ type observation struct {
 	drills               []*v1alpha1.Restore
 	invalidDrillSchedule error
 	drillRefusal         string
+	// sleep is empty unless the group has spec.sleep or spec.stoppedOrdinals.
+	sleep sleepObservation
 	// outdated is a message that names the agents that are too old for the manager, or is empty.
 	outdated string
 	pending  expectations.Pending
@@ -89,6 +91,9 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ServerGroup, s
 		return observed, err
 	}
 	if err := r.observeSchedules(ctx, group, &observed); err != nil {
+		return observed, err
+	}
+	if err := r.observeSleep(ctx, group, &observed); err != nil {
 		return observed, err
 	}
 	if err := r.observeBoosts(ctx, group, &observed); err != nil {

@@ -50,10 +50,12 @@ func (r *Reconciler) report(
 	}
 	reportHealth(conditions, group, observed, decided)
 	reportRestarts(conditions, observed, decided)
+	reportSleep(conditions, group, observed, decided)
 	status := buildStatus(group, observed, decided)
 	status.Backup = reportBackups(conditions, group, observed, decided)
 	status.ScheduledRestart = restartStatus(group, observed, decided, outcome)
 	recordDeferral(&status, group, observed, decided)
+	status.Worlds, status.SleepingReplicas = decided.Worlds.Status, decided.Worlds.Sleeping
 	status.Conditions = conditions.List()
 	r.Metrics.RecordWorlds(group, status.Worlds, observed.now)
 	// The decision neither causes nor hastens a write. It is written together with other changes.
@@ -75,6 +77,7 @@ func (r *Reconciler) report(
 	r.versions.RecordWrite(group, version)
 	r.limits.record(group.UID, observed.now)
 	conditions.RecordEvents(r.Events, group)
+	r.recordWorldEvents(ctx, group, previous.Worlds, status.Worlds)
 	return 0, outcome.Err
 }
 

@@ -22,7 +22,7 @@ import (
 // reported, and affects nothing else.
 func (r *Reconciler) observeSchedules(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation) error {
 	backup, restart := &group.Spec.Backup, &group.Spec.ScheduledRestart
-	if !hasBackupPolicy(group) && restart.Schedule == "" {
+	if !hasBackupPolicy(group) && restart.Schedule == "" && !group.Sleeps() {
 		return nil
 	}
 	if backup.Schedule != "" {

@@ -50,12 +50,14 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&policyv1.PodDisruptionBudget{}, kube.EnqueueFormerGroup()).
 		Watches(&networkingv1.NetworkPolicy{}, kube.EnqueueFormerGroup()).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(groupForWaitingPod)).
+		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.sleepingGroups), builder.WithPredicates(proxyDeleted())).
+		Watches(&v1alpha1.ProxyGroup{}, handler.EnqueueRequestsFromMapFunc(r.sleepingGroups), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&v1alpha1.ScaleBoost{}, kube.EnqueueNamed(func(boost *v1alpha1.ScaleBoost) string { return boost.Spec.GroupRef.Name })).
 		Watches(&v1alpha1.Backup{}, kube.EnqueueNamed(func(backup *v1alpha1.Backup) string { return backup.Spec.GroupRef.Name })).
 		Watches(&v1alpha1.Restore{}, kube.EnqueueNamed(groupOfDrill)).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.groupsForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.allGroups), builder.WithPredicates(kube.NodeChanged())).
-		WatchesRawSource(throttle.MergeWakes(wakes, r.Clock, func(reconcile.Request) bool { return true })).
+		WatchesRawSource(throttle.MergeWakes(wakes, r.Clock, r.noWorldIsAwaited)).
 		WithOptions(options).
 		Named("servergroup").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))

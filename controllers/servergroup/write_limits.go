@@ -71,12 +71,21 @@ func crossesZero(previous, current v1alpha1.ServerGroupStatus) bool {
 func isZero(n *int32) bool { return ptr.Deref(n, 0) == 0 }
 
 // onlyProgressChanged is like onlyCountsChanged, but also permits changes in the numbers of servers
-// and in the messages of conditions, which repeat those numbers.
+// and in the messages of conditions, which repeat those numbers. It also permits changes in why and
+// until when a world is awake, which a plugin can cause at any rate.
 func onlyProgressChanged(previous, current v1alpha1.ServerGroupStatus) bool {
 	sameConditions := slices.EqualFunc(previous.Conditions, current.Conditions, func(a, b metav1.Condition) bool {
 		return a.Type == b.Type && a.Status == b.Status && a.Reason == b.Reason
 	})
 	previous.Replicas, previous.ReadyReplicas, previous.UpdatedReplicas = current.Replicas, current.ReadyReplicas, current.UpdatedReplicas
 	previous.Conditions = current.Conditions
+	if slices.EqualFunc(previous.Worlds, current.Worlds, sameButForReason) {
+		previous.Worlds = current.Worlds
+	}
 	return sameConditions && onlyCountsChanged(previous, current)
+}
+
+func sameButForReason(a, b v1alpha1.WorldStatus) bool {
+	return a.State == b.State && a.Delay == b.Delay && a.LastStartSeconds == b.LastStartSeconds &&
+		a.StoppedAt.Equal(b.StoppedAt) && a.FailedAt.Equal(b.FailedAt)
 }

@@ -34,7 +34,7 @@ import (
 )
 
 // capabilities are the optional features that the agent announces to the manager.
-var capabilities = []string{agentv1alpha1.CapabilityWatchers}
+var capabilities = []string{agentv1alpha1.CapabilityWatchers, agentv1alpha1.CapabilityClosing}
 
 // shutdownTimeout is the time that open HTTP requests get to finish when the agent shuts down.
 const shutdownTimeout = time.Second

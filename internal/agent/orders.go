@@ -63,6 +63,7 @@ func (a *Agent) applySettings(settings *agentv1alpha1.ServerSettings) {
 			s.playableRule = occupancy.Enforced
 		}
 		s.displayName = settings.GetDisplayName()
+		s.closing = settings.GetClosing()
 	})
 }
 

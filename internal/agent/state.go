@@ -36,6 +36,9 @@ type state struct {
 	playableRule occupancy.PlayableRule
 	// displayName is the group's display name from the manager's latest settings.
 	displayName string
+	// closing is not 0 while the world is about to fall asleep. The report repeats it, which tells the
+	// manager that no seat can follow those in the report.
+	closing int64
 	// overrides are the settings that plugins have overridden.
 	overrides pluginapi.Overrides
 	// overridesRunID identifies the run of the game that the saved overrides belong to. It is empty
@@ -88,6 +91,9 @@ func (s *state) door() (occupancy.Door, string) {
 	switch status.state {
 	case agentv1alpha1.GameState_GAME_STATE_READY,
 		agentv1alpha1.GameState_GAME_STATE_NOT_ANSWERING:
+		if s.closing != 0 {
+			return occupancy.Shut, "the world is falling asleep"
+		}
 		if s.overrides.Door() == pluginapi.Closed {
 			return occupancy.ByName, "a plugin has temporarily closed this server to new players"
 		}
@@ -170,6 +176,7 @@ func (s *state) report(pending int, admitted []seatrequest.Player) *agentv1alpha
 		SeatsPending: int32(pending),
 		Admitted:     playersToProto(admitted),
 		RoundEnded:   s.overrides.RoundEnded,
+		Closing:      s.closing,
 	}
 	if s.overrides.PlayableSlots != nil {
 		report.PlayableSlots = new(int32(limits.Playable))

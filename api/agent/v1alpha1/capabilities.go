@@ -47,4 +47,6 @@ const (
 	// CapabilitySleep means that a proxy wakes sleeping worlds, or that a manager lets worlds sleep
 	// and respects ServerReport.awake_until.
 	CapabilitySleep = "sleep"
+	// CapabilityClosing means that an agent obeys and confirms ServerSettings.closing.
+	CapabilityClosing = "closing"
 )

@@ -1654,6 +1654,9 @@ type ServerReport struct {
 	// The ConfigMaps whose content differs from the content with which the server started. The agent
 	// follows them only if the group sets rolloutOnConfigMapChange.
 	ChangedConfigMaps []string `protobuf:"bytes,101,rep,name=changed_config_maps,json=changedConfigMaps,proto3" json:"changed_config_maps,omitempty"`
+	// The value of ServerSettings.closing that was in effect when the players and seats of this report
+	// were counted.
+	Closing int64 `protobuf:"varint,110,opt,name=closing,proto3" json:"closing,omitempty"`
 	// The ConfigMaps that are missing, or lack a key, although a new pod could not start without them.
 	// They are not in changed_config_maps.
 	MissingConfigMaps []string `protobuf:"bytes,102,rep,name=missing_config_maps,json=missingConfigMaps,proto3" json:"missing_config_maps,omitempty"`
@@ -1815,6 +1818,13 @@ func (x *ServerReport) GetChangedConfigMaps() []string {
 		return x.ChangedConfigMaps
 	}
 	return nil
+}
+
+func (x *ServerReport) GetClosing() int64 {
+	if x != nil {
+		return x.Closing
+	}
+	return 0
 }
 
 func (x *ServerReport) GetMissingConfigMaps() []string {
@@ -2045,8 +2055,11 @@ type ServerSettings struct {
 	// If true, only players with the permission to join full servers are admitted once the playable
 	// seats are taken.
 	EnforcePlayableSlots bool `protobuf:"varint,6,opt,name=enforce_playable_slots,json=enforcePlayableSlots,proto3" json:"enforce_playable_slots,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// If not 0, the world is about to fall asleep, and the agent grants no new seat. Each attempt to
+	// fall asleep has another number.
+	Closing       int64 `protobuf:"varint,110,opt,name=closing,proto3" json:"closing,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ServerSettings) Reset() {
@@ -2119,6 +2132,13 @@ func (x *ServerSettings) GetEnforcePlayableSlots() bool {
 		return x.EnforcePlayableSlots
 	}
 	return false
+}
+
+func (x *ServerSettings) GetClosing() int64 {
+	if x != nil {
+		return x.Closing
+	}
+	return 0
 }
 
 // Watchers lists the spectators on the server, as reported by all proxies. A spectator is a player
@@ -7399,7 +7419,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\breplicas\x18\x02 \x01(\x05R\breplicas\x129\n" +
 	"\n" +
-	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\x8a\a\n" +
+	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xa4\a\n" +
 	"\fServerReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12A\n" +
@@ -7426,7 +7446,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x15mounted_secret_digest\x18\x10 \x01(\tR\x13mountedSecretDigest\x12;\n" +
 	"\vawake_until\x18d \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"awakeUntil\x12.\n" +
-	"\x13changed_config_maps\x18e \x03(\tR\x11changedConfigMaps\x12.\n" +
+	"\x13changed_config_maps\x18e \x03(\tR\x11changedConfigMaps\x12\x18\n" +
+	"\aclosing\x18n \x01(\x03R\aclosing\x12.\n" +
 	"\x13missing_config_maps\x18f \x03(\tR\x11missingConfigMapsB\x11\n" +
 	"\x0f_playable_slots\"2\n" +
 	"\n" +
@@ -7440,7 +7461,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\bwatchers\x18\x04 \x01(\v2!.spawnery.agent.v1alpha1.WatchersH\x00R\bwatchers\x12>\n" +
 	"\anetwork\x18\x05 \x01(\v2\".spawnery.agent.v1alpha1.DirectoryH\x00R\anetwork\x129\n" +
 	"\x06answer\x18\x06 \x01(\v2\x1f.spawnery.agent.v1alpha1.AnswerH\x00R\x06answerB\a\n" +
-	"\x05order\"\xf7\x01\n" +
+	"\x05order\"\x91\x02\n" +
 	"\x0eServerSettings\x12\x16\n" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12!\n" +
@@ -7448,7 +7469,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\vmax_players\x18\x04 \x01(\x05R\n" +
 	"maxPlayers\x12*\n" +
 	"\x0eplayable_slots\x18\x05 \x01(\x05H\x00R\rplayableSlots\x88\x01\x01\x124\n" +
-	"\x16enforce_playable_slots\x18\x06 \x01(\bR\x14enforcePlayableSlotsB\x11\n" +
+	"\x16enforce_playable_slots\x18\x06 \x01(\bR\x14enforcePlayableSlots\x12\x18\n" +
+	"\aclosing\x18n \x01(\x03R\aclosingB\x11\n" +
 	"\x0f_playable_slots\"E\n" +
 	"\bWatchers\x129\n" +
 	"\aplayers\x18\x01 \x03(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\aplayers\"\x1b\n" +

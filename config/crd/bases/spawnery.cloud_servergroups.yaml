@@ -43,6 +43,10 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - jsonPath: .status.sleepingReplicas
+      name: Sleeping
+      priority: 1
+      type: integer
     name: v1alpha1
     schema:
       openAPIV3Schema:
@@ -3307,8 +3311,8 @@ spec:
                 description: |-
                   conditions describe the state of the group. The types are Accepted, Available, Progressing,
                   StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-                  ScalingLimited, and a Persistent group also has StorageResize. BackedUp and RestartScheduled
-                  are present if spec.backup and spec.scheduledRestart are set.
+                  ScalingLimited, and a Persistent group also has StorageResize. BackedUp, RestartScheduled and
+                  SleepReady are present if spec.backup, spec.scheduledRestart and spec.sleep are set.
                   Reconciling and Stalled are present only while they are True.
                 items:
                   properties:
@@ -3617,10 +3621,17 @@ spec:
                       maxLength: 64
                       minLength: 1
                       type: string
+                    failedAt:
+                      description: |-
+                        failedAt is the time at which the world's last server failed. Only a world with this field waits
+                        for the group's back-off. It is unset once the world is Ready or the back-off is reset, and if the
+                        group has no spec.sleep.
+                      format: date-time
+                      type: string
                     lastStartSeconds:
                       description: |-
-                        lastStartSeconds is how long the world's last start took, from the creation of its Server until
-                        it was Ready. It is unset until a start has succeeded.
+                        lastStartSeconds is how long the world's last start took, from the creation of its pod until it
+                        was Ready. It is unset until a start has succeeded.
                       format: int32
                       minimum: 1
                       type: integer

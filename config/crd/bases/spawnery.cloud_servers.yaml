@@ -134,6 +134,7 @@ spec:
                 - Consolidation
                 - Requested
                 - NodeDraining
+                - Sleep
                 type: string
             required:
             - groupRef

@@ -27,6 +27,7 @@ var retireCauses = map[v1alpha1.RetireReason]string{
 	v1alpha1.RetireConsolidation: "the other servers have room for its players (spec.scaling.consolidation)",
 	v1alpha1.RetireRequested:     "a user or a plugin asked for it",
 	v1alpha1.RetireNodeDraining:  "its node is being drained",
+	v1alpha1.RetireSleep:         "its world is falling asleep (spec.sleep)",
 }
 
 // serverExplainer explains a Server.

@@ -175,6 +175,12 @@ type Server struct {
 	EmptySince time.Time
 	// ServedAt is the time at which the first player joined the server.
 	ServedAt time.Time
+	// AwakeUntil is the time until which a plugin keeps the server's world awake.
+	AwakeUntil time.Time
+	// Losses is the number of times that the server has recently lost readiness.
+	Losses int
+	// MissedStartup is true if the server is Failed only because its first start takes too long.
+	MissedStartup bool
 }
 
 // Alive reports whether the server counts towards its group's size. A server does not count if it

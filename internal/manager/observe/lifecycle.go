@@ -54,6 +54,7 @@ func (l *Lifecycle) Input(server *v1alpha1.Server) phase.Input {
 		Retire:            server.Spec.RetireReason,
 		Node:              l.Node,
 		Failure:           failureOf(&server.Status),
+		Stop:              l.stopOf(server),
 		Pod:               l.Pod,
 		PodGraceEnds:      l.PodGraceEnds,
 		PodDetail:         l.PodDetail,

@@ -120,6 +120,9 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 		CreatedAt:  server.CreationTimestamp.Time,
 		EmptySince: model.FromAPITime(server.Status.EmptySince),
 		ServedAt:   model.FromAPITime(server.Status.ServedAt),
+		Losses:     int(ptr.Deref(server.Status.ReadinessLosses, 0)),
+
+		MissedStartup: server.Status.Phase == v1alpha1.ServerFailed && hasReadyReason(&server.Status, v1alpha1.ReasonStartupTimeout),
 	}
 	if server.Spec.Ordinal != nil {
 		observed.Ordinal = int(*server.Spec.Ordinal)

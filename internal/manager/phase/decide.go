@@ -189,10 +189,7 @@ func deadlines(f *facts, d *Decision) []time.Time {
 	case ready:
 		return servingDeadlines(f, d.Losses)
 	case retiring:
-		if retirementBounded(f) {
-			return []time.Time{f.ClearsAt(f.Now), after(c.RetiringSince, f.Limits.MaxStale)}
-		}
-		return []time.Time{f.ClearsAt(f.Now)}
+		return retirementDeadlines(f, c.RetiringSince)
 	case draining:
 		return []time.Time{f.ClearsAt(f.Now), drained}
 	case failed:
@@ -206,6 +203,17 @@ func deadlines(f *facts, d *Decision) []time.Time {
 		}
 	}
 	return nil
+}
+
+func retirementDeadlines(f *facts, retiringSince time.Time) []time.Time {
+	deadlines := []time.Time{f.ClearsAt(f.Now)}
+	if retirementBounded(f) {
+		deadlines = append(deadlines, after(retiringSince, f.Limits.MaxStale))
+	}
+	if mayStayAwake(f) && !f.occupied {
+		deadlines = append(deadlines, f.Now.Add(closingRecheck))
+	}
+	return deadlines
 }
 
 func servingDeadlines(f *facts, losses int) []time.Time {

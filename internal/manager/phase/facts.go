@@ -162,9 +162,15 @@ func retireRequested(f *facts) bool {
 		return f.Spec == model.SpecOld
 	case v1alpha1.RetireNodeDraining:
 		return f.Node == model.NodeDeparting
-	case v1alpha1.RetirePin, v1alpha1.RetireConsolidation, v1alpha1.RetireRequested:
+	case v1alpha1.RetirePin, v1alpha1.RetireConsolidation, v1alpha1.RetireRequested, v1alpha1.RetireSleep:
 	}
 	return true
+}
+
+// mayStayAwake reports whether a Retiring world must not stop although it is empty. Either its door is
+// not known to be closed, or it was unretired and can accept players again.
+func mayStayAwake(f *facts) bool {
+	return f.Stop == StopAfterClosing && (retireRequested(f) || podAndAgentReady(f))
 }
 
 // retirementBounded reports whether spec.update.maxStaleSeconds limits the retirement. The limit is

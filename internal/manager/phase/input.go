@@ -84,6 +84,17 @@ const (
 	FailureDeadline
 )
 
+// Stop says when a Retiring server stops.
+type Stop uint8
+
+const (
+	// StopWhenEmpty means that the server stops as soon as it has no players.
+	StopWhenEmpty Stop = iota
+	// StopAfterClosing means that the server runs a world whose door is not known to be closed. A player
+	// may be on the way, and no other server could take that player.
+	StopAfterClosing
+)
+
 // Limits holds the timeouts from the current spec of the server's group.
 type Limits struct {
 	Startup time.Duration
@@ -109,6 +120,9 @@ const (
 	// nameInUseRecheck is the polling interval while another pod uses the name. That pod may not be
 	// in the manager's cache, so its deletion may cause no event.
 	nameInUseRecheck = 5 * time.Second
+	// closingRecheck is the polling interval in StopAfterClosing. An agent that cannot confirm a closed
+	// door only repeats its report, which causes no event.
+	closingRecheck = time.Second
 )
 
 // Input is the observed state of a server.
@@ -122,6 +136,8 @@ type Input struct {
 	Node       model.NodeState
 	// Failure applies only in the phase Failed.
 	Failure Failure
+	// Stop applies only in the phase Retiring.
+	Stop Stop
 
 	Pod Pod
 	// PodGraceEnds is the deletion timestamp of a terminating pod, which is the end of its grace

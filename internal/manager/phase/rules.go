@@ -153,8 +153,8 @@ var rules = []Rule{
 		podGone, staticNote("The pod has stopped, so there are no players to wait for."),
 	},
 	{
-		"it has no players", from(retiring), terminating, 0, keepReason,
-		not(occupied), staticNote("The last player has left."),
+		"it has no players, and none can be on the way to its world", from(retiring), terminating, 0, keepReason,
+		all(not(occupied), not(mayStayAwake)), staticNote("The last player has left."),
 	},
 	{
 		"its deletion is requested", from(retiring), draining, 0, v1alpha1.ReasonDraining,

@@ -23,7 +23,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/rollout"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 // Input is the observed state of a group.
@@ -54,6 +53,7 @@ type Input struct {
 	// Claims describes the claims that the next pods of a persistent group would mount.
 	Claims    ordinals.Claims
 	Schedules Schedules
+	Sleep     Sleep
 }
 
 // Creation describes one Server to create.
@@ -97,6 +97,8 @@ type Plan struct {
 	BackupTimes, RestartTimes cron.Position
 	// DrillTimes is the position of spec.backup.drillSchedule.
 	DrillTimes cron.Position
+	// Worlds describes the worlds of a group with spec.sleep or spec.stoppedOrdinals.
+	Worlds Worlds
 	// Floor is the number of Ready servers that the group needs to be Available.
 	Floor int
 	// Note summarizes the decision in one line.
@@ -190,7 +192,7 @@ func (p *Plan) planPersistent(in Input) {
 		Now:            in.Now,
 		Replicas:       replicas,
 		Servers:        in.Servers,
-		PendingCreates: pendingOrdinals(in, replicas),
+		PendingCreates: pendingOrdinals(in),
 		Gate:           backoff.MayCreate(p.Failures),
 		Channel:        in.Channel,
 		LeaderSince:    in.LeaderSince,
@@ -200,6 +202,7 @@ func (p *Plan) planPersistent(in Input) {
 		Deferral:       DeferralOf(in.Group),
 		Backups:        p.planBackups(in),
 		Schedule:       p.advanceRestarts(in),
+		Worlds:         p.readWorlds(in),
 
 		LastFailureAt: p.Failures.Streak.LastFailureAt,
 	})
@@ -213,7 +216,8 @@ func (p *Plan) planPersistent(in Input) {
 	p.Backups.Request(sizePlan.AwaitsBackup)
 	p.Note, p.NodeWait, p.Restarts = sizePlan.Note, sizePlan.NodeWait, sizePlan.Restarts
 	p.Recheck = model.Earliest(sizePlan.Recheck, p.Backups.Recheck, p.BackupTimes.Next, p.DrillTimes.Next)
-	p.Floor, p.Unready = replicas, sizePlan.Unready
+	p.Floor, p.Unready = replicas-sizePlan.Worlds.Resting, sizePlan.Unready
+	p.addWorlds(in, &sizePlan.Worlds)
 	p.Rollout.Note = withConfigChanges(sizePlan.Update.Note, in.Servers)
 	p.Deferred = sizePlan.Deferred
 	p.Rollout.Progress = rollout.Progress{
@@ -228,10 +232,10 @@ func (p *Plan) planPersistent(in Input) {
 }
 
 // pendingOrdinals returns the ordinals of the Servers in in.Pending.
-func pendingOrdinals(in Input, replicas int) []int {
+func pendingOrdinals(in Input) []int {
 	var pending []int
-	for ordinal := range replicas {
-		if slices.Contains(in.Pending, podspec.PersistentServerName(in.Group.Name, int32(ordinal))) {
+	for _, name := range in.Pending {
+		if ordinal, ok := ordinalOf(in.Group, name); ok {
 			pending = append(pending, ordinal)
 		}
 	}
@@ -288,10 +292,7 @@ func countFailures(in Input) backoff.Streak {
 	}
 	var required []int
 	if !in.Group.IsEphemeral() {
-		history.ResetRule = backoff.AllRequiredReady
-		for ordinal := range int(ptr.Deref(in.Group.Spec.Replicas, 0)) {
-			required = append(required, ordinal)
-		}
+		history.ResetRule, required = resetRuleOf(in)
 	}
 	return backoff.CountFailures(history, required)
 }

@@ -171,10 +171,10 @@ func (d *directory) entry(name string) *agentv1alpha1.DirectoryServer {
 	return d.servers[i]
 }
 
-// hasTarget reports whether the directory contains a server or group with the given name.
+// hasTarget reports whether the directory contains a server, a group or a world with the given name.
 func (d *directory) hasTarget(target string) bool {
 	return d.entry(target) != nil || d != nil && slices.ContainsFunc(d.groups, func(group *agentv1alpha1.DirectoryGroup) bool {
-		return group.GetName() == target
+		return group.GetName() == target || hasWorld(group, target)
 	})
 }
 

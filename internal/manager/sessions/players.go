@@ -42,6 +42,8 @@ type nameList struct {
 	proxy *proxy
 	group string
 	count int
+	// world names the Server that the held players wait for. It is empty if any server will do.
+	world string
 }
 
 // home returns the server of a settled player, and nil for a contested player. A player is settled

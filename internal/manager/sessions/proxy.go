@@ -128,6 +128,7 @@ func (s *Store) OpenProxy(pod ProxyPod, hello *agentv1alpha1.Hello) *ProxySessio
 	}
 	session.proxy.open(session.connection, hello)
 	s.triggers.forProxy(pod)
+	s.triggers.forSleepingGroups(pod.Pod.Namespace, s.networks[pod.network()].directory)
 	return session
 }
 

@@ -153,7 +153,7 @@ func (p *proxy) setWaiting(waiting []*agentv1alpha1.WaitingPlayers, triggers *tr
 		}
 		delete(p.waiting, group)
 		for _, held := range wanted {
-			list := &nameList{source: heldByProxy, proxy: p, group: group, count: max(int(held.GetPlayers()), 0)}
+			list := &nameList{source: heldByProxy, proxy: p, group: group, count: max(int(held.GetPlayers()), 0), world: worldOf(held)}
 			p.namespace.setList(list, len(held.GetNames()), func(i int) string { return held.GetNames()[i] })
 			p.waiting[group] = append(p.waiting[group], list)
 		}
@@ -162,7 +162,8 @@ func (p *proxy) setWaiting(waiting []*agentv1alpha1.WaitingPlayers, triggers *tr
 }
 
 func (l *nameList) holds(held *agentv1alpha1.WaitingPlayers) bool {
-	return l.count == max(int(held.GetPlayers()), 0) && slices.EqualFunc(l.players, held.GetNames(), (*player).hasName)
+	return l.count == max(int(held.GetPlayers()), 0) && l.world == worldOf(held) &&
+		slices.EqualFunc(l.players, held.GetNames(), (*player).hasName)
 }
 
 // serverNote is what a proxy reports about a server that drains or that it refuses to use.

@@ -34,6 +34,8 @@ type ServerState struct {
 	SampledAt time.Time
 	// GameStateSince is the time at which the reported game state last changed.
 	GameStateSince time.Time
+	// AwakeUntil is the time until which a plugin keeps the world awake, on the manager's clock.
+	AwakeUntil time.Time
 	// Report is the latest report without its lists of players, or nil. Callers must not modify it.
 	Report *agentv1alpha1.ServerReport
 }
@@ -50,6 +52,7 @@ type server struct {
 	online     nameList // players that the game lists by name
 	admitted   nameList // players that have a seat but are not listed yet
 	stateSince time.Time
+	awakeUntil time.Time
 	settings   *agentv1alpha1.ServerSettings
 	save       *saveOrder
 	// subscriptions counts how often the agent has subscribed to the network view.
@@ -204,7 +207,7 @@ func (s *Store) handleServerReport(srv *server, report *agentv1alpha1.ServerRepo
 	freshnessChanged := srv.recordSample(report.GetSampledAt(), report.GetSentAt(), now)
 	before := srv.report
 	srv.report = report
-	if srv.takeLists(report) {
+	if changed := srv.recordAwakeUntil(before, now); srv.takeLists(report) || changed {
 		s.triggers.add(ServerGroup, srv.pod.Server.Namespace, srv.pod.Group)
 	}
 	srv.place.expireDepartures(now)
@@ -259,6 +262,7 @@ type decisionFields struct {
 	playable   int32
 	joinsOpen  bool
 	roundEnded bool
+	closing    int64
 	// secret and mountedSecret are digests.
 	secret, mountedSecret string
 	// changedConfigMaps and missingConfigMaps are joined, so that the fields can be compared.
@@ -273,8 +277,8 @@ func decisionFieldsOf(report *agentv1alpha1.ServerReport) decisionFields {
 	return decisionFields{
 		state: report.GetGameState(), forwarding: report.GetForwarding(), detail: report.GetDetail(),
 		slots: report.GetSlots(), playable: playable, joinsOpen: report.GetJoinsOpen(),
-		roundEnded: report.GetRoundEnded(),
-		secret:     report.GetSecretDigest(), mountedSecret: report.GetMountedSecretDigest(),
+		roundEnded: report.GetRoundEnded(), closing: report.GetClosing(),
+		secret: report.GetSecretDigest(), mountedSecret: report.GetMountedSecretDigest(),
 		changedConfigMaps: strings.Join(report.GetChangedConfigMaps(), ","),
 		missingConfigMaps: strings.Join(report.GetMissingConfigMaps(), ","),
 	}
@@ -309,7 +313,7 @@ func (s *Store) Server(uid types.UID) ServerState {
 		Pod: srv.pod, Connected: srv.connected(), Since: srv.since,
 		Version: srv.version, Capabilities: srv.capabilities,
 		Freshness: freshness(srv.sampledAt, s.clock.Now()), SampledAt: srv.sampledAt,
-		GameStateSince: srv.stateSince, Report: srv.report,
+		GameStateSince: srv.stateSince, AwakeUntil: srv.awakeUntil, Report: srv.report,
 	}
 }
 

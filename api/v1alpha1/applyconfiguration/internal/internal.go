@@ -2086,6 +2086,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: delay
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WakeDelay
+    - name: failedAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: lastStartSeconds
       type:
         scalar: numeric

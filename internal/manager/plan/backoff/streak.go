@@ -32,6 +32,9 @@ const (
 	// AllRequiredReady resets the streak when all required ordinals are Ready at the same time. All
 	// are needed, because one healthy ordinal does not prove that another has recovered.
 	AllRequiredReady
+	// AllFailedReady resets the streak when no ordinal that has failed is left that is not Ready. Groups
+	// whose worlds sleep use it, because their ordinals may never run at the same time.
+	AllFailedReady
 )
 
 // History is the input of CountFailures.
@@ -51,8 +54,8 @@ type History struct {
 // CountFailures returns the updated streak. Each failure is identified by the server's
 // status.failedAt and counted once. Failures during a backoff delay belong to the attempt that
 // started the delay. A new generation or a new value of the retry annotation resets the streak.
-// requiredOrdinals is used only with AllRequiredReady. If it is empty, that rule never resets the
-// streak.
+// requiredOrdinals are the ordinals that AllRequiredReady and AllFailedReady wait for. If it is
+// empty, AllRequiredReady never resets the streak.
 func CountFailures(h History, requiredOrdinals []int) Streak {
 	s := h.Streak
 	last := s.LastFailureAt // the latest failure, even one that did not count as a new attempt
@@ -104,19 +107,19 @@ func succeeded(h History, requiredOrdinals []int, last, next time.Time) bool {
 			return between && s.Spec == model.SpecCurrent
 		})
 	case AllRequiredReady:
+		return next.IsZero() && len(requiredOrdinals) > 0 && allReady(h.Servers, requiredOrdinals)
+	case AllFailedReady:
 		return next.IsZero() && allReady(h.Servers, requiredOrdinals)
 	}
 	return false
 }
 
 func allReady(servers []model.Server, required []int) bool {
-	for _, ordinal := range required {
-		ready := slices.ContainsFunc(servers, func(s model.Server) bool {
-			return s.Ordinal == ordinal && s.Phase == v1alpha1.ServerReady
-		})
-		if !ready {
-			return false
+	ready := make(map[int]bool, len(servers))
+	for i := range servers {
+		if servers[i].Phase == v1alpha1.ServerReady {
+			ready[servers[i].Ordinal] = true
 		}
 	}
-	return len(required) > 0
+	return !slices.ContainsFunc(required, func(ordinal int) bool { return !ready[ordinal] })
 }

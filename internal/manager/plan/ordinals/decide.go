@@ -37,6 +37,10 @@ type Input struct {
 	Deferral    Deferral
 	Backups     Backups
 	Schedule    Schedule
+	Worlds      Worlds
+
+	// resting has the ordinals below Replicas that need no server, because their world sleeps or is stopped.
+	resting map[int]bool
 }
 
 // Plan lists the changes to a persistent group.
@@ -50,6 +54,8 @@ type Plan struct {
 	NodeWait string
 	// Waiting are the ordinals below Replicas that have no Server and cannot be created now.
 	Waiting []int
+	// Worlds has the steps and the records for spec.sleep and spec.stoppedOrdinals.
+	Worlds WorldPlan
 	// Duplicates are the ordinals that have more than one Server. These Servers are reported but
 	// never deleted, because it is unknown which of them should be kept.
 	Duplicates []int
@@ -77,7 +83,8 @@ type Update struct {
 	Note string
 }
 
-// DecidePersistentSize creates all missing ordinals at once and deletes at most one server.
+// DecidePersistentSize creates all missing ordinals at once. It first sets aside the worlds that sleep
+// or are stopped. Of the other servers, it deletes at most one.
 // Ordinals below Replicas are required, and the others are surplus. Surplus ordinals are deleted
 // first, starting with the highest. They are deleted even if they have players, because no other
 // server can replace them and the drain moves the players. A required ordinal is deleted only to
@@ -87,24 +94,17 @@ func DecidePersistentSize(in Input) Plan {
 		return cmp.Or(cmp.Compare(a.Ordinal, b.Ordinal), cmp.Compare(a.Name, b.Name))
 	})
 	held := heldOrdinals(&in)
-	plan := Plan{Duplicates: duplicates(held), Update: progress(&in)}
-	for ordinal := range in.Replicas {
-		if held[ordinal] == 0 {
-			plan.Waiting = append(plan.Waiting, ordinal)
-		}
-	}
-	plan.deferUpdate(&in, held)
 	syncState, syncDeadline := model.LeaderSyncState(in.Servers, in.LeaderSince, in.Now)
-	switch {
-	case in.Channel == model.ChannelDegraded:
+	plan := Plan{Duplicates: duplicates(held)}
+	plan.decideWorlds(&in, held, syncState)
+	plan.Update = progress(&in)
+	plan.createMissing(&in, held)
+	plan.deferUpdate(&in, held)
+	if in.Channel == model.ChannelDegraded {
 		plan.restartOnSchedule(&in, held)
 		plan.Unready = describeUnready(&in, held)
 		plan.Note = "most agents are unreachable, so no server is created or removed"
 		return plan
-	case in.Gate.State() == model.GateOpen:
-		plan.CreateOrdinals, plan.Waiting = plan.Waiting, nil
-	case len(plan.Waiting) > 0:
-		plan.Recheck = in.Gate.OpensAt()
 	}
 	if syncState == model.Synced {
 		plan.selectRemoval(&in, held)
@@ -116,6 +116,38 @@ func DecidePersistentSize(in Input) Plan {
 	plan.Unready = describeUnready(&in, held)
 	plan.Note = note(&in, &plan)
 	return plan
+}
+
+// createMissing creates the required ordinals that have no Server, or lists them as waiting.
+func (p *Plan) createMissing(in *Input, held map[int]int) {
+	for ordinal := range in.requiredOrdinals {
+		switch gate := in.gateFor(ordinal); {
+		case held[ordinal] > 0:
+		case in.Channel == model.ChannelDegraded:
+			p.Waiting = append(p.Waiting, ordinal)
+		case gate.State() == model.GateOpen:
+			p.CreateOrdinals = append(p.CreateOrdinals, ordinal)
+		default:
+			p.Waiting, p.Recheck = append(p.Waiting, ordinal), model.Earliest(p.Recheck, gate.OpensAt())
+		}
+	}
+}
+
+// requiredOrdinals yields the ordinals that need a server, lowest first.
+func (in *Input) requiredOrdinals(yield func(int) bool) {
+	for ordinal := range in.Replicas {
+		if !in.resting[ordinal] && !yield(ordinal) {
+			return
+		}
+	}
+}
+
+// serversOf returns the servers of one ordinal. in.Servers must be sorted.
+func (in *Input) serversOf(ordinal int) []model.Server {
+	compare := func(s model.Server, ordinal int) int { return cmp.Compare(s.Ordinal, ordinal) }
+	first, _ := slices.BinarySearchFunc(in.Servers, ordinal, compare)
+	end, _ := slices.BinarySearchFunc(in.Servers, ordinal+1, compare)
+	return in.Servers[first:end]
 }
 
 // heldOrdinals counts the Servers that hold each ordinal. Failed and Terminating servers count too,
@@ -154,7 +186,10 @@ func note(in *Input, plan *Plan) string {
 	case plan.Removal != nil:
 		message += "delete " + plan.Removal.Name
 	default:
-		message += "nothing to do"
+		message += cmp.Or(plan.Worlds.steps(), "nothing to do")
+	}
+	if plan.Worlds.Note != "" {
+		message += "; " + plan.Worlds.Note
 	}
 	if len(plan.Duplicates) > 0 {
 		message += fmt.Sprintf("; ordinals %v each have several Servers; none of these Servers is deleted automatically", plan.Duplicates)

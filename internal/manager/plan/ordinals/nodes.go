@@ -61,7 +61,7 @@ func nodeMoveBlocker(in *Input, held map[int]int, next model.Server) string {
 			return "for " + s.Name + ", which is starting"
 		}
 	}
-	for ordinal := range in.Replicas {
+	for ordinal := range in.requiredOrdinals {
 		if held[ordinal] == 0 || slices.Contains(in.PendingCreates, ordinal) {
 			return fmt.Sprintf("for ordinal %d, which has no server yet", ordinal)
 		}

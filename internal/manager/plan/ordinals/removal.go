@@ -174,8 +174,8 @@ func restartBlocker(in *Input) string {
 	if reason := createBlocker(in); reason != "" {
 		return reason
 	}
-	for ordinal := range in.Replicas {
-		servers := slices.DeleteFunc(slices.Clone(in.Servers), func(s model.Server) bool { return s.Ordinal != ordinal })
+	for ordinal := range in.requiredOrdinals {
+		servers := in.serversOf(ordinal)
 		switch {
 		case len(servers) == 0:
 			return fmt.Sprintf("ordinal %d has no server yet", ordinal)

@@ -16,15 +16,11 @@ const howToRetry = "fix the cause, then edit the group or change the value of it
 // describeUnready describes each required ordinal that is not Ready, lowest first.
 func describeUnready(in *Input, held map[int]int) []string {
 	var all []string
-	for ordinal := range in.Replicas {
-		at := slices.IndexFunc(in.Servers, func(s model.Server) bool { return s.Ordinal == ordinal })
-		serves := slices.ContainsFunc(in.Servers, func(s model.Server) bool {
-			return s.Ordinal == ordinal && s.Phase == v1alpha1.ServerReady
-		})
-		switch {
-		case serves:
-		case at >= 0:
-			all = append(all, describeServer(in, &in.Servers[at]))
+	for ordinal := range in.requiredOrdinals {
+		switch servers := in.serversOf(ordinal); {
+		case slices.ContainsFunc(servers, func(s model.Server) bool { return s.Phase == v1alpha1.ServerReady }):
+		case len(servers) > 0:
+			all = append(all, describeServer(in, &servers[0]))
 		default:
 			all = append(all, describeMissing(in, ordinal, held[ordinal] > 0))
 		}
@@ -34,7 +30,7 @@ func describeUnready(in *Input, held map[int]int) []string {
 
 // describeMissing describes an ordinal that has no Server.
 func describeMissing(in *Input, ordinal int, pendingCreate bool) string {
-	switch state := in.Gate.State(); {
+	switch state := in.gateFor(ordinal).State(); {
 	case pendingCreate:
 		return fmt.Sprintf("ordinal %d is being created", ordinal)
 	case state == model.GateWaiting:
@@ -79,6 +75,9 @@ func describeFailed(in *Input, s *model.Server) string {
 		s.Name, model.FormatTime(s.FailedAt), model.FormatTime(s.FailedAt.Add(in.Retention)))
 	if in.Gate.State() == model.GateGivenUp {
 		return kept + "; its claim is kept, but it will not be recreated automatically; " + howToRetry
+	}
+	if in.Worlds.sleep() {
+		return kept + "; if its world must run, it is recreated with the same claim after the back-off"
 	}
 	return kept + "; it is then recreated with the same claim"
 }

@@ -30,7 +30,7 @@ func Conditions() []Entry {
 	for _, part := range [][]Entry{
 		networkConditions(), health("Network"),
 		proxyGroupConditions(), startBlocked("ProxyGroup"), health("ProxyGroup"),
-		serverGroupConditions(), serverStartBlocked("ServerGroup"), schedules("ServerGroup"), health("ServerGroup"),
+		serverGroupConditions(), serverStartBlocked("ServerGroup"), schedules("ServerGroup"), sleep("ServerGroup"), health("ServerGroup"),
 		serverConditions(),
 		backupConditions(), health("Backup"), restoreConditions(), health("Restore"),
 	} {

@@ -20,7 +20,7 @@ var warnsWhen = map[metav1.ConditionStatus][]string{
 	metav1.ConditionFalse: strings.Fields(`
 		Accepted BackedUp BoostsScheduled ConfigApplied ConfigMapsCurrent CountsAgree DrainProgressing ForwardingActive ForwardingSecretCurrent ForwardingSecretReady
 		JoinRulesEnforced LuckPermsConnected NamespacePrepared OnlineModeSettled Progressing Ready RestartScheduled Restorable
-		SidecarsRunning StorageResize Succeeded TicketKeyEnforced`),
+		SidecarsRunning SleepReady StorageResize Succeeded TicketKeyEnforced`),
 	never: {"Available", "Reconciling", "Stalled"},
 }
 

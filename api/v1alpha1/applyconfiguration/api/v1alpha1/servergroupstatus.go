@@ -17,8 +17,8 @@ import (
 type ServerGroupStatusApplyConfiguration struct {
 	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
 	// StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-	// ScalingLimited, and a Persistent group also has StorageResize. BackedUp and RestartScheduled
-	// are present if spec.backup and spec.scheduledRestart are set.
+	// ScalingLimited, and a Persistent group also has StorageResize. BackedUp, RestartScheduled and
+	// SleepReady are present if spec.backup, spec.scheduledRestart and spec.sleep are set.
 	// Reconciling and Stalled are present only while they are True.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// observedGeneration is the generation of the spec that this status is based on.

@@ -30,8 +30,12 @@ type WorldStatusApplyConfiguration struct {
 	Delay *apiv1alpha1.WakeDelay `json:"delay,omitempty"`
 	// stoppedAt is set while the world has no Server. The world has not run since that time.
 	StoppedAt *v1.Time `json:"stoppedAt,omitempty"`
-	// lastStartSeconds is how long the world's last start took, from the creation of its Server until
-	// it was Ready. It is unset until a start has succeeded.
+	// failedAt is the time at which the world's last server failed. Only a world with this field waits
+	// for the group's back-off. It is unset once the world is Ready or the back-off is reset, and if the
+	// group has no spec.sleep.
+	FailedAt *v1.Time `json:"failedAt,omitempty"`
+	// lastStartSeconds is how long the world's last start took, from the creation of its pod until it
+	// was Ready. It is unset until a start has succeeded.
 	LastStartSeconds *int32 `json:"lastStartSeconds,omitempty"`
 }
 
@@ -86,6 +90,14 @@ func (b *WorldStatusApplyConfiguration) WithDelay(value apiv1alpha1.WakeDelay) *
 // If called multiple times, the StoppedAt field is set to the value of the last call.
 func (b *WorldStatusApplyConfiguration) WithStoppedAt(value v1.Time) *WorldStatusApplyConfiguration {
 	b.StoppedAt = &value
+	return b
+}
+
+// WithFailedAt sets the FailedAt field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the FailedAt field is set to the value of the last call.
+func (b *WorldStatusApplyConfiguration) WithFailedAt(value v1.Time) *WorldStatusApplyConfiguration {
+	b.FailedAt = &value
 	return b
 }
 

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servergroup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
+)
+
+// reportSleep sets the condition SleepReady. Of several problems, it shows the one with the largest effect.
+func reportSleep(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation, decided plan.Plan) {
+	if !group.Sleeps() {
+		return
+	}
+	const kind = v1alpha1.ConditionSleepReady
+	worlds := &decided.Worlds
+	failed := worldNames(group, worlds.Status, func(world *v1alpha1.WorldStatus) bool { return world.FailedAt != nil })
+	switch slow := describeSlowStarts(group, worlds.Status, observed.sleep.proxyGroups); {
+	case worlds.InvalidWindow != "":
+		conditions.False(kind, v1alpha1.ReasonInvalidSchedule, worlds.InvalidWindow+". All worlds stay awake until you correct it")
+	case failed != "":
+		conditions.False(kind, v1alpha1.ReasonWakeFailed, fmt.Sprintf(
+			"the last server of %s has failed. The conditions StartBlocked and BackingOff give the cause and the next attempt. "+
+				"Fix the cause, then edit the group or change its annotation %s", failed, v1alpha1.AnnotationRetry))
+	case len(observed.sleep.OutdatedProxies) > 0:
+		conditions.False(kind, v1alpha1.ReasonProxiesCannotWake, fmt.Sprintf(
+			"all worlds stay awake, because these proxies are too old to wake them: %s. To replace them, change the annotation %s of their ProxyGroup",
+			shorten.Join(observed.sleep.OutdatedProxies, maxListedServers), v1alpha1.AnnotationRestartedAt))
+	case worlds.InvalidRequest != "":
+		conditions.False(kind, v1alpha1.ReasonInvalidAnnotation, worlds.InvalidRequest+". Correct or remove it")
+	case slow != "":
+		conditions.False(kind, v1alpha1.ReasonStartOutlastsHold, slow)
+	default:
+		conditions.True(kind, v1alpha1.ReasonWorldsMaySleep, fmt.Sprintf(
+			"a world falls asleep after %d s without players, and a player who joins wakes it", group.Spec.Sleep.AfterSeconds))
+	}
+}
+
+// describeSlowStarts names the worlds whose last start took longer than a player may wait, or returns "".
+func describeSlowStarts(group *v1alpha1.ServerGroup, worlds []v1alpha1.WorldStatus, proxyGroups []v1alpha1.ProxyGroup) string {
+	if len(proxyGroups) == 0 {
+		return ""
+	}
+	// The CRD sets a default.
+	holdOf := func(proxies *v1alpha1.ProxyGroup) int32 { return ptr.Deref(proxies.Spec.Routing.HoldSeconds, 0) }
+	shortest := slices.MinFunc(proxyGroups, func(a, b v1alpha1.ProxyGroup) int {
+		return cmp.Or(cmp.Compare(holdOf(&a), holdOf(&b)), cmp.Compare(a.Name, b.Name))
+	})
+	hold, longest := holdOf(&shortest), int32(0)
+	names := worldNames(group, worlds, func(world *v1alpha1.WorldStatus) bool {
+		if world.LastStartSeconds <= hold || slices.Contains(group.Spec.StoppedOrdinals, *world.Ordinal) {
+			return false
+		}
+		longest = max(longest, world.LastStartSeconds)
+		return true
+	})
+	if names == "" {
+		return ""
+	}
+	return fmt.Sprintf("the last start of %s took up to %d s, but ProxyGroup %s lets a player wait only %d s. Raise its spec.routing.holdSeconds",
+		names, longest, shortest.Name, hold)
+}
+
+// worldNames lists the first of the worlds that match. It returns "" if none does.
+func worldNames(group *v1alpha1.ServerGroup, worlds []v1alpha1.WorldStatus, matches func(*v1alpha1.WorldStatus) bool) string {
+	var names []string
+	for i := range worlds {
+		if matches(&worlds[i]) {
+			names = append(names, podspec.PersistentServerName(group.Name, int32(i)))
+		}
+	}
+	return shorten.Join(names, maxListedServers)
+}
+
+// worldChange is the event for a new state of a world.
+type worldChange struct {
+	event status.Event
+	note  string
+}
+
+var wakeNotes = map[v1alpha1.AwakeReason]string{
+	v1alpha1.AwakePlayers:         "waking, because a player is waiting",
+	v1alpha1.AwakeWindow:          "waking, because a window of spec.sleep.awake is open",
+	v1alpha1.AwakeRequested:       "waking, because an annotation " + v1alpha1.AnnotationAwakePrefix + "WORLD requests it",
+	v1alpha1.AwakeFirstStart:      "starting once, because no start has succeeded yet",
+	v1alpha1.AwakeProxiesOutdated: "waking, because a proxy is too old to wake worlds",
+	v1alpha1.AwakeInvalidSchedule: "waking, because a window of spec.sleep.awake is invalid",
+}
+
+func changeOf(before, after *v1alpha1.WorldStatus) (worldChange, bool) {
+	rested := before.State == v1alpha1.WorldAsleep || before.State == v1alpha1.WorldStopped
+	switch {
+	case before.State == after.State:
+	case after.State == v1alpha1.WorldWaking && rested:
+		return worldChange{wakingEvent, cmp.Or(wakeNotes[after.Reason], "starting again")}, true
+	case after.State == v1alpha1.WorldAsleep:
+		return worldChange{asleepEvent, "asleep until a player joins; claims are kept"}, true
+	case after.State == v1alpha1.WorldStopped:
+		return worldChange{stoppedEvent, "stopped by spec.stoppedOrdinals; claims are kept"}, true
+	}
+	return worldChange{}, false
+}
+
+// recordWorldEvents records the worlds that a status write has shown to wake, sleep or stop.
+func (r *Reconciler) recordWorldEvents(ctx context.Context, group *v1alpha1.ServerGroup, before, after []v1alpha1.WorldStatus) {
+	worlds := map[worldChange][]status.Member{}
+	for i := range min(len(before), len(after)) {
+		if change, ok := changeOf(&before[i], &after[i]); ok {
+			name := podspec.PersistentServerName(group.Name, int32(i))
+			worlds[change] = append(worlds[change], &v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Namespace: group.Namespace, Name: name}})
+		}
+	}
+	for change, members := range worlds {
+		change.event.RecordAll(ctx, r.Events, group, members, change.note)
+	}
+}
