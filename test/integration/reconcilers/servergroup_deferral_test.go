@@ -7,6 +7,7 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
@@ -84,5 +85,36 @@ var _ = Describe("A deferred update", Label("servergroup", "persistent", "rollou
 		Expect(status.ScheduledRestart).To(BeZero())
 		Expect(f.get.groupCondition("survival", "Progressing")).To(HavePrefix("False Settled"))
 		Expect(f.get.terminatingServers()).To(BeEmpty())
+	})
+})
+
+var _ = Describe("An update that is deferred until a world sleeps", Label("servergroup", "persistent", "rollout"), func() {
+	It("leaves an empty world running, and starts the new spec at the next wake", func() {
+		group := newPersistentGroup(1)
+		group.Spec.Sleep.AfterSeconds, group.Spec.DeferUpdate.Until = 600, v1alpha1.UntilAsleep
+		f.createNetworkWith(group)
+		f.startServer("survival-0", 0)
+		f.changeSurvivalImage()
+		Expect(f.get.activeServers()).To(ConsistOf("survival-0"))
+		Expect(f.get.groupCondition("survival", "Progressing")).To(And(HavePrefix("True UpdateDeferred"), ContainSubstring("until it sleeps")))
+
+		for _, step := range []time.Duration{10 * time.Minute, 5 * time.Second, 5 * time.Second} {
+			f.clock.Step(step)
+			f.reportAndReconcile("survival-0", 0)
+			f.reconcileUntilStable(serverGroupKind, "survival")
+		}
+		Expect(f.get.retireReason("survival-0")).To(Equal(v1alpha1.RetireSleep))
+		f.agents.confirmSave("survival-0")
+		f.reconcileUntilStable(serverKind, "survival-0")
+		f.removeServerPod("survival-0")
+		f.reconcileAndExpect(serverGroupKind, "survival", "Progressing", "False Settled")
+		Expect(f.get.servers()).To(BeEmpty())
+		Expect(f.get.groupStatus("survival").UpdateDeferredSince).To(BeNil())
+
+		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) {
+			g.Annotations = map[string]string{v1alpha1.AnnotationAwakePrefix + "survival-0": f.clock.Now().Add(time.Hour).Format(time.RFC3339)}
+		})
+		f.startServer("survival-0", 0)
+		Expect(get[corev1.Pod]("survival-0").Spec.Containers[0].Image).To(Equal(get[v1alpha1.ServerGroup]("survival").Spec.Image))
 	})
 })
