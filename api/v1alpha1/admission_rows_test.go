@@ -226,7 +226,7 @@ func serverRows() map[string]admissionRow {
 			base:   "server",
 			accept: `spec: {retireReason: NodeDraining}`,
 			reject: `spec: {retireReason: Tired}`,
-			want:   `spec.retireReason: Unsupported value: "Tired": supported values: "Changeover", "Pin", "Consolidation", "Requested", "NodeDraining"`,
+			want:   `spec.retireReason: Unsupported value: "Tired": supported values: "Changeover", "Pin", "Consolidation", "Requested", "NodeDraining", "Sleep"`,
 		},
 	}
 }
