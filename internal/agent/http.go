@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
@@ -22,6 +23,11 @@ const (
 	idleTimeout     = time.Minute
 	maxHeaderBytes  = 16 << 10
 	maxSeatIDLength = 64
+	// kubeletAgent starts the User-Agent of the kubelet's probes (kubernetes/kubernetes v1.37.2,
+	// pkg/probe/http/request.go).
+	kubeletAgent = "kube-probe/"
+	// probeHold is just below the period and the timeout of the pod's readiness probe.
+	probeHold = serverspec.ProbeSeconds*time.Second - 200*time.Millisecond
 )
 
 // newHTTPServer creates the HTTP server for probes, the preStop hook, seat requests and backups. It
@@ -51,7 +57,14 @@ func writeText(w http.ResponseWriter, status int, message string) {
 	_, _ = fmt.Fprintln(w, message)
 }
 
-func (a *Agent) serveReady(w http.ResponseWriter, _ *http.Request) {
+// serveReady serves the readiness probe. While the game starts, it holds the kubelet's request, so
+// that the pod becomes ready together with the game, and not at the next probe.
+func (a *Agent) serveReady(w http.ResponseWriter, r *http.Request) {
+	if strings.HasPrefix(r.UserAgent(), kubeletAgent) {
+		timer := a.clock.NewTimer(probeHold)
+		defer timer.Stop()
+		a.waitForState(r.Context(), timer.C(), func(s state) bool { return !s.gameStatus().starting() })
+	}
 	s, _ := a.snapshot()
 	if status := s.gameStatus(); !status.ready() {
 		writeText(w, http.StatusServiceUnavailable, status.detail)

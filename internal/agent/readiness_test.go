@@ -25,6 +25,71 @@ func TestServerIsReadyOnceForwardingIsVerified(t *testing.T) {
 	p.waitForReady()
 }
 
+// clockWithoutTicks is a stopped clock on which only After takes its real time.
+type clockWithoutTicks struct{ *clocktesting.FakeClock }
+
+func (clockWithoutTicks) After(d time.Duration) <-chan time.Time { return time.After(d) }
+
+func TestOpenedPortIsNoticedBeforeNextPing(t *testing.T) {
+	p := newPod(t)
+	p.clock = clockWithoutTicks{clocktesting.NewFakeClock(time.Now())}
+	p.startAgent()
+	// The only regular ping follows the refusal of the management port.
+	p.eventually("the management port was refused", func() bool { return strings.Contains(p.log.String(), "is not connected") }, new(string))
+	time.Sleep(100 * time.Millisecond)
+	p.startGame(p.gameSettings())
+	p.waitForReady()
+}
+
+// probeAsKubelet starts a readiness probe. The channel receives its status code, or 0 after an error.
+func (p *pod) probeAsKubelet() <-chan int {
+	p.t.Helper()
+	request, err := http.NewRequestWithContext(p.t.Context(), http.MethodGet, p.baseURL+serverspec.ReadyPath, nil)
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	request.Header.Set("User-Agent", "kube-probe/1.37")
+	code := make(chan int, 1)
+	go func() {
+		defer close(code)
+		if response, err := http.DefaultClient.Do(request); err == nil {
+			_ = response.Body.Close()
+			code <- response.StatusCode
+		}
+	}()
+	return code
+}
+
+func TestKubeletProbeIsAnsweredWhenGameBecomesReady(t *testing.T) {
+	p := newPod(t)
+	p.clock = clocktesting.NewFakeClock(time.Now())
+	settings := p.gameSettings()
+	gameClock := clocktesting.NewFakeClock(time.Now())
+	settings.StartupDelay, settings.Clock = time.Minute, gameClock
+	p.startGame(settings)
+	p.startAgent()
+	p.waitForNotReady("the game is loading")
+	code := p.probeAsKubelet()
+	select {
+	case got := <-code:
+		t.Fatalf("the probe of a loading game returned %d at once", got)
+	case <-time.After(100 * time.Millisecond):
+	}
+	p.eventually("the game waits for its world", gameClock.HasWaiters, new(string))
+	gameClock.Step(time.Minute)
+	if got := <-code; got != http.StatusOK {
+		t.Errorf("the held probe returned %d, want 200", got)
+	}
+}
+
+func TestKubeletProbeFailsIfGameKeepsStarting(t *testing.T) {
+	p := newPod(t)
+	p.startAgent()
+	if got := <-p.probeAsKubelet(); got != http.StatusServiceUnavailable {
+		t.Errorf("the held probe returned %d, want 503", got)
+	}
+}
+
 func TestServerIsNotReadyWhileWorldLoads(t *testing.T) {
 	p := newPod(t)
 	settings := p.gameSettings()

@@ -64,6 +64,8 @@ type gameStatus struct {
 
 func (g gameStatus) ready() bool { return g.state == agentv1alpha1.GameState_GAME_STATE_READY }
 
+func (g gameStatus) starting() bool { return g.state == agentv1alpha1.GameState_GAME_STATE_STARTING }
+
 func (s *state) gameStatus() gameStatus {
 	if s.stopping {
 		return gameStatus{agentv1alpha1.GameState_GAME_STATE_STOPPING, "the game is stopping"}

@@ -26,6 +26,9 @@ import (
 const (
 	statusInterval = 5 * time.Second
 	pingInterval   = time.Second
+	// closedPortInterval replaces pingInterval while nothing listens on the game's port. Players may
+	// be waiting for the start, and a refused connection costs the game nothing.
+	closedPortInterval = 50 * time.Millisecond
 	// requestTimeout limits each request. A busy game may take seconds to respond.
 	requestTimeout = 5 * time.Second
 	// silenceTimeout is the time without a response after which a connection is reopened.
@@ -341,24 +344,30 @@ func (c *connection) notify(n management.Notification) {
 func (w *Watcher) pingLoop(ctx context.Context) {
 	ticker := w.cfg.Clock.NewTicker(pingInterval)
 	defer ticker.Stop()
+	var retry <-chan time.Time
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C():
+		case <-retry:
 		case <-w.pingNow:
 		}
-		w.pingOnce(ctx)
+		retry = nil
+		if errors.Is(w.pingOnce(ctx), syscall.ECONNREFUSED) {
+			retry = w.cfg.Clock.After(closedPortInterval)
+		}
 	}
 }
 
-func (w *Watcher) pingOnce(ctx context.Context) {
+// pingOnce publishes an observation. It returns the error of the ping, if it sent one.
+func (w *Watcher) pingOnce(ctx context.Context) error {
 	w.mu.Lock()
 	allowed := w.tracker.mayPing()
 	w.mu.Unlock()
 	if !allowed {
 		w.update(func(*tracker) {})
-		return
+		return nil
 	}
 	requestedAt := w.cfg.Clock.Now()
 	pingCtx, cancel := context.WithTimeout(ctx, requestTimeout)
@@ -376,4 +385,5 @@ func (w *Watcher) pingOnce(ctx context.Context) {
 			t.pingFailed()
 		}
 	})
+	return err
 }

@@ -29,6 +29,8 @@ const (
 	LivePath = "/livez"
 	// ReadyPath returns 200 while the server is ready. Otherwise it returns 503 with the reason.
 	ReadyPath = "/readyz"
+	// ProbeSeconds is the period and the timeout of the readiness probe.
+	ProbeSeconds = 2
 	// StopPath is the preStop hook of the game container. It saves the world, stops the game and
 	// then responds.
 	StopPath = "/v1/stop"

@@ -79,8 +79,8 @@ func readinessProbe(path string, port, failureThreshold int32) *corev1.Probe {
 		ProbeHandler: corev1.ProbeHandler{
 			HTTPGet: &corev1.HTTPGetAction{Path: path, Port: intstr.FromInt32(port)},
 		},
-		PeriodSeconds:    2,
-		TimeoutSeconds:   2,
+		PeriodSeconds:    serverspec.ProbeSeconds,
+		TimeoutSeconds:   serverspec.ProbeSeconds,
 		FailureThreshold: failureThreshold,
 	}
 }
