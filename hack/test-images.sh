@@ -7,7 +7,7 @@
 #   spawnery.test/double        our double of Paper, with two tags to change between,
 #                               and one that is started by a shell
 #   spawnery.test/content       nothing but files
-#   spawnery.test/minestom      the lobby and the minigame of examples/minestom
+#   spawnery.test/minestom      the servers of examples/minestom
 #   spawnery.test/npm-server    the server of the npm package minecraft-protocol
 #   spawnery.test/flying-squid  the server of that name from npm, as it is
 #
