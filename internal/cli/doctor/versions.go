@@ -70,6 +70,9 @@ func checkPeers(facts *Facts, found *findings) {
 			if message := group.reported(v1alpha1.ReasonAgentOutdated); message != "" {
 				found.fail(group.object, "The manager reports that "+sentence(message), "Replace those pods as docs/operations/upgrade.md describes.")
 			}
+			if message := group.reported(v1alpha1.ReasonProxiesCannotWake); message != "" {
+				found.warn(group.object, "The manager reports that "+sentence(message), "Replace those pods as docs/operations/upgrade.md describes.")
+			}
 		}
 	}
 }

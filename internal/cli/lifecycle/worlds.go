@@ -76,11 +76,10 @@ func (v worldsView) world(ordinal int32) cluster.World {
 // bootProgress returns the progress of a world that must run.
 func (v worldsView) bootProgress(world cluster.World) progress {
 	name, status := world.Name(), world.Status()
-	server, gaveUp := v.servers[name], apimeta.FindStatusCondition(v.group.Status.Conditions, v1alpha1.ConditionBackingOff)
-	switch {
+	switch server := v.servers[name]; {
 	case server != nil && isReady(server) && server.Spec.RetireReason == v1alpha1.RetireNone && !world.IsAtRest():
 		return progress{done, name + " is ready."}
-	case status.Delay == v1alpha1.WakeFailed, server == nil && gaveUp != nil && gaveUp.Reason == v1alpha1.ReasonGaveUp:
+	case v.cannotStart(world):
 		return progress{undone, fmt.Sprintf("%s cannot start; kubectl spawnery why %[1]s gives the reason and the remedy", name)}
 	case status.Delay == v1alpha1.WakeAfterBackup:
 		return progress{running, name + " waits for its backup to end"}
@@ -90,6 +89,16 @@ func (v worldsView) bootProgress(world cluster.World) progress {
 		return progress{running, describeServer(server) + obstacles(v.group.Status.Conditions)}
 	}
 	return progress{running, name + " has no server yet" + obstacles(v.group.Status.Conditions)}
+}
+
+// cannotStart asks the group only about a world without a status. Where worlds sleep, the others still
+// start after the group has given up on one.
+func (v worldsView) cannotStart(world cluster.World) bool {
+	if status := world.Status(); status.State != "" {
+		return status.Delay == v1alpha1.WakeFailed
+	}
+	backingOff := apimeta.FindStatusCondition(v.group.Status.Conditions, v1alpha1.ConditionBackingOff)
+	return v.servers[world.Name()] == nil && backingOff != nil && backingOff.Reason == v1alpha1.ReasonGaveUp
 }
 
 // restingWorlds counts the worlds that need no server, because they sleep or are stopped.

@@ -67,6 +67,9 @@ func TestWakeSucceedsOnlyForAWorldThatStays(t *testing.T) {
 		"ready until the end":         {firstWorld(`state: Awake, awakeUntil: "2026-10-09T19:00:00Z"`), ready, progress{done, "survival-0 is ready."}},
 		"ready with players":          {firstWorld("state: Awake, reason: Players"), ready, progress{stage: done}},
 		"stopped meanwhile":           {listed, ready, progress{undone, "survival-0 is stopped"}},
+		"the group has given up on another world": {
+			`status: {worlds: [{ordinal: 0, state: Waking}], conditions: [{type: BackingOff, status: "False", reason: GaveUp}]}`, "", progress{stage: running},
+		},
 		"the request has ended": {
 			`metadata: {annotations: {awake.spawnery.cloud/survival-0: "2026-10-09T18:00:00Z"}}`, "", progress{undone, "a longer --for"},
 		},

@@ -28,9 +28,9 @@ func worldsOf(group *v1alpha1.ServerGroup) []World {
 	return worlds
 }
 
-// IsAtRest reports whether the world has no Server and needs none.
+// IsAtRest reports whether the world has no Server and needs none, and has not failed.
 func (w *World) IsAtRest() bool {
-	return w.State == v1alpha1.WorldAsleep || w.State == v1alpha1.WorldStopped
+	return (w.State == v1alpha1.WorldAsleep || w.State == v1alpha1.WorldStopped) && w.FailedAt == nil
 }
 
 var delays = map[v1alpha1.WakeDelay]string{
@@ -45,7 +45,7 @@ func (w *World) Describe() string {
 	if w.IsAtRest() && w.StoppedAt != nil {
 		since = "has not run since " + model.FormatTime(w.StoppedAt.Time)
 	}
-	return phrases(string(w.State), delays[w.Delay], since)
+	return phrases(string(w.State), delays[w.Delay], when(w.FailedAt != nil && w.Delay == "", "its last server failed"), since)
 }
 
 // WorldsWithoutServer returns the worlds that Servers does not list.

@@ -13,7 +13,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
 
-// addWorlds lists the worlds that have no Server. A large group lists only the first ones that must run.
+// addWorlds lists the worlds that have no Server. A large group lists only the first ones that must
+// run or have failed.
 func (p printer) addWorlds(branch treeprint.Tree, group *overview.ServerGroup) {
 	shown := group.WorldsWithoutServer()
 	all := len(shown)

@@ -174,6 +174,9 @@ func (s serverExplainer) explainRetiring() {
 		s.reason("It has been retiring since %s.", s.at(s.in.RetiringSince))
 	}
 	switch deadline := s.deadline(); {
+	case s.in.Retire == v1alpha1.RetireSleep:
+		s.change("It stops when its agent has confirmed that no player is on the way. Otherwise it stays awake.")
+		return
 	case deadline != "":
 		s.change("It stops when its last player leaves. At %s, its players are moved (the group's spec.update.maxStaleSeconds).", deadline)
 	case s.in.Retire == v1alpha1.RetireNodeDraining:

@@ -28,7 +28,7 @@ var awakeCauses = map[v1alpha1.AwakeReason]string{
 	v1alpha1.AwakeFirstStart:      "a new world starts once",
 	v1alpha1.AwakeProxiesOutdated: "a proxy is too old to wake a world",
 	v1alpha1.AwakeInvalidSchedule: "a window of spec.sleep.awake is invalid",
-	v1alpha1.AwakeIdle:            "spec.sleep.afterSeconds has not passed since the last player or the start",
+	v1alpha1.AwakeIdle:            "a world must first be empty for spec.sleep.afterSeconds",
 }
 
 var delayCauses = map[v1alpha1.WakeDelay]string{
@@ -47,6 +47,8 @@ func describeWorld(world cluster.World) string {
 		return "asleep, because no player, window or request needs a server"
 	case status.State == v1alpha1.WorldStopping && world.IsStopped():
 		return "stopping, because of spec.stoppedOrdinals"
+	case status.State == v1alpha1.WorldStopping && status.FailedAt != nil:
+		return "not needed now, and still has its failed server"
 	case status.State == v1alpha1.WorldStopping:
 		return "going to sleep"
 	case status.Delay != "":
@@ -77,7 +79,7 @@ func (g groupExplainer) explainWorlds() {
 	for _, state := range states {
 		worlds := alike[state]
 		g.reason("%s %s %s.", nameSome(worlds), english.PluralWord(len(worlds), "is", "are"), state)
-		if until := worlds[0].Status().AwakeUntil; until != nil && len(worlds) == 1 {
+		if until := worlds[0].Status().AwakeUntil; until != nil && until.After(g.now) && len(worlds) == 1 {
 			g.reason("%s does not sleep before %s.", worlds[0].Name(), g.at(until.Time))
 		}
 	}
@@ -151,7 +153,10 @@ func (e *explainer) explainAbsentWorld() {
 	if e.held(g.group.State, world.Group.Status.Conditions) || g.channelDegraded() {
 		return
 	}
-	if !world.IsStopped() {
+	if status.FailedAt != nil {
+		e.reason("Its last server failed at %s.", e.at(status.FailedAt.Time))
+	}
+	if status.FailedAt != nil || !world.IsAtRest() {
 		g.suggestRetry()
 	}
 	e.suggestForWorld(world)
@@ -165,8 +170,10 @@ func (e *explainer) explainWorld(world cluster.World) {
 	if state := describeWorld(world); state != "" {
 		e.reason("The world is %s.", state)
 	}
-	if until := world.Status().AwakeUntil; until != nil {
+	if until := world.Status().AwakeUntil; until != nil && until.After(e.now) {
 		e.reason("It does not sleep before %s.", e.at(until.Time))
+	} else if until != nil {
+		e.reason("It was due to sleep at %s. The group's last decision: %s", e.at(until.Time), sentence(world.Group.Status.LastDecision))
 	}
 	if world.Status().State == v1alpha1.WorldAsleep {
 		e.explainWindow(world.Group)

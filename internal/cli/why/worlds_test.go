@@ -45,6 +45,14 @@ func TestWorldWithoutServer(t *testing.T) {
 			want:    []string{"cannot start", "the image is wrong", "annotate servergroup/hub "},
 			wantNot: []string{"spawnery wake"},
 		},
+		"its last wake has failed": {
+			group: sleepy(`worlds: [{ordinal: 0, state: Asleep, failedAt: "2026-10-09T17:00:00Z"}], conditions: [{type: BackingOff, status: "False", reason: GaveUp},
+				{type: SleepReady, status: "False", reason: WakeFailed, message: the last server has failed}]`),
+			want: []string{"Asleep, its last server failed", "Warning: ServerGroup hub: WakeFailed", "failed at 2026-10-09T17:00:00Z", "annotate"},
+		},
+		"only another world has failed": {
+			group: sleepy(`worlds: [{ordinal: 0, state: Asleep}], conditions: [{type: BackingOff, status: "False", reason: GaveUp}]`), wantNot: []string{"annotate"},
+		},
 		"a reason of a later version": {
 			group: sleepy(`worlds: [{ordinal: 0, state: Waking, reason: Moon}]`), want: []string{"waking, because of Moon"},
 		},
@@ -65,6 +73,14 @@ func TestServerOfSleepingGroup(t *testing.T) {
 		"on request": {
 			server: world, group: sleepy(`worlds: [{ordinal: 0, state: Awake, reason: Requested, awakeUntil: "2026-10-09T20:00:00Z"}]`),
 			want: []string{"awake, because a user asked", "does not sleep before 2026-10-09T20:00:00Z", "wake hub-0 --end"},
+		},
+		"something delays its sleep": {
+			server: world, group: sleepy(`worlds: [{ordinal: 0, state: Awake, reason: Idle, awakeUntil: "2026-10-09T17:00:00Z"}]`),
+			want: []string{"was due to sleep at 2026-10-09T17:00:00Z (60m ago). The group's last decision: replicas 6"},
+		},
+		"falling asleep": {
+			server: "metadata: {name: hub-0}, spec: {ordinal: 0, retireReason: Sleep}, status: {phase: Retiring}", group: sleepy(`worlds: [{ordinal: 0, state: Stopping}]`),
+			want: []string{"going to sleep", "no player is on the way"}, wantNot: []string{"spawnery drain"},
 		},
 		"an old proxy": {
 			server: world, group: sleepy(`worlds: [{ordinal: 0, state: Awake, reason: ProxiesOutdated}]`),

@@ -55,7 +55,7 @@ func Start(ctx context.Context, c client.Client, world cluster.World) (bool, err
 // HasOldManager reports whether the manager has accepted a group with spec.sleep or
 // spec.stoppedOrdinals, and has ignored these fields. A newer manager describes each world.
 func HasOldManager(group *v1alpha1.ServerGroup) bool {
-	described := group.Spec.Sleep.AfterSeconds > 0 || len(group.Spec.StoppedOrdinals) > 0
+	described := group.Sleeps() || len(group.Spec.StoppedOrdinals) > 0
 	return described && len(cluster.WorldsOf(group)) > 0 && len(group.Status.Worlds) == 0 &&
 		IsObserved(group) && apimeta.IsStatusConditionTrue(group.Status.Conditions, v1alpha1.ConditionAccepted)
 }

@@ -39,7 +39,7 @@ func (r Request) Check(s Selection) error {
 		return checkExists(s.Worlds()[0])
 	case one && s.Worlds()[0].IsStopped():
 		return fmt.Errorf("%s is stopped, and nothing wakes a stopped world; to start it: kubectl spawnery start %[1]s", s.Name())
-	case s.Group.Spec.Sleep.AfterSeconds == 0:
+	case !s.Group.Sleeps():
 		return fmt.Errorf("%s has no spec.sleep, so its worlds run all the time; if you have set it, check the CRDs with kubectl spawnery doctor", name)
 	case len(s.Wakeable()) == 0:
 		return fmt.Errorf("%s has no world to wake; start a stopped one, or raise spec.replicas", name)

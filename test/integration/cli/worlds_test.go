@@ -14,10 +14,12 @@ import (
 	"golang.org/x/sync/errgroup"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	plugin "github.com/spawnery/spawnery-operator/internal/cli"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
 )
@@ -143,6 +145,14 @@ var _ = Describe("wake, stop and start", func() {
 		n.waitForStopped(ctx, 1)
 		n.observeWorlds(ctx, asleep, stopped, asleep)
 		Eventually(result, actionTimeout).Should(Receive(ContainSubstring("survival-2 is asleep")))
+	})
+
+	It("warn that a GitOps tool may undo the change", func(ctx SpecContext) {
+		n.patch(ctx, n.survival(ctx), `{"metadata":{"labels":{"kustomize.toolkit.fluxcd.io/name":"games"}}}`)
+		var notes bytes.Buffer
+		args := []string{"start", "survival-2", "--wait=false", "--kubeconfig", kubeconfig, "-n", n.namespace}
+		Expect(plugin.Run(ctx, args, genericiooptions.IOStreams{Out: GinkgoWriter, ErrOut: &notes})).To(Succeed())
+		Expect(notes.String()).To(HavePrefix("Warning: a GitOps tool or Helm tracks survival"))
 	})
 
 	It("lose no concurrent edit", func(ctx SpecContext) {
