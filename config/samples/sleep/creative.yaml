@@ -1,0 +1,36 @@
+# Two worlds that sleep when they are empty. See docs/guides/sleeping-worlds.md.
+apiVersion: spawnery.cloud/v1alpha1
+kind: ServerGroup
+metadata:
+  name: creative
+  namespace: minecraft
+spec:
+  networkRef:
+    name: production
+  type: Persistent
+  image: docker.io/itzg/minecraft-server:2026.8.1-java25
+  env:
+  - {name: TYPE, value: PAPER}
+  - {name: VERSION, value: "26.1.2"}
+  server:
+    acceptEula: true # You accept the Minecraft EULA: https://aka.ms/MinecraftEULA
+  # The first start pulls the image, downloads Paper and generates a world.
+  startupDeadlineSeconds: 600
+  maxPlayers: 30
+  replicas: 2
+  storage:
+    size: 10Gi
+  sleep:
+    afterSeconds: 1800
+    awake: # Both worlds run on Friday evenings, so that no player waits for a start.
+    - {schedule: "0 18 * * 5", timeZone: Europe/Berlin, durationSeconds: 18000}
+  drain:
+    timeoutSeconds: 120
+    returnSeconds: 600 # After a restart, the players are moved back.
+  terminationGracePeriodSeconds: 180
+  resources:
+    requests:
+      cpu: "1"
+      memory: 4Gi
+    limits:
+      memory: 4Gi
