@@ -18,6 +18,7 @@ func TestStatusWritesWaitByKindOfChange(t *testing.T) {
 	previous := v1alpha1.ServerGroupStatus{
 		ReadyReplicas: new(int32(1)), OnlinePlayers: new(int32(5)), FreeSlots: new(int32(45)),
 		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Message: "ready servers: 1"}},
+		Worlds:     []v1alpha1.WorldStatus{{State: v1alpha1.WorldAwake, Reason: v1alpha1.AwakeIdle}},
 	}
 	tests := map[string]struct {
 		change func(*v1alpha1.ServerGroupStatus)
@@ -29,6 +30,8 @@ func TestStatusWritesWaitByKindOfChange(t *testing.T) {
 		"one more ready server": {func(s *v1alpha1.ServerGroupStatus) {
 			s.ReadyReplicas, s.Conditions[0].Message = new(int32(2)), "ready servers: 2"
 		}, 0, progressInterval},
+		"why a world is awake":   {func(s *v1alpha1.ServerGroupStatus) { s.Worlds[0].Reason = v1alpha1.AwakePlugin }, 0, progressInterval},
+		"a world that stops":     {func(s *v1alpha1.ServerGroupStatus) { s.Worlds[0].State = v1alpha1.WorldStopping }, 0, 0},
 		"a condition":            {func(s *v1alpha1.ServerGroupStatus) { s.Conditions[0].Status = metav1.ConditionTrue }, 0, 0},
 		"a failure":              {func(s *v1alpha1.ServerGroupStatus) { s.ConsecutiveFailures = new(int32(1)) }, 0, 0},
 		"a new generation":       {func(s *v1alpha1.ServerGroupStatus) { s.ObservedGeneration = new(int64(2)) }, 0, 0},

@@ -260,6 +260,29 @@ func TestSettingsChangeLimitsWithoutRestart(t *testing.T) {
 	}
 }
 
+func TestClosingRefusesNewSeatsAndReportsTheGrantedOnes(t *testing.T) {
+	p := newPod(t)
+	p.spec.Forwarding = serverspec.ForwardingNone
+	manager := p.startManager()
+	p.startGame(p.gameSettings())
+	p.startAgent()
+	p.waitForReady()
+	client, address := p.seatClient()
+	if _, err := client.Reserve(t.Context(), address, p.seatRequest(testPlayer(9))); err != nil {
+		t.Fatal(err)
+	}
+	manager.orders <- settingsOrder(&agentv1alpha1.ServerSettings{MaxPlayers: 4, Closing: 7})
+	manager.waitForReport("the door is closed behind one seat", func(r *agentv1alpha1.ServerReport) bool {
+		return r.GetClosing() == 7 && r.GetSeatsPending() == 1
+	})
+	p.expectRefusal(client, address, seatrequest.NotReady)
+	manager.orders <- settingsOrder(&agentv1alpha1.ServerSettings{MaxPlayers: 3})
+	manager.waitForReport("the door is open", func(r *agentv1alpha1.ServerReport) bool { return r.GetClosing() == 0 && r.GetSlots() == 3 })
+	if _, err := client.Reserve(t.Context(), address, p.seatRequest(testPlayer(1))); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestRepeatedSaveOrderGetsResultAgain(t *testing.T) {
 	p := newPod(t)
 	manager := p.startManager()

@@ -81,6 +81,14 @@ var invariants = []invariant{
 		drained := expired(in.DrainStartedAt, limits.Drain) && (in.Phase == draining || in.Phase == failed)
 		return implies(atStake && terminates, drained)
 	}},
+	{"a retired world does not stop by itself before its door is closed", func(in *phase.Input, d *phase.Decision) bool {
+		waits := in.Stop == phase.StopAfterClosing && in.Retire == v1alpha1.RetireRequested && in.Deletion == model.DeletionNone && livePod(in.Pod)
+		return implies(waits, d.Next == retiring && (mayHavePlayers(in) || !d.Recheck.IsZero()))
+	}},
+	{"an unretired world that is playable returns even if it is empty", func(in *phase.Input, d *phase.Decision) bool {
+		playable := in.Pod == phase.PodReady && in.Agent == phase.AgentReady && in.Deletion == model.DeletionNone
+		return implies(in.Stop == phase.StopAfterClosing && in.Retire == v1alpha1.RetireNone && playable, d.Next == ready)
+	}},
 	{"a deleted server that was registered and has a live pod is drained first", func(in *phase.Input, d *phase.Decision) bool {
 		serving := in.Phase == pending || in.Phase == starting || in.Phase == ready
 		known := in.Registration != model.NeverRegistered

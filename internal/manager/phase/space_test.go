@@ -45,12 +45,15 @@ func stateSpace(p v1alpha1.ServerPhase) (phase.Input, space) {
 	}
 }
 
-// causeAxis varies Input.Failure in the phase Failed, and Input.Outage in Pending, Starting and
-// Ready. Other phases ignore these fields.
+// causeAxis varies Input.Failure in the phase Failed, Input.Stop in Retiring, and Input.Outage in
+// Pending, Starting and Ready. Other phases ignore these fields.
 func causeAxis(p v1alpha1.ServerPhase) axis {
 	a := axis{Name: "cause", Values: []value{{Name: "none", Set: func(*phase.Input) {}}}}
 	if p == failed {
 		a.Values = append(a.Values, value{Name: "deadline", Set: func(in *phase.Input) { in.Failure = phase.FailureDeadline }})
+	}
+	if p == retiring {
+		a.Values = append(a.Values, value{Name: "doorNotClosed", Set: func(in *phase.Input) { in.Stop = phase.StopAfterClosing }})
 	}
 	if p == pending || p == starting || p == ready {
 		a.Values = append(a.Values, value{Name: "outage", Set: func(in *phase.Input) { in.Outage = "The node is down." }})

@@ -38,9 +38,8 @@ type Worlds struct {
 	// InvalidWindow and InvalidRequest describe the first window and the first annotation that cannot be
 	// read. They are empty if there is none.
 	InvalidWindow, InvalidRequest string
-
-	// nextWindow is the time at which the next window opens.
-	nextWindow time.Time
+	// NextWindow is the time at which the next window opens.
+	NextWindow time.Time
 }
 
 // readWorlds collects what decides whether each world runs.
@@ -80,7 +79,7 @@ func (w *Worlds) readWindows(in Input) time.Time {
 		if start := window.OpenSince(in.Now); !start.IsZero() {
 			end = model.Later(end, start.Add(window.Length))
 		}
-		w.nextWindow = model.Earliest(w.nextWindow, schedule.Next(in.Now))
+		w.NextWindow = model.Earliest(w.NextWindow, schedule.Next(in.Now))
 	}
 	return end
 }
@@ -111,7 +110,7 @@ func (w *Worlds) readRequests(in Input) map[int]time.Time {
 func (p *Plan) addWorlds(in Input, worlds *ordinals.WorldPlan) {
 	p.Retire, p.Unretire = append(p.Retire, worlds.Retire...), append(p.Unretire, worlds.Unretire...)
 	p.Remove = append(p.Remove, worlds.Remove...)
-	p.Recheck = model.Earliest(p.Recheck, p.Worlds.nextWindow)
+	p.Recheck = model.Earliest(p.Recheck, p.Worlds.NextWindow)
 	asleep := int32(0)
 	for i := range worlds.Records {
 		p.Worlds.Status = append(p.Worlds.Status, worldStatus(&worlds.Records[i]))
