@@ -100,6 +100,7 @@ func (f *worldFixture) expectWake(b *mctest.Bot, world string) {
 }
 
 func TestLoginWakesWorldAlthoughALaterGroupHasASeat(t *testing.T) {
+	t.Parallel()
 	for name, tt := range map[string]struct {
 		fallback []string
 		host     string
@@ -121,6 +122,7 @@ func TestLoginWakesWorldAlthoughALaterGroupHasASeat(t *testing.T) {
 }
 
 func TestEveryKindOfMoveWakesWorld(t *testing.T) {
+	t.Parallel()
 	for name, tt := range map[string]struct {
 		request func(f *worldFixture, ada *mctest.Bot)
 		want    string
@@ -175,6 +177,7 @@ func TestAdministratorSendsPlayerToSleepingWorld(t *testing.T) {
 }
 
 func TestOnlyAnAdmittedLoginWakesWorld(t *testing.T) {
+	t.Parallel()
 	for name, refuse := range map[string]func(f *worldFixture){
 		"a ban":         func(f *worldFixture) { f.setRules(banOfAddresses("127.0.0.1")) },
 		"the allowlist": func(f *worldFixture) { f.setRules(&agentv1alpha1.JoinRule{Type: joinrules.AllowlistOnly}) },
@@ -227,7 +230,24 @@ func TestQueueWakesOneWorldWhenTheOthersAreFull(t *testing.T) {
 	})
 }
 
+func TestSleepingGroupWithQueueWakesForItsQueue(t *testing.T) {
+	t.Parallel()
+	for way, want := range map[string]string{"only group": "survival-0", "forced host": "survival-0", "/server survival-2": "survival-2"} {
+		t.Run(way, func(t *testing.T) {
+			f := newWorldFixture(t, "lobby")
+			f.changeWorlds(func(g *agentv1alpha1.DirectoryGroup) { g.MaxQueueLength = 10 })
+			ada := f.approach(way)
+			f.expectNamed(want)
+			if f.proxy.player("Ada").Location().Queue == nil {
+				t.Error("Ada is in no queue")
+			}
+			f.expectWake(ada, want)
+		})
+	}
+}
+
 func TestWaitForWorldEndsWithReason(t *testing.T) {
+	t.Parallel()
 	for name, tt := range map[string]struct {
 		hold   int32
 		change func(*agentv1alpha1.DirectoryGroup)
@@ -268,6 +288,7 @@ func TestWaitForWorldEndsWithReason(t *testing.T) {
 }
 
 func TestWorldThatCannotStartIsNotAwaited(t *testing.T) {
+	t.Parallel()
 	for want, change := range map[string]func(*agentv1alpha1.DirectoryGroup){
 		messageStopped: stopAll, messageWakeFailed: delayAll(agentv1alpha1.WakeDelay_WAKE_DELAY_FAILED),
 	} {
@@ -338,6 +359,7 @@ func TestOnePlayerWakesWorldWithoutRoomToHold(t *testing.T) {
 
 // In every case, the directory still shows survival-1 as open. survival-0 sleeps, and must not wake.
 func TestLoginThatRacesWithTheStopWaitsForTheNextPod(t *testing.T) {
+	t.Parallel()
 	closed := protocol.Plain("Server closed")
 	shutAfterSeat := func(stage mctest.Stage) func(*worldFixture, *server) {
 		return func(_ *worldFixture, world *server) {
@@ -406,6 +428,7 @@ func (n *network) followTransfer(b *mctest.Bot) *mctest.Bot {
 }
 
 func TestPlayerWhoArrivesAsWorldStopsWaitsForTheNextPod(t *testing.T) {
+	t.Parallel()
 	for name, stop := range map[string]func(f *worldFixture, world *server){
 		"kicked": func(_ *worldFixture, world *server) { world.Stop() },
 		"drained": func(f *worldFixture, _ *server) {
@@ -425,6 +448,7 @@ func TestPlayerWhoArrivesAsWorldStopsWaitsForTheNextPod(t *testing.T) {
 }
 
 func TestPlayerWhomARunningWorldRefusesWakesNoOther(t *testing.T) {
+	t.Parallel()
 	for _, stage := range []mctest.Stage{mctest.AtLogin, mctest.AtConfiguration} {
 		t.Run(fmt.Sprint("stage ", stage), func(t *testing.T) {
 			f := newWorldFixture(t, "survival")
@@ -437,6 +461,7 @@ func TestPlayerWhomARunningWorldRefusesWakesNoOther(t *testing.T) {
 }
 
 func TestWaitForWorldSurvivesTransfer(t *testing.T) {
+	t.Parallel()
 	for _, way := range []string{"forced host", "/server survival", "/server survival-0"} {
 		t.Run(way, func(t *testing.T) {
 			f := newWorldFixture(t, "lobby")
@@ -452,9 +477,10 @@ func TestWaitForWorldSurvivesTransfer(t *testing.T) {
 }
 
 // behindVelocityWithWorlds returns a network with lobby-a, and a function that publishes its directory.
-func behindVelocityWithWorlds(t *testing.T) (*upstreamNetwork, func(...*server)) {
+func behindVelocityWithWorlds(t *testing.T, fallback string) (*upstreamNetwork, func(...*server)) {
 	t.Helper()
 	u := behindVelocity(withWorlds(newNetwork(t)))
+	u.settings.FallbackGroups = []string{fallback}
 	lobby := u.addServer("lobby-a", serverOptions{})
 	u.startNextProxy()
 	return u, func(worlds ...*server) {
@@ -471,7 +497,7 @@ func behindVelocityWithWorlds(t *testing.T) (*upstreamNetwork, func(...*server))
 }
 
 func TestWakeBehindVelocitySurvivesHandover(t *testing.T) {
-	u, publish := behindVelocityWithWorlds(t)
+	u, publish := behindVelocityWithWorlds(t, "lobby")
 	publish()
 	ada, ben := u.forward("Ada"), u.forward("Ben", toSurvival)
 	u.waitForServer(ada, "lobby-a")

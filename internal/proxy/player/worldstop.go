@@ -46,8 +46,9 @@ func (s *worldStops) missedLogin(ctx context.Context, server *agentv1alpha1.Dire
 // a world that sleeps or that players return to. stayed is negative if the player had not arrived.
 func (s *worldStops) onLost(ctx context.Context, server *agentv1alpha1.DirectoryServer, stayed time.Duration) {
 	c, name := s.c, server.GetName()
-	group := c.deps.Store.View().World(name).Group
-	if !group.GetSleeps() && group.GetReturnSeconds() == 0 {
+	// A drain shows in the directory before the loss. Afterwards, a crashed server is drained too.
+	world := c.deps.Store.View().World(name)
+	if !world.Group.GetSleeps() && world.Group.GetReturnSeconds() == 0 {
 		return
 	}
 	kicked := c.search.kickedBy != ""
@@ -57,7 +58,9 @@ func (s *worldStops) onLost(ctx context.Context, server *agentv1alpha1.Directory
 		return
 	}
 	c.search.expectRestart(name, c.deps.Clock.Now())
-	s.onLeft(name, stayed)
+	if !s.crashedAgain(world) {
+		s.onLeft(name, stayed)
+	}
 }
 
 // onLeft begins the wait of a player who had to leave a world because it stops.

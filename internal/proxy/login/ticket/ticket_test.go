@@ -49,6 +49,8 @@ func adaTicket() Ticket {
 		Server: "lobby-a", Groups: []string{"survival"}, Avoid: []string{"lobby-b"},
 		Reason: new(protocol.Plain("no mods here")), PendingChat: []protocol.Text{{Translate: "spawnery.fallback", Fallback: "from %s", With: []protocol.Text{protocol.Plain("lobby-b")}}},
 		Refused: true, Hops: 1, Retries: 2,
+		Wake:   &WorldWait{World: "creative-1", Groups: []string{"creative"}, Since: start, Until: start.Add(time.Minute)},
+		Return: &WorldWait{World: "survival-0", Since: start, Until: start.Add(time.Hour)},
 	}
 }
 
@@ -79,6 +81,14 @@ func TestTicketRoundTrip(t *testing.T) {
 	if diff := cmp.Diff(&want, got, cmpopts.IgnoreFields(Ticket{}, "ID"), cmp.Comparer(func(a, b netip.Addr) bool { return a == b }),
 		cmpopts.EquateApproxTime(0)); diff != "" {
 		t.Error(diff)
+	}
+}
+
+// An older proxy sends no waits, and reads ours as this proxy reads an unknown field.
+func TestTicketsOfOtherVersionsAreReadable(t *testing.T) {
+	got, err := Decode([]byte(`{"server":"lobby-a","future":{"world":"survival-0"}}`))
+	if err != nil || got.Server != "lobby-a" || got.Wake != nil || got.Return != nil {
+		t.Errorf("Decode() = %+v, %v, want lobby-a without waits", got, err)
 	}
 }
 
