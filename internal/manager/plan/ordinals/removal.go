@@ -171,7 +171,7 @@ func restartBlocker(in *Input) string {
 	if name := leavingServer(in); name != "" {
 		return name + " is being removed"
 	}
-	if reason := createBlocker(in); reason != "" {
+	if reason := cmp.Or(createBlocker(in), failedWakeBlocker(in)); reason != "" {
 		return reason
 	}
 	for ordinal := range in.requiredOrdinals {

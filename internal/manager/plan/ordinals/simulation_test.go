@@ -30,6 +30,8 @@ type simulation struct {
 	observedGeneration int64
 	generation         int64
 	attempts           []time.Time
+	// worlds is the zero value unless the group has spec.sleep.
+	worlds ordinals.Worlds
 }
 
 const resyncInterval = 5 * time.Second
@@ -40,13 +42,14 @@ func (w *simulation) step() {
 		w.advancePhase(&w.servers[i])
 	}
 	w.servers = slices.DeleteFunc(w.servers, func(s model.Server) bool { return s.Phase == v1alpha1.ServerTerminating })
+	rule, required := w.required()
 	w.streak = backoff.CountFailures(backoff.History{
 		Streak: w.streak, ObservedGeneration: w.observedGeneration, Generation: w.generation,
-		ResetRule: backoff.AllRequiredReady, Servers: w.servers,
-	}, w.required())
-	w.observedGeneration = w.generation
+		ResetRule: rule, Servers: w.servers,
+	}, required)
+	w.observedGeneration, w.worlds.Failures = w.generation, w.streak.Failures
 	plan := ordinals.DecidePersistentSize(ordinals.Input{
-		Now: w.clock, Replicas: w.replicas, Servers: w.servers,
+		Now: w.clock, Replicas: w.replicas, Servers: w.servers, Worlds: w.worlds,
 		Gate: backoff.MayCreate(backoff.DecideBackoff(w.streak, w.clock)),
 	})
 	w.notReady = max(w.notReady, len(plan.Unready))
@@ -56,22 +59,33 @@ func (w *simulation) step() {
 			w.attempts = append(w.attempts, w.clock)
 		}
 	}
+	w.worlds.Records = plan.Worlds.Records
+	removals := plan.Worlds.Remove
 	if plan.Removal != nil {
-		w.deleted = append(w.deleted, plan.Removal.Name)
-		for i := range w.servers {
-			if w.servers[i].Name == plan.Removal.Name {
-				w.servers[i].Deletion = model.DeletionRequested
-			}
+		removals = append(removals, *plan.Removal)
+	}
+	for i := range w.servers {
+		if s := &w.servers[i]; model.HasAction(removals, s.Name) {
+			s.Deletion, w.deleted = model.DeletionRequested, append(w.deleted, s.Name)
 		}
 	}
 }
 
-func (w *simulation) required() []int {
-	var all []int
+func (w *simulation) required() (backoff.ResetRule, []int) {
+	var all, failed []int
 	for ordinal := range w.replicas {
 		all = append(all, ordinal)
 	}
-	return all
+	if w.worlds.After == 0 {
+		return backoff.AllRequiredReady, all
+	}
+	for _, record := range w.worlds.Records {
+		hasFailed := func(s model.Server) bool { return s.Ordinal == record.Ordinal && !s.FailedAt.IsZero() }
+		if !record.FailedAt.IsZero() || slices.ContainsFunc(w.servers, hasFailed) {
+			failed = append(failed, record.Ordinal)
+		}
+	}
+	return backoff.AllFailedReady, failed
 }
 
 // edit simulates a spec change, after which all existing servers have an old spec. It also replaces
@@ -167,5 +181,39 @@ func TestGroupThatGaveUpWaitsForEdit(t *testing.T) {
 	w.step()
 	if w.streak.Failures != 0 || len(w.attempts) != 7 {
 		t.Errorf("after an edit: %d failures and %d attempts, want 0 and 7", w.streak.Failures, len(w.attempts))
+	}
+}
+
+func TestBrokenWorldGivesUpAloneAndWakesAfterEdit(t *testing.T) {
+	w := newSimulation(2, func(ordinal int, _ model.SpecState) bool { return ordinal != 1 })
+	w.worlds = sleepingGroup(2).Worlds
+	w.worlds.Awaited = map[int]bool{1: true}
+	if !w.run(func() bool { return w.worlds.Records[1].Delay == v1alpha1.WakeFailed }) || len(w.attempts) != backoff.GiveUpAfter {
+		t.Fatalf("the world is %+v after %d attempts, want it to give up after six", w.worlds.Records[1], len(w.attempts))
+	}
+	w.worlds.Awaited[0] = true
+	w.step()
+	if w.step(); w.worlds.Records[0].State != v1alpha1.WorldAwake || w.streak.Failures != backoff.GiveUpAfter {
+		t.Errorf("the healthy world is %+v, with %d failures in the group", w.worlds.Records[0], w.streak.Failures)
+	}
+	edited := w.clock
+	w.edit(func(int, model.SpecState) bool { return true })
+	if !w.run(func() bool { return w.worlds.Records[1].State == v1alpha1.WorldAwake }) || w.clock.Sub(edited) > time.Minute {
+		t.Errorf("the world is %+v, %v after the edit", w.worlds.Records[1], w.clock.Sub(edited))
+	}
+}
+
+// The players of a restarted world may not wait for it. If it slept at once, the rollout would take all
+// worlds from their players before any had tried the new spec.
+func TestBrokenRolloutStopsAtFirstWorldThatCouldSleep(t *testing.T) {
+	w := newSimulation(3, func(int, model.SpecState) bool { return true })
+	w.worlds.After = time.Minute
+	w.step()
+	w.step()
+	edited := w.clock
+	w.edit(func(_ int, spec model.SpecState) bool { return spec == model.SpecOld })
+	w.run(func() bool { return w.clock.Sub(edited) > 3*time.Hour })
+	if !slices.Equal(w.deleted, []string{"survival-2"}) || w.streak.Failures != 1 {
+		t.Errorf("deleted %q with %d failures, want only survival-2 and one failure", w.deleted, w.streak.Failures)
 	}
 }

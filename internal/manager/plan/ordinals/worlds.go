@@ -96,6 +96,18 @@ func (in *Input) gateFor(ordinal int) model.Gate {
 	return in.Gate
 }
 
+// failedWakeBlocker explains why a sleeping world stops a rollout, or returns "". Its failed Server may be
+// gone, but the group has not been edited since, so the next world could fail in the same way.
+func failedWakeBlocker(in *Input) string {
+	for _, record := range in.Worlds.Records {
+		if in.Worlds.Failures > 0 && in.resting[record.Ordinal] && !record.FailedAt.IsZero() {
+			return fmt.Sprintf("ordinal %d failed at %s and has not started since. Wake it, or fix or revert the spec",
+				record.Ordinal, model.FormatTime(record.FailedAt))
+		}
+	}
+	return ""
+}
+
 // decideWorlds plans the worlds that sleep or are stopped. It then takes the servers of resting worlds
 // out of the input, so that they block no rollout, node move or scheduled restart.
 func (p *Plan) decideWorlds(in *Input, held map[int]int, sync model.SyncState) {
