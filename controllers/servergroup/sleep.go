@@ -86,6 +86,7 @@ func (r *Reconciler) recordAndCreate(ctx context.Context, group *v1alpha1.Server
 	}
 	r.versions.RecordWrite(group, version)
 	r.recordWorldEvents(ctx, group, group.Status.Worlds, status.Worlds)
+	r.Metrics.RecordWorlds(group, status.Worlds, observed.now)
 	group.Status = status
 	return outcomeOfCreate(r.createAll(ctx, group, observed, decided))
 }
