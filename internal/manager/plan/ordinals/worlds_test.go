@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -67,6 +68,7 @@ func withSeat(s *model.Server)        { s.Roster = model.OccupiedRoster() }
 func withStaleCount(s *model.Server)  { s.Counts = model.Stale(0, now.Add(-time.Hour)) }
 func closing(s *model.Server)         { s.Phase, s.Retire = v1alpha1.ServerRetiring, v1alpha1.RetireSleep }
 func saving(s *model.Server)          { s.Phase, s.Retire = v1alpha1.ServerTerminating, v1alpha1.RetireSleep }
+
 func recordedPlayers(w *ordinals.World) {
 	w.State, w.Reason, w.AwakeUntil = v1alpha1.WorldAwake, v1alpha1.AwakePlayers, time.Time{}
 }
@@ -270,7 +272,7 @@ func worldAxis(ordinal int) axis {
 	for name, state := range serverStates {
 		values[name] = idleWorld(ordinal, state)
 	}
-	return changeAxis(fmt.Sprint(ordinal), values)
+	return changeAxis(strconv.Itoa(ordinal), values)
 }
 
 var worldInvariants = map[string]func(ordinals.Input, ordinals.Plan) bool{

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servergroup
+
+import (
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	clocktesting "k8s.io/utils/clock/testing"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+)
+
+func TestOnlyAWaitForAWorldSkipsTheMergeOfTriggers(t *testing.T) {
+	clock := clocktesting.NewFakeClock(time.Date(2026, 9, 18, 20, 0, 0, 0, time.UTC))
+	store := sessions.New(sessions.Config{Clock: clock})
+	key := func(name string) types.NamespacedName {
+		return types.NamespacedName{Namespace: "minecraft", Name: name}
+	}
+	proxy := store.OpenProxy(sessions.ProxyPod{UID: "1", Pod: key("front-a"), Network: "production"}, &agentv1alpha1.Hello{})
+	err := proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: &agentv1alpha1.ProxyReport{
+		SampledAt: timestamppb.New(clock.Now()),
+		Waiting:   []*agentv1alpha1.WaitingPlayers{{Group: "survival", Server: "survival-0", Players: 1}, {Group: "hub", Players: 1}},
+	}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for group, want := range map[string]bool{"survival": false, "hub": true} {
+		if got := (&Reconciler{Sessions: store}).noWorldIsAwaited(reconcile.Request{NamespacedName: key(group)}); got != want {
+			t.Errorf("the trigger of %s may wait: %t, want %t", group, got, want)
+		}
+	}
+}
+
+func TestOnlyTheDeletionOfAProxyTriggersSleepingGroups(t *testing.T) {
+	for role, want := range map[podspec.Role]bool{podspec.RoleProxy: true, podspec.RoleServer: false} {
+		pod := &corev1.Pod{}
+		pod.Labels = map[string]string{podspec.LabelRole: string(role)}
+		deleted, updated := proxyDeleted().Delete(event.DeleteEvent{Object: pod}), proxyDeleted().Update(event.UpdateEvent{ObjectOld: pod, ObjectNew: pod})
+		if deleted != want || updated {
+			t.Errorf("a %s pod triggers on deletion: %t, and on update: %t", role, deleted, updated)
+		}
+	}
+}
