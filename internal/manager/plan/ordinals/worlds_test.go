@@ -67,7 +67,8 @@ func withPlayer(s *model.Server)      { s.Counts, s.EmptySince = model.Fresh(1, 
 func withSeat(s *model.Server)        { s.Roster = model.OccupiedRoster() }
 func withStaleCount(s *model.Server)  { s.Counts = model.Stale(0, now.Add(-time.Hour)) }
 func closing(s *model.Server)         { s.Phase, s.Retire = v1alpha1.ServerRetiring, v1alpha1.RetireSleep }
-func saving(s *model.Server)          { s.Phase, s.Retire = v1alpha1.ServerTerminating, v1alpha1.RetireSleep }
+
+func saving(s *model.Server) { s.Phase, s.Retire = v1alpha1.ServerTerminating, v1alpha1.RetireSleep }
 
 func recordedPlayers(w *ordinals.World) {
 	w.State, w.Reason, w.AwakeUntil = v1alpha1.WorldAwake, v1alpha1.AwakePlayers, time.Time{}
