@@ -318,7 +318,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-27T20:14:28Z"
+    createdAt: "2026-12-28T03:41:49Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -528,7 +528,8 @@ spec:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           maxConcurrentRollouts limits how many Ephemeral groups may run extra servers for a rollout at the
-          same time. The other groups wait for their turn. If unset, there is no limit.
+          same time. The other groups wait for their turn. A group that makes no progress for ten minutes
+          loses its turn. If unset, there is no limit.
         displayName: Maximum concurrent rollouts
         path: maxConcurrentRollouts
         x-descriptors:
@@ -916,7 +917,7 @@ spec:
           Later entries are applied on top of earlier entries. The files may contain
           ${SPAWNERY_SERVER}, ${SPAWNERY_GROUP}, ${SPAWNERY_ORDINAL}, and ${env:NAME} for variables in
           server.overlayEnv. Write $${ for a literal ${. Keys that the operator manages are rejected.
-          Edits to a ConfigMap apply only to servers that start later.
+          Edits to a ConfigMap apply only to servers that start later; see rolloutOnConfigMapChange.
         displayName: Configuration overlay
         path: configOverlay
         x-descriptors:
@@ -1181,8 +1182,8 @@ spec:
       - description: |-
           conditions describe the state of the group. The types are Accepted, Available, Progressing,
           StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-          ScalingLimited, and a Persistent group also has StorageResize. BackedUp and RestartScheduled
-          are present if spec.backup and spec.scheduledRestart are set.
+          ScalingLimited, and a Persistent group also has StorageResize. BackedUp, RestartScheduled and
+          SleepReady are present if spec.backup, spec.scheduledRestart and spec.sleep are set.
           Reconciling and Stalled are present only while they are True.
         displayName: Conditions
         path: conditions
@@ -1344,7 +1345,7 @@ spec:
         path: address
       - description: |-
           conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-          ForwardingSecretCurrent, CountsAgree, DrainProgressing and SidecarsRunning.
+          ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, DrainProgressing and SidecarsRunning.
         displayName: Conditions
         path: conditions
         x-descriptors:

@@ -820,7 +820,8 @@ spec:
               maxConcurrentRollouts:
                 description: |-
                   maxConcurrentRollouts limits how many Ephemeral groups may run extra servers for a rollout at the
-                  same time. The other groups wait for their turn. If unset, there is no limit.
+                  same time. The other groups wait for their turn. A group that makes no progress for ten minutes
+                  loses its turn. If unset, there is no limit.
                 format: int32
                 maximum: 1000
                 minimum: 1

@@ -42,6 +42,10 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - jsonPath: .status.sleepingReplicas
+      name: Sleeping
+      priority: 1
+      type: integer
     name: v1alpha1
     schema:
       openAPIV3Schema:
@@ -78,8 +82,8 @@ spec:
           spec:
             description: |-
               spec is the desired state of the ServerGroup. Changing image, maxPlayers, server,
-              configOverlay, ports, command, args, env, envFrom, mounts, volumes, volumeMounts,
-              initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
+              configOverlay, rolloutOnConfigMapChange, ports, command, args, env, envFrom, mounts, volumes,
+              volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
               terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows the settings
               in update. A Persistent group drains and recreates one server at a time, and keeps each
               server's claim. An entry of storage.existingClaims replaces only the server of its ordinal.
@@ -318,7 +322,7 @@ spec:
                   Later entries are applied on top of earlier entries. The files may contain
                   ${SPAWNERY_SERVER}, ${SPAWNERY_GROUP}, ${SPAWNERY_ORDINAL}, and ${env:NAME} for variables in
                   server.overlayEnv. Write $${ for a literal ${. Keys that the operator manages are rejected.
-                  Edits to a ConfigMap apply only to servers that start later.
+                  Edits to a ConfigMap apply only to servers that start later; see rolloutOnConfigMapChange.
                 items:
                   description: ConfigOverlay applies files from a ConfigMap to the
                     server's data directory.
@@ -400,7 +404,7 @@ spec:
                   maxDelaySeconds:
                     description: |-
                       maxDelaySeconds is how long a server may keep an old spec. It is then drained and recreated, even
-                      if it has players. If unset, there is no limit.
+                      if it has players. They are warned in chat first. If unset, there is no limit.
                     format: int32
                     maximum: 2592000
                     minimum: 1
@@ -3262,6 +3266,13 @@ spec:
                 items:
                   description: BoostScheduleStatus is the state of one entry of spec.scaling.schedules.
                   properties:
+                    boostName:
+                      description: |-
+                        boostName names the ScaleBoost of the open window. It is unset if that boost was ended early.
+                        The operator does not create it again in this window.
+                      maxLength: 253
+                      minLength: 1
+                      type: string
                     lastScheduleTime:
                       description: lastScheduleTime is the start of the last window
                         for which a boost was created.
@@ -3275,6 +3286,11 @@ spec:
                     nextScheduleTime:
                       description: nextScheduleTime is the start of the next window.
                         It is unset if the entry is invalid.
+                      format: date-time
+                      type: string
+                    openUntil:
+                      description: openUntil is the end of that window. It is unset
+                        after the window has closed.
                       format: date-time
                       type: string
                   required:
@@ -3294,8 +3310,8 @@ spec:
                 description: |-
                   conditions describe the state of the group. The types are Accepted, Available, Progressing,
                   StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-                  ScalingLimited, and a Persistent group also has StorageResize. BackedUp and RestartScheduled
-                  are present if spec.backup and spec.scheduledRestart are set.
+                  ScalingLimited, and a Persistent group also has StorageResize. BackedUp, RestartScheduled and
+                  SleepReady are present if spec.backup, spec.scheduledRestart and spec.sleep are set.
                   Reconciling and Stalled are present only while they are True.
                 items:
                   properties:
@@ -3534,8 +3550,9 @@ spec:
                 minProperties: 1
                 properties:
                   announcedServer:
-                    description: announcedServer is the server whose players are being
-                      warned.
+                    description: |-
+                      announcedServer is the server whose players are being warned, of a scheduled restart or of the
+                      end of spec.deferUpdate.maxDelaySeconds.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -3603,10 +3620,17 @@ spec:
                       maxLength: 64
                       minLength: 1
                       type: string
+                    failedAt:
+                      description: |-
+                        failedAt is the time at which the world's last server failed. Only a world with this field waits
+                        for the group's back-off. It is unset once the world is Ready or the back-off is reset, and if the
+                        group has no spec.sleep.
+                      format: date-time
+                      type: string
                     lastStartSeconds:
                       description: |-
-                        lastStartSeconds is how long the world's last start took, from the creation of its Server until
-                        it was Ready. It is unset until a start has succeeded.
+                        lastStartSeconds is how long the world's last start took, from the creation of its pod until it
+                        was Ready. It is unset until a start has succeeded.
                       format: int32
                       minimum: 1
                       type: integer

@@ -133,6 +133,7 @@ spec:
                 - Consolidation
                 - Requested
                 - NodeDraining
+                - Sleep
                 type: string
             required:
             - groupRef
@@ -151,7 +152,7 @@ spec:
               conditions:
                 description: |-
                   conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-                  ForwardingSecretCurrent, CountsAgree, DrainProgressing and SidecarsRunning.
+                  ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, DrainProgressing and SidecarsRunning.
                 items:
                   properties:
                     lastTransitionTime:
