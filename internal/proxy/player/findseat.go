@@ -134,10 +134,17 @@ func (c *coordinator) findOrQueue(ctx context.Context, view *directory.View, req
 	if joining && (err == nil || noSeat) {
 		c.queueForFirst(view, groups)
 	}
-	if noSeat && len(request.Groups) == 0 && len(groups) > 0 && c.queued() == nil {
-		noPlace.Group = groups[0]
+	if noSeat && len(request.Groups) == 0 {
+		c.nameFirstGroup(noPlace, groups)
 	}
 	return place, err
+}
+
+// nameFirstGroup lets the error name the first of the groups, unless the player is in a queue.
+func (c *coordinator) nameFirstGroup(noPlace *placement.NoPlaceError, groups []string) {
+	if len(groups) > 0 && c.queued() == nil {
+		noPlace.Group = groups[0]
+	}
 }
 
 // checkKick sets search.refused if the last kick was meant for this player and was not part of a
