@@ -38,6 +38,7 @@ type Server struct {
 	stopping chan struct{} // closed by Stop
 	started  chan struct{} // closed when the world is loaded
 	done     chan struct{} // closed when everything is saved and closed
+	acceptor sync.WaitGroup
 	sessions sync.WaitGroup
 
 	// mainThread simulates the game's main thread, which does one thing at a time. For example,
@@ -87,7 +88,7 @@ func Start(ctx context.Context, settings Settings) (*Server, error) {
 		close(s.done)
 		return nil, err
 	}
-	go s.accept(ctx)
+	s.acceptor.Go(func() { s.accept(ctx) })
 	go s.run(ctx)
 	if s.settings.AutosaveInterval > 0 {
 		go s.runAutosave()
@@ -148,6 +149,8 @@ func (s *Server) run(ctx context.Context) {
 	s.logf("Stopping the server")
 	s.notify(management.EventStopping)
 	_ = s.listener.Close()
+	// A connection that was accepted just before must be known, or nothing would close it.
+	s.acceptor.Wait()
 	s.disconnectAll(protocol.Text{Translate: "multiplayer.disconnect.server_shutdown", Fallback: "Server closed"})
 	s.sessions.Wait()
 	err := s.save()

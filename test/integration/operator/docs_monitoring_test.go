@@ -39,6 +39,7 @@ var _ = Describe(alertsPage, Label("docs"), func() {
 		Eventually(failures).Should(HaveSuffix(" 0"), "every required ordinal is Ready")
 		crashGame(c, "survival-1")
 		Eventually(failures).Should(HaveSuffix(" 1"))
+		Expect(c.shell.run(page.block("spawnery why"))).To(ContainSubstring("survival-1"))
 		Expect(c.shell.run(page.blockAfter(deleteServer, listOrphans))).To(Equal(noOrphans))
 		c.shell.run(page.block(retry))
 		Eventually(failures).Should(HaveSuffix(" 0"), "a retry resets the count")
