@@ -21,6 +21,14 @@ bench-scale: kube-api-binaries ## Measure the manager with N servers (N='100 300
 	go run ./test/scale/report $(SCALE_OUT); \
 	exit $$status
 
+.PHONY: bench-sleep
+bench-sleep: WINDOW ?= 10m
+bench-sleep: OUT ?= $(BIN)/sleep
+bench-sleep: kube-api-binaries ## Measure the manager with sleeping worlds (WORLDS=1000, GROUPS=1, WINDOW=10m, PROFILE=1).
+	@go test -c -vet=off -o $(BIN)/scale.test ./test/scale
+	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(BIN)) $(BIN)/scale.test -test.run '^$$' -test.bench Sleep -test.benchtime 1x \
+		-worlds '$(or $(WORLDS),1000)' -groups '$(or $(GROUPS),1)' $(SCALE_FLAGS)
+
 .PHONY: bench-scale-report
 bench-scale-report: ## Make one table and one plot from the earlier runs of bench-scale (OUT=bin/scale).
 	@go run ./test/scale/report $(SCALE_OUT)

@@ -125,6 +125,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 		return ctrl.Result{}, err
 	}
 	r.Metrics.RecordPlan(client.ObjectKeyFromObject(group), metrics.Plan{Floor: decided.Floor, Limit: decided.Limit, Waiting: observed.waiting})
+	r.Metrics.RecordWorlds(group, decided.Worlds.Status, observed.now)
 	// The NetworkPolicy is written before any Server is created. Its outcome is merged after the
 	// outcome of act, so that a problem with the Servers takes precedence in the status.
 	policyOutcome := r.reconcilePolicy(ctx, group, observed)

@@ -57,7 +57,6 @@ func (r *Reconciler) report(
 	recordDeferral(&status, group, observed, decided)
 	status.Worlds, status.SleepingReplicas = decided.Worlds.Status, decided.Worlds.Sleeping
 	status.Conditions = conditions.List()
-	r.Metrics.RecordWorlds(group, status.Worlds, observed.now)
 	// The decision neither causes nor hastens a write. It is written together with other changes.
 	previous.Decision = status.Decision
 	if equality.Semantic.DeepEqual(previous, status) {

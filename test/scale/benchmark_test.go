@@ -54,28 +54,36 @@ type benchmark struct {
 }
 
 func BenchmarkScale(b *testing.B) {
+	size, phases := fleet.Size(*serversFlag), strings.Fields(strings.ReplaceAll(*phasesFlag, ",", " "))
+	must(b, errors.Join(checkSettings(size, phases, *windowFlag), checkOpenFiles(size)))
+	fmt.Printf("%d servers, %d proxies, %d players\n", size, size.Proxies(), size.Players())
+	started := time.Now()
+	ctx, bed := startBenchmark(b, size, fmt.Sprint(size))
+	must(b, (&benchmark{testbed: bed, phases: phases, run: results.Run{
+		Started: started, Servers: int(size), Proxies: size.Proxies(), Players: size.Players(),
+		MemoryLimitMiB: procstat.MiB(uint64(bed.manager.memoryLimit)), Phases: map[string]results.Phase{},
+	}}).runPhases(ctx))
+}
+
+// startBenchmark starts a testbed with the manager that the flags describe. name begins the name of the
+// run's folder.
+func startBenchmark(b *testing.B, size fleet.Size, name string) (context.Context, *testbed) {
+	b.Helper()
 	// The API server is in another process group. After a signal, only the cleanups stop it.
 	ctx, stop := signal.NotifyContext(b.Context(), os.Interrupt, syscall.SIGTERM)
 	b.Cleanup(stop)
-	size, phases := fleet.Size(*serversFlag), strings.Fields(strings.ReplaceAll(*phasesFlag, ",", " "))
 	memoryLimit, err := parseMemory(*memoryFlag, defaultMemoryLimit(b))
-	must(b, errors.Join(err, checkSettings(size, phases, *windowFlag), checkOpenFiles(size)))
-
-	started, out := time.Now(), cmp.Or(*outFlag, testenv.Path(b, "bin/scale"))
+	must(b, err)
 	options := managerOptions{
 		binary: *managerFlag, memoryLimit: memoryLimit, profile: *profileFlag,
-		folder: filepath.Join(out, fmt.Sprintf("%d-%s", size, started.Format("20060102-150405"))),
+		folder: filepath.Join(cmp.Or(*outFlag, testenv.Path(b, "bin/scale")), name+time.Now().Format("-20060102-150405")),
 	}
 	must(b, os.MkdirAll(options.folder, 0o755))
 	if options.binary == "" {
 		options.binary = buildManager(b)
 	}
-	fmt.Printf("%d servers, %d proxies, %d players; the results go to %s\n", size, size.Proxies(), size.Players(), options.folder)
-	ctx, bed := startTestbed(ctx, b, size, options)
-	must(b, (&benchmark{testbed: bed, phases: phases, run: results.Run{
-		Started: started, Servers: int(size), Proxies: size.Proxies(), Players: size.Players(),
-		MemoryLimitMiB: procstat.MiB(uint64(memoryLimit)), Phases: map[string]results.Phase{},
-	}}).runPhases(ctx))
+	fmt.Println("the results go to", options.folder)
+	return startTestbed(ctx, b, size, options)
 }
 
 func (b *benchmark) runPhases(ctx context.Context) error {

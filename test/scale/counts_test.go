@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	shortSize fleet.Size = 20
+	shortSize   fleet.Size = 20
+	shortWorlds            = 10
 
 	// maxWritesPerServer limits the successful writes of the ramp. It leaves room for a busy machine,
 	// on which a Server's status shows more steps of its start.
@@ -41,6 +42,8 @@ func TestCounts(t *testing.T) {
 	ramp, err := bed.measure(ctx, bed.ramp)
 	must(t, err)
 	must(t, bed.startProxies(ctx))
+	worlds := sleepers{testbed: bed, groups: 1, replicas: shortWorlds}
+	must(t, worlds.create(ctx))
 
 	t.Run("the ramp creates no surplus Server", func(t *testing.T) {
 		if ramp.ServersCreated != int(shortSize) {
@@ -49,7 +52,8 @@ func TestCounts(t *testing.T) {
 	})
 	t.Run("a new server costs few writes", func(t *testing.T) { checkWritesPerServer(t, ramp) })
 	t.Run("a proxy sends few bytes for a move", func(t *testing.T) { checkBytesPerMove(ctx, t, bed) })
-	t.Run("only the Lease is written while counts are constant", func(t *testing.T) { checkNoWrites(ctx, t, bed) })
+	t.Run("only the Lease is written while counts are constant and worlds sleep", func(t *testing.T) { checkNoWrites(ctx, t, bed) })
+	t.Run("a player wakes one world", func(t *testing.T) { must(t, worlds.wakeLast(ctx, &results.Phase{})) })
 }
 
 func checkWritesPerServer(t *testing.T, ramp results.Phase) {

@@ -93,14 +93,18 @@ func (b *testbed) connectAndRest(ctx context.Context, phase *results.Phase) erro
 	return settle(ctx, phase, func() bool { return b.calls.quietFor(quietTime) && b.statusShowsAllPlayers(ctx) })
 }
 
-// startProxies creates the ProxyGroup, and waits until all proxies are connected.
 func (b *testbed) startProxies(ctx context.Context) error {
+	return b.startProxiesFor(ctx, b.size.Groups()[0])
+}
+
+// startProxiesFor creates the ProxyGroup with a fallback group, and waits until all proxies are connected.
+func (b *testbed) startProxiesFor(ctx context.Context, fallback string) error {
 	err := b.env.Client.Create(ctx, &v1alpha1.ProxyGroup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: gameNamespace, Name: proxyGroupName},
 		Spec: v1alpha1.ProxyGroupSpec{
 			NetworkRef: v1alpha1.NetworkReference{Name: networkName}, Replicas: int32(b.size.Proxies()),
 			Expose:  v1alpha1.Expose{Type: v1alpha1.ExposeClusterIP, ClusterIP: v1alpha1.ExposeByClusterIP{Address: "localhost"}},
-			Routing: v1alpha1.Routing{FallbackGroups: b.size.Groups()[:1]},
+			Routing: v1alpha1.Routing{FallbackGroups: []string{fallback}},
 		},
 	})
 	if err != nil {

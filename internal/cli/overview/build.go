@@ -135,6 +135,7 @@ func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
 	group.Schedules = schedulesOf(object)
 	if object.Spec.Backup.Repository.SecretRef.Name != "" && group.State != NoStatus {
 		group.Backups = &Backups{LastSuccessfulTime: status.Backup.LastSuccessfulTime, NextScheduleTime: status.Backup.NextScheduleTime}
+		group.Backups.skipsWorlds = slices.ContainsFunc(group.Worlds, func(world World) bool { return world.IsAtRest() })
 		group.Drills = drillsOf(object)
 	}
 	b.report(KindServerGroup, object, object.Name, append(ofState(group.State), ofGroup(status.Conditions)...))

@@ -83,7 +83,7 @@ func (b *Backups) Describe(now time.Time) string {
 		last = "last good one " + describeAge(b.LastSuccessfulTime.Time, now)
 	}
 	if b.NextScheduleTime != nil {
-		next = "next at " + model.FormatTime(b.NextScheduleTime.Time)
+		next = "next at " + model.FormatTime(b.NextScheduleTime.Time) + when(b.skipsWorlds, " for the worlds that have run since their last one")
 	}
 	return phrases(last, next)
 }

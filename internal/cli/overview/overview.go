@@ -102,6 +102,8 @@ type Backups struct {
 	// while a world has none.
 	LastSuccessfulTime *metav1.Time `json:"lastSuccessfulTime"`
 	NextScheduleTime   *metav1.Time `json:"nextScheduleTime"`
+	// skipsWorlds is true if a world sleeps or is stopped, so that an old backup may be no problem.
+	skipsWorlds bool
 }
 
 // Boost is a ScaleBoost that has not expired.

@@ -13,7 +13,7 @@ import (
 // MayRest reports whether a group's spec lets an ordinal below replicas be without a Server: it may
 // sleep, or it is stopped. Such a world keeps its claim, although no pod mounts it.
 func MayRest(group *v1alpha1.ServerGroup, ordinal int32) bool {
-	return ordinal < replicas(group) && (group.Spec.Sleep.AfterSeconds > 0 || slices.Contains(group.Spec.StoppedOrdinals, ordinal))
+	return ordinal < replicas(group) && (group.Sleeps() || slices.Contains(group.Spec.StoppedOrdinals, ordinal))
 }
 
 // Rests reports whether an ordinal is meant to have no Server now.

@@ -16,6 +16,8 @@ const (
 	fieldBackup  = "backup"
 	fieldDrill   = "backup.drillSchedule"
 	fieldRestart = "scheduledRestart"
+	fieldBoosts  = "scaling.schedules"
+	fieldAwake   = "sleep.awake"
 )
 
 var (
@@ -35,10 +37,10 @@ var (
 		"Unix time since which a scheduled drill of a world is due and has no result, or 0.", ordinalLabel)
 	invalidScheduleMetric = perGroup(Gauge, "spawnery_servergroup_invalid_schedule",
 		"1 if the schedule or the time zone in a field of the group's spec is invalid, otherwise 0. Only groups that set the field have it.",
-		enum("field", fieldBackup, fieldDrill, fieldRestart))
+		enum("field", fieldBackup, fieldDrill, fieldRestart, fieldBoosts, fieldAwake))
 )
 
-// collectSchedules sends the series about a group's backups, drills and scheduled restarts.
+// collectSchedules sends the series about a group's backups, drills and schedules.
 func collectSchedules(out output, status *v1alpha1.ServerGroupStatus) {
 	for i := range status.Backup.Worlds {
 		world := &status.Backup.Worlds[i]
@@ -52,6 +54,7 @@ func collectSchedules(out output, status *v1alpha1.ServerGroupStatus) {
 	}
 	for field, conditionType := range map[string]string{
 		fieldBackup: v1alpha1.ConditionBackedUp, fieldDrill: v1alpha1.ConditionRestorable, fieldRestart: v1alpha1.ConditionRestartScheduled,
+		fieldBoosts: v1alpha1.ConditionBoostsScheduled, fieldAwake: v1alpha1.ConditionSleepReady,
 	} {
 		if condition := apimeta.FindStatusCondition(status.Conditions, conditionType); condition != nil {
 			out.set(invalidScheduleMetric, oneIf(condition.Reason == v1alpha1.ReasonInvalidSchedule), field)

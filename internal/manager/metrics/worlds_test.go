@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -25,6 +26,16 @@ func withSleep() *v1alpha1.ServerGroup {
 	group.Spec.Sleep.AfterSeconds, group.Spec.StoppedOrdinals = 60, []int32{1}
 	group.Status.Worlds = worldsIn(v1alpha1.WorldAsleep, v1alpha1.WorldStopped, v1alpha1.WorldAwake)
 	return group
+}
+
+func TestInvalidWindowsAreReported(t *testing.T) {
+	sleeping, boosted := withSleep(), hub()
+	sleeping.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionSleepReady, Reason: v1alpha1.ReasonInvalidSchedule}}
+	boosted.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionBoostsScheduled, Reason: v1alpha1.ReasonInvalidSchedule}}
+	expect(t, newCollector(t, builder(t).WithObjects(sleeping, boosted).Build()), "schedule",
+		`spawnery_servergroup_invalid_schedule{field="scaling.schedules",group="hub",namespace="minecraft"} 1`,
+		`spawnery_servergroup_invalid_schedule{field="sleep.awake",group="islands",namespace="minecraft"} 1`,
+	)
 }
 
 func TestWorldsAndWakesAreCounted(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/auditlog"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
@@ -118,6 +119,19 @@ func TestMonitorReportsViolationsOfRuns(t *testing.T) {
 			f.sendPod(watch.Added, "first", corev1.PodFailed, backup)
 			f.sendPod(watch.Added, "second", "", backup)
 		}, "second pod"},
+	})
+}
+
+func TestMonitorReportsARunAfterStoppedAt(t *testing.T) {
+	runAfter := func(delay time.Duration) func(fixture) {
+		return func(f fixture) {
+			f.observeRunning("survival-0", startTime.Add(delay))
+			f.checkStops(startTime, f.lastRuns(), []v1alpha1.WorldStatus{{Ordinal: new(int32(0)), StoppedAt: new(metav1.NewTime(startTime))}})
+		}
+	}
+	checkMonitor(t, map[string]monitorCase{
+		"accepts a run in the second of the stop": {runAfter(999 * time.Millisecond), ""},
+		"reports a later run":                     {runAfter(time.Second), "after its stoppedAt"},
 	})
 }
 

@@ -26,6 +26,9 @@ const (
 	restoresStarted    counter = "restores"
 	runsFailed         counter = "runs that failed or were killed"
 	worldsRestored     counter = "servers started on a restored claim"
+	worldsAsleep       counter = "worlds that fell asleep"
+	worldsWoken        counter = "sleeping worlds that were requested"
+	worldsStopped      counter = "worlds that were stopped"
 	proxyGroupsCreated counter = "ProxyGroups created"
 	lobbiesCreated     counter = "Ephemeral groups created"
 	managersStarted    counter = "managers started"
@@ -42,6 +45,7 @@ var allCounters = []counter{
 	crashes, failedRequests, lostResponses, staleCaches, uninstalls, crdDeletions,
 	worldsImported, worldsSwapped, formerPods, rivalsCreated,
 	warmBackups, coldBackups, restoresStarted, runsFailed, worldsRestored,
+	worldsAsleep, worldsWoken, worldsStopped,
 }
 
 // counters holds the value of each counter, summed over all trials.

@@ -35,14 +35,16 @@ type monitor struct {
 	mounted map[string]bool
 	// restored holds the claims whose restore has succeeded, and runsStarted the runs that had a pod.
 	restored, runsStarted map[string]bool
-	lines                 []string
-	problems              []string
+	// ranAt has the last time at which each pod is known to have run, by the manager's clock.
+	ranAt    map[string]time.Time
+	lines    []string
+	problems []string
 }
 
 func newMonitor(start time.Time, counters *counters) *monitor {
 	return &monitor{
 		start: start, counters: counters, mounted: map[string]bool{}, restored: map[string]bool{}, runsStarted: map[string]bool{},
-		claims: map[string]*corev1.PersistentVolumeClaim{}, pods: map[types.UID]*corev1.Pod{},
+		claims: map[string]*corev1.PersistentVolumeClaim{}, pods: map[types.UID]*corev1.Pod{}, ranAt: map[string]time.Time{},
 	}
 }
 

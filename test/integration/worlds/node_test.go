@@ -111,10 +111,12 @@ func (n *fakeNode) startPod(ctx context.Context, pod *corev1.Pod) {
 			continue
 		}
 		kubelet.SetReady(current, "127.0.0.1")
+		startedAt := n.clock.Now()
 		if _, err := pods.UpdateStatus(ctx, current, metav1.UpdateOptions{FieldManager: userFieldManager}); err != nil {
 			continue
 		}
 		if current.Labels[podspec.LabelRole] == string(podspec.RoleServer) {
+			n.monitor.observeRunning(current.Name, startedAt)
 			n.startAgent(ctx, current)
 		} else if podspec.IsRunPod(current) {
 			n.finishRun(ctx, current)

@@ -30,6 +30,7 @@ func (t *trial) restore() {
 	t.eventually(func() error {
 		t.restartCrashedManager()
 		t.startManager()
+		t.checkStops()
 		t.repair()
 		err := t.user.checkGroupRunning()
 		if err == nil {
@@ -60,6 +61,7 @@ func (t *trial) repair() {
 			metav1.SetMetaDataAnnotation(&g.ObjectMeta, v1alpha1.AnnotationRetry, "1")
 		}, "set the retry annotation")
 	}
+	t.requestAllWorlds(&group)
 	t.user.resolveConflicts(&group)
 	t.user.finishImports(&group)
 	t.abandonFailedRestores(&group)

@@ -31,8 +31,8 @@ const (
 	minSteps, maxSteps = 5, 14
 	// trialsPerUninstall makes every tenth trial uninstall the operator. Other trials may do so too.
 	trialsPerUninstall = 10
-	// trialsPerRun does the same for each of: a backup of a running world, one of a stopped world, and
-	// a restore.
+	// trialsPerRun does the same for each of: a backup of a running world, one of a stopped world, a
+	// restore, and a world that sleeps and wakes.
 	trialsPerRun = 5
 )
 
@@ -197,6 +197,7 @@ func (t *trial) takeSteps() {
 		t.takeStep(i, count)
 		t.triggerReconcile()
 		t.pause()
+		t.checkStops()
 	}
 }
 
@@ -214,6 +215,8 @@ func (t *trial) takeStep(i, count int) {
 		backUp(t)
 	case first && t.seed%trialsPerRun == 2:
 		backUpStoppedWorld(t)
+	case first && t.seed%trialsPerRun == 4:
+		sleepAndWake(t)
 	case last && t.seed%trialsPerRun == 3:
 		restoreWorld(t)
 	default:

@@ -16,7 +16,7 @@ import (
 // proxyCapabilities are those of internal/proxy.
 var proxyCapabilities = []string{
 	agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
-	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityTicketKey,
+	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityTicketKey, agentv1alpha1.CapabilitySleep,
 }
 
 // proxy reports at the same moments as the real proxy does in internal/proxy/fleet.
@@ -26,6 +26,7 @@ type proxy struct {
 
 	// roster is sorted by name. An entry is replaced and never changed, because reports share it.
 	roster            []*agentv1alpha1.RosterEntry
+	waiting           []*agentv1alpha1.WaitingPlayers
 	directoryRevision uint64
 }
 
@@ -62,7 +63,7 @@ func (p *proxy) report() *agentv1alpha1.ProxyMessage {
 	p.fleet.mu.Lock()
 	defer p.fleet.mu.Unlock()
 	return &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: &agentv1alpha1.ProxyReport{
-		SampledAt: timestamppb.Now(), Roster: slices.Clone(p.roster),
+		SampledAt: timestamppb.Now(), Roster: slices.Clone(p.roster), Waiting: p.waiting,
 		DirectoryRevision: p.directoryRevision, SecretDigests: []string{secretDigest},
 	}}}
 }

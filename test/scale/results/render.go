@@ -90,16 +90,24 @@ func (r Run) Describe(name string) string {
 			line("%s: %s", row.name, row.format(r))
 		}
 	}
-	line("cores: %.3f manager, %.2f benchmark, %.2f machine", phase.Cores, phase.HarnessCores, phase.MachineCores)
-	line("MiB: %.0f resident (peak %.0f), %.0f anonymous (peak %.0f), %.0f heap; %.0f goroutines",
-		phase.ResidentMiB, phase.PeakResidentMiB, phase.AnonymousMiB, phase.PeakAnonymousMiB, phase.HeapMiB, phase.Goroutines)
-	line("writes: %s", listCounts(phase.Writes))
-	line("other calls: %s", listCounts(phase.OtherCalls))
-	line("reconciles: %s", listCounts(phase.Reconciles))
-	line("%d moves, %d KiB from proxies, %d KiB to proxies, %d new Servers", phase.Moves, phase.BytesFromProxies>>10, phase.BytesToProxies>>10, phase.ServersCreated)
+	out.WriteString(phase.Costs())
 	for _, warning := range r.warnings(name) {
 		line("WARNING: %s", warning)
 	}
+	return out.String()
+}
+
+// Costs returns the figures that every phase has, as indented lines.
+func (p Phase) Costs() string {
+	var out strings.Builder
+	line := func(format string, args ...any) { fmt.Fprintf(&out, "  "+format+"\n", args...) }
+	line("cores: %.4f manager, %.2f benchmark, %.2f machine", p.Cores, p.HarnessCores, p.MachineCores)
+	line("MiB: %.0f resident (peak %.0f), %.0f anonymous (peak %.0f), %.0f heap; %.0f goroutines",
+		p.ResidentMiB, p.PeakResidentMiB, p.AnonymousMiB, p.PeakAnonymousMiB, p.HeapMiB, p.Goroutines)
+	line("writes: %s", listCounts(p.Writes))
+	line("other calls: %s", listCounts(p.OtherCalls))
+	line("reconciles: %s", listCounts(p.Reconciles))
+	line("%d moves, %d KiB from proxies, %d KiB to proxies, %d new Servers", p.Moves, p.BytesFromProxies>>10, p.BytesToProxies>>10, p.ServersCreated)
 	return out.String()
 }
 
