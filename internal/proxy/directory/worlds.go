@@ -16,13 +16,14 @@ const (
 	// typePersistent is the type of the groups whose servers are worlds.
 	typePersistent = "Persistent"
 
-	phasePending  = "Pending"
-	phaseStarting = "Starting"
 	// PhaseRetiring is the phase of a server that keeps its players but gets no new players.
 	PhaseRetiring = "Retiring"
 	// PhaseFailed is the phase of a server that has crashed or did not start.
 	PhaseFailed = "Failed"
 )
+
+// startingPhases are the phases of a server that is not ready yet. A new server has no phase.
+var startingPhases = []string{"", "Pending", "Starting"}
 
 // World is one ordinal of a Persistent group, with or without a server. The zero value is no world.
 type World struct {
@@ -102,7 +103,7 @@ func (w World) State() WorldState {
 		return Down
 	case w.Delay() == agentv1alpha1.WakeDelay_WAKE_DELAY_FAILED:
 		return Failed
-	case w.Delay() != agentv1alpha1.WakeDelay_WAKE_DELAY_UNSPECIFIED, w.Server.GetPhase() == phasePending, w.Server.GetPhase() == phaseStarting:
+	case w.Delay() != agentv1alpha1.WakeDelay_WAKE_DELAY_UNSPECIFIED, w.Server != nil && slices.Contains(startingPhases, w.Server.GetPhase()):
 		return Starting
 	}
 	return Asleep

@@ -43,6 +43,7 @@ func TestWorldToWakeIsTheOneThatIsReadyFirst(t *testing.T) {
 		"the awaited world":              {awaited: "my-world-5", want: "my-world-5"},
 		"not an awaited, stopped world":  {awaited: "my-world-1", want: "my-world-0"},
 		"a starting world":               {server: &server{Name: "my-world-10", Phase: "Starting"}, awaited: "my-world-5", want: "my-world-10"},
+		"a server without a phase":       {server: &server{Name: "my-world-3"}, want: "my-world-3"},
 		"a delayed world":                {delayed: &delayed{Ordinal: 3, Delay: backup}, want: "my-world-3"},
 		"a starting before a delayed":    {server: &server{Name: "my-world-4", Phase: "Pending"}, delayed: &delayed{Delay: backup}, want: "my-world-4"},
 		"not a failed world":             {delayed: &delayed{Delay: failed}, awaited: "my-world-0", want: "my-world-2"},

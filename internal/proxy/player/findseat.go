@@ -126,13 +126,12 @@ func (c *coordinator) findOrQueue(ctx context.Context, view *directory.View, req
 	})
 	place, err := c.deps.Finder.Find(ctx, request)
 	noPlace, noSeat := errors.AsType[*placement.NoPlaceError](err)
-	if err == nil {
-		groups = groups[:slices.Index(groups, place.Server.GetGroup())]
-	} else if noSeat && request.Waking.KeepsOrder {
-		groups = groupsUpTo(groups, view.GroupOf(noPlace.World))
-	}
-	if joining && (err == nil || noSeat) {
-		c.queueForFirst(view, groups)
+	switch {
+	case !joining:
+	case err == nil:
+		c.queueForFirst(view, groups[:slices.Index(groups, place.Server.GetGroup())])
+	case noSeat:
+		c.queueForFirst(view, c.groupsToQueueFor(groups, noPlace))
 	}
 	if noSeat && len(request.Groups) == 0 {
 		c.nameFirstGroup(noPlace, groups)
@@ -145,6 +144,14 @@ func (c *coordinator) nameFirstGroup(noPlace *placement.NoPlaceError, groups []s
 	if len(groups) > 0 && c.queued() == nil {
 		noPlace.Group = groups[0]
 	}
+}
+
+// groupsToQueueFor leaves out the groups after that of a world for which the player is about to wait.
+func (c *coordinator) groupsToQueueFor(groups []string, noPlace *placement.NoPlaceError) []string {
+	if !c.search.mayWake(c.deps.Clock.Now()) {
+		return groups
+	}
+	return groupsUpTo(groups, c.deps.Store.View().GroupOf(noPlace.World))
 }
 
 // checkKick sets search.refused if the last kick was meant for this player and was not part of a
