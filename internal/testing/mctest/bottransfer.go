@@ -10,6 +10,7 @@ import (
 	"math"
 	"net"
 	"strconv"
+	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
@@ -38,8 +39,13 @@ func (b *Bot) Follow(ctx context.Context) (*Bot, error) {
 		return nil, fmt.Errorf("bot %s was not transferred: %w", b.Name(), b.Err())
 	}
 	settings := b.settings
-	settings.Address = net.JoinHostPort(transfer.To.Host, strconv.Itoa(int(transfer.To.Port)))
-	settings.Host, settings.Intent, settings.Cookies = "", protocol.IntentTransfer, transfer.Cookies
+	host := transfer.To.Host
+	if strings.EqualFold(host, settings.Host) {
+		// Tests make up the host of the handshake. It stands for the dialed host, and is never looked up.
+		host, _, _ = net.SplitHostPort(settings.Address)
+	}
+	settings.Address = net.JoinHostPort(host, strconv.Itoa(int(transfer.To.Port)))
+	settings.Host, settings.Intent, settings.Cookies = transfer.To.Host, protocol.IntentTransfer, transfer.Cookies
 	return Join(ctx, settings)
 }
 
