@@ -318,7 +318,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-28T03:41:49Z"
+    createdAt: "2026-12-28T01:18:49Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"

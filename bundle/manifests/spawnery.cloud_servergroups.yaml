@@ -291,8 +291,8 @@ spec:
                     description: |-
                       schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world
                       gets a Backup. A missed time is caught up once, and a failed backup is repeated up to four times.
-                      The world of an ordinal that replicas no longer includes gets one last backup. If unset, backups
-                      are made only on request.
+                      A world that sleeps, is stopped or is no longer included in replicas gets one backup after its
+                      last run, and is then skipped. If unset, backups are made only on request.
                     maxLength: 128
                     minLength: 1
                     type: string
@@ -3240,8 +3240,8 @@ spec:
                           type: string
                         stoppedAt:
                           description: |-
-                            stoppedAt is set while replicas does not include the ordinal, and its server has stopped. The
-                            schedule skips the world once it has a later backup.
+                            stoppedAt is set while the world has no pod, because it sleeps, is stopped or is not included in
+                            replicas. The schedule skips the world once it has a later backup.
                           format: date-time
                           type: string
                         versionDigest:

@@ -14,8 +14,8 @@ type BackupPolicyApplyConfiguration struct {
 	Repository *BackupRepositoryApplyConfiguration `json:"repository,omitempty"`
 	// schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world
 	// gets a Backup. A missed time is caught up once, and a failed backup is repeated up to four times.
-	// The world of an ordinal that replicas no longer includes gets one last backup. If unset, backups
-	// are made only on request.
+	// A world that sleeps, is stopped or is no longer included in replicas gets one backup after its
+	// last run, and is then skipped. If unset, backups are made only on request.
 	Schedule *string `json:"schedule,omitempty"`
 	// drillSchedule is a cron expression with five fields, such as "0 6 * * 0". At that time, each world
 	// gets a drill, which reads its newest snapshot back and does not touch the world. If unset, drills

@@ -37,8 +37,8 @@ type WorldBackupStatusApplyConfiguration struct {
 	// dueSince is the first scheduled time after which no backup has succeeded. It is unset while no
 	// backup is due.
 	DueSince *v1.Time `json:"dueSince,omitempty"`
-	// stoppedAt is set while replicas does not include the ordinal, and its server has stopped. The
-	// schedule skips the world once it has a later backup.
+	// stoppedAt is set while the world has no pod, because it sleeps, is stopped or is not included in
+	// replicas. The schedule skips the world once it has a later backup.
 	StoppedAt *v1.Time `json:"stoppedAt,omitempty"`
 	// drill summarizes the drills of the ordinal. It starts anew only with another repository.
 	Drill *WorldDrillStatusApplyConfiguration `json:"drill,omitempty"`
