@@ -173,7 +173,7 @@ func (t *tracker) pingSucceeded(requestedAt time.Time, status ping.Status) {
 		t.endRun(Loading)
 	}
 	t.protocol = status.Protocol
-	t.source, t.sample = fromPing, occupancy.Sample{At: requestedAt, Online: status.Online, Players: playersFromPing(status.Sample)}
+	t.source, t.sample = fromPing, occupancy.Sample{At: requestedAt, Online: status.Online, Players: FromPing(status.Sample)}
 	t.presence = Answering
 	// Prefer a plugin's complete list. A ping names only some players, or none.
 	if requestedAt.Sub(t.pluginSample.At) <= occupancy.StaleAfter {
@@ -295,9 +295,9 @@ func playerKey(p management.Player) string {
 	return strings.ToLower(p.Name)
 }
 
-// playersFromPing converts the player list of a ping response. It skips entries without a UUID,
+// FromPing converts the player list of a ping response. It skips entries without a UUID,
 // which come from servers that hide their players.
-func playersFromPing(sample []ping.Player) []seatrequest.Player {
+func FromPing(sample []ping.Player) []seatrequest.Player {
 	var list []seatrequest.Player
 	for _, p := range sample {
 		id, err := uuid.Parse(p.ID)

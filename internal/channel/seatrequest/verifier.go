@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/utils/clock"
@@ -30,7 +31,7 @@ const (
 // Verifier rejects unsigned and replayed requests. It is safe for concurrent use.
 type Verifier struct {
 	clock clock.PassiveClock
-	keys  []key
+	keys  atomic.Pointer[[]key]
 
 	mu sync.Mutex
 	// current and previous hold the nonces of accepted requests. Periodically, previous is dropped
@@ -43,11 +44,21 @@ type Verifier struct {
 // NewVerifier returns a Verifier that accepts signatures from any of the given forwarding secrets.
 // There are two secrets during a rotation.
 func NewVerifier(clk clock.PassiveClock, secrets ...[]byte) (*Verifier, error) {
-	keys, err := deriveKeys(secrets)
-	if err != nil {
+	v := &Verifier{clock: clk, current: map[nonce]struct{}{}, rotatedAt: clk.Now()}
+	if err := v.SetSecrets(secrets); err != nil {
 		return nil, err
 	}
-	return &Verifier{clock: clk, keys: keys, current: map[nonce]struct{}{}, rotatedAt: clk.Now()}, nil
+	return v, nil
+}
+
+// SetSecrets replaces the secrets whose signatures are accepted.
+func (v *Verifier) SetSecrets(secrets [][]byte) error {
+	keys, err := deriveKeys(secrets)
+	if err != nil {
+		return err
+	}
+	v.keys.Store(&keys)
+	return nil
 }
 
 // Protect passes signed requests to next. It responds with a Refusal and status 400 if the body is
@@ -99,7 +110,7 @@ func (v *Verifier) Verify(r *http.Request, body []byte) error {
 		return fmt.Errorf("the request's time differs from the agent's clock by %s, more than the allowed %s", skew.Round(time.Second), replayWindow)
 	}
 	signed := signedFields{method: r.Method, path: r.URL.EscapedPath(), at: at, nonce: n, body: body}
-	if !slices.ContainsFunc(v.keys, func(k key) bool { return hmac.Equal(k.mac(signed), signature) }) {
+	if !slices.ContainsFunc(*v.keys.Load(), func(k key) bool { return hmac.Equal(k.mac(signed), signature) }) {
 		return errors.New("the signature does not match: check that the proxy and the server use the same forwarding secret")
 	}
 	return v.recordNonce(n, now)

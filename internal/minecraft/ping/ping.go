@@ -56,13 +56,17 @@ func query(ctx context.Context, address string, version int32) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
+	return Over(ctx, nc, protocol.Handshake{Protocol: version, RawHost: host, Port: uint16(port), Intent: protocol.IntentStatus})
+}
+
+// Over is like Ping on an open connection, which it closes.
+func Over(ctx context.Context, nc net.Conn, handshake protocol.Handshake) (Status, error) {
 	// ctx may have no deadline, so close the connection to interrupt a blocked read.
 	stop := context.AfterFunc(ctx, func() { _ = nc.Close() })
 	defer func() {
 		stop()
 		_ = nc.Close()
 	}()
-	handshake := protocol.Handshake{Protocol: version, RawHost: host, Port: uint16(port), Intent: protocol.IntentStatus}
 	status, err := requestStatus(protocol.NewConn(nc), handshake)
 	if ctx.Err() != nil {
 		return Status{}, context.Cause(ctx)

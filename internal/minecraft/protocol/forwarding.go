@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"regexp"
 )
 
 // ForwardingChannel is the login plugin channel on which a server requests the player's identity
@@ -26,6 +27,14 @@ const (
 // ErrForwardingSignature means that forwarded data was signed with another
 // secret.
 var ErrForwardingSignature = errors.New("forwarding signature does not match the secret")
+
+// wrongSecret matches the reasons with which a server kicks a player if the forwarding data is
+// signed with the wrong secret. The texts are from Paper 6c8d413, FabricProxy-Lite 3ac45af and
+// Minestom df979d6.
+var wrongSecret = regexp.MustCompile(`Unable to verify player details|Invalid proxy response!`)
+
+// RejectsSecret reports whether a server has refused a login because of its signature.
+func RejectsSecret(reason Text) bool { return wrongSecret.MatchString(reason.String()) }
 
 // ForwardedPlayer is the player identity that a proxy forwards to a server.
 type ForwardedPlayer struct {

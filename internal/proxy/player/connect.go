@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"regexp"
 	"slices"
 	"time"
 
@@ -27,11 +26,6 @@ const (
 	// moveAttempts limits the number of servers that one move tries to log in to.
 	moveAttempts = 4
 )
-
-// wrongSecret matches the reasons with which a server kicks a player if the forwarding data is
-// signed with the wrong secret. The texts are from Paper 6c8d413, FabricProxy-Lite 3ac45af and
-// Minestom df979d6.
-var wrongSecret = regexp.MustCompile(`Unable to verify player details|Invalid proxy response!`)
 
 // connect logs the player in to the server on which place has reserved a seat, and makes it the
 // current server. The player must have no server yet. A failed login is recorded in c.search.
@@ -111,7 +105,7 @@ func (c *coordinator) logIn(ctx context.Context, place *placement.Place) (*proto
 		if forwardingErr, ok := errors.AsType[*backend.ForwardingError](err); ok {
 			c.deps.ReportForwarding(name, forwardingErr.State)
 		}
-		if reason, refused := backend.RefusalReason(err); refused && wrongSecret.MatchString(reason.String()) {
+		if reason, refused := backend.RefusalReason(err); refused && protocol.RejectsSecret(reason) {
 			c.deps.ReportForwarding(name, agentv1alpha1.ForwardingState_FORWARDING_STATE_WRONG_SECRET)
 		}
 		return nil, err
@@ -141,7 +135,7 @@ func (c *coordinator) logInWithSecrets(ctx context.Context, place *placement.Pla
 	target.Secret = secrets[other]
 	conn, retryErr := backend.Login(ctx, c.deps.Clock, target, player)
 	// If both logins were refused, return the refusal that is not about the secret.
-	if retryErr == nil || wrongSecret.MatchString(reason.String()) {
+	if retryErr == nil || protocol.RejectsSecret(reason) {
 		return conn, retryErr
 	}
 	return nil, err

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package agent
+package occupancy
 
 import (
 	"net/http"
@@ -12,8 +12,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
-// FuzzReadAsk fuzzes the decoding of a seat request, which runs after the signature check.
-func FuzzReadAsk(f *testing.F) {
+// FuzzReadSeatRequest fuzzes the decoding of a seat request, which runs after the signature check.
+func FuzzReadSeatRequest(f *testing.F) {
 	for _, seed := range []string{
 		`{"server":"lobby-a","player":{"uuid":"11111111-2222-3333-4444-555555555555","name":"Ada"},"way":"Choice"}`,
 		`{"player":{"name":"Ada"},"way":"Named","bypass":true}`,
@@ -32,7 +32,7 @@ func FuzzReadAsk(f *testing.F) {
 		request, err := readSeatRequest(newRequest())
 		if err != nil {
 			w := httptest.NewRecorder()
-			if new(Agent).serveSeat(w, newRequest()); w.Code != http.StatusBadRequest {
+			if (Handler{}).serveSeat(w, newRequest()); w.Code != http.StatusBadRequest {
 				t.Fatalf("status = %d, want 400", w.Code)
 			}
 		} else if !protocol.ValidName(request.Player.Name) || request.Way != seatrequest.ByChoice && request.Way != seatrequest.ByName || len(id) > maxSeatIDLength {
