@@ -35,13 +35,14 @@ import (
 // version is set at link time.
 var version = "dev"
 
-const usage = `usage: agent <configmaps|install|template|prepare|run|rcon|backup|restore|serve> [flags]
+const usage = `usage: agent <configmaps|install|template|prepare|run|external|rcon|backup|restore|serve> [flags]
 
 configmaps  record the content of the pod's ConfigMaps, so that run notices a change
 install     copy this binary to --program-dir, for a container with another image
 template    copy the layers of server.template into the data directory
 prepare     write the game's configuration files into the data directory
 run         count players, grant seats and stop the game cleanly
+external    grant the seats of a server outside the cluster, and relay its players
 rcon        run one command in the game, and print its answer as JSON
 backup      copy a world to a restic repository, in the pod of a Backup
 restore     fill an empty claim from a restic repository, in the pod of a Restore
@@ -87,6 +88,8 @@ func main() {
 		err = recordFailure(opts, writeData(ctx, command, opts))
 	case "run":
 		err = run(ctx, opts)
+	case serverspec.ExternalCommand:
+		err = runExternal(ctx, opts)
 	default:
 		fmt.Fprint(os.Stderr, usage)
 		os.Exit(2)

@@ -227,6 +227,70 @@ func (ForwardingState) EnumDescriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{2}
 }
 
+// Reachability is the result of an agent's pings to a server outside the cluster.
+type Reachability int32
+
+const (
+	// The first ping has not ended yet.
+	Reachability_REACHABILITY_UNSPECIFIED Reachability = 0
+	Reachability_REACHABILITY_ANSWERING   Reachability = 1
+	// The host name has no address.
+	Reachability_REACHABILITY_NOT_RESOLVED Reachability = 2
+	// The host has an address to which the agent never connects, such as a loopback address.
+	Reachability_REACHABILITY_FORBIDDEN Reachability = 3
+	// The connection failed, or the response was no server list entry.
+	Reachability_REACHABILITY_UNREACHABLE Reachability = 4
+	// The server answers, but its version is older than the proxies support.
+	Reachability_REACHABILITY_TOO_OLD Reachability = 5
+)
+
+// Enum value maps for Reachability.
+var (
+	Reachability_name = map[int32]string{
+		0: "REACHABILITY_UNSPECIFIED",
+		1: "REACHABILITY_ANSWERING",
+		2: "REACHABILITY_NOT_RESOLVED",
+		3: "REACHABILITY_FORBIDDEN",
+		4: "REACHABILITY_UNREACHABLE",
+		5: "REACHABILITY_TOO_OLD",
+	}
+	Reachability_value = map[string]int32{
+		"REACHABILITY_UNSPECIFIED":  0,
+		"REACHABILITY_ANSWERING":    1,
+		"REACHABILITY_NOT_RESOLVED": 2,
+		"REACHABILITY_FORBIDDEN":    3,
+		"REACHABILITY_UNREACHABLE":  4,
+		"REACHABILITY_TOO_OLD":      5,
+	}
+)
+
+func (x Reachability) Enum() *Reachability {
+	p := new(Reachability)
+	*p = x
+	return p
+}
+
+func (x Reachability) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Reachability) Descriptor() protoreflect.EnumDescriptor {
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[3].Descriptor()
+}
+
+func (Reachability) Type() protoreflect.EnumType {
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[3]
+}
+
+func (x Reachability) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Reachability.Descriptor instead.
+func (Reachability) EnumDescriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{3}
+}
+
 // Precedence selects which of two sessions with the same name or UUID is kept.
 type Precedence int32
 
@@ -264,11 +328,11 @@ func (x Precedence) String() string {
 }
 
 func (Precedence) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[3].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[4].Descriptor()
 }
 
 func (Precedence) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[3]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[4]
 }
 
 func (x Precedence) Number() protoreflect.EnumNumber {
@@ -277,7 +341,7 @@ func (x Precedence) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Precedence.Descriptor instead.
 func (Precedence) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{3}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{4}
 }
 
 // Way is the result of a check for a duplicate session.
@@ -324,11 +388,11 @@ func (x Way) String() string {
 }
 
 func (Way) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[4].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[5].Descriptor()
 }
 
 func (Way) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[4]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[5]
 }
 
 func (x Way) Number() protoreflect.EnumNumber {
@@ -337,7 +401,7 @@ func (x Way) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Way.Descriptor instead.
 func (Way) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{4}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{5}
 }
 
 // TicketState indicates whether a ticket has been used before.
@@ -376,11 +440,11 @@ func (x TicketState) String() string {
 }
 
 func (TicketState) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[5].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[6].Descriptor()
 }
 
 func (TicketState) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[5]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[6]
 }
 
 func (x TicketState) Number() protoreflect.EnumNumber {
@@ -389,7 +453,7 @@ func (x TicketState) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TicketState.Descriptor instead.
 func (TicketState) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{5}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{6}
 }
 
 // JoinRuleType selects what a JoinRule does. A proxy ignores rules of an unknown type.
@@ -439,11 +503,11 @@ func (x JoinRuleType) String() string {
 }
 
 func (JoinRuleType) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[6].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[7].Descriptor()
 }
 
 func (JoinRuleType) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[6]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[7]
 }
 
 func (x JoinRuleType) Number() protoreflect.EnumNumber {
@@ -452,7 +516,7 @@ func (x JoinRuleType) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinRuleType.Descriptor instead.
 func (JoinRuleType) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{6}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{7}
 }
 
 // ConfigPart identifies a field of a ProxyGroup's config that refers to a ConfigMap.
@@ -492,11 +556,11 @@ func (x ConfigPart) String() string {
 }
 
 func (ConfigPart) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[7].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[8].Descriptor()
 }
 
 func (ConfigPart) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[7]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[8]
 }
 
 func (x ConfigPart) Number() protoreflect.EnumNumber {
@@ -505,7 +569,7 @@ func (x ConfigPart) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ConfigPart.Descriptor instead.
 func (ConfigPart) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{7}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{8}
 }
 
 // LuckPermsState is the state of a proxy's connection to the REST API of LuckPerms.
@@ -557,11 +621,11 @@ func (x LuckPermsState) String() string {
 }
 
 func (LuckPermsState) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[8].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[9].Descriptor()
 }
 
 func (LuckPermsState) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[8]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[9]
 }
 
 func (x LuckPermsState) Number() protoreflect.EnumNumber {
@@ -570,7 +634,7 @@ func (x LuckPermsState) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use LuckPermsState.Descriptor instead.
 func (LuckPermsState) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{8}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{9}
 }
 
 // RoutingStrategy selects how a proxy picks a server within a group.
@@ -615,11 +679,11 @@ func (x RoutingStrategy) String() string {
 }
 
 func (RoutingStrategy) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[9].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[10].Descriptor()
 }
 
 func (RoutingStrategy) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[9]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[10]
 }
 
 func (x RoutingStrategy) Number() protoreflect.EnumNumber {
@@ -628,7 +692,7 @@ func (x RoutingStrategy) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use RoutingStrategy.Descriptor instead.
 func (RoutingStrategy) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{9}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{10}
 }
 
 // WakeDelay is the reason why a world does not start yet.
@@ -671,11 +735,11 @@ func (x WakeDelay) String() string {
 }
 
 func (WakeDelay) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[10].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[11].Descriptor()
 }
 
 func (WakeDelay) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[10]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[11]
 }
 
 func (x WakeDelay) Number() protoreflect.EnumNumber {
@@ -684,7 +748,7 @@ func (x WakeDelay) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use WakeDelay.Descriptor instead.
 func (WakeDelay) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{10}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{11}
 }
 
 // JoinMode selects whether players may join if the permission is neither granted nor denied to
@@ -724,11 +788,11 @@ func (x JoinMode) String() string {
 }
 
 func (JoinMode) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[11].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[12].Descriptor()
 }
 
 func (JoinMode) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[11]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[12]
 }
 
 func (x JoinMode) Number() protoreflect.EnumNumber {
@@ -737,7 +801,7 @@ func (x JoinMode) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinMode.Descriptor instead.
 func (JoinMode) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{11}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{12}
 }
 
 // DoorState selects which players a proxy may send to a server.
@@ -784,11 +848,11 @@ func (x DoorState) String() string {
 }
 
 func (DoorState) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[12].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[13].Descriptor()
 }
 
 func (DoorState) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[12]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[13]
 }
 
 func (x DoorState) Number() protoreflect.EnumNumber {
@@ -797,7 +861,7 @@ func (x DoorState) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use DoorState.Descriptor instead.
 func (DoorState) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{12}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{13}
 }
 
 // Hello opens a session and announces the sender's capabilities.
@@ -1660,8 +1724,12 @@ type ServerReport struct {
 	// The ConfigMaps that are missing, or lack a key, although a new pod could not start without them.
 	// They are not in changed_config_maps.
 	MissingConfigMaps []string `protobuf:"bytes,102,rep,name=missing_config_maps,json=missingConfigMaps,proto3" json:"missing_config_maps,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// Whether the server outside the cluster answers. Only the agent of an ExternalServer sets it.
+	Reachability Reachability `protobuf:"varint,150,opt,name=reachability,proto3,enum=spawnery.agent.v1alpha1.Reachability" json:"reachability,omitempty"`
+	// True if the server outside the cluster needs a forwarding secret, and its agent has none.
+	SecretMissing bool `protobuf:"varint,151,opt,name=secret_missing,json=secretMissing,proto3" json:"secret_missing,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ServerReport) Reset() {
@@ -1832,6 +1900,20 @@ func (x *ServerReport) GetMissingConfigMaps() []string {
 		return x.MissingConfigMaps
 	}
 	return nil
+}
+
+func (x *ServerReport) GetReachability() Reachability {
+	if x != nil {
+		return x.Reachability
+	}
+	return Reachability_REACHABILITY_UNSPECIFIED
+}
+
+func (x *ServerReport) GetSecretMissing() bool {
+	if x != nil {
+		return x.SecretMissing
+	}
+	return false
 }
 
 // SaveResult is the response to a SaveOrder.
@@ -6922,7 +7004,7 @@ type DirectoryGroup struct {
 	// The permission needed to join. If unset, all players may join. An older proxy that ignores this
 	// field admits all players.
 	JoinPermission *JoinPermission `protobuf:"bytes,3,opt,name=join_permission,json=joinPermission,proto3" json:"join_permission,omitempty"`
-	// Ephemeral or Persistent. Only an Ephemeral group starts a server for waiting players.
+	// Ephemeral, Persistent or External. Only an Ephemeral group starts a server for waiting players.
 	Type string `protobuf:"bytes,40,opt,name=type,proto3" json:"type,omitempty"`
 	// The minimum and maximum size, and the servers added by boosts.
 	MinServers int32 `protobuf:"varint,41,opt,name=min_servers,json=minServers,proto3" json:"min_servers,omitempty"`
@@ -7419,7 +7501,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\breplicas\x18\x02 \x01(\x05R\breplicas\x129\n" +
 	"\n" +
-	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xa4\a\n" +
+	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\x98\b\n" +
 	"\fServerReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12A\n" +
@@ -7448,7 +7530,9 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"awakeUntil\x12.\n" +
 	"\x13changed_config_maps\x18e \x03(\tR\x11changedConfigMaps\x12\x18\n" +
 	"\aclosing\x18n \x01(\x03R\aclosing\x12.\n" +
-	"\x13missing_config_maps\x18f \x03(\tR\x11missingConfigMapsB\x11\n" +
+	"\x13missing_config_maps\x18f \x03(\tR\x11missingConfigMaps\x12J\n" +
+	"\freachability\x18\x96\x01 \x01(\x0e2%.spawnery.agent.v1alpha1.ReachabilityR\freachability\x12&\n" +
+	"\x0esecret_missing\x18\x97\x01 \x01(\bR\rsecretMissingB\x11\n" +
 	"\x0f_playable_slots\"2\n" +
 	"\n" +
 	"SaveResult\x12\x0e\n" +
@@ -7874,7 +7958,14 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x1bFORWARDING_STATE_NOT_ACTIVE\x10\x02\x12 \n" +
 	"\x1cFORWARDING_STATE_ONLINE_MODE\x10\x03\x12\x1f\n" +
 	"\x1bFORWARDING_STATE_NOT_WANTED\x10\x04\x12!\n" +
-	"\x1dFORWARDING_STATE_WRONG_SECRET\x10\x05*`\n" +
+	"\x1dFORWARDING_STATE_WRONG_SECRET\x10\x05*\xbb\x01\n" +
+	"\fReachability\x12\x1c\n" +
+	"\x18REACHABILITY_UNSPECIFIED\x10\x00\x12\x1a\n" +
+	"\x16REACHABILITY_ANSWERING\x10\x01\x12\x1d\n" +
+	"\x19REACHABILITY_NOT_RESOLVED\x10\x02\x12\x1a\n" +
+	"\x16REACHABILITY_FORBIDDEN\x10\x03\x12\x1c\n" +
+	"\x18REACHABILITY_UNREACHABLE\x10\x04\x12\x18\n" +
+	"\x14REACHABILITY_TOO_OLD\x10\x05*`\n" +
 	"\n" +
 	"Precedence\x12\x1a\n" +
 	"\x16PRECEDENCE_UNSPECIFIED\x10\x00\x12\x1a\n" +
@@ -7948,249 +8039,251 @@ func file_api_agent_v1alpha1_channel_proto_rawDescGZIP() []byte {
 	return file_api_agent_v1alpha1_channel_proto_rawDescData
 }
 
-var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 13)
+var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
 var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 80)
 var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Verdict)(0),                  // 0: spawnery.agent.v1alpha1.Verdict
 	(GameState)(0),                // 1: spawnery.agent.v1alpha1.GameState
 	(ForwardingState)(0),          // 2: spawnery.agent.v1alpha1.ForwardingState
-	(Precedence)(0),               // 3: spawnery.agent.v1alpha1.Precedence
-	(Way)(0),                      // 4: spawnery.agent.v1alpha1.Way
-	(TicketState)(0),              // 5: spawnery.agent.v1alpha1.TicketState
-	(JoinRuleType)(0),             // 6: spawnery.agent.v1alpha1.JoinRuleType
-	(ConfigPart)(0),               // 7: spawnery.agent.v1alpha1.ConfigPart
-	(LuckPermsState)(0),           // 8: spawnery.agent.v1alpha1.LuckPermsState
-	(RoutingStrategy)(0),          // 9: spawnery.agent.v1alpha1.RoutingStrategy
-	(WakeDelay)(0),                // 10: spawnery.agent.v1alpha1.WakeDelay
-	(JoinMode)(0),                 // 11: spawnery.agent.v1alpha1.JoinMode
-	(DoorState)(0),                // 12: spawnery.agent.v1alpha1.DoorState
-	(*Hello)(nil),                 // 13: spawnery.agent.v1alpha1.Hello
-	(*Welcome)(nil),               // 14: spawnery.agent.v1alpha1.Welcome
-	(*Player)(nil),                // 15: spawnery.agent.v1alpha1.Player
-	(*ServerMessage)(nil),         // 16: spawnery.agent.v1alpha1.ServerMessage
-	(*Ask)(nil),                   // 17: spawnery.agent.v1alpha1.Ask
-	(*AddBoost)(nil),              // 18: spawnery.agent.v1alpha1.AddBoost
-	(*ListBoosts)(nil),            // 19: spawnery.agent.v1alpha1.ListBoosts
-	(*EndBoost)(nil),              // 20: spawnery.agent.v1alpha1.EndBoost
-	(*Retire)(nil),                // 21: spawnery.agent.v1alpha1.Retire
-	(*Connect)(nil),               // 22: spawnery.agent.v1alpha1.Connect
-	(*Answer)(nil),                // 23: spawnery.agent.v1alpha1.Answer
-	(*OwnBoost)(nil),              // 24: spawnery.agent.v1alpha1.OwnBoost
-	(*ServerReport)(nil),          // 25: spawnery.agent.v1alpha1.ServerReport
-	(*SaveResult)(nil),            // 26: spawnery.agent.v1alpha1.SaveResult
-	(*ServerOrder)(nil),           // 27: spawnery.agent.v1alpha1.ServerOrder
-	(*ServerSettings)(nil),        // 28: spawnery.agent.v1alpha1.ServerSettings
-	(*Watchers)(nil),              // 29: spawnery.agent.v1alpha1.Watchers
-	(*SaveOrder)(nil),             // 30: spawnery.agent.v1alpha1.SaveOrder
-	(*ProxyMessage)(nil),          // 31: spawnery.agent.v1alpha1.ProxyMessage
-	(*Newcomer)(nil),              // 32: spawnery.agent.v1alpha1.Newcomer
-	(*NewcomerAnswer)(nil),        // 33: spawnery.agent.v1alpha1.NewcomerAnswer
-	(*MakeWay)(nil),               // 34: spawnery.agent.v1alpha1.MakeWay
-	(*MakeWayResult)(nil),         // 35: spawnery.agent.v1alpha1.MakeWayResult
-	(*TicketUse)(nil),             // 36: spawnery.agent.v1alpha1.TicketUse
-	(*TicketAnswer)(nil),          // 37: spawnery.agent.v1alpha1.TicketAnswer
-	(*Handover)(nil),              // 38: spawnery.agent.v1alpha1.Handover
-	(*PutHandover)(nil),           // 39: spawnery.agent.v1alpha1.PutHandover
-	(*TakeHandover)(nil),          // 40: spawnery.agent.v1alpha1.TakeHandover
-	(*HandoverAnswer)(nil),        // 41: spawnery.agent.v1alpha1.HandoverAnswer
-	(*Errand)(nil),                // 42: spawnery.agent.v1alpha1.Errand
-	(*ListPlayers)(nil),           // 43: spawnery.agent.v1alpha1.ListPlayers
-	(*FindPlayer)(nil),            // 44: spawnery.agent.v1alpha1.FindPlayer
-	(*SendPlayer)(nil),            // 45: spawnery.agent.v1alpha1.SendPlayer
-	(*TellPlayers)(nil),           // 46: spawnery.agent.v1alpha1.TellPlayers
-	(*DisconnectPlayer)(nil),      // 47: spawnery.agent.v1alpha1.DisconnectPlayer
-	(*PluginPayload)(nil),         // 48: spawnery.agent.v1alpha1.PluginPayload
-	(*ErrandResult)(nil),          // 49: spawnery.agent.v1alpha1.ErrandResult
-	(*CloudAsk)(nil),              // 50: spawnery.agent.v1alpha1.CloudAsk
-	(*RuleChange)(nil),            // 51: spawnery.agent.v1alpha1.RuleChange
-	(*JoinRules)(nil),             // 52: spawnery.agent.v1alpha1.JoinRules
-	(*JoinRule)(nil),              // 53: spawnery.agent.v1alpha1.JoinRule
-	(*ScaleGroup)(nil),            // 54: spawnery.agent.v1alpha1.ScaleGroup
-	(*GroupName)(nil),             // 55: spawnery.agent.v1alpha1.GroupName
-	(*ServerName)(nil),            // 56: spawnery.agent.v1alpha1.ServerName
-	(*MovePlayers)(nil),           // 57: spawnery.agent.v1alpha1.MovePlayers
-	(*Everybody)(nil),             // 58: spawnery.agent.v1alpha1.Everybody
-	(*NamePlayers)(nil),           // 59: spawnery.agent.v1alpha1.NamePlayers
-	(*CloudAnswer)(nil),           // 60: spawnery.agent.v1alpha1.CloudAnswer
-	(*ConnectResult)(nil),         // 61: spawnery.agent.v1alpha1.ConnectResult
-	(*ProxyReport)(nil),           // 62: spawnery.agent.v1alpha1.ProxyReport
-	(*RosterDelta)(nil),           // 63: spawnery.agent.v1alpha1.RosterDelta
-	(*ResendRoster)(nil),          // 64: spawnery.agent.v1alpha1.ResendRoster
-	(*LoginOrigins)(nil),          // 65: spawnery.agent.v1alpha1.LoginOrigins
-	(*LuckPermsStatus)(nil),       // 66: spawnery.agent.v1alpha1.LuckPermsStatus
-	(*ConfigProblem)(nil),         // 67: spawnery.agent.v1alpha1.ConfigProblem
-	(*RosterEntry)(nil),           // 68: spawnery.agent.v1alpha1.RosterEntry
-	(*QueueEntry)(nil),            // 69: spawnery.agent.v1alpha1.QueueEntry
-	(*Queues)(nil),                // 70: spawnery.agent.v1alpha1.Queues
-	(*QueueState)(nil),            // 71: spawnery.agent.v1alpha1.QueueState
-	(*QueuePlace)(nil),            // 72: spawnery.agent.v1alpha1.QueuePlace
-	(*WaitingPlayers)(nil),        // 73: spawnery.agent.v1alpha1.WaitingPlayers
-	(*MoveProgress)(nil),          // 74: spawnery.agent.v1alpha1.MoveProgress
-	(*ForwardingProblem)(nil),     // 75: spawnery.agent.v1alpha1.ForwardingProblem
-	(*ProxyOrder)(nil),            // 76: spawnery.agent.v1alpha1.ProxyOrder
-	(*ConnectOrder)(nil),          // 77: spawnery.agent.v1alpha1.ConnectOrder
-	(*ProxySettings)(nil),         // 78: spawnery.agent.v1alpha1.ProxySettings
-	(*Upstream)(nil),              // 79: spawnery.agent.v1alpha1.Upstream
-	(*SessionServerLimits)(nil),   // 80: spawnery.agent.v1alpha1.SessionServerLimits
-	(*Transfer)(nil),              // 81: spawnery.agent.v1alpha1.Transfer
-	(*RateLimits)(nil),            // 82: spawnery.agent.v1alpha1.RateLimits
-	(*Commands)(nil),              // 83: spawnery.agent.v1alpha1.Commands
-	(*ProxyProtocol)(nil),         // 84: spawnery.agent.v1alpha1.ProxyProtocol
-	(*ForcedHost)(nil),            // 85: spawnery.agent.v1alpha1.ForcedHost
-	(*PermissionGroup)(nil),       // 86: spawnery.agent.v1alpha1.PermissionGroup
-	(*Directory)(nil),             // 87: spawnery.agent.v1alpha1.Directory
-	(*DirectoryProxies)(nil),      // 88: spawnery.agent.v1alpha1.DirectoryProxies
-	(*DirectoryGroup)(nil),        // 89: spawnery.agent.v1alpha1.DirectoryGroup
-	(*DelayedWorld)(nil),          // 90: spawnery.agent.v1alpha1.DelayedWorld
-	(*JoinPermission)(nil),        // 91: spawnery.agent.v1alpha1.JoinPermission
-	(*DirectoryServer)(nil),       // 92: spawnery.agent.v1alpha1.DirectoryServer
-	(*timestamppb.Timestamp)(nil), // 93: google.protobuf.Timestamp
+	(Reachability)(0),             // 3: spawnery.agent.v1alpha1.Reachability
+	(Precedence)(0),               // 4: spawnery.agent.v1alpha1.Precedence
+	(Way)(0),                      // 5: spawnery.agent.v1alpha1.Way
+	(TicketState)(0),              // 6: spawnery.agent.v1alpha1.TicketState
+	(JoinRuleType)(0),             // 7: spawnery.agent.v1alpha1.JoinRuleType
+	(ConfigPart)(0),               // 8: spawnery.agent.v1alpha1.ConfigPart
+	(LuckPermsState)(0),           // 9: spawnery.agent.v1alpha1.LuckPermsState
+	(RoutingStrategy)(0),          // 10: spawnery.agent.v1alpha1.RoutingStrategy
+	(WakeDelay)(0),                // 11: spawnery.agent.v1alpha1.WakeDelay
+	(JoinMode)(0),                 // 12: spawnery.agent.v1alpha1.JoinMode
+	(DoorState)(0),                // 13: spawnery.agent.v1alpha1.DoorState
+	(*Hello)(nil),                 // 14: spawnery.agent.v1alpha1.Hello
+	(*Welcome)(nil),               // 15: spawnery.agent.v1alpha1.Welcome
+	(*Player)(nil),                // 16: spawnery.agent.v1alpha1.Player
+	(*ServerMessage)(nil),         // 17: spawnery.agent.v1alpha1.ServerMessage
+	(*Ask)(nil),                   // 18: spawnery.agent.v1alpha1.Ask
+	(*AddBoost)(nil),              // 19: spawnery.agent.v1alpha1.AddBoost
+	(*ListBoosts)(nil),            // 20: spawnery.agent.v1alpha1.ListBoosts
+	(*EndBoost)(nil),              // 21: spawnery.agent.v1alpha1.EndBoost
+	(*Retire)(nil),                // 22: spawnery.agent.v1alpha1.Retire
+	(*Connect)(nil),               // 23: spawnery.agent.v1alpha1.Connect
+	(*Answer)(nil),                // 24: spawnery.agent.v1alpha1.Answer
+	(*OwnBoost)(nil),              // 25: spawnery.agent.v1alpha1.OwnBoost
+	(*ServerReport)(nil),          // 26: spawnery.agent.v1alpha1.ServerReport
+	(*SaveResult)(nil),            // 27: spawnery.agent.v1alpha1.SaveResult
+	(*ServerOrder)(nil),           // 28: spawnery.agent.v1alpha1.ServerOrder
+	(*ServerSettings)(nil),        // 29: spawnery.agent.v1alpha1.ServerSettings
+	(*Watchers)(nil),              // 30: spawnery.agent.v1alpha1.Watchers
+	(*SaveOrder)(nil),             // 31: spawnery.agent.v1alpha1.SaveOrder
+	(*ProxyMessage)(nil),          // 32: spawnery.agent.v1alpha1.ProxyMessage
+	(*Newcomer)(nil),              // 33: spawnery.agent.v1alpha1.Newcomer
+	(*NewcomerAnswer)(nil),        // 34: spawnery.agent.v1alpha1.NewcomerAnswer
+	(*MakeWay)(nil),               // 35: spawnery.agent.v1alpha1.MakeWay
+	(*MakeWayResult)(nil),         // 36: spawnery.agent.v1alpha1.MakeWayResult
+	(*TicketUse)(nil),             // 37: spawnery.agent.v1alpha1.TicketUse
+	(*TicketAnswer)(nil),          // 38: spawnery.agent.v1alpha1.TicketAnswer
+	(*Handover)(nil),              // 39: spawnery.agent.v1alpha1.Handover
+	(*PutHandover)(nil),           // 40: spawnery.agent.v1alpha1.PutHandover
+	(*TakeHandover)(nil),          // 41: spawnery.agent.v1alpha1.TakeHandover
+	(*HandoverAnswer)(nil),        // 42: spawnery.agent.v1alpha1.HandoverAnswer
+	(*Errand)(nil),                // 43: spawnery.agent.v1alpha1.Errand
+	(*ListPlayers)(nil),           // 44: spawnery.agent.v1alpha1.ListPlayers
+	(*FindPlayer)(nil),            // 45: spawnery.agent.v1alpha1.FindPlayer
+	(*SendPlayer)(nil),            // 46: spawnery.agent.v1alpha1.SendPlayer
+	(*TellPlayers)(nil),           // 47: spawnery.agent.v1alpha1.TellPlayers
+	(*DisconnectPlayer)(nil),      // 48: spawnery.agent.v1alpha1.DisconnectPlayer
+	(*PluginPayload)(nil),         // 49: spawnery.agent.v1alpha1.PluginPayload
+	(*ErrandResult)(nil),          // 50: spawnery.agent.v1alpha1.ErrandResult
+	(*CloudAsk)(nil),              // 51: spawnery.agent.v1alpha1.CloudAsk
+	(*RuleChange)(nil),            // 52: spawnery.agent.v1alpha1.RuleChange
+	(*JoinRules)(nil),             // 53: spawnery.agent.v1alpha1.JoinRules
+	(*JoinRule)(nil),              // 54: spawnery.agent.v1alpha1.JoinRule
+	(*ScaleGroup)(nil),            // 55: spawnery.agent.v1alpha1.ScaleGroup
+	(*GroupName)(nil),             // 56: spawnery.agent.v1alpha1.GroupName
+	(*ServerName)(nil),            // 57: spawnery.agent.v1alpha1.ServerName
+	(*MovePlayers)(nil),           // 58: spawnery.agent.v1alpha1.MovePlayers
+	(*Everybody)(nil),             // 59: spawnery.agent.v1alpha1.Everybody
+	(*NamePlayers)(nil),           // 60: spawnery.agent.v1alpha1.NamePlayers
+	(*CloudAnswer)(nil),           // 61: spawnery.agent.v1alpha1.CloudAnswer
+	(*ConnectResult)(nil),         // 62: spawnery.agent.v1alpha1.ConnectResult
+	(*ProxyReport)(nil),           // 63: spawnery.agent.v1alpha1.ProxyReport
+	(*RosterDelta)(nil),           // 64: spawnery.agent.v1alpha1.RosterDelta
+	(*ResendRoster)(nil),          // 65: spawnery.agent.v1alpha1.ResendRoster
+	(*LoginOrigins)(nil),          // 66: spawnery.agent.v1alpha1.LoginOrigins
+	(*LuckPermsStatus)(nil),       // 67: spawnery.agent.v1alpha1.LuckPermsStatus
+	(*ConfigProblem)(nil),         // 68: spawnery.agent.v1alpha1.ConfigProblem
+	(*RosterEntry)(nil),           // 69: spawnery.agent.v1alpha1.RosterEntry
+	(*QueueEntry)(nil),            // 70: spawnery.agent.v1alpha1.QueueEntry
+	(*Queues)(nil),                // 71: spawnery.agent.v1alpha1.Queues
+	(*QueueState)(nil),            // 72: spawnery.agent.v1alpha1.QueueState
+	(*QueuePlace)(nil),            // 73: spawnery.agent.v1alpha1.QueuePlace
+	(*WaitingPlayers)(nil),        // 74: spawnery.agent.v1alpha1.WaitingPlayers
+	(*MoveProgress)(nil),          // 75: spawnery.agent.v1alpha1.MoveProgress
+	(*ForwardingProblem)(nil),     // 76: spawnery.agent.v1alpha1.ForwardingProblem
+	(*ProxyOrder)(nil),            // 77: spawnery.agent.v1alpha1.ProxyOrder
+	(*ConnectOrder)(nil),          // 78: spawnery.agent.v1alpha1.ConnectOrder
+	(*ProxySettings)(nil),         // 79: spawnery.agent.v1alpha1.ProxySettings
+	(*Upstream)(nil),              // 80: spawnery.agent.v1alpha1.Upstream
+	(*SessionServerLimits)(nil),   // 81: spawnery.agent.v1alpha1.SessionServerLimits
+	(*Transfer)(nil),              // 82: spawnery.agent.v1alpha1.Transfer
+	(*RateLimits)(nil),            // 83: spawnery.agent.v1alpha1.RateLimits
+	(*Commands)(nil),              // 84: spawnery.agent.v1alpha1.Commands
+	(*ProxyProtocol)(nil),         // 85: spawnery.agent.v1alpha1.ProxyProtocol
+	(*ForcedHost)(nil),            // 86: spawnery.agent.v1alpha1.ForcedHost
+	(*PermissionGroup)(nil),       // 87: spawnery.agent.v1alpha1.PermissionGroup
+	(*Directory)(nil),             // 88: spawnery.agent.v1alpha1.Directory
+	(*DirectoryProxies)(nil),      // 89: spawnery.agent.v1alpha1.DirectoryProxies
+	(*DirectoryGroup)(nil),        // 90: spawnery.agent.v1alpha1.DirectoryGroup
+	(*DelayedWorld)(nil),          // 91: spawnery.agent.v1alpha1.DelayedWorld
+	(*JoinPermission)(nil),        // 92: spawnery.agent.v1alpha1.JoinPermission
+	(*DirectoryServer)(nil),       // 93: spawnery.agent.v1alpha1.DirectoryServer
+	(*timestamppb.Timestamp)(nil), // 94: google.protobuf.Timestamp
 }
 var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
-	13,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	25,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
-	26,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
-	17,  // 3: spawnery.agent.v1alpha1.ServerMessage.ask:type_name -> spawnery.agent.v1alpha1.Ask
-	18,  // 4: spawnery.agent.v1alpha1.Ask.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
-	19,  // 5: spawnery.agent.v1alpha1.Ask.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
-	20,  // 6: spawnery.agent.v1alpha1.Ask.end_boost:type_name -> spawnery.agent.v1alpha1.EndBoost
-	21,  // 7: spawnery.agent.v1alpha1.Ask.retire:type_name -> spawnery.agent.v1alpha1.Retire
-	22,  // 8: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
-	15,  // 9: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
+	14,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
+	26,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
+	27,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
+	18,  // 3: spawnery.agent.v1alpha1.ServerMessage.ask:type_name -> spawnery.agent.v1alpha1.Ask
+	19,  // 4: spawnery.agent.v1alpha1.Ask.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
+	20,  // 5: spawnery.agent.v1alpha1.Ask.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
+	21,  // 6: spawnery.agent.v1alpha1.Ask.end_boost:type_name -> spawnery.agent.v1alpha1.EndBoost
+	22,  // 7: spawnery.agent.v1alpha1.Ask.retire:type_name -> spawnery.agent.v1alpha1.Retire
+	23,  // 8: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
+	16,  // 9: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
 	0,   // 10: spawnery.agent.v1alpha1.Answer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	24,  // 11: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	93,  // 12: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
-	93,  // 13: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
+	25,  // 11: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	94,  // 12: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
+	94,  // 13: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
 	1,   // 14: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
 	2,   // 15: spawnery.agent.v1alpha1.ServerReport.forwarding:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	15,  // 16: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
-	93,  // 17: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
-	15,  // 18: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
-	93,  // 19: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
-	14,  // 20: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	28,  // 21: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
-	30,  // 22: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
-	29,  // 23: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
-	87,  // 24: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
-	23,  // 25: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
-	15,  // 26: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
-	13,  // 27: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	62,  // 28: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
-	61,  // 29: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
-	50,  // 30: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
-	32,  // 31: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
-	35,  // 32: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
-	42,  // 33: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	49,  // 34: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	36,  // 35: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
-	39,  // 36: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
-	40,  // 37: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
-	15,  // 38: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
-	3,   // 39: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	4,   // 40: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
-	15,  // 41: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
-	3,   // 42: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	4,   // 43: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
-	5,   // 44: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
-	38,  // 45: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	38,  // 46: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	43,  // 47: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
-	44,  // 48: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
-	45,  // 49: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
-	46,  // 50: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
-	47,  // 51: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
-	48,  // 52: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
-	15,  // 53: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	15,  // 54: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	15,  // 55: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	15,  // 56: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	15,  // 57: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 58: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	68,  // 59: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	15,  // 60: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
-	54,  // 61: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	54,  // 62: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	55,  // 63: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
-	55,  // 64: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
-	56,  // 65: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	56,  // 66: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	57,  // 67: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
-	59,  // 68: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
-	51,  // 69: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	51,  // 70: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	6,   // 71: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	53,  // 72: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	6,   // 73: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	93,  // 74: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
-	15,  // 75: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	58,  // 76: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
-	0,   // 77: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	24,  // 78: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	68,  // 79: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	53,  // 80: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	0,   // 81: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	93,  // 82: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
-	68,  // 83: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	73,  // 84: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
-	74,  // 85: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
-	75,  // 86: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
-	93,  // 87: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
-	67,  // 88: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
-	66,  // 89: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
-	65,  // 90: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
-	63,  // 91: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
-	68,  // 92: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	8,   // 93: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
-	7,   // 94: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
-	15,  // 95: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
-	69,  // 96: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
-	71,  // 97: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
-	72,  // 98: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
-	2,   // 99: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	14,  // 100: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	78,  // 101: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
-	87,  // 102: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
-	77,  // 103: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
-	60,  // 104: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
-	33,  // 105: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
-	34,  // 106: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
-	42,  // 107: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	49,  // 108: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	37,  // 109: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
-	52,  // 110: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
-	41,  // 111: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
-	64,  // 112: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
-	70,  // 113: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
-	15,  // 114: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
-	9,   // 115: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	86,  // 116: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
-	85,  // 117: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
-	84,  // 118: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
-	82,  // 119: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
-	83,  // 120: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
-	81,  // 121: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
-	80,  // 122: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
-	79,  // 123: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
-	92,  // 124: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
-	89,  // 125: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
-	88,  // 126: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
-	91,  // 127: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
-	93,  // 128: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
-	93,  // 129: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
-	90,  // 130: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
-	10,  // 131: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
-	11,  // 132: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	12,  // 133: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
-	93,  // 134: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
-	16,  // 135: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	31,  // 136: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	27,  // 137: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	76,  // 138: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	137, // [137:139] is the sub-list for method output_type
-	135, // [135:137] is the sub-list for method input_type
-	135, // [135:135] is the sub-list for extension type_name
-	135, // [135:135] is the sub-list for extension extendee
-	0,   // [0:135] is the sub-list for field type_name
+	16,  // 16: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
+	94,  // 17: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
+	16,  // 18: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
+	94,  // 19: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
+	3,   // 20: spawnery.agent.v1alpha1.ServerReport.reachability:type_name -> spawnery.agent.v1alpha1.Reachability
+	15,  // 21: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	29,  // 22: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
+	31,  // 23: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
+	30,  // 24: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
+	88,  // 25: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
+	24,  // 26: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
+	16,  // 27: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
+	14,  // 28: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
+	63,  // 29: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
+	62,  // 30: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
+	51,  // 31: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
+	33,  // 32: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
+	36,  // 33: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
+	43,  // 34: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	50,  // 35: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	37,  // 36: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
+	40,  // 37: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
+	41,  // 38: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
+	16,  // 39: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 40: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	5,   // 41: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
+	16,  // 42: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 43: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	5,   // 44: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
+	6,   // 45: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
+	39,  // 46: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	39,  // 47: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	44,  // 48: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
+	45,  // 49: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	46,  // 50: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
+	47,  // 51: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
+	48,  // 52: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
+	49,  // 53: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
+	16,  // 54: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	16,  // 55: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	16,  // 56: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	16,  // 57: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	16,  // 58: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
+	0,   // 59: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	69,  // 60: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	16,  // 61: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
+	55,  // 62: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	55,  // 63: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	56,  // 64: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
+	56,  // 65: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
+	57,  // 66: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	57,  // 67: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	58,  // 68: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
+	60,  // 69: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
+	52,  // 70: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	52,  // 71: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	7,   // 72: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	54,  // 73: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	7,   // 74: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	94,  // 75: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
+	16,  // 76: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	59,  // 77: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
+	0,   // 78: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	25,  // 79: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	69,  // 80: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	54,  // 81: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	0,   // 82: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	94,  // 83: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
+	69,  // 84: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	74,  // 85: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
+	75,  // 86: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
+	76,  // 87: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
+	94,  // 88: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
+	68,  // 89: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
+	67,  // 90: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
+	66,  // 91: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
+	64,  // 92: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
+	69,  // 93: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	9,   // 94: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
+	8,   // 95: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
+	16,  // 96: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
+	70,  // 97: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
+	72,  // 98: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
+	73,  // 99: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
+	2,   // 100: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
+	15,  // 101: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	79,  // 102: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
+	88,  // 103: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
+	78,  // 104: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
+	61,  // 105: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
+	34,  // 106: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
+	35,  // 107: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
+	43,  // 108: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	50,  // 109: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	38,  // 110: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
+	53,  // 111: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
+	42,  // 112: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
+	65,  // 113: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
+	71,  // 114: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
+	16,  // 115: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
+	10,  // 116: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
+	87,  // 117: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
+	86,  // 118: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
+	85,  // 119: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
+	83,  // 120: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
+	84,  // 121: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
+	82,  // 122: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
+	81,  // 123: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
+	80,  // 124: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
+	93,  // 125: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
+	90,  // 126: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
+	89,  // 127: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
+	92,  // 128: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
+	94,  // 129: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
+	94,  // 130: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
+	91,  // 131: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
+	11,  // 132: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
+	12,  // 133: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
+	13,  // 134: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
+	94,  // 135: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
+	17,  // 136: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	32,  // 137: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	28,  // 138: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	77,  // 139: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	138, // [138:140] is the sub-list for method output_type
+	136, // [136:138] is the sub-list for method input_type
+	136, // [136:136] is the sub-list for extension type_name
+	136, // [136:136] is the sub-list for extension extendee
+	0,   // [0:136] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }
@@ -8283,7 +8376,7 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_agent_v1alpha1_channel_proto_rawDesc), len(file_api_agent_v1alpha1_channel_proto_rawDesc)),
-			NumEnums:      13,
+			NumEnums:      14,
 			NumMessages:   80,
 			NumExtensions: 0,
 			NumServices:   1,
