@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/spawnery/spawnery-operator/controllers/backup"
+	"github.com/spawnery/spawnery-operator/controllers/externalserver"
 	"github.com/spawnery/spawnery-operator/controllers/gc"
 	"github.com/spawnery/spawnery-operator/controllers/joinrule"
 	"github.com/spawnery/spawnery-operator/controllers/network"
@@ -45,6 +46,7 @@ type setup struct {
 	wakeups    *wakeSources
 	recorder   metrics.Recorder
 	claimLocks claims.Locks
+	externals  kube.ExternalServers
 	// leaderSince returns the time at which this manager became the leader. The first call sets that
 	// time, so only code that runs in the leader may call it.
 	leaderSince func() time.Time
@@ -63,6 +65,7 @@ func (s *setup) addNetwork() error {
 		Random:   rand.Read,
 
 		LeaderSince:    s.leaderSince,
+		Externals:      s.externals,
 		ChannelChanges: s.channelChanges,
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.Network))
 }
@@ -114,10 +117,24 @@ func (s *setup) addProxyGroup() error {
 		Clock:         s.Clock,
 		Image:         s.Image,
 		SessionServer: s.SessionServer,
+		Externals:     s.externals,
 		DrainTaints:   s.DrainTaints,
 		Random:        mathrand.IntN,
 		Metrics:       &s.recorder,
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.ProxyGroup))
+}
+
+func (s *setup) addExternalServer() error {
+	return (&externalserver.Reconciler{
+		Client:        s.mgr.GetClient(),
+		Live:          s.mgr.GetAPIReader(),
+		Externals:     s.externals,
+		Sessions:      s.store,
+		Events:        s.mgr.GetEventRecorder("spawnery-externalserver"),
+		Clock:         s.Clock,
+		Image:         s.Image,
+		CountInterval: s.CountInterval,
+	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.ExternalServer))
 }
 
 // addRuns adds the controllers of Backups and Restores.
@@ -140,7 +157,7 @@ func (s *setup) addRuns() error {
 func (s *setup) addRequestHandler() error {
 	handler := &requests.Handler{
 		Client: s.mgr.GetClient(), Live: s.mgr.GetAPIReader(), Sessions: s.store, Players: s.store,
-		Events: s.mgr.GetEventRecorder("spawnery-asks"), Clock: s.Clock,
+		Events: s.mgr.GetEventRecorder("spawnery-asks"), Clock: s.Clock, Externals: s.externals,
 	}
 	if err := s.mgr.Add(handler); err != nil {
 		return fmt.Errorf("add the request handler: %w", err)
@@ -182,7 +199,7 @@ func (s *setup) addChannel() error {
 
 			Namespaces: s.WatchNamespaces,
 		}),
-		Pods:        podResolver{s.mgr.GetClient()},
+		Pods:        podResolver{s.mgr.GetClient(), s.externals},
 		Store:       s.store,
 		Certificate: s.authority.Certificate,
 		Clock:       s.Clock,

@@ -13,15 +13,17 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/auth"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
 // podResolver maps an authenticated pod to its Server or ProxyGroup. It does not trust names or
-// labels. The UID of a server pod must be in a Server's status, and a proxy pod must be owned by a
-// ProxyGroup.
+// labels. The UID of a server pod must be in the status of a Server or an ExternalServer, and a proxy
+// pod must be owned by a ProxyGroup.
 type podResolver struct {
-	cache client.Reader
+	cache     client.Reader
+	externals kube.ExternalServers
 }
 
 // ResolveServer returns the Server whose status names the pod.
@@ -31,7 +33,7 @@ func (p podResolver) ResolveServer(ctx context.Context, pod auth.Identity) (sess
 		return sessions.ServerPod{}, err
 	}
 	if server == nil {
-		return sessions.ServerPod{}, fmt.Errorf("no Server in namespace %s has pod %s yet", pod.Namespace, pod.UID)
+		return p.resolveExternal(ctx, pod)
 	}
 	return sessions.ServerPod{
 		UID:     pod.UID,
@@ -39,6 +41,23 @@ func (p podResolver) ResolveServer(ctx context.Context, pod auth.Identity) (sess
 		Group:   server.Spec.GroupRef.Name,
 		Network: server.Spec.NetworkRef.Name,
 	}, nil
+}
+
+// resolveExternal returns the ExternalServer whose status names the pod.
+func (p podResolver) resolveExternal(ctx context.Context, pod auth.Identity) (sessions.ServerPod, error) {
+	var externals v1alpha1.ExternalServerList
+	if p.externals.Available() {
+		if err := p.cache.List(ctx, &externals, client.InNamespace(pod.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+			return sessions.ServerPod{}, fmt.Errorf("list external servers: %w", err)
+		}
+	}
+	for i := range externals.Items {
+		if external := &externals.Items[i]; external.Status.PodUID == string(pod.UID) {
+			server := types.NamespacedName{Namespace: pod.Namespace, Name: podspec.ExternalName(external.Name)}
+			return sessions.ServerPod{UID: pod.UID, Server: server, Group: external.Name, Network: external.Spec.NetworkRef.Name, External: true}, nil
+		}
+	}
+	return sessions.ServerPod{}, fmt.Errorf("no Server in namespace %s has pod %s yet", pod.Namespace, pod.UID)
 }
 
 // ResolveProxy returns the ProxyGroup that owns the pod.

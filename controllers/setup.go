@@ -68,11 +68,15 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	if err := kube.RegisterIndexes(ctx, mgr.GetFieldIndexer()); err != nil {
 		return err
 	}
+	externals, err := kube.FindExternalServers(ctx, mgr, o.WatchNamespaces, o.Clock)
+	if err != nil {
+		return err
+	}
 	store := sessions.New(sessions.Config{Version: o.Version, Clock: o.Clock})
 	channelChanges := network.NewChannelChanges()
 	s := &setup{
 		Options: o, mgr: mgr, store: store, wakeups: newWakeSources(store), leaderSince: sync.OnceValue(o.Clock.Now),
-		channelChanges: channelChanges,
+		channelChanges: channelChanges, externals: externals,
 		authority: certs.New(certs.Config{
 			Secrets:   o.Kube.CoreV1().Secrets(o.Namespace),
 			Service:   rpc.ServiceName,
@@ -85,7 +89,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		}),
 	}
 	return errors.Join(
-		s.addChannel(), s.addNetwork(), s.addServerGroup(), s.addServer(ctx), s.addProxyGroup(), s.addRuns(),
+		s.addChannel(), s.addNetwork(), s.addServerGroup(), s.addServer(ctx), s.addProxyGroup(), s.addExternalServer(), s.addRuns(),
 		// +kubebuilder:scaffold:builder
 		s.addRequestHandler(), s.addSweeps(), s.addMetrics(ctx),
 	)

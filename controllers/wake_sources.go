@@ -30,6 +30,8 @@ func newWakeSources(store *sessions.Store) *wakeSources {
 		sessions.ServerGroup: make(chan wakeEvent),
 		sessions.ProxyGroup:  make(chan wakeEvent),
 		sessions.Network:     make(chan wakeEvent),
+
+		sessions.ExternalServer: make(chan wakeEvent),
 	}}
 }
 

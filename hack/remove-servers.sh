@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 #
-# Deletes all groups of the cluster, and waits until their Servers and pods are
+# Deletes all groups and ExternalServers, and waits until their Servers and pods are
 # gone. `make undeploy` and `make uninstall` run it first, because only a running
 # manager removes a Server's finalizer. It never deletes a claim.
 #
@@ -86,8 +86,8 @@ delete_pods() {
 }
 
 # An earlier run may have removed some of the CRDs.
-installed=$("${kubectl[@]}" get crd {servergroups,proxygroups,servers}.spawnery.cloud --ignore-not-found -o name)
-for kind in {servergroups,proxygroups,servers}.spawnery.cloud; do
+installed=$("${kubectl[@]}" get crd {servergroups,proxygroups,externalservers,servers}.spawnery.cloud --ignore-not-found -o name)
+for kind in {servergroups,proxygroups,externalservers,servers}.spawnery.cloud; do
 	if [[ $installed == *"/$kind"* ]]; then "${kubectl[@]}" delete "$kind" --all --all-namespaces --wait=false; fi
 done
 if [[ $installed == */servers.spawnery.cloud* ]]; then wait_for_servers; fi

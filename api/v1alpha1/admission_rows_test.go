@@ -19,6 +19,10 @@ func updateRows() map[string]admissionRow {
 			reject: `spec: {networkRef: {name: other}}`,
 			want:   "spec.networkRef: Invalid value: networkRef is immutable",
 		},
+		"external server networkRef is immutable": {
+			base: "external", accept: `spec: {address: "192.0.2.7:25565"}`, reject: `spec: {networkRef: {name: other}}`,
+			want: "spec.networkRef: Invalid value: networkRef cannot be changed; create another ExternalServer",
+		},
 		"a backup is immutable": {
 			base: "backup", accept: `metadata: {labels: {keep: "yes"}}`, reject: `spec: {ordinal: 1}`,
 			want: "spec: Invalid value: spec is immutable; create another Backup",
@@ -114,7 +118,7 @@ func createRows() map[string]admissionRow {
 		networkRows(), proxyGroupRows(), routingRows(), proxyBoundsRows(), proxyProtocolRows(), upstreamRows(), proxyConfigMapRows(), rateLimitRows(), joinPermissionRows(), groupTypeRows(), groupNumberRows(),
 		updateStrategyRows(), gameServerRows(), environmentRows(), claimAnnotationRows(), existingClaimRows(), templateRows(),
 		agentResourcesRows(), scheduleRows(), boostScheduleRows(), windowRows(), worldFieldRows(),
-		podExtensionRows(), runRows(), backupRows(), restoreRows(), joinRuleRows(),
+		podExtensionRows(), runRows(), backupRows(), restoreRows(), joinRuleRows(), externalServerRows(),
 		portRows(), policyRows(), serverRows(), boostRows(), proxyUpdateRows(), maximumRows(),
 	} {
 		maps.Copy(rows, part)

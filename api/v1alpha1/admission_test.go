@@ -83,6 +83,9 @@ spec: {groupRef: {name: survival}, ordinal: 0}`,
 	"restore": `
 kind: Restore
 spec: {groupRef: {name: survival}, source: {ordinal: 0}}`,
+	"external": `
+kind: ExternalServer
+spec: {networkRef: {name: production}, address: "modded.example.org:25565", maxPlayers: 40, forwardingSecretRef: {name: modded}}`,
 	"rule": `
 kind: JoinRule
 spec: {networkRef: {name: production}, type: Maintenance}`,

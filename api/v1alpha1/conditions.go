@@ -74,6 +74,8 @@ const (
 	ConditionLuckPermsConnected = "LuckPermsConnected"
 	// ConditionReady indicates whether a server accepts players.
 	ConditionReady = "Ready"
+	// ConditionReachable shows whether the server of an ExternalServer answers pings.
+	ConditionReachable = "Reachable"
 	// ConditionForwardingActive indicates whether a server uses the player identities that the
 	// proxies forward.
 	ConditionForwardingActive = "ForwardingActive"
@@ -250,6 +252,18 @@ const (
 	ReasonProxiesCannotWake = "ProxiesCannotWake"
 	ReasonWakeFailed        = "WakeFailed"
 	ReasonStartOutlastsHold = "StartOutlastsHold"
+)
+
+// Reasons of an ExternalServer's conditions.
+const (
+	ReasonNameTaken          = "NameTaken"
+	ReasonAnswering          = "Answering"
+	ReasonAddressNotResolved = "AddressNotResolved"
+	ReasonAddressForbidden   = "AddressForbidden"
+	ReasonUnreachable        = "Unreachable"
+	ReasonVersionTooOld      = "VersionTooOld"
+	ReasonNotChecked         = "NotChecked"
+	ReasonAgentNotRunning    = "AgentNotRunning"
 )
 
 // Reasons of the Restorable condition. A drill that has passed has the first one too.

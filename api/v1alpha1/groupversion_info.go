@@ -42,6 +42,7 @@ func addKnownTypes(scheme *runtime.Scheme) error {
 		&Backup{}, &BackupList{},
 		&Restore{}, &RestoreList{},
 		&JoinRule{}, &JoinRuleList{},
+		&ExternalServer{}, &ExternalServerList{},
 		// +kubebuilder:scaffold:scheme
 	)
 	metav1.AddToGroupVersion(scheme, GroupVersion)

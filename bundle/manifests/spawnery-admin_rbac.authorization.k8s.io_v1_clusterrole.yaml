@@ -10,6 +10,7 @@ rules:
   - proxygroups
   - servergroups
   - servers
+  - externalservers
   - scaleboosts
   - joinrules
   - backups
@@ -28,6 +29,16 @@ rules:
   - joinrules
   - backups
   - restores
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - spawnery.cloud
+  resources:
+  - externalservers
   verbs:
   - create
   - update

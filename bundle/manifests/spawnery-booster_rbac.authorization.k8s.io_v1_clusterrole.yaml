@@ -10,6 +10,7 @@ rules:
   - proxygroups
   - servergroups
   - servers
+  - externalservers
   - scaleboosts
   - joinrules
   - backups

@@ -25,6 +25,27 @@ metadata:
         },
         {
           "apiVersion": "spawnery.cloud/v1alpha1",
+          "kind": "ExternalServer",
+          "metadata": {
+            "name": "modded",
+            "namespace": "minecraft"
+          },
+          "spec": {
+            "address": "modded.example.org:25565",
+            "forwardingSecretRef": {
+              "name": "modded-forwarding"
+            },
+            "maxPlayers": 40,
+            "networkRef": {
+              "name": "production"
+            }
+          },
+          "status": {
+            "players": 7
+          }
+        },
+        {
+          "apiVersion": "spawnery.cloud/v1alpha1",
           "kind": "JoinRule",
           "metadata": {
             "name": "survival-queue",
@@ -318,7 +339,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-28T01:18:49Z"
+    createdAt: "2026-12-28T01:20:33Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -428,6 +449,73 @@ spec:
       - description: startedAt is the time at which the pod of the backup was created.
         displayName: Started
         path: startedAt
+      version: v1alpha1
+    - description: |-
+        ExternalServer is a game server outside the cluster. Its name works like that of a ServerGroup. The
+        operator runs a pod that grants its seats and relays its players, and never starts or stops the
+        server itself.
+      displayName: External server
+      kind: ExternalServer
+      name: externalservers.spawnery.cloud
+      resources:
+      - kind: NetworkPolicy
+        name: ""
+        version: v1
+      - kind: Pod
+        name: ""
+        version: v1
+      specDescriptors:
+      - description: |-
+          address is the server's host and port, such as modded.example.org:25565 or [2001:db8::7]:25565.
+          A name is resolved for each connection, without SRV records. Loopback and link-local addresses
+          are refused.
+        displayName: Address
+        path: address
+      - description: displayName is the name that players see. Defaults to the object's
+          name.
+        displayName: Display name
+        path: displayName
+      - description: |-
+          forwarding is Velocity or None. With None, the server accepts any name from anyone who reaches
+          it. Defaults to Velocity.
+        displayName: Forwarding
+        path: forwarding
+      - description: |-
+          forwardingSecretRef names a Secret whose key "secret" holds this server's own forwarding secret.
+          It is required unless forwarding is None. A new value in the Secret restarts nothing.
+        displayName: Forwarding secret
+        path: forwardingSecretRef
+      - description: joinPermission limits who may join. If unset, all players may.
+        displayName: Join permission
+        path: joinPermission
+      - description: maxPlayers is the number of seats. It must not exceed the server's
+          own limit.
+        displayName: Maximum players
+        path: maxPlayers
+      - description: networkRef names the Network whose proxies send players to the
+          server. It cannot be changed.
+        displayName: Network
+        path: networkRef
+      statusDescriptors:
+      - description: |-
+          conditions describe the state of the server. Reachable and ForwardingActive explain why it is
+          not Ready.
+        displayName: Conditions
+        path: conditions
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes.conditions
+      - description: observedGeneration is the generation of the spec that this status
+          is based on.
+        displayName: Observed generation
+        path: observedGeneration
+      - description: |-
+          players is the number of players on the server, including those who did not come through this
+          Network. It is unset while it is unknown.
+        displayName: Players
+        path: players
+      - description: podUID identifies the pod whose agent the conditions describe.
+        displayName: Pod UID
+        path: podUID
       version: v1alpha1
     - description: |-
         JoinRule is a ban, an entry of the allowlist, the switch of the allowlist, a maintenance mode or a
@@ -1470,6 +1558,7 @@ spec:
       A scale-down never deletes a server that has players.
     * **ServerGroup** of type Persistent runs numbered worlds, each with a
       PersistentVolumeClaim. The operator has no permission to delete claims.
+    * **ExternalServer** adds a server that runs outside the cluster, by its address.
     * **ScaleBoost** temporarily raises the minimum size of a group, for example for
       an event, without a change to the group's manifest.
     * **Backup** and **Restore** copy a world to a restic repository, and from there
@@ -1630,6 +1719,7 @@ spec:
           - spawnery.cloud
           resources:
           - backups/status
+          - externalservers/status
           - networks/status
           - proxygroups/status
           - restores/status
@@ -1641,22 +1731,23 @@ spec:
         - apiGroups:
           - spawnery.cloud
           resources:
-          - joinrules
-          - restores
-          - scaleboosts
+          - externalservers
+          - networks
+          - proxygroups
+          - servergroups
           verbs:
-          - create
-          - delete
           - get
           - list
           - watch
         - apiGroups:
           - spawnery.cloud
           resources:
-          - networks
-          - proxygroups
-          - servergroups
+          - joinrules
+          - restores
+          - scaleboosts
           verbs:
+          - create
+          - delete
           - get
           - list
           - watch

@@ -14,6 +14,7 @@ rules:
   - proxygroups
   - servergroups
   - servers
+  - externalservers
   - scaleboosts
   - joinrules
   - backups

@@ -16,5 +16,6 @@ data:
     return { status = "Healthy" }
   resource.customizations.health.spawnery.cloud_ProxyGroup: *check
   resource.customizations.health.spawnery.cloud_ServerGroup: *check
+  resource.customizations.health.spawnery.cloud_ExternalServer: *check
   resource.customizations.health.spawnery.cloud_Backup: *check
   resource.customizations.health.spawnery.cloud_Restore: *check

@@ -8,4 +8,5 @@ resources:
 - bases/spawnery.cloud_backups.yaml
 - bases/spawnery.cloud_restores.yaml
 - bases/spawnery.cloud_joinrules.yaml
+- bases/spawnery.cloud_externalservers.yaml
 # +kubebuilder:scaffold:crdkustomizeresource

@@ -124,6 +124,7 @@ rules:
   - spawnery.cloud
   resources:
   - backups/status
+  - externalservers/status
   - networks/status
   - proxygroups/status
   - restores/status
@@ -135,22 +136,23 @@ rules:
 - apiGroups:
   - spawnery.cloud
   resources:
-  - joinrules
-  - restores
-  - scaleboosts
+  - externalservers
+  - networks
+  - proxygroups
+  - servergroups
   verbs:
-  - create
-  - delete
   - get
   - list
   - watch
 - apiGroups:
   - spawnery.cloud
   resources:
-  - networks
-  - proxygroups
-  - servergroups
+  - joinrules
+  - restores
+  - scaleboosts
   verbs:
+  - create
+  - delete
   - get
   - list
   - watch

@@ -157,6 +157,8 @@ func newObject(kind string) client.Object {
 		return &v1alpha1.Backup{}
 	case podspec.KindRestore:
 		return &v1alpha1.Restore{}
+	case podspec.KindExternalServer:
+		// Its controller deletes the pod, and the kind may not be installed.
 	}
 	return nil
 }

@@ -68,6 +68,7 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 	// The directory comes first, so that a slow API server does not delay it.
 	key, directory := types.NamespacedName{Namespace: network.Namespace, Name: network.Name}, buildDirectory(observed)
 	r.forecasts.addTo(directory, key, observed)
+	addExternals(&directory, observed)
 	var acted actResult
 	directory.Rules, acted.omittedRules = joinrules.Build(observed.rules)
 	r.Sessions.SetDirectory(key, directory)

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -54,6 +55,8 @@ type Reconciler struct {
 	// Kube is an uncached client for kinds that are only written or read by name.
 	Kube     kubernetes.Interface
 	Sessions Sessions
+	// Externals reads the ExternalServers.
+	Externals kube.ExternalServers
 	// Channel returns the manager's current endpoint and CA bundle.
 	Channel func() podspec.Channel
 	// ChannelChanges signals a new result of Channel.
@@ -79,7 +82,7 @@ type Reconciler struct {
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=networks,verbs=get;list;watch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=networks/status,verbs=get;patch
-// +kubebuilder:rbac:groups=spawnery.cloud,resources=joinrules;proxygroups;servergroups,verbs=get;list;watch
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=externalservers;joinrules;proxygroups;servergroups,verbs=get;list;watch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=persistentvolumeclaims;pods,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=serviceaccounts,verbs=create

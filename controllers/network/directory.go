@@ -52,7 +52,7 @@ func inDirectory(server *v1alpha1.Server) bool {
 func buildGroupEntry(group *v1alpha1.ServerGroup) *agentv1alpha1.DirectoryGroup {
 	entry := &agentv1alpha1.DirectoryGroup{
 		Name: group.Name, DisplayName: cmp.Or(group.Spec.DisplayName, group.Name),
-		JoinPermission: joinPermissionOf(group), Type: string(group.Spec.Type),
+		JoinPermission: joinPermissionOf(group.Name, group.Spec.JoinPermission), Type: string(group.Spec.Type),
 		Boosted: ptr.Deref(group.Status.BoostedReplicas, 0), Pinned: group.Status.PinnedReplicas, Trouble: groupProblem(group),
 	}
 	if group.Spec.Type == v1alpha1.GroupPersistent {
@@ -93,9 +93,8 @@ func groupProblem(group *v1alpha1.ServerGroup) string {
 
 // joinPermissionOf returns the permission that joining the group requires, or nil if all players
 // may join.
-func joinPermissionOf(group *v1alpha1.ServerGroup) *agentv1alpha1.JoinPermission {
-	desired := group.Spec.JoinPermission
-	permission := &agentv1alpha1.JoinPermission{Node: cmp.Or(desired.Node, "spawnery.join."+group.Name)}
+func joinPermissionOf(group string, desired v1alpha1.JoinPermission) *agentv1alpha1.JoinPermission {
+	permission := &agentv1alpha1.JoinPermission{Node: cmp.Or(desired.Node, "spawnery.join."+group)}
 	switch desired.Mode {
 	case v1alpha1.JoinRequired:
 		permission.Mode = agentv1alpha1.JoinMode_JOIN_MODE_REQUIRED

@@ -85,7 +85,8 @@ func rulesWithoutGroup(observed observation) []string {
 	var names []string
 	for i := range observed.rules {
 		name := observed.rules[i].Spec.GroupRef.Name
-		if name != "" && !slices.ContainsFunc(observed.serverGroups, func(group v1alpha1.ServerGroup) bool { return group.Name == name }) {
+		isExternal := slices.ContainsFunc(observed.externals, func(external v1alpha1.ExternalServer) bool { return external.Name == name })
+		if name != "" && !isExternal && !slices.ContainsFunc(observed.serverGroups, func(group v1alpha1.ServerGroup) bool { return group.Name == name }) {
 			names = append(names, observed.rules[i].Name)
 		}
 	}

@@ -32,6 +32,8 @@ type observation struct {
 	proxyGroups  []v1alpha1.ProxyGroup
 	serverGroups []v1alpha1.ServerGroup
 	servers      []observedServer
+	externals    []v1alpha1.ExternalServer
+	relays       []observedRelay
 	// rules are the Network's JoinRules that are in effect, oldest first.
 	rules []v1alpha1.JoinRule
 	// proxiesWithoutRules are the connected proxies that are too old to enforce rules.
@@ -80,6 +82,9 @@ func (r *Reconciler) observeMembers(ctx context.Context, network *v1alpha1.Netwo
 		return err
 	}
 	slices.SortFunc(observed.serverGroups, func(a, b v1alpha1.ServerGroup) int { return strings.Compare(a.Name, b.Name) })
+	if observed.externals, err = r.Externals.List(ctx, r.Client, network.Namespace, network.Name); err != nil {
+		return err
+	}
 	servers, err := kube.ListNetworkServers(ctx, r.Client, network.Namespace, network.Name)
 	if err != nil {
 		return err
@@ -115,6 +120,7 @@ func (r *Reconciler) observePods(ctx context.Context, network *v1alpha1.Network,
 		pod := &pods.Items[i]
 		ready[pod.UID] = podstatus.Available(pod)
 		r.observeTicketSigner(pod, &observed.signers)
+		r.observeRelay(pod, observed)
 		if !waitsForVolumes(pod) {
 			continue
 		}

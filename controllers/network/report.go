@@ -135,5 +135,9 @@ func onlinePlayers(observed observation) int32 {
 		}
 		total += server.agent.Report.GetOnline()
 	}
+	// An external server may also have players of another proxy.
+	for _, relay := range observed.relays {
+		total += int32(relay.presence.Online)
+	}
 	return total
 }

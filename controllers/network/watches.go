@@ -40,6 +40,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&v1alpha1.Network{}, all, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.ServerGroup{}, r.spacer.Handler(own, throttle.Prompt), builder.WithPredicates(predicate.Or(kube.SpecChanged(), directoryEntryChanged()))).
 		Watches(&v1alpha1.ProxyGroup{}, r.spacer.Handler(own, throttle.Prompt), builder.WithPredicates(kube.SpecChanged())).
+		WatchesRawSource(r.Externals.Source(mgr.GetCache(), r.spacer.Handler(own, throttle.Prompt))).
 		// A ban must not wait for the spacer.
 		Watches(&v1alpha1.JoinRule{}, own).
 		Watches(&v1alpha1.Server{}, r.spacer.Handler(own, throttle.Prompt), builder.WithPredicates(serverEntryChanged())).
@@ -89,6 +90,8 @@ func networkOf(object client.Object) string {
 	case *v1alpha1.ServerGroup:
 		return typed.Spec.NetworkRef.Name
 	case *v1alpha1.ProxyGroup:
+		return typed.Spec.NetworkRef.Name
+	case *v1alpha1.ExternalServer:
 		return typed.Spec.NetworkRef.Name
 	case *v1alpha1.JoinRule:
 		return typed.Spec.NetworkRef.Name

@@ -15,6 +15,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
@@ -45,8 +46,10 @@ type Reconciler struct {
 	// Live is an uncached reader for objects that the cache may not contain.
 	Live     client.Reader
 	Sessions Sessions
-	Events   recorder.EventRecorder
-	Clock    clock.PassiveClock
+	// Externals reads the ExternalServers.
+	Externals kube.ExternalServers
+	Events    recorder.EventRecorder
+	Clock     clock.PassiveClock
 	// Image is the operator's image, which contains the proxy.
 	Image string
 	// SessionServer is the URL of the session server. Empty means Mojang's.

@@ -115,7 +115,11 @@ func (r *Reconciler) observeGroups(ctx context.Context, group *v1alpha1.ProxyGro
 	for i := range groups {
 		observed.groups[groups[i].Name] = true
 	}
-	return err
+	externals, externalsErr := r.Externals.List(ctx, r.Client, group.Namespace, group.Spec.NetworkRef.Name)
+	for i := range externals {
+		observed.groups[externals[i].Name] = true
+	}
+	return errors.Join(err, externalsErr)
 }
 
 // hasSpec reports whether a pod was built with a digest for a Network. The digest does not cover the

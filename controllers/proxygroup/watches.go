@@ -41,6 +41,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&policyv1.PodDisruptionBudget{}, kube.EnqueueFormerGroup()).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.groupsForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(r.groupsForServerGroup), builder.WithPredicates(kube.CreatedOrDeleted())).
+		WatchesRawSource(r.Externals.Source(mgr.GetCache(), handler.EnqueueRequestsFromMapFunc(r.allGroups), kube.CreatedOrDeleted())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.allGroups), builder.WithPredicates(kube.NodeChanged())).
 		WatchesRawSource(r.spacer.Source(wakes, throttle.Routine)).
 		WithOptions(kube.ControllerOptions()).

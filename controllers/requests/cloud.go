@@ -5,6 +5,7 @@ package requests
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -105,6 +106,16 @@ func (h *Handler) readGroup(ctx context.Context, sender staffRequest, name strin
 		return nil, newCloudResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("there is no group %q in this network", name)), nil
 	}
 	return group, nil, nil
+}
+
+// findDestination is like readGroup, but also accepts an ExternalServer.
+func (h *Handler) findDestination(ctx context.Context, sender staffRequest, name string) (*agentv1alpha1.CloudAnswer, error) {
+	externals, err := h.Externals.List(ctx, h.Client, sender.Proxy.Pod.Namespace, sender.Proxy.Network)
+	if err != nil || slices.ContainsFunc(externals, func(external v1alpha1.ExternalServer) bool { return external.Name == name }) {
+		return nil, err
+	}
+	_, notFound, err := h.readGroup(ctx, sender, name)
+	return notFound, err
 }
 
 // denyStaff builds the response to a denied /cloud request. It records an event unless the

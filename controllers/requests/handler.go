@@ -63,6 +63,8 @@ type Players interface {
 // Handler handles requests while this manager is the leader.
 type Handler struct {
 	Client client.Client
+	// Externals reads the ExternalServers.
+	Externals kube.ExternalServers
 	// Live is an uncached reader, so that limits are checked against the current state.
 	Live     client.Reader
 	Sessions Sessions

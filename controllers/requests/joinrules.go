@@ -167,7 +167,7 @@ func (h *Handler) checkNewRule(ctx context.Context, sender staffRequest, change 
 	case change.GetSeconds() < 0 || change.GetSeconds() > maxRuleDays*secondsPerDay:
 		problem = fmt.Sprintf("the duration must be between 1s and %dd; leave it out for a rule that never expires", maxRuleDays)
 	case subject.group != "":
-		_, notFound, err := h.readGroup(ctx, sender, subject.group)
+		notFound, err := h.findDestination(ctx, sender, subject.group)
 		return subject, notFound, err
 	default:
 		return subject, nil, nil

@@ -29,6 +29,10 @@ func apiPermissions() []Permission {
 			Reason: "Users own ServerGroups. The manager only reads them, so autoscaling never edits a spec.",
 		},
 		{
+			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "externalservers", Verbs: []string{"get", "list", "watch"},
+			Reason: "Users own ExternalServers. The manager only reads them, and runs a pod for each.",
+		},
+		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "scaleboosts", Verbs: []string{"get", "list", "watch", "create", "delete"},
 			Reason: "Active boosts change the size of a group. The manager creates and ends boosts for schedules, plugins and " +
 				"in-game commands, within the group's maxReplicas. It deletes expired boosts unless a GitOps tool tracks them.",
@@ -56,6 +60,7 @@ func apiPermissions() []Permission {
 		},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "backups/status", Verbs: []string{"get", "patch"}, Reason: status},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "restores/status", Verbs: []string{"get", "patch"}, Reason: status},
+		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "externalservers/status", Verbs: []string{"get", "patch"}, Reason: status},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "networks/status", Verbs: []string{"get", "patch"}, Reason: status},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "proxygroups/status", Verbs: []string{"get", "patch"}, Reason: status},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "servergroups/status", Verbs: []string{"get", "patch"}, Reason: status},

@@ -22,7 +22,7 @@ type UserRole struct {
 // UserRoles returns the roles for users. config/rbac/user_roles.yaml must match them exactly.
 func UserRoles() []UserRole {
 	read := spawneryRules([]string{"get", "list", "watch"}, "Every command reads the network.",
-		"networks", "proxygroups", "servergroups", "servers", "scaleboosts", "joinrules", "backups", "restores")
+		"networks", "proxygroups", "servergroups", "servers", "externalservers", "scaleboosts", "joinrules", "backups", "restores")
 	edit := slices.Concat(
 		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "Users own these objects. `restart` and `wake` annotate a group, `stop` and `start` edit it, and `import` creates JoinRules.",
 			"networks", "proxygroups", "servergroups", "scaleboosts", "joinrules"),
@@ -65,6 +65,10 @@ func adminPermissions() []Permission {
 	const events = "`status`, `why`, `report` and `kubectl events` show what happened."
 	inspect := []string{"get", "list"}
 	return []Permission{
+		{
+			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "externalservers", Verbs: []string{"create", "update", "patch", "delete", "deletecollection"},
+			Reason: "An ExternalServer sends players to a host that its author chooses, so no aggregated role has this rule.",
+		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "servers", Verbs: []string{"patch"},
 			Reason: "`retire` and `unretire` annotate a Server. RBAC cannot limit a patch to annotations, so no aggregated role has this rule.",

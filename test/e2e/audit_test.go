@@ -39,7 +39,7 @@ var _ = Describe("The manager's ServiceAccount", Label(auditLabel), orderAudit, 
 
 	It("never wrote a user's resource and never deleted a claim", func() {
 		readVerbs := []string{"get", "list", "watch"}
-		userResources := []string{"networks", "proxygroups", "servergroups"}
+		userResources := []string{"networks", "proxygroups", "servergroups", "externalservers"}
 		var writes, usedClaimVerbs []string
 		for _, call := range managerCalls() {
 			isUserResource := call.Group == "spawnery.cloud" && slices.Contains(userResources, call.Resource) && call.Subresource == ""

@@ -70,6 +70,12 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ExposeByLoadBalancerApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ExposeByNodePort"):
 		return &apiv1alpha1.ExposeByNodePortApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ExternalServer"):
+		return &apiv1alpha1.ExternalServerApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ExternalServerSpec"):
+		return &apiv1alpha1.ExternalServerSpecApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ExternalServerStatus"):
+		return &apiv1alpha1.ExternalServerStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("FaviconSource"):
 		return &apiv1alpha1.FaviconSourceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ForcedHost"):

@@ -39,3 +39,18 @@ spec:
   type: Queue
   groupRef:
     name: survival
+---
+apiVersion: spawnery.cloud/v1alpha1
+kind: ExternalServer
+metadata:
+  name: modded
+  namespace: minecraft
+spec:
+  networkRef:
+    name: production
+  address: modded.example.org:25565
+  maxPlayers: 40
+  forwardingSecretRef:
+    name: modded-forwarding
+status:
+  players: 7

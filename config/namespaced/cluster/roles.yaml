@@ -173,6 +173,13 @@ rules:
 - apiGroups:
   - spawnery.cloud
   resources:
+  - externalservers/status
+  verbs:
+  - get
+  - patch
+- apiGroups:
+  - spawnery.cloud
+  resources:
   - networks/status
   verbs:
   - get
@@ -208,30 +215,8 @@ rules:
 - apiGroups:
   - spawnery.cloud
   resources:
-  - joinrules
+  - externalservers
   verbs:
-  - create
-  - delete
-  - get
-  - list
-  - watch
-- apiGroups:
-  - spawnery.cloud
-  resources:
-  - restores
-  verbs:
-  - create
-  - delete
-  - get
-  - list
-  - watch
-- apiGroups:
-  - spawnery.cloud
-  resources:
-  - scaleboosts
-  verbs:
-  - create
-  - delete
   - get
   - list
   - watch
@@ -256,6 +241,36 @@ rules:
   resources:
   - servergroups
   verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - spawnery.cloud
+  resources:
+  - joinrules
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - watch
+- apiGroups:
+  - spawnery.cloud
+  resources:
+  - restores
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - watch
+- apiGroups:
+  - spawnery.cloud
+  resources:
+  - scaleboosts
+  verbs:
+  - create
+  - delete
   - get
   - list
   - watch

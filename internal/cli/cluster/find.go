@@ -25,6 +25,8 @@ const (
 	ProxyGroup  Kind = "ProxyGroup"
 	Server      Kind = "Server"
 	ScaleBoost  Kind = "ScaleBoost"
+	// ExternalServer counts as absent if the operator or the caller's role is older than this kind.
+	ExternalServer Kind = "ExternalServer"
 	// Worlds is only for completion. It stands for the worlds of all groups, with or without a Server.
 	Worlds Kind = "World"
 )
@@ -43,7 +45,7 @@ func (c *Client) Find(ctx context.Context, argument string, kinds ...Kind) (clie
 	for _, kind := range kinds {
 		object, err := c.get(ctx, kind, name)
 		switch _, isWorld := AbsentWorld(err); {
-		case apierrors.IsNotFound(err):
+		case isAbsent(kind, err):
 			continue
 		case err != nil && !isWorld:
 			return nil, Explain(err)
@@ -60,6 +62,17 @@ func (c *Client) Find(ctx context.Context, argument string, kinds ...Kind) (clie
 	return nil, fmt.Errorf("the name %q is ambiguous; use %s", name, strings.Join(choices, " or "))
 }
 
+func isAbsent(kind Kind, err error) bool {
+	return apierrors.IsNotFound(err) || kind == ExternalServer && (apimeta.IsNoMatchError(err) || apierrors.IsForbidden(err))
+}
+
+func withArticle(kind Kind) string {
+	if kind == ExternalServer {
+		return "an " + string(kind)
+	}
+	return "a " + string(kind)
+}
+
 // adviceFor says what to do about a name that no object of the expected kinds has.
 func (c *Client) adviceFor(ctx context.Context, name string) string {
 	if world, ok := c.worldNamed(ctx, name); ok && world.Exists() {
@@ -67,9 +80,9 @@ func (c *Client) adviceFor(ctx context.Context, name string) string {
 	} else if ok {
 		return world.BeyondReplicas()
 	}
-	for _, kind := range []Kind{ServerGroup, ProxyGroup, Server} {
+	for _, kind := range []Kind{ServerGroup, ProxyGroup, Server, ExternalServer} {
 		if _, err := c.get(ctx, kind, name); err == nil {
-			return fmt.Sprintf("that is a %s, and kubectl spawnery status lists each group with its servers", kind)
+			return fmt.Sprintf("that is %s, and kubectl spawnery status lists each group with its servers", withArticle(kind))
 		}
 	}
 	return "kubectl spawnery status lists the names, and -n selects another namespace"
@@ -96,6 +109,7 @@ func parseArgument(argument string, kinds []Kind) (string, []Kind, error) {
 func (c *Client) get(ctx context.Context, kind Kind, name string) (client.Object, error) {
 	object := map[Kind]client.Object{
 		ServerGroup: &v1alpha1.ServerGroup{}, ProxyGroup: &v1alpha1.ProxyGroup{}, Server: &v1alpha1.Server{}, ScaleBoost: &v1alpha1.ScaleBoost{},
+		ExternalServer: &v1alpha1.ExternalServer{},
 	}[kind]
 	err := c.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, object)
 	if kind == Server && apierrors.IsNotFound(err) {

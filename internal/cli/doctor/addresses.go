@@ -7,11 +7,15 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 func checkAddresses(_ *Facts, namespace *Namespace, found *findings) {
+	checkExternals(namespace, found)
 	if len(namespace.ProxyGroups) == 0 {
 		found.warn(named("Namespace", "", namespace.Name), "It has no ProxyGroup, so players cannot connect.", "Create a ProxyGroup.")
 		return
@@ -33,6 +37,24 @@ func checkAddresses(_ *Facts, namespace *Namespace, found *findings) {
 				"A cloud needs a few minutes for that. If the cluster has no load balancers, install one or use expose.type NodePort.")
 		case group.Status.Address == "":
 			found.warn(describe("ProxyGroup", group), "It has no address, which it gets when a proxy is ready.", conditions)
+		}
+	}
+}
+
+// checkExternals only warns, because the rest of the network works without such a server.
+func checkExternals(namespace *Namespace, found *findings) {
+	for i := range namespace.Externals {
+		external := &namespace.Externals[i]
+		object, conditions := describe("ExternalServer", external), external.Status.Conditions
+		if len(conditions) == 0 {
+			found.warn(object, "No manager has processed it.", "See the checks manager and roles.")
+		}
+		for _, kind := range []string{v1alpha1.ConditionAccepted, v1alpha1.ConditionReachable, v1alpha1.ConditionForwardingActive, v1alpha1.ConditionReady} {
+			if problem := apimeta.FindStatusCondition(conditions, kind); problem != nil && problem.Status == metav1.ConditionFalse {
+				found.warn(object, "The manager reports that "+sentence(problem.Message),
+					fmt.Sprintf("For more, run: kubectl spawnery why externalserver/%s -n %s", external.Name, external.Namespace))
+				break
+			}
 		}
 	}
 }

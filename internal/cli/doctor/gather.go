@@ -56,12 +56,14 @@ type Namespace struct {
 	Networks     []v1alpha1.Network
 	ServerGroups []v1alpha1.ServerGroup
 	ProxyGroups  []v1alpha1.ProxyGroup
-	Pods         installation.Many[corev1.Pod]
-	Claims       installation.Many[corev1.PersistentVolumeClaim]
-	Services     installation.Many[corev1.Service]
-	Quotas       installation.Many[corev1.ResourceQuota]
-	Channel      installation.One[corev1.ConfigMap]
-	Trials       []trial
+	// Externals is empty if the operator or the caller's role is older than this kind.
+	Externals []v1alpha1.ExternalServer
+	Pods      installation.Many[corev1.Pod]
+	Claims    installation.Many[corev1.PersistentVolumeClaim]
+	Services  installation.Many[corev1.Service]
+	Quotas    installation.Many[corev1.ResourceQuota]
+	Channel   installation.One[corev1.ConfigMap]
+	Trials    []trial
 }
 
 // Gather reads the cluster. It fails only if the cluster cannot be reached or the namespace does
@@ -152,6 +154,7 @@ func (f *Facts) gatherNamespaces(ctx context.Context, c *cluster.Client, selecte
 
 func (n *Namespace) gather(ctx context.Context, c *cluster.Client) {
 	ours := client.MatchingLabels(podspec.ManagedLabels())
+	n.Externals = installation.List[v1alpha1.ExternalServer, v1alpha1.ExternalServerList](ctx, c, "externalservers.spawnery.cloud", n.Name).Items
 	n.Pods = installation.List[corev1.Pod, corev1.PodList](ctx, c, "pods", n.Name, ours)
 	n.Claims = installation.List[corev1.PersistentVolumeClaim, corev1.PersistentVolumeClaimList](ctx, c, "persistentvolumeclaims", n.Name, ours)
 	n.Services = installation.List[corev1.Service, corev1.ServiceList](ctx, c, "services", n.Name, ours)

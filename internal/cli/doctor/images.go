@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -20,11 +22,7 @@ func checkImages(facts *Facts, namespace *Namespace, found *findings) {
 			// Its Backup or Restore reports the image.
 			continue
 		}
-		kind := "ServerGroup"
-		if pod.Labels[podspec.LabelRole] == string(podspec.RoleProxy) {
-			kind = "ProxyGroup"
-		}
-		object := named(kind, pod.Namespace, pod.Labels[podspec.LabelGroup])
+		object := named(ownerKind(pod), pod.Namespace, pod.Labels[podspec.LabelGroup])
 		for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 			key := [2]string{object, container.Image}
 			if !podstatus.PullFailed(container.State.Waiting) || pod.DeletionTimestamp != nil || seen[key] {
@@ -40,4 +38,16 @@ func checkImages(facts *Facts, namespace *Namespace, found *findings) {
 				"Correct "+source+", or add a pull secret to the Network's defaults.imagePullSecrets.")
 		}
 	}
+}
+
+// ownerKind returns the kind of the object that a pod's LabelGroup names.
+func ownerKind(pod *corev1.Pod) string {
+	switch podspec.Role(pod.Labels[podspec.LabelRole]) {
+	case podspec.RoleProxy:
+		return "ProxyGroup"
+	case podspec.RoleExternal:
+		return "ExternalServer"
+	case podspec.RoleServer:
+	}
+	return "ServerGroup"
 }

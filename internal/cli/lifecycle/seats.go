@@ -8,19 +8,22 @@ import (
 	"slices"
 
 	"github.com/dustin/go-humanize/english"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/overview"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 // network holds the objects that determine where players can be moved.
 type network struct {
-	proxies v1alpha1.ProxyGroupList
-	groups  v1alpha1.ServerGroupList
-	servers v1alpha1.ServerList
+	proxies   v1alpha1.ProxyGroupList
+	groups    v1alpha1.ServerGroupList
+	servers   v1alpha1.ServerList
+	externals v1alpha1.ExternalServerList
 }
 
 // confirmDrains asks for a confirmation if the players of one of the servers have nowhere to go.
@@ -34,6 +37,9 @@ func (o *operation) confirmDrains(ctx context.Context, drained ...v1alpha1.Serve
 		if err := o.Client.List(ctx, list, client.InNamespace(o.Client.Namespace)); err != nil {
 			return fmt.Errorf("counting the free seats: %w", err)
 		}
+	}
+	if err := o.Client.List(ctx, &n.externals, client.InNamespace(o.Client.Namespace)); err != nil && !overview.CanOmit(overview.KindExternalServer, err) {
+		return fmt.Errorf("counting the free seats: %w", err)
 	}
 	for i := range drained {
 		if risk := n.drainRisk(&drained[i]); risk != "" {
@@ -70,7 +76,7 @@ func (n *network) freeSeats(groups []string, except string) int {
 	for i := range n.groups.Items {
 		playable[n.groups.Items[i].Name] = n.groups.Items[i].Spec.PlayableSlots
 	}
-	var free int
+	free := n.freeExternalSeats(groups)
 	for i := range n.servers.Items {
 		server := &n.servers.Items[i]
 		status, group := &server.Status, server.Spec.GroupRef.Name
@@ -81,6 +87,18 @@ func (n *network) freeSeats(groups []string, except string) int {
 			Plugin: int(ptr.Deref(status.PlayableSlots, 0)), Group: int(playable[group]), Slots: int(ptr.Deref(status.Slots, 0)),
 		})
 		free += max(0, seats.Playable-int(*status.Players))
+	}
+	return free
+}
+
+func (n *network) freeExternalSeats(groups []string) int {
+	var free int
+	for i := range n.externals.Items {
+		external := &n.externals.Items[i]
+		ready := apimeta.IsStatusConditionTrue(external.Status.Conditions, v1alpha1.ConditionReady)
+		if ready && external.Status.Players != nil && slices.Contains(groups, external.Name) {
+			free += int(max(0, external.Spec.MaxPlayers-*external.Status.Players))
+		}
 	}
 	return free
 }

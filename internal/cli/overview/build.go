@@ -37,6 +37,9 @@ func Build(objects *Objects, now time.Time, hints cluster.Hints) Overview {
 	for i := range objects.ServerGroups.Items {
 		b.addServerGroup(&objects.ServerGroups.Items[i])
 	}
+	for i := range objects.Externals.Items {
+		b.addExternal(&objects.Externals.Items[i])
+	}
 	for i := range objects.ProxyGroups.Items {
 		b.addProxyGroup(&objects.ProxyGroups.Items[i])
 	}
@@ -198,6 +201,7 @@ func mayHavePlayers(status *v1alpha1.ServerStatus) bool {
 func (n *Network) finish() {
 	slices.SortFunc(n.ProxyGroups, func(a, b *ProxyGroup) int { return cmp.Compare(a.Name, b.Name) })
 	slices.SortFunc(n.ServerGroups, func(a, b *ServerGroup) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(n.ExternalServers, func(a, b *ExternalServer) int { return cmp.Compare(a.Name, b.Name) })
 	var players int32
 	complete := n.State == Current || len(n.ServerGroups) > 0
 	for _, group := range n.ServerGroups {
@@ -205,6 +209,9 @@ func (n *Network) finish() {
 		n.UncountedServers += group.UncountedServers
 		players += ptr.Deref(group.Players, 0)
 		complete = complete && group.Players != nil
+	}
+	for _, external := range n.ExternalServers {
+		players += ptr.Deref(external.Players, 0)
 	}
 	if complete || players > 0 {
 		n.Players = &players

@@ -23,6 +23,9 @@ func (b *builder) addJoinRule(rule *v1alpha1.JoinRule, now time.Time) {
 	case spec.GroupRef.Name == "":
 		network.Maintenance = true
 	default:
+		if external := network.External(spec.GroupRef.Name); external != nil {
+			external.Maintenance = true
+		}
 		for _, group := range network.ServerGroups {
 			group.Maintenance = group.Maintenance || group.Name == spec.GroupRef.Name
 		}

@@ -23,6 +23,8 @@ const (
 	KindServer      = string(cluster.Server)
 	KindScaleBoost  = string(cluster.ScaleBoost)
 	KindJoinRule    = "JoinRule"
+
+	KindExternalServer = string(cluster.ExternalServer)
 )
 
 // Objects holds all objects that an overview is built from. The role spawnery-viewer can read them.
@@ -33,20 +35,21 @@ type Objects struct {
 	Servers      v1alpha1.ServerList
 	Boosts       v1alpha1.ScaleBoostList
 	JoinRules    v1alpha1.JoinRuleList
+	Externals    v1alpha1.ExternalServerList
 }
 
 // Lists returns pointers to the lists, by kind.
 func (o *Objects) Lists() map[string]client.ObjectList {
 	return map[string]client.ObjectList{
 		KindNetwork: &o.Networks, KindProxyGroup: &o.ProxyGroups, KindServerGroup: &o.ServerGroups,
-		KindServer: &o.Servers, KindScaleBoost: &o.Boosts, KindJoinRule: &o.JoinRules,
+		KindServer: &o.Servers, KindScaleBoost: &o.Boosts, KindJoinRule: &o.JoinRules, KindExternalServer: &o.Externals,
 	}
 }
 
 // CanOmit reports whether the overview goes on without a kind after an error. An older operator has no
-// JoinRules, and an older role may not list them.
+// JoinRules or ExternalServers, and an older role may not list them.
 func CanOmit(kind string, err error) bool {
-	return kind == KindJoinRule && (apimeta.IsNoMatchError(err) || apierrors.IsNotFound(err) || apierrors.IsForbidden(err))
+	return (kind == KindJoinRule || kind == KindExternalServer) && (apimeta.IsNoMatchError(err) || apierrors.IsNotFound(err) || apierrors.IsForbidden(err))
 }
 
 // Read reads the objects of a namespace, with one request for each kind. An empty namespace selects

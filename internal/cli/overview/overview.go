@@ -48,6 +48,8 @@ type Network struct {
 	Count
 	ProxyGroups  []*ProxyGroup  `json:"proxyGroups"`
 	ServerGroups []*ServerGroup `json:"serverGroups"`
+	// ExternalServers are the servers outside the cluster.
+	ExternalServers []*ExternalServer `json:"externalServers,omitempty"`
 }
 
 // Count is the number of players on several servers.
@@ -139,7 +141,8 @@ func (o Overview) OnlyGroup(name string) Overview {
 		network := *original
 		network.ProxyGroups = slices.DeleteFunc(slices.Clone(network.ProxyGroups), func(g *ProxyGroup) bool { return g.Name != name })
 		network.ServerGroups = slices.DeleteFunc(slices.Clone(network.ServerGroups), func(g *ServerGroup) bool { return g.Name != name })
-		if len(network.ProxyGroups)+len(network.ServerGroups) > 0 {
+		network.ExternalServers = slices.DeleteFunc(slices.Clone(network.ExternalServers), func(e *ExternalServer) bool { return e.Name != name })
+		if len(network.ProxyGroups)+len(network.ServerGroups)+len(network.ExternalServers) > 0 {
 			only.Networks = append(only.Networks, &network)
 			kept[key{network.Namespace, network.Name}] = true
 		}

@@ -64,7 +64,7 @@ var warnings = []string{
 }
 
 // kindOrder puts causes before their effects.
-var kindOrder = []string{KindNetwork, KindProxyGroup, KindServerGroup, KindServer, KindScaleBoost, KindJoinRule}
+var kindOrder = []string{KindNetwork, KindProxyGroup, KindServerGroup, KindServer, KindExternalServer, KindScaleBoost, KindJoinRule}
 
 func compareProblems(a, b Problem) int {
 	return cmp.Or(
@@ -173,7 +173,7 @@ func ofRouting(routing *v1alpha1.Routing, network *Network) []Problem {
 		missing = append(missing, forced.Groups...)
 	}
 	missing = slices.DeleteFunc(missing, func(name string) bool {
-		return slices.ContainsFunc(network.ServerGroups, func(group *ServerGroup) bool { return group.Name == name })
+		return network.External(name) != nil || slices.ContainsFunc(network.ServerGroups, func(group *ServerGroup) bool { return group.Name == name })
 	})
 	if len(missing) == 0 {
 		return nil

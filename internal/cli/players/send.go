@@ -42,7 +42,7 @@ or the world sleeps, the player keeps playing and is moved when a server is read
 			if len(args) == 0 {
 				return completePlayers(connection)(cmd, args, prefix)
 			}
-			return connection.CompleteNames(1, cluster.Server, cluster.ServerGroup, cluster.Worlds)(cmd, args, prefix)
+			return connection.CompleteNames(1, cluster.Server, cluster.ServerGroup, cluster.ExternalServer, cluster.Worlds)(cmd, args, prefix)
 		},
 		RunE: connection.Run(func(cmd *cobra.Command, c *cluster.Client, args []string) error {
 			to, err := findDestination(cmd.Context(), c, args[1])
@@ -66,7 +66,7 @@ or the world sleeps, the player keeps playing and is moved when a server is read
 
 // findDestination returns the name that a proxy knows the argument by.
 func findDestination(ctx context.Context, c *cluster.Client, argument string) (string, error) {
-	target, err := c.Find(ctx, argument, cluster.Server, cluster.ServerGroup)
+	target, err := c.Find(ctx, argument, cluster.Server, cluster.ServerGroup, cluster.ExternalServer)
 	if world, absent := cluster.AbsentWorld(err); absent && !world.IsStopped() {
 		return world.Name(), nil
 	} else if err != nil {

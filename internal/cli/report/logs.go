@@ -92,6 +92,10 @@ func belongsTo(pod *corev1.Pod, container string) bool {
 		role = ""
 	case podspec.ContainerProxy:
 		role = podspec.RoleProxy
+	case podspec.ContainerAgent:
+		if podspec.ExternalOf(pod) != "" {
+			return true
+		}
 	}
 	return pod.Labels[podspec.LabelRole] == string(role)
 }

@@ -3,6 +3,7 @@
 package report
 
 import (
+	"net"
 	"slices"
 	"strings"
 	"time"
@@ -26,7 +27,7 @@ var (
 		conditions.type conditions.status conditions.reason status.phase status.reason
 		networkRef.name groupRef.name forwardingSecretRef.name imagePullSecrets.name secret.name secret.secretName configMap.name
 		secretKeyRef.name secretKeyRef.key configMapKeyRef.name configMapKeyRef.key secretRef.name configMapRef.name fieldRef.fieldPath
-		spec.type spec.mode spec.podHash spec.retireReason spec.networkPolicy status.podName status.podUID kept.reason kept.servers
+		spec.type spec.forwarding spec.mode spec.podHash spec.retireReason spec.networkPolicy status.podName status.podUID kept.reason kept.servers
 		scaling.consolidation update.strategy update.transfer joinPermission.node joinPermission.mode
 		schedules.name schedules.schedule schedules.timeZone boostSchedules.name boostSchedules.boostName
 		awake.schedule awake.timeZone deferUpdate.until worlds.state worlds.reason worlds.delay
@@ -102,6 +103,11 @@ func (s *scrubber) learnObject(object map[string]any) {
 	if _, found, _ := unstructured.NestedFieldNoCopy(object, "spec", "addresses"); found && object["kind"] == "JoinRule" {
 		name, _, _ := unstructured.NestedString(object, "metadata", "name")
 		s.privateNames.Insert(name)
+	}
+	// The conditions and the agent's log repeat the host.
+	if address, found, _ := unstructured.NestedString(object, "spec", "address"); found && object["kind"] == "ExternalServer" {
+		host, _, _ := net.SplitHostPort(address)
+		s.learnSecret(host)
 	}
 	mapTexts(object, "", "", func(parent, key, text string) string {
 		switch {

@@ -104,6 +104,9 @@ func (p printer) network(network *overview.Network) string {
 		}
 		p.addWorlds(branch, group)
 	}
+	for _, external := range network.ExternalServers {
+		tree.AddNode(p.line("ExternalServer "+external.Name, external.Describe()))
+	}
 	return tree.String()
 }
 

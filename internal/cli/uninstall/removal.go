@@ -72,7 +72,7 @@ func createdMeanwhile(o object) error {
 }
 
 func (r *removal) removeNetworks(ctx context.Context, s *survey, approved []object) error {
-	if err := r.removeAll(ctx, ofKind(approved, "ServerGroup", "ProxyGroup", "Backup", "Restore")); err != nil {
+	if err := r.removeAll(ctx, ofKind(approved, "ServerGroup", "ProxyGroup", "ExternalServer", "Backup", "Restore")); err != nil {
 		return err
 	}
 	if err := r.waitFor(ctx, func(ctx context.Context) (string, error) { return r.drain(ctx, s) }); err != nil {
@@ -92,7 +92,7 @@ func (r *removal) drain(ctx context.Context, s *survey) (string, error) {
 		return "", err
 	}
 	alive := func(o object) bool { return o.DeletionTimestamp == nil }
-	if groups := where(ofKind(objects, "ServerGroup", "ProxyGroup"), alive); len(groups) > 0 {
+	if groups := where(ofKind(objects, "ServerGroup", "ProxyGroup", "ExternalServer"), alive); len(groups) > 0 {
 		return "", createdMeanwhile(groups[0])
 	}
 	left, why := ofKind(objects, "Server"), "A server stops when its players have left, or after its group's drain.timeoutSeconds."

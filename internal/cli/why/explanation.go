@@ -72,6 +72,8 @@ func explain(objects *overview.Objects, about target, now time.Time, hints clust
 		e.explainProxyGroup(proxies)
 	case about.Kind == overview.KindServer && server != nil:
 		e.explainServer(server)
+	case about.Kind == overview.KindExternalServer:
+		e.explainExternal()
 	case about.Kind == kindWorld:
 		e.explainAbsentWorld()
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
 
-var kinds = []cluster.Kind{cluster.ServerGroup, cluster.ProxyGroup, cluster.Server}
+var kinds = []cluster.Kind{cluster.ServerGroup, cluster.ProxyGroup, cluster.Server, cluster.ExternalServer}
 
 // NewCommand returns the why command.
 func NewCommand(connection *cluster.Connection) *cobra.Command {

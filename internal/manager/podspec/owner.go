@@ -23,6 +23,8 @@ const (
 	KindBackup Kind = "Backup"
 	// KindRestore owns its pod, but not the claim that it creates.
 	KindRestore Kind = "Restore"
+	// KindExternalServer owns its pod and its policy.
+	KindExternalServer Kind = "ExternalServer"
 )
 
 // ControlledBy returns a controller reference to owner. It does not block the owner's deletion. An

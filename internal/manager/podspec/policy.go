@@ -45,18 +45,22 @@ func BuildServerPolicy(network *v1alpha1.Network, group *v1alpha1.ServerGroup, m
 	return policy
 }
 
-// ingressRules returns the ingress rules. They refer to the game port by name, because old and new
-// pods can have different port numbers during a rollout.
-func ingressRules(network string, group *v1alpha1.ServerGroup) []networkingv1.NetworkPolicyIngressRule {
+// proxyIngress returns the rule that admits a Network's proxies. It refers to the game port by name,
+// because old and new pods can have different port numbers during a rollout.
+func proxyIngress(network string) networkingv1.NetworkPolicyIngressRule {
 	proxies := ManagedLabels()
 	proxies[LabelNetwork], proxies[LabelRole] = network, string(RoleProxy)
-	rules := []networkingv1.NetworkPolicyIngressRule{{
+	return networkingv1.NetworkPolicyIngressRule{
 		From: []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: proxies}}},
 		Ports: []networkingv1.NetworkPolicyPort{
 			policyPort(corev1.ProtocolTCP, intstr.FromString(gamePortName)),
 			policyPort(corev1.ProtocolTCP, intstr.FromInt32(serverspec.Port)),
 		},
-	}}
+	}
+}
+
+func ingressRules(network string, group *v1alpha1.ServerGroup) []networkingv1.NetworkPolicyIngressRule {
+	rules := []networkingv1.NetworkPolicyIngressRule{proxyIngress(network)}
 	for _, access := range []v1alpha1.PortAccess{v1alpha1.FromCluster, v1alpha1.FromAnywhere} {
 		var rule networkingv1.NetworkPolicyIngressRule
 		if access == v1alpha1.FromCluster {

@@ -242,8 +242,7 @@ func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerRepor
 		s.triggers.forServer(srv.pod)
 		s.checks.soon(srv)
 	case decisionFieldsOf(before) != decisionFieldsOf(srv.report):
-		s.triggers.add(Server, srv.pod.Server.Namespace, srv.pod.Server.Name)
-		s.triggers.add(ServerGroup, srv.pod.Server.Namespace, srv.pod.Group)
+		s.triggers.forOwners(srv.pod)
 	case (before.GetSeatsPending() > 0) != (srv.report.GetSeatsPending() > 0):
 		s.triggers.forArrivals(srv.pod.Server.Namespace, srv.place)
 		s.triggers.add(ServerGroup, srv.pod.Server.Namespace, srv.pod.Group)

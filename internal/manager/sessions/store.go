@@ -68,6 +68,8 @@ type ServerPod struct {
 	Server  types.NamespacedName
 	Group   string
 	Network string
+	// External is true for the pod of an ExternalServer, whose name is Group.
+	External bool
 }
 
 func (p ServerPod) network() types.NamespacedName {

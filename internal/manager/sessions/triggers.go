@@ -25,6 +25,8 @@ const (
 	ProxyGroup
 	// Network is triggered when the directory must be rebuilt.
 	Network
+	// ExternalServer is triggered when the report of its agent changes.
+	ExternalServer
 )
 
 // Trigger names an object that must be reconciled because its inputs have changed.
@@ -60,10 +62,19 @@ func (q *triggerQueue) take() map[Trigger]struct{} {
 }
 
 func (q *triggerQueue) forServer(pod ServerPod) {
+	q.forOwners(pod)
+	q.add(Network, pod.Server.Namespace, pod.Network)
+}
+
+// forOwners triggers the objects whose status describes a pod.
+func (q *triggerQueue) forOwners(pod ServerPod) {
 	namespace := pod.Server.Namespace
+	if pod.External {
+		q.add(ExternalServer, namespace, pod.Group)
+		return
+	}
 	q.add(Server, namespace, pod.Server.Name)
 	q.add(ServerGroup, namespace, pod.Group)
-	q.add(Network, namespace, pod.Network)
 }
 
 func (q *triggerQueue) forProxy(pod ProxyPod) {

@@ -32,7 +32,7 @@ func (s *Conditions) Stalled(cause metav1.Condition) {
 var passingReasons = []string{
 	v1alpha1.ReasonNetworkNotFound, v1alpha1.ReasonNetworkNotAccepted, v1alpha1.ReasonNamespaceNotPrepared,
 	v1alpha1.ReasonUnschedulable, v1alpha1.ReasonClaimNotBound, v1alpha1.ReasonVolumesNotMounted, v1alpha1.ReasonServerNotAccepted,
-	v1alpha1.ReasonNodeNotReady,
+	v1alpha1.ReasonNodeNotReady, v1alpha1.ReasonUnreachable, v1alpha1.ReasonAddressNotResolved,
 }
 
 // GroupProgress holds the facts about a group that its conditions do not show.
@@ -55,7 +55,7 @@ func (s *Conditions) SummarizeGroup(progress GroupProgress) {
 	progressing, _ := s.Get(v1alpha1.ConditionProgressing)
 	switch {
 	case accepted.Status == metav1.ConditionFalse:
-		s.summarizeProblem(accepted)
+		s.SummarizeProblem(accepted)
 	case degraded.Status == metav1.ConditionTrue:
 		if blocked.Status == metav1.ConditionTrue {
 			degraded.Message += ". Cause: " + blocked.Message
@@ -63,7 +63,7 @@ func (s *Conditions) SummarizeGroup(progress GroupProgress) {
 		s.Stalled(degraded)
 	case available.Status == metav1.ConditionTrue && !progress.AwaitsRollout:
 	case blocked.Status == metav1.ConditionTrue:
-		s.summarizeProblem(blocked)
+		s.SummarizeProblem(blocked)
 	case progress.AwaitsRollout:
 		s.Reconciling(progressing)
 	case progress.SpecIsNew || slices.ContainsFunc(s.previous, isSummary):
@@ -71,7 +71,8 @@ func (s *Conditions) SummarizeGroup(progress GroupProgress) {
 	}
 }
 
-func (s *Conditions) summarizeProblem(problem metav1.Condition) {
+// SummarizeProblem sets Reconciling for a problem that often ends by itself, and Stalled for any other.
+func (s *Conditions) SummarizeProblem(problem metav1.Condition) {
 	if slices.Contains(passingReasons, problem.Reason) {
 		s.Reconciling(problem)
 		return

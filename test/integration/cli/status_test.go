@@ -97,7 +97,7 @@ networks:
 		namespace, relay := statusNetwork(GinkgoTB(), env, 3, 4), startStatusRelay()
 		Expect(spawnery(ctx, namespace, "status", "--all-servers", "--kubeconfig", relay.kubeconfig)).To(ContainSubstring("group2-s3"))
 		// A request with a limit would have a query, and would be repeated for a large network.
-		Expect(relay.requests()).To(ConsistOf("networks", "proxygroups", "servergroups", "servers", "scaleboosts", "joinrules"))
+		Expect(relay.requests()).To(ConsistOf("networks", "proxygroups", "servergroups", "servers", "externalservers", "scaleboosts", "joinrules"))
 	})
 
 	It("follow changes without polling, and survive a broken watch", func(ctx SpecContext) {

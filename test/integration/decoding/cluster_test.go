@@ -42,6 +42,7 @@ var (
 	ephemeral  = template{"ServerGroup", "hub", `{` + game + `,"type":"Ephemeral","scaling":{"minReplicas":1,"maxReplicas":2,"spareSlots":0}}`}
 	persistent = template{"ServerGroup", "world", `{` + game + `,"type":"Persistent","replicas":1,"storage":{"size":"1Gi"}}`}
 	server     = template{"Server", "hub-a", `{` + inNetwork + `,"groupRef":{"name":"hub"},"podHash":"0"}`}
+	external   = template{"ExternalServer", "far", `{` + inNetwork + `,"address":"192.0.2.7:25565","maxPlayers":10,"forwarding":"None"}`}
 	boost      = template{"ScaleBoost", "more", `{"groupRef":{"name":"hub"},"replicas":1}`}
 	ban        = template{"JoinRule", "ban", `{` + inNetwork + `,"type":"Ban","players":["Ada"]}`}
 	backup     = template{"Backup", "save", `{"groupRef":{"name":"world"},"ordinal":0,"repository":{"secretRef":{"name":"restic"}}}`}

@@ -48,7 +48,7 @@ const (
 	labelGenerated = "generated"
 )
 
-var templates = []template{network, proxies, ephemeral, persistent, server, boost, ban, backup, restore}
+var templates = []template{network, proxies, ephemeral, persistent, server, boost, ban, backup, restore, external}
 
 func TestNoAcceptedObjectStopsTheManager(t *testing.T) {
 	c := startCluster(t)

@@ -139,6 +139,11 @@ var _ = Describe("doctor", func() {
 		Entry("a load balancer without an address", func(ctx context.Context) {
 			setStatus(ctx, core("Service", podspec.ProxyServiceName("edge")), `{"loadBalancer":{"ingress":null}}`)
 		}, "failed addresses Service minecraft/edge.*: Its load balancer has no address"),
+		Entry("a server outside the cluster that is down", func(ctx context.Context) {
+			addExternal(ctx, condition("Reachable", "False", "Unreachable", "it does not answer pings"))
+		}, "warning addresses ExternalServer minecraft/modded: .*does not answer pings"),
+		Entry("an ExternalServer that the manager may not read", func(ctx context.Context) { addExternal(ctx, `{"players":0}`) },
+			"warning addresses ExternalServer minecraft/modded: No manager has processed it"),
 		Entry("outdated proxies", func(ctx context.Context) {
 			setStatus(ctx, ours("ProxyGroup", "edge"), condition("Progressing", "False", "AgentOutdated", "older versions run in edge-a"))
 		}, "failed versions ProxyGroup minecraft/edge: .*older versions run in edge-a"),

@@ -222,6 +222,21 @@ func serverPod(ctx context.Context, namespace string) *corev1.Pod {
 	return pod
 }
 
+// addExternal adds the ExternalServer "modded" and its pod until the spec ends. The pod never runs.
+func addExternal(ctx context.Context, status string) {
+	GinkgoHelper()
+	add(ctx, `{apiVersion: spawnery.cloud/v1alpha1, kind: ExternalServer, metadata: {name: modded, namespace: minecraft},
+  spec: {networkRef: {name: production}, address: "canary-host.test:25565", maxPlayers: 40, forwarding: None}}`)
+	setStatus(ctx, ours("ExternalServer", "modded"), status)
+	network, external := &v1alpha1.Network{}, &v1alpha1.ExternalServer{}
+	Expect(env.Client.Get(ctx, client.ObjectKey{Namespace: minecraft, Name: "production"}, network)).To(Succeed())
+	Expect(env.Client.Get(ctx, client.ObjectKey{Namespace: minecraft, Name: "modded"}, external)).To(Succeed())
+	pod, err := podspec.BuildExternalPod(network, external, operatorImage)
+	Expect(err).NotTo(HaveOccurred())
+	Expect(env.Client.Create(ctx, pod)).To(Succeed())
+	DeferCleanup(remove, core("Pod", pod.Name))
+}
+
 func setCA(ctx context.Context, channel client.Object, expiry time.Time) {
 	GinkgoHelper()
 	public, private, err := ed25519.GenerateKey(rand.Reader)

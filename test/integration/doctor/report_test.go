@@ -49,6 +49,9 @@ func plantCanaries(ctx context.Context) {
 	setStatus(ctx, ours("Network", "production"), condition("JoinRulesEnforced", "False", "InvalidRule", "not enforced (canary-203-0-113-77: spec.names has no effect)"))
 	setStatus(ctx, group, condition("StartBlocked", "True", "PrepareFailed", "container prepare of pod world-0 exited with code 1: canary-termination. Correct it"))
 
+	addExternal(ctx, condition("Reachable", "False", "AddressNotResolved", "canary-host.test does not resolve"))
+	setStatus(ctx, core("Pod", "modded-external"), `{"containerStatuses":[{"name":"agent"}]}`)
+
 	remove(ctx, core("Pod", "world-0"))
 	pod := serverPod(ctx, minecraft)
 	pod.Spec.Containers[0].Args = []string{"--key=canary-argument"}
@@ -136,6 +139,8 @@ var _ = Describe("report", func() {
 			"left-out.txt":                               "--game-logs",
 			"minecraft/servergroups.yaml":                "(?s)name: DB_PASSWORD.*image: example.test/game:1.*maxPlayers: 4.*reason: PrepareFailed",
 			"minecraft/joinrules.yaml":                   `(?s)name: rule-\d+.*type: BanAddress`,
+			"minecraft/externalservers.yaml":             "(?s)maxPlayers: 40.*REDACTED does not resolve",
+			"minecraft/logs/modded-external/agent.log":   "player connected",
 			"minecraft/pods.yaml":                        "(?s)name: agent.*exitCode: 1.*reason: ErrImagePull",
 			"minecraft/persistentvolumeclaims.yaml":      "storage: 1Gi",
 			"minecraft/services.yaml":                    "type: LoadBalancer",

@@ -126,6 +126,7 @@ var _ = Describe("uninstall", Ordered, ContinueOnFailure, orderUninstall, func()
   spec: {groupRef: {name: world}, ordinal: 0}}`)
 		apply(ctx, `{apiVersion: spawnery.cloud/v1alpha1, kind: JoinRule, metadata: {name: ban, namespace: minecraft},
   spec: {networkRef: {name: production}, type: Ban, players: [Griefer]}}`)
+		addExternal(ctx, `{"players":0}`)
 		interruptAt := func(text string) {
 			GinkgoHelper()
 			running, interrupt := context.WithCancel(ctx)
@@ -139,7 +140,7 @@ var _ = Describe("uninstall", Ordered, ContinueOnFailure, orderUninstall, func()
 
 		interruptAt("Waiting for Server minecraft/world-0")
 		expectIntact(ctx, core("Pod", "world-0"), ours("Network", "production"), ours("JoinRule", "ban"), crd("servers"))
-		Expect(exists(ctx, ours("Backup", "nightly"))).To(BeFalse())
+		expectGone(ctx, ours("Backup", "nightly"), ours("ExternalServer", "modded"))
 		manager := deployment(system)
 		Expect(exists(ctx, manager)).To(BeTrue())
 		Expect(manager.Object["spec"]).To(HaveKeyWithValue("replicas", BeEquivalentTo(1)))

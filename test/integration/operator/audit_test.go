@@ -100,6 +100,7 @@ func unusedGrants() []string {
 		"ClusterRole: create joinrules.spawnery.cloud",
 		"ClusterRole: get backups/status.spawnery.cloud",
 		"ClusterRole: get restores/status.spawnery.cloud",
+		"ClusterRole: get externalservers/status.spawnery.cloud",
 		"ClusterRole: get networks/status.spawnery.cloud",
 		"ClusterRole: get proxygroups/status.spawnery.cloud",
 		"ClusterRole: get servergroups/status.spawnery.cloud",

@@ -279,6 +279,8 @@ var _ = Describe("The operator", Ordered, orderLong, Label("lifecycle"), func() 
 		}).Should(Succeed())
 	})
 
+	It("runs the pod of an ExternalServer, and reports what its agent finds", func() { c.runExternalServer() })
+
 	It("keeps all servers and pods after a restart of the manager", func() {
 		before := c.serverUIDs()
 		stopManager()

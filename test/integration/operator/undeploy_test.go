@@ -68,7 +68,8 @@ var _ = Describe("Removing the operator", Ordered, orderUndeploy, Label("undeplo
 
 	It("drains the servers first, and leaves nothing terminating", func() {
 		c.startManager()
-		c.create(newProxyGroup())
+		c.create(newProxyGroup(), newExternalServer())
+		Eventually(func() error { return c.Client.Get(ctx, c.key("modded-external"), &corev1.Pod{}) }).Should(Succeed())
 		pod := c.startOccupiedWorld("beta")
 
 		ended := make(chan string, 1)

@@ -61,6 +61,8 @@ func conditionsOf(object client.Object) []metav1.Condition {
 		return object.Status.Conditions
 	case *v1alpha1.ServerGroup:
 		return object.Status.Conditions
+	case *v1alpha1.ExternalServer:
+		return object.Status.Conditions
 	case *v1alpha1.Backup:
 		return object.Status.Conditions
 	case *v1alpha1.Restore:

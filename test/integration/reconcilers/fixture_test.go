@@ -24,6 +24,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers/backup"
+	"github.com/spawnery/spawnery-operator/controllers/externalserver"
 	"github.com/spawnery/spawnery-operator/controllers/gc"
 	"github.com/spawnery/spawnery-operator/controllers/network"
 	"github.com/spawnery/spawnery-operator/controllers/proxygroup"
@@ -134,6 +135,9 @@ func (f *fixture) restartManager() {
 		KubernetesVersion: f.getKubernetesVersion, Manager: podspec.ManagerAddress{Namespace: "spawnery-system", Ports: []int32{9443}},
 		Metrics: f.recorder,
 	}), &v1alpha1.ServerGroup{})
+	f.register(&externalserver.Reconciler{
+		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock, Image: "spawnery.test/operator:dev",
+	}, externalKind)
 	driver := backuprun.Driver{
 		Client: f.cache, Live: f.Client, Events: f.events, Clock: f.clock, Image: "spawnery.test/operator:dev", ClaimLocks: &claims.Locks{},
 	}

@@ -101,6 +101,9 @@ var _ = Describe("The operator under OLM", Ordered, Label("olm"), func() {
 			case "Backup", "Restore":
 				// The example group has no repository.
 				continue
+			case "ExternalServer":
+				// A later spec creates it.
+				continue
 			case "ServerGroup":
 				// The pods stay Pending, and must not reach the startup deadline.
 				setField(example.Object, int64(100_000), "spec", "startupDeadlineSeconds")
@@ -156,6 +159,17 @@ var _ = Describe("The operator under OLM", Ordered, Label("olm"), func() {
 		AddReportEntry("time to the new leader's first write", toFirstWrite)
 		Expect(withoutLeader).To(BeNumerically("<", maxTimeWithoutLeader))
 		Expect(toFirstWrite).To(BeNumerically("<", maxTimeToFirstWrite))
+	})
+
+	It("serves a kind that the last release lacks", Label("upgrade"), func() {
+		examples := current.examples()
+		external := examples[slices.IndexFunc(examples, func(example *unstructured.Unstructured) bool { return example.GetKind() == "ExternalServer" })]
+		unstructured.RemoveNestedField(external.Object, "status")
+		create(external)
+		// The pod stays Pending, so nothing looks up the example's address.
+		Eventually(listNames).WithArguments("Pod").Should(ContainElement("modded-external"))
+		Expect(env.Client.Delete(ctx, external)).To(Succeed())
+		Eventually(listNames).WithArguments("Pod").ShouldNot(ContainElement("modded-external"))
 	})
 
 	// For an operator that watches all namespaces, OLM turns every Role into a ClusterRole. A rule

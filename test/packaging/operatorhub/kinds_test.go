@@ -4,10 +4,10 @@ package operatorhub_test
 
 import "testing"
 
-func TestEightKindsAreOwnedAndNoneRequired(t *testing.T) {
+func TestNineKindsAreOwnedAndNoneRequired(t *testing.T) {
 	kinds := load(t).csv.Spec.CustomResourceDefinitions
-	if len(kinds.Owned) != 8 {
-		t.Errorf("%d kinds are owned, want 8", len(kinds.Owned))
+	if len(kinds.Owned) != 9 {
+		t.Errorf("%d kinds are owned, want 9", len(kinds.Owned))
 	}
 	if len(kinds.Required) > 0 {
 		t.Errorf("kinds of other operators are required: %v", kinds.Required)

@@ -48,7 +48,7 @@ func TestRolesUseResourceNamesAndNoWildcards(t *testing.T) {
 
 func TestRolesCannotWriteUserResources(t *testing.T) {
 	for _, grant := range clusterWideGrants(t) {
-		userManaged := slices.Contains([]string{"networks", "proxygroups", "servergroups"}, grant.Resource)
+		userManaged := slices.Contains([]string{"networks", "proxygroups", "servergroups", "externalservers"}, grant.Resource)
 		if userManaged && !slices.Contains([]string{"get", "list", "watch"}, grant.Verb) {
 			t.Errorf("allows writing a resource that users manage: %s", grant)
 		}

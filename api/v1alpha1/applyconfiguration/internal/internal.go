@@ -469,6 +469,68 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: numeric
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ExposeType
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ExternalServer
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ExternalServerSpec
+    - name: status
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ExternalServerStatus
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ExternalServerSpec
+  map:
+    fields:
+    - name: address
+      type:
+        scalar: string
+    - name: displayName
+      type:
+        scalar: string
+    - name: forwarding
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Forwarding
+    - name: forwardingSecretRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.LocalReference
+    - name: joinPermission
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.JoinPermission
+    - name: maxPlayers
+      type:
+        scalar: numeric
+    - name: networkRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.NetworkReference
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ExternalServerStatus
+  map:
+    fields:
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: observedGeneration
+      type:
+        scalar: numeric
+    - name: players
+      type:
+        scalar: numeric
+    - name: podUID
+      type:
+        scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.FaviconSource
   map:
     fields:

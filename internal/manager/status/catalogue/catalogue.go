@@ -32,6 +32,7 @@ func Conditions() []Entry {
 		proxyGroupConditions(), startBlocked("ProxyGroup"), health("ProxyGroup"),
 		serverGroupConditions(), serverStartBlocked("ServerGroup"), schedules("ServerGroup"), sleep("ServerGroup"), health("ServerGroup"),
 		serverConditions(),
+		externalServerConditions(), health("ExternalServer"),
 		backupConditions(), health("Backup"), restoreConditions(), health("Restore"),
 	} {
 		rows = append(rows, part...)

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package externalserver
+
+import (
+	"context"
+	"fmt"
+
+	"k8s.io/utils/ptr"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// act applies the plan. A policy that cannot be created is reported and does not block the pod.
+func (r *Reconciler) act(ctx context.Context, observed observation, decided plan) result.Outcome {
+	policy := kube.OutcomeOfWrite(r.actOnPolicy(ctx, observed, decided.policy), v1alpha1.ReasonPodRefused)
+	err := r.actOnPod(ctx, observed, decided.pod)
+	if kube.RejectionReason(err) == v1alpha1.ReasonNamespaceNotPrepared {
+		return result.Join(kube.OutcomeOfCreate(err), policy)
+	}
+	return result.Join(kube.OutcomeOfWrite(err, v1alpha1.ReasonPodRefused), policy)
+}
+
+func (r *Reconciler) actOnPolicy(ctx context.Context, observed observation, next step) error {
+	switch next {
+	case create:
+		return r.createChild(ctx, "networkpolicy", podspec.BuildExternalPolicy(observed.external))
+	case remove:
+		return kube.DeleteChild(ctx, r.Client, observed.policy)
+	case keep, abandon:
+	}
+	return nil
+}
+
+func (r *Reconciler) actOnPod(ctx context.Context, observed observation, next step) error {
+	switch next {
+	case create:
+		pod, err := podspec.BuildExternalPod(observed.Network, observed.external, r.Image)
+		if err != nil {
+			return err
+		}
+		return r.createChild(ctx, "pod", pod)
+	case remove:
+		ctrl.LoggerFrom(ctx).Info("Deleting the pod of an external server, which moves its players", "pod", observed.pod.Name)
+		return kube.DeleteChild(ctx, r.Client, observed.pod)
+	case abandon:
+		return kube.DeleteChild(ctx, r.Client, observed.pod, client.GracePeriodSeconds(0))
+	case keep:
+	}
+	if observed.pod == nil || !observed.owns(observed.pod) {
+		return nil
+	}
+	r.Sessions.SetServerSettings(observed.pod.UID, &agentv1alpha1.ServerSettings{
+		Server: observed.pod.Name, Group: observed.external.Name, MaxPlayers: observed.external.Spec.MaxPlayers,
+	})
+	return r.markOccupancy(ctx, observed)
+}
+
+func (r *Reconciler) createChild(ctx context.Context, noun string, child client.Object) error {
+	created, err := kube.CreateChild(ctx, r.Client, r.Live, child)
+	if err == nil && created == kube.NameTaken {
+		return fmt.Errorf("%s %s exists and does not belong to this ExternalServer; delete it: %w", noun, child.GetName(), kube.ErrNameTaken)
+	}
+	return err
+}
+
+// markOccupancy keeps node autoscalers from evicting a pod that relays players. It changes nothing
+// until the agent has reported.
+func (r *Reconciler) markOccupancy(ctx context.Context, observed observation) error {
+	occupancy := podspec.Vacant
+	if ptr.Deref(observed.players(), 0) > 0 {
+		occupancy = podspec.Occupied
+	}
+	marked := observed.pod.DeepCopy()
+	if observed.agent.Report == nil || !podspec.SetOccupancy(marked, occupancy) {
+		return nil
+	}
+	return kube.Wrap(kube.IgnoreStale(r.Client.Patch(ctx, marked, client.MergeFrom(observed.pod), fieldOwner)), "mark pod %s", marked.Name)
+}

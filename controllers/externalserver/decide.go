@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package externalserver
+
+import (
+	"time"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// abandonAfter is how long after its grace period a pod is removed without its kubelet's confirmation.
+// The pod has no data, and on a node that is down it would block its successor for ever.
+const abandonAfter = 30 * time.Second
+
+// step is what happens to a pod or a NetworkPolicy.
+type step int
+
+const (
+	keep step = iota
+	create
+	remove
+	abandon
+)
+
+// plan holds the changes of one reconcile.
+type plan struct {
+	pod, policy step
+	// recheck is the time at which the plan changes by itself, or zero.
+	recheck time.Time
+}
+
+func decide(observed observation) plan {
+	decided := plan{pod: decidePod(observed), policy: decidePolicy(observed)}
+	if pod := observed.pod; pod != nil && pod.DeletionTimestamp != nil {
+		decided.pod, decided.recheck = keep, pod.DeletionTimestamp.Add(abandonAfter)
+		if !observed.now.Before(decided.recheck) {
+			decided.pod = abandon
+		}
+	}
+	return decided
+}
+
+// decidePod keeps a pod whose Network is missing, because the proxies keep their players too.
+func decidePod(observed observation) step {
+	pod, accepted := observed.pod, observed.Network != nil && observed.nameHolder == ""
+	switch {
+	case pod == nil && accepted:
+		return create
+	case pod == nil:
+		return keep
+	case !observed.owns(pod), observed.nameHolder != "", podstatus.Finished(pod):
+		return remove
+	case accepted && pod.Annotations[podspec.AnnotationPodHash] != podspec.ExternalDigest(observed.Network, observed.external):
+		return remove
+	}
+	return keep
+}
+
+func decidePolicy(observed observation) step {
+	exists := observed.policy != nil
+	switch {
+	case exists && !observed.owns(observed.policy):
+		return remove
+	case observed.Network == nil:
+		return keep
+	}
+	wanted := observed.Network.Spec.NetworkPolicy != v1alpha1.PolicyDisabled
+	switch {
+	case wanted && !exists:
+		return create
+	case !wanted && exists:
+		return remove
+	}
+	return keep
+}

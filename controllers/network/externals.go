@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package network
+
+import (
+	"cmp"
+	"net"
+	"slices"
+	"strconv"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+)
+
+// typeExternal is the type of an ExternalServer's group in the directory.
+const typeExternal = "External"
+
+// observedRelay is the pod of an ExternalServer, with its agent's latest report and the players that
+// the proxies report on it. It outlives a deleted ExternalServer until those players have moved.
+type observedRelay struct {
+	pod      *corev1.Pod
+	agent    sessions.ServerState
+	presence sessions.Presence
+}
+
+func (r *Reconciler) observeRelay(pod *corev1.Pod, observed *observation) {
+	if podspec.ExternalOf(pod) != "" && pod.Status.PodIP != "" {
+		observed.relays = append(observed.relays, observedRelay{pod, r.Sessions.Server(pod.UID), r.Sessions.Presence(client.ObjectKeyFromObject(pod))})
+	}
+}
+
+// addExternals lists each ExternalServer as a group with one server, whose address is that of its pod.
+// A proxy of any version therefore routes to it, and never learns the real address.
+func addExternals(directory *sessions.Directory, observed observation) {
+	isServer := func(name string) bool {
+		return slices.ContainsFunc(observed.servers, func(server observedServer) bool { return server.Name == name })
+	}
+	listed := map[string]*v1alpha1.ExternalServer{}
+	for i := range observed.externals {
+		external := &observed.externals[i]
+		if external.DeletionTimestamp == nil && observe.NameHolder(external.Name, observed.serverGroups, observed.externals, isServer) == "" {
+			listed[external.Name] = external
+			directory.Groups = append(directory.Groups, buildExternalGroup(external, observed.rules))
+		}
+	}
+	slices.SortFunc(directory.Groups, func(a, b *agentv1alpha1.DirectoryGroup) int { return cmp.Compare(a.GetName(), b.GetName()) })
+	for _, relay := range observed.relays {
+		directory.Servers = append(directory.Servers, buildRelayEntry(relay, listed[podspec.ExternalOf(relay.pod)]))
+	}
+}
+
+func buildExternalGroup(external *v1alpha1.ExternalServer, rules []v1alpha1.JoinRule) *agentv1alpha1.DirectoryGroup {
+	entry := &agentv1alpha1.DirectoryGroup{
+		Name: external.Name, DisplayName: cmp.Or(external.Spec.DisplayName, external.Name), Type: typeExternal, MinServers: 1, MaxServers: 1,
+		JoinPermission: joinPermissionOf(external.Name, external.Spec.JoinPermission), MaxQueueLength: maxQueueLength(rules, external.Name),
+	}
+	// The message has the address, which game servers are not sent.
+	if ready := apimeta.FindStatusCondition(external.Status.Conditions, v1alpha1.ConditionReady); ready != nil && ready.Status != metav1.ConditionTrue {
+		entry.Trouble = "the external server is not ready; kubectl spawnery why " + external.Name + " gives the cause"
+	}
+	return entry
+}
+
+// buildRelayEntry builds the entry of an ExternalServer's pod. external is nil if it is not listed.
+func buildRelayEntry(relay observedRelay, external *v1alpha1.ExternalServer) *agentv1alpha1.DirectoryServer {
+	pod := relay.pod
+	address := net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(serverspec.RelayPort))
+	entry := &agentv1alpha1.DirectoryServer{
+		Name: pod.Name, Group: podspec.ExternalOf(pod), Address: address, SeatAddress: seatAddress(address),
+		// The agent always asks the proxy for forwarding, even if the server does not.
+		Forwarding: true, Door: agentv1alpha1.DoorState_DOOR_STATE_CLOSED, Phase: string(v1alpha1.ServerStarting),
+	}
+	if external != nil {
+		entry.Slots, entry.PlayableSlots = external.Spec.MaxPlayers, external.Spec.MaxPlayers
+	}
+	if relay.agent.Freshness == sessions.Fresh {
+		entry.Players = new(int32(observe.Players(relay.agent, relay.presence)))
+	}
+	switch {
+	case pod.DeletionTimestamp != nil:
+		entry.Door, entry.Phase = agentv1alpha1.DoorState_DOOR_STATE_MOVING, string(v1alpha1.ServerDraining)
+		entry.DrainDeadline = timestamppb.New(pod.DeletionTimestamp.Time)
+	case external != nil && external.Status.PodUID == string(pod.UID) && apimeta.IsStatusConditionTrue(external.Status.Conditions, v1alpha1.ConditionReady):
+		entry.Door, entry.Phase = agentv1alpha1.DoorState_DOOR_STATE_OPEN, string(v1alpha1.ServerReady)
+	}
+	return entry
+}

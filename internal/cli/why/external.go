@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package why
+
+import (
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+func (e *explainer) explainExternal() {
+	object := named(e.objects.Externals.Items, e.Name)
+	if object == nil {
+		return
+	}
+	for _, network := range e.view.Networks {
+		if external := network.External(e.Name); external != nil {
+			e.Summary = external.Describe()
+		}
+	}
+	e.addProblemsOf(overview.KindNetwork, object.Spec.NetworkRef.Name)
+	e.addProblemsOf(overview.KindExternalServer, e.Name)
+
+	pod := podspec.ExternalName(e.Name)
+	e.reason("The server runs outside the cluster. Pod %s grants its %d seats (spec.maxPlayers) and relays its players.", pod, object.Spec.MaxPlayers)
+	for _, kind := range []string{v1alpha1.ConditionReachable, v1alpha1.ConditionForwardingActive} {
+		if condition := conditionOf(object.Status.Conditions, kind); condition.Message != "" {
+			e.reason("%s: %s", kind, sentence(condition.Message))
+		}
+	}
+	if object.Spec.Forwarding == v1alpha1.ForwardingNone {
+		e.reason("It accepts any name from anyone who reaches it (spec.forwarding).")
+	}
+	e.change("The operator never starts or stops the server. It gets players whenever it answers and its forwarding is right.")
+	e.suggest("The agent logs each change, and each login that fails.", "logs "+pod)
+	e.change("Deleting the ExternalServer moves its players to the fallback groups within %d s.", podspec.ExternalDrainSeconds)
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package podspec
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"path"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+)
+
+const (
+	// RoleExternal marks the pod and the NetworkPolicy of an ExternalServer. LabelGroup has its name.
+	RoleExternal Role = "external"
+	// ExternalDrainSeconds is the grace period of that pod, in which the proxies move its players.
+	ExternalDrainSeconds = 60
+
+	volumeExternalSecret = "spawnery-external"
+)
+
+// ExternalName returns the name of an ExternalServer's pod and NetworkPolicy. The proxies know the
+// ExternalServer as a group whose only server has this name. Two pods never grant its seats at once.
+func ExternalName(external string) string { return external + "-" + string(RoleExternal) }
+
+// ExternalOf returns the name of the ExternalServer for which a pod or a NetworkPolicy was built, or "".
+func ExternalOf(object metav1.Object) string {
+	labels := object.GetLabels()
+	if labels[LabelManagedBy] != ManagedBy || labels[LabelRole] != string(RoleExternal) || object.GetName() != ExternalName(labels[LabelGroup]) {
+		return ""
+	}
+	return labels[LabelGroup]
+}
+
+// externalInputs returns the Network's settings that apply to the pod of an ExternalServer.
+func externalInputs(network *v1alpha1.Network) shared {
+	resources := overrideResources(defaultAgentResources(), *cmp.Or(defaultsOf(network).AgentResources, &corev1.ResourceRequirements{}))
+	return resolveShared(network, &resources, nil, nil)
+}
+
+// ExternalDigest covers the settings whose change replaces the pod of an ExternalServer. Neither the
+// operator's image nor its default resources are among them, so an upgrade moves no player.
+func ExternalDigest(network *v1alpha1.Network, external *v1alpha1.ExternalServer) string {
+	in := externalInputs(network)
+	in.resources, in.onlineMode = *cmp.Or(defaultsOf(network).AgentResources, &corev1.ResourceRequirements{}).DeepCopy(), true
+	document := newSharedDigest(in)
+	document.RestartedAt = external.Annotations[v1alpha1.AnnotationRestartedAt]
+	return shortHash(document.sum() + " " + external.Spec.Address + " " + external.Spec.ForwardingSecretRef.Name)
+}
+
+// BuildExternalPod builds the pod of an ExternalServer, which runs only the agent.
+func BuildExternalPod(network *v1alpha1.Network, external *v1alpha1.ExternalServer, operatorImage string) (*corev1.Pod, error) {
+	in, meta := externalInputs(network), externalMeta(external)
+	document, err := json.Marshal(serverspec.External{
+		Server: meta.Name, Address: external.Spec.Address, MaxPlayers: external.Spec.MaxPlayers,
+		Forwarding: serverspec.Forwarding(cmp.Or(external.Spec.Forwarding, v1alpha1.ForwardingVelocity)),
+	})
+	if err != nil {
+		return nil, fmt.Errorf("encode the agent's settings: %w", err)
+	}
+	meta.Annotations = OccupancyAnnotations(Vacant)
+	meta.Annotations[AnnotationPodHash] = ExternalDigest(network, external)
+
+	agent := agentCommand(ContainerAgent, operatorImage, serverspec.ExternalCommand, in.resources)
+	agent.Env = []corev1.EnvVar{{Name: serverspec.Variable, Value: escapeEnvValue(string(document))}}
+	agent.Ports = []corev1.ContainerPort{tcpPort(gamePortName, serverspec.RelayPort), tcpPort("agent", serverspec.Port)}
+	agent.ReadinessProbe = readinessProbe(serverspec.ReadyPath, serverspec.Port, 1)
+	agent.VolumeMounts = []corev1.VolumeMount{
+		readOnly(volumeForwarding, serverspec.ForwardingDir),
+		readOnly(volumeChannel, serverspec.ChannelDir),
+		readOnly(volumeToken, path.Dir(serverspec.TokenFile)),
+	}
+	volumes := []corev1.Volume{
+		secretVolume(volumeForwarding, cmp.Or(in.forwardingSecret, ForwardingSecretName(network.Name))),
+		configVolume(volumeChannel, ChannelConfigMap),
+		tokenVolume(),
+	}
+	if name := external.Spec.ForwardingSecretRef.Name; name != "" {
+		volumes = append(volumes, externalSecretVolume(name))
+		agent.VolumeMounts = append(agent.VolumeMounts, readOnly(volumeExternalSecret, serverspec.ExternalSecretDir))
+	}
+	pod := &corev1.Pod{ObjectMeta: meta, Spec: corev1.PodSpec{
+		ServiceAccountName:            ServerServiceAccount,
+		AutomountServiceAccountToken:  new(false),
+		EnableServiceLinks:            new(false),
+		RestartPolicy:                 corev1.RestartPolicyAlways,
+		TerminationGracePeriodSeconds: new(int64(ExternalDrainSeconds)),
+		SecurityContext:               podSecurityContext(),
+		ImagePullSecrets:              in.imagePullSecrets,
+		Containers:                    []corev1.Container{agent},
+		Volumes:                       volumes,
+	}}
+	applyScheduling(&pod.Spec, in.scheduling)
+	return pod, nil
+}
+
+// externalSecretVolume mounts only the one key, so naming the Secret of the ticket key exposes nothing.
+// It is optional, so that the agent starts and can report that it is missing.
+func externalSecretVolume(secret string) corev1.Volume {
+	volume := secretVolume(volumeExternalSecret, secret)
+	volume.Secret.Optional, volume.Secret.Items = new(true), []corev1.KeyToPath{{Key: ForwardingSecretKey, Path: serverspec.ForwardingKey}}
+	return volume
+}
+
+// BuildExternalPolicy builds the NetworkPolicy that admits only the Network's proxies to the pod of an
+// ExternalServer. It does not limit egress, because a host name has no fixed address.
+func BuildExternalPolicy(external *v1alpha1.ExternalServer) *networkingv1.NetworkPolicy {
+	return &networkingv1.NetworkPolicy{ObjectMeta: externalMeta(external), Spec: networkingv1.NetworkPolicySpec{
+		PodSelector: metav1.LabelSelector{MatchLabels: GroupPods(RoleExternal, external.Name)},
+		PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
+		Ingress:     []networkingv1.NetworkPolicyIngressRule{proxyIngress(external.Spec.NetworkRef.Name)},
+	}}
+}
+
+func externalMeta(external *v1alpha1.ExternalServer) metav1.ObjectMeta {
+	meta := ownedMeta(KindExternalServer, external, ExternalName(external.Name))
+	meta.Labels = groupLabels(RoleExternal, external.Spec.NetworkRef.Name, external.Name)
+	return meta
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package catalogue
+
+import (
+	"slices"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+func externalServerConditions() []Entry {
+	const kind = "ExternalServer"
+	return slices.Concat(
+		entries(kind, v1alpha1.ConditionAccepted,
+			isTrue(v1alpha1.ReasonAccepted, "The Network is accepted, and the name is free."),
+			isFalse(v1alpha1.ReasonNetworkNotFound, "The Network does not exist. A running pod is kept."),
+			isFalse(v1alpha1.ReasonNetworkNotAccepted, "The Network is not accepted. A running pod is kept."),
+			isFalse(v1alpha1.ReasonNameTaken, "A group, a world or a server has the name, and keeps it. The message names it."),
+			isFalse(v1alpha1.ReasonPodRefused, "The pod or its NetworkPolicy cannot be created. The message gives the cause."),
+		),
+		entries(kind, v1alpha1.ConditionReachable,
+			isTrue(v1alpha1.ReasonAnswering, "The server answers the agent's pings."),
+			isFalse(v1alpha1.ReasonAddressNotResolved, "The host in `spec.address` has no address, or the DNS server fails."),
+			isFalse(v1alpha1.ReasonAddressForbidden, "The host has a loopback, link-local, multicast or unspecified address. The agent connects to none of its addresses."),
+			isFalse(v1alpha1.ReasonUnreachable, "The server refuses connections, or has not answered for ten seconds. The agent keeps trying."),
+			isFalse(v1alpha1.ReasonVersionTooOld, "The server is older than Minecraft 1.20.5."),
+			isUnknown(v1alpha1.ReasonNotChecked, "No agent has reported a ping. `Ready` gives the cause."),
+		),
+		entries(kind, v1alpha1.ConditionForwardingActive,
+			isTrue(v1alpha1.ReasonForwarding, "The server asks for forwarding, and accepts its secret. The condition is absent while the server is not reachable, "+
+				"and if it works with `forwarding: None`."),
+			isFalse(v1alpha1.ReasonNotForwarding, "The server accepts any name, and `spec.forwarding` is not `None`."),
+			isFalse(v1alpha1.ReasonOnlineModeBackend, "The server authenticates players itself."),
+			isFalse(v1alpha1.ReasonSecretRejected, "The server has another secret than the one in `spec.forwardingSecretRef`."),
+			isFalse(v1alpha1.ReasonSecretMissing, "The server asks for forwarding, and the Secret, its key or `spec.forwardingSecretRef` is missing."),
+			isUnknown(v1alpha1.ReasonNotChecked, "No probe login has given a result yet. The message gives the cause."),
+		),
+		entries(kind, v1alpha1.ConditionReady,
+			isTrue(v1alpha1.ReasonGameReady, "The proxies send players to the server."),
+			isFalse(v1alpha1.ReasonGameNotReady, "The server is not reachable, or its forwarding is not verified."),
+			isFalse(v1alpha1.ReasonAgentNotRunning, "The pod does not exist, does not start, or has not reported yet. The message gives the cause."),
+			isFalse(v1alpha1.ReasonDraining, "The pod is stopping, and the proxies move its players. The server keeps running."),
+		),
+	)
+}
