@@ -75,12 +75,20 @@ restic-image: mkimage
 	@BIN=$(BIN) hack/image-restic.sh $(IMAGES)/restic.tar
 
 .PHONY: e2e
-e2e: cluster-tool test-images restic-image ## Run the end-to-end tests on a new cluster (RUN=proxy, persistent, sizing, agent, content, slow or a regexp; KEEP=1 keeps the cluster).
-	@BIN=$(BIN) RUN='$(RUN)' SAVE='$(SAVE)' KEEP='$(KEEP)' hack/e2e.sh
+e2e: cluster-tool test-images restic-image ## Run the end-to-end tests on a new cluster (RUN=proxy, persistent, sleep, sizing, agent, content, slow or a regexp; KEEP=1 keeps the cluster).
+	@BIN=$(BIN) RUN='$(RUN)' SAVE='$(SAVE)' KEEP='$(KEEP)' RACES='$(RACES)' SEED='$(SEED)' ROUNDS='$(ROUNDS)' hack/e2e.sh
 
 .PHONY: e2e-backup
 e2e-backup: ## Run all end-to-end tests of backups, with restic and an S3 server. It needs root and micromamba.
 	@$(MAKE) --no-print-directory e2e RUN='Backups of worlds|ServiceAccount'
+
+.PHONY: e2e-races
+e2e-races: ## Race logins against worlds that fall asleep (RACES=200, SEED=…). It needs root.
+	@$(MAKE) --no-print-directory e2e RUN='Many logins'
+
+.PHONY: bench-wake
+bench-wake: ## Compare the wake of a world with the start of its pod alone (ROUNDS=10). It needs root and an idle machine.
+	@$(MAKE) --no-print-directory e2e RUN='The time to wake'
 
 .PHONY: chaos
 chaos: cluster-tool test-images ## Break a two-node cluster at random while 100 bots play (MINUTES=30, SEED=…). It needs root.

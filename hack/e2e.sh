@@ -5,10 +5,12 @@
 # `make cluster`, and leaves go test's report in bin/reports. Without RUN, two
 # lanes of specs run side by side, each on its own cluster.
 #
-#   RUN=name     only the specs with a label: proxy (or network), persistent, sizing, agent, content
+#   RUN=name     only the specs with a label: proxy (or network), persistent, sleep, sizing, agent, content
 #   RUN=slow     only the slow specs, which are skipped without RUN and with any other label
 #   RUN=regexp   only the specs whose texts match, including slow ones
 #   SAVE=100s    how long the save takes that must not be cut short; 50s if unset
+#   RACES=200    how many logins race a stopping world, with SEED, in make e2e-races
+#   ROUNDS=10    how many rounds make bench-wake measures
 #   KEEP=1       leave the clusters up; the next run goes on with them
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -43,6 +45,7 @@ run_specs() {
 	(cd test/e2e && "$bin/gotestsum" --format standard-verbose --hide-summary=skipped,output --jsonfile "$folder/report.json" --raw-command -- \
 		go tool test2json -t -p "$name" "$suite" -test.v=test2json -test.paniconexit0 -test.timeout 50m \
 		-ginkgo.timeout 45m -ginkgo.v -ginkgo.no-color -ginkgo.silence-skips ${SAVE:+-save "$SAVE"} \
+		${RACES:+-races "$RACES"} ${SEED:+-seed "$SEED"} ${ROUNDS:+-rounds "$ROUNDS"} \
 		-kubeconfig "$folder/kubeconfig" -kubectl "$bin/kubectl" -audit-logs "$folder/audit.log" "${@:3}") || status=$?
 	# The lock keeps the lines of two lanes apart.
 	flock "$suite" cat "$folder/report.json" >>"$report"

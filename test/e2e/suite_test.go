@@ -15,6 +15,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	"github.com/onsi/ginkgo/v2/types"
 	. "github.com/onsi/gomega"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/spawnery/spawnery-operator/internal/testing/suite"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
@@ -26,6 +27,9 @@ var (
 	auditLogs    = flag.String("audit-logs", "", "paths of the API servers' audit logs, separated by colons")
 	saveDuration = flag.Duration("save", 50*time.Second, "duration of the slow save; the pod's grace period is 1.8 times as long")
 	selection    = flag.String("selection", "", "run only the specs with this label, or whose text matches this regular expression")
+	raceCount    = flag.Int("races", 200, "number of races in the long spec of logins against a stopping world")
+	raceSeed     = flag.Uint64("seed", 0, "seed of those races; 0 picks a random seed")
+	wakeRounds   = flag.Int("rounds", 10, "number of rounds in the benchmark of waking a world")
 	lane         = flag.String("lane", "", "run only this part of the default specs: 1, 2 or audit")
 )
 
@@ -61,10 +65,14 @@ const auditLabel = "audit"
 // regular expression selects them.
 const slowLabel = "slow"
 
+// ownTargetLabel marks the slow specs that have a make target. The label slow does not select them.
+const ownTargetLabel = "own-target"
+
 // secondLane selects about half of the default specs, by their duration. These specs mostly wait.
 // Specs that need much CPU, such as those with a JVM or hundreds of players, must stay in the first
-// lane, so that they never overlap.
-const secondLane = "(sizing || persistent || backup)"
+// lane, so that they never overlap. The sleeping worlds are the exception: their JVMs open the second
+// lane, while the first runs the light specs of the kubectl plugin.
+const secondLane = "(sleep || sizing || persistent || backup)"
 
 // lanes maps each part of the default specs to its label filter. hack/e2e.sh runs the numbered lanes
 // side by side. Each has its own cluster, because many specs kill the manager or drain a node. The
@@ -79,7 +87,8 @@ var lanes = map[string]string{
 // cluster, so these priorities give them a reproducible order. A container without a priority runs
 // first. The removal of the operator and the audit checks must stay last.
 const (
-	orderContent SpecPriority = -1 - iota
+	orderSleep SpecPriority = -1 - iota
+	orderContent
 	orderActions
 	orderBackups
 	orderDrains
@@ -128,7 +137,7 @@ func TestE2E(t *testing.T) {
 	case *selection == "":
 		config.LabelFilter = "!" + slowLabel
 	case *selection == slowLabel:
-		config.LabelFilter = slowLabel + " || " + auditLabel
+		config.LabelFilter = "(" + slowLabel + " && !" + ownTargetLabel + ") || " + auditLabel
 	case slices.Contains(labels, *selection):
 		config.LabelFilter = "(" + *selection + " && !" + slowLabel + ") || " + auditLabel
 	default:
@@ -145,6 +154,7 @@ func TestE2E(t *testing.T) {
 }
 
 var _ = BeforeSuite(func(ctx SpecContext) {
+	log.SetLogger(GinkgoLogr)
 	EnforceDefaultTimeoutsWhenUsingContexts()
 	SetDefaultEventuallyTimeout(timeout)
 	SetDefaultEventuallyPollingInterval(100 * time.Millisecond)

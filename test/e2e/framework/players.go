@@ -42,6 +42,8 @@ type Players struct {
 	Poller
 	// Address is the host:port that the players connect to.
 	Address string
+	// Host is the host name that bots send in their handshake. The default is the host of Address.
+	Host string
 	// Version is the Minecraft version of the clients. The default is 1.21.4.
 	Version Version
 	// Velocity is optional. It makes the bots act like Velocity in front of a player.
@@ -79,7 +81,9 @@ func (p *Players) JoinGroup(ctx context.Context, timeout time.Duration, name, gr
 // ConnectBots connects bots. It does not wait until they are on a server.
 func (p *Players) ConnectBots(ctx context.Context, names ...string) error {
 	for _, name := range names {
-		bot, err := mctest.Join(ctx, mctest.BotSettings{Address: p.Address, Name: name, Protocol: p.version().Protocol, Velocity: p.Velocity})
+		bot, err := mctest.Join(ctx, mctest.BotSettings{
+			Address: p.Address, Host: p.Host, Name: name, Protocol: p.version().Protocol, Velocity: p.Velocity,
+		})
 		if err != nil {
 			return err
 		}

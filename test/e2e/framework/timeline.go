@@ -41,8 +41,8 @@ func (c *Cluster) RecordTimeline(ctx context.Context) *Timeline {
 		cluster: c, startTime: time.Now(), cancel: stop,
 		servers: make(map[string]v1alpha1.Server), last: make(map[string]string), peak: make(map[string]int),
 	}
-	timeline.watches.Go(func() { timeline.follow(ctx, &v1alpha1.ServerList{}, timeline.recordServer) })
-	timeline.watches.Go(func() { timeline.follow(ctx, &v1alpha1.ServerGroupList{}, timeline.recordGroup) })
+	timeline.watches.Go(func() { c.follow(ctx, &v1alpha1.ServerList{}, &timeline.mu, timeline.recordServer) })
+	timeline.watches.Go(func() { c.follow(ctx, &v1alpha1.ServerGroupList{}, &timeline.mu, timeline.recordGroup) })
 	return timeline
 }
 
@@ -99,9 +99,16 @@ func (t *Timeline) Events(ctx context.Context) (string, error) {
 // follow watches the objects of one kind and calls record for every change. Whenever the watch
 // starts or restarts, record first receives an empty event, so that it can reset its state, and
 // then the existing objects.
-func (t *Timeline) follow(ctx context.Context, list client.ObjectList, record func(watch.Event)) {
+//
+// record is called with mu held.
+func (c *Cluster) follow(ctx context.Context, list client.ObjectList, mu sync.Locker, record func(watch.Event)) {
+	recordLocked := func(change watch.Event) {
+		mu.Lock()
+		defer mu.Unlock()
+		record(change)
+	}
 	for ctx.Err() == nil {
-		changes, err := t.cluster.watchClient.Watch(ctx, list, client.InNamespace(Namespace))
+		changes, err := c.watchClient.Watch(ctx, list, client.InNamespace(Namespace))
 		if err != nil {
 			select {
 			case <-time.After(pollInterval):
@@ -109,17 +116,11 @@ func (t *Timeline) follow(ctx context.Context, list client.ObjectList, record fu
 			}
 			continue
 		}
-		t.recordLocked(record, watch.Event{})
+		recordLocked(watch.Event{})
 		for change := range changes.ResultChan() {
-			t.recordLocked(record, change)
+			recordLocked(change)
 		}
 	}
-}
-
-func (t *Timeline) recordLocked(record func(watch.Event), change watch.Event) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	record(change)
 }
 
 func (t *Timeline) recordServer(change watch.Event) {

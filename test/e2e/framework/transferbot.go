@@ -25,7 +25,7 @@ type TransferBot struct {
 // ConnectTransferBot connects a TransferBot that logs in with an account. It does not wait until the bot
 // is on a server.
 func (p *Players) ConnectTransferBot(ctx context.Context, account mctest.Account) (*TransferBot, error) {
-	bot, err := mctest.Join(ctx, mctest.BotSettings{Address: p.Address, Account: &account})
+	bot, err := mctest.Join(ctx, mctest.BotSettings{Address: p.Address, Host: p.Host, Account: &account, Protocol: p.version().Protocol})
 	if err != nil {
 		return nil, err
 	}
