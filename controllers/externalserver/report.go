@@ -150,7 +150,7 @@ func reportReachable(conditions *status.Conditions, external *v1alpha1.ExternalS
 		conditions.False(condition, v1alpha1.ReasonUnreachable, address+" does not answer pings ("+detail+"); start the server, or check spec.address and its firewall")
 	case agentv1alpha1.Reachability_REACHABILITY_TOO_OLD:
 		conditions.False(condition, v1alpha1.ReasonVersionTooOld, detail+"; run Minecraft 1.20.5 or later")
-	default:
+	case agentv1alpha1.Reachability_REACHABILITY_UNSPECIFIED:
 		conditions.Unknown(condition, v1alpha1.ReasonNotChecked, "no agent has pinged "+address+" yet")
 	}
 }
@@ -174,7 +174,7 @@ func reportForwarding(conditions *status.Conditions, external *v1alpha1.External
 		conditions.False(condition, v1alpha1.ReasonOnlineModeBackend, "the server is in online mode; set online-mode to false in its server.properties")
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_WRONG_SECRET:
 		conditions.False(condition, v1alpha1.ReasonSecretRejected, "the server rejects the secret"+remedy)
-	default:
+	case agentv1alpha1.ForwardingState_FORWARDING_STATE_UNSPECIFIED:
 		if report.GetSecretMissing() {
 			conditions.False(condition, v1alpha1.ReasonSecretMissing, "the server asks for forwarding, and the agent has no secret"+remedy)
 			return
