@@ -149,7 +149,7 @@ bench: ## Run all benchmarks. RUN=proxy measures the proxy, and includes bench-r
 	else go test -run '^$$' -bench . -benchmem ./internal/...; fi
 
 .PHONY: bench-relay
-bench-relay: ## Compare the proxy with haproxy (four minutes on an idle machine; ARGS=-help lists the options).
+bench-relay: ## Compare the proxy with haproxy or a given proxy (four minutes on an idle machine; ARGS=-help lists the options).
 	@hack/debian-packages.sh haproxy $(if $(findstring -profile,$(ARGS)),linux-perf)
 	@go build -o $(BIN)/proxybench/ ./cmd/proxy ./test/proxybench
 	@PATH=$$PATH:/usr/sbin $(BIN)/proxybench/proxybench -proxy $(BIN)/proxybench/proxy -out $(BIN)/proxybench $(ARGS)

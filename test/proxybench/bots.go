@@ -34,6 +34,8 @@ type bot struct {
 // crowd is the bots of one trial, and the record of what they have received.
 type crowd struct {
 	bots []*bot
+	// packetID is the ID of the load's packets. A proxy may send other packets of its own.
+	packetID int32
 
 	mu      sync.Mutex
 	packets int
@@ -44,6 +46,10 @@ type crowd struct {
 // join connects the bots and waits until they are in the world. The caller must call leave, even
 // after an error.
 func (c *crowd) join(ctx context.Context, address string, sessions *mctest.SessionServer, players int) error {
+	var err error
+	if c.packetID, err = loadPacketID(); err != nil {
+		return err
+	}
 	var joins errgroup.Group
 	joins.SetLimit(concurrentJoins)
 	for i := range players {
@@ -87,6 +93,9 @@ func (c *crowd) err() error {
 }
 
 func (c *crowd) record(f *protocol.Frame, arrival time.Time) {
+	if f.ID != c.packetID {
+		return
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.packets++

@@ -57,21 +57,26 @@ type generator struct {
 	frames []byte
 }
 
-func newGenerator(load load, server *mctest.Server, bots []*bot) (*generator, error) {
+// loadPacketID returns the ID of the packets that the server sends.
+func loadPacketID() (int32, error) {
 	versions, err := protocol.DefaultTable()
 	if err != nil {
-		return nil, err
+		return 0, err
 	}
 	version, ok := versions.Lookup(protocolVersion)
 	if !ok {
-		return nil, fmt.Errorf("protocol %d is unknown", protocolVersion)
+		return 0, fmt.Errorf("protocol %d is unknown", protocolVersion)
 	}
-	g := &generator{load: load, server: server, bots: bots, id: mctest.FillerID(version)}
+	return mctest.FillerID(version), nil
+}
+
+func newGenerator(load load, server *mctest.Server, bots *crowd) *generator {
+	g := &generator{load: load, server: server, bots: bots.bots, id: bots.packetID}
 	for seed := range uint64(distinctChunks) {
 		g.chunks = append(g.chunks, mctest.ChunkFrame(g.id, seed))
 	}
 	g.start = time.Now()
-	return g, nil
+	return g
 }
 
 // stepsIn returns the number of steps in the whole ticks of d.

@@ -2,8 +2,8 @@
 
 //go:build linux
 
-// Command proxybench compares the proxy with haproxy in TCP mode. Each runs as its own process
-// between the bots and the server double of this process. All traffic stays on the loopback interface.
+// Command proxybench compares the proxy with haproxy in TCP mode, or with a given proxy. Each runs as its
+// own process between the bots and the server double of this process. All traffic stays on the loopback interface.
 package main
 
 import (
@@ -31,6 +31,7 @@ type options struct {
 	repeats      int
 	proxy, out   string
 	withProfiles bool
+	other        otherProxy
 }
 
 func main() {
@@ -43,6 +44,10 @@ func main() {
 	flag.StringVar(&opts.proxy, "proxy", "bin/proxybench/proxy", "path of the proxy's binary")
 	flag.StringVar(&opts.out, "out", "bin/proxybench", "directory for the table, the plot, the logs and the profiles")
 	flag.BoolVar(&opts.withProfiles, "profile", false, "also record CPU profiles with perf, in extra runs at the largest size")
+	flag.StringVar(&opts.other.command, "other", "", "instead of haproxy, measure this command alone and in front of the proxy; "+
+		"it is split at spaces, and {listen}, {backend}, {secret}, {online} and {session-server} are replaced")
+	flag.StringVar(&opts.other.files, "other-files", "", "directory whose files are copied to the working directory of -other, with the same placeholders")
+	flag.BoolVar(&opts.other.forwards, "other-forwards", false, "-other logs the players in and uses modern forwarding, as Velocity does; otherwise it copies bytes")
 	flag.Parse()
 	// The bots and the server use at most one core, so that they do not delay the relay.
 	runtime.GOMAXPROCS(1)
@@ -85,6 +90,9 @@ func compare(ctx context.Context, opts options) error {
 	}
 	if err := os.MkdirAll(opts.out, 0o755); err != nil {
 		return err
+	}
+	if opts.other != (otherProxy{}) {
+		return compareOther(ctx, opts)
 	}
 	var reports []loadReport
 	for _, load := range opts.loads {

@@ -5,8 +5,12 @@
 package main
 
 import (
+	"io"
+	"net"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -36,6 +40,69 @@ func TestProxyDeliversEveryPacketOfEachLoad(t *testing.T) {
 				t.Errorf("%d delays were recorded, want %d", len(got.delays), players*ticks)
 			}
 		})
+	}
+	t.Run("with another proxy", func(t *testing.T) {
+		files := t.TempDir()
+		if err := os.WriteFile(filepath.Join(files, "backend"), []byte("{backend}"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		other := otherProxy{command: os.Args[0] + " " + copyBytesArgument + " {listen}", files: files}
+		short := trial{load: loads[0], players: players, timing: timing{window: ticks * tick, grace: time.Minute}, out: t.TempDir()}
+		rows, err := measureEach(t.Context(), short, []relay{other.alone(), other.inFrontOf(binary)}, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := otherTable(rows); !regexp.MustCompile(`online \| 5 \| other .* 100 \|\n.* both .* 100 \|\n`).MatchString(got) {
+			t.Errorf("table:\n%s\nwant a row for each relay, with all packets delivered", got)
+		}
+	})
+}
+
+// copyBytesArgument makes the test binary a TCP relay.
+const copyBytesArgument = "copy-bytes"
+
+func TestMain(m *testing.M) {
+	if len(os.Args) == 3 && os.Args[1] == copyBytesArgument {
+		panic(copyBytes(os.Args[2]))
+	}
+	m.Run()
+}
+
+// copyBytes relays connections to the address in the file "backend".
+func copyBytes(address string) error {
+	backend, err := os.ReadFile("backend")
+	if err != nil {
+		return err
+	}
+	listener, err := net.Listen("tcp", address)
+	if err != nil {
+		return err
+	}
+	for {
+		client, err := listener.Accept()
+		if err != nil {
+			return err
+		}
+		server, err := net.Dial("tcp", string(backend))
+		if err != nil {
+			return err
+		}
+		go func() { _, _ = io.Copy(server, client); server.Close() }()
+		go func() { _, _ = io.Copy(client, server); client.Close() }()
+	}
+}
+
+func TestOtherProxyThatCannotRunIsAnError(t *testing.T) {
+	for want, other := range map[string]otherProxy{
+		"-other needs the command":         {forwards: true},
+		"executable file not found":        {command: "no-such-proxy"},
+		"-other-files must be a directory": {command: "true", files: filepath.Join(t.TempDir(), "missing")},
+		"must stay in the foreground":      {command: "true"},
+	} {
+		err := compareOther(t.Context(), options{loads: loads, sizes: []int{1}, repeats: 1, out: t.TempDir(), other: other})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("compareOther(%+v) = %v, want %q", other, err, want)
+		}
 	}
 }
 

@@ -5,6 +5,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,8 +40,12 @@ type testbed struct {
 	log      *os.File
 	server   *mctest.Server
 	sessions *mctest.SessionServer
-	pid      int // of the relay, or 0
-	cleanups []func()
+	pids     []int // of the relay's processes
+	// exited is closed when the last process that was launched has ended.
+	exited chan struct{}
+	// behindUpstream makes the proxy take its players from another proxy.
+	behindUpstream bool
+	cleanups       []func()
 }
 
 // direct connects the bots to the server. It shows the delay that the benchmark itself causes.
@@ -61,12 +66,10 @@ listen players
 `
 
 func startHAProxy(ctx context.Context, t *testbed) (string, error) {
-	free, err := net.Listen("tcp", "127.0.0.1:0")
+	address, err := freeAddress()
 	if err != nil {
 		return "", err
 	}
-	address := free.Addr().String()
-	free.Close()
 	config := filepath.Join(t.dir, "haproxy.cfg")
 	if err := os.WriteFile(config, fmt.Appendf(nil, haproxyConfig, address, t.server.Address()), 0o600); err != nil {
 		return "", err
@@ -74,10 +77,34 @@ func startHAProxy(ctx context.Context, t *testbed) (string, error) {
 	if err := t.launch("haproxy", "-db", "-f", config); err != nil {
 		return "", err
 	}
-	return address, poll(ctx, func() bool {
-		conn, err := net.Dial("tcp", address)
-		return err == nil && conn.Close() == nil
+	return address, t.awaitListener(ctx, address)
+}
+
+func freeAddress() (string, error) {
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return "", err
+	}
+	return free.Addr().String(), free.Close()
+}
+
+// awaitListener waits until the last process that was launched accepts connections.
+func (t *testbed) awaitListener(ctx context.Context, address string) error {
+	var exited error
+	err := poll(ctx, func() bool {
+		select {
+		case <-t.exited:
+			exited = errors.New("the program has ended, but must stay in the foreground")
+			return true
+		default:
+			conn, err := net.Dial("tcp", address)
+			return err == nil && conn.Close() == nil
+		}
 	})
+	if err = cmp.Or(exited, err); err != nil {
+		return fmt.Errorf("waiting for a listener on %s: %w", address, err)
+	}
+	return nil
 }
 
 const secret = "a forwarding secret"
@@ -92,14 +119,19 @@ func spawnery(binary string) relay {
 		if err != nil {
 			return "", err
 		}
-		secretFile := filepath.Join(t.dir, "secret")
-		if err := os.WriteFile(secretFile, []byte(secret), 0o600); err != nil {
+		secretFile, upstreamFile := filepath.Join(t.dir, "secret"), filepath.Join(t.dir, "upstream-secret")
+		if err := errors.Join(os.WriteFile(secretFile, []byte(secret), 0o600), os.WriteFile(upstreamFile, []byte(upstreamSecret), 0o600)); err != nil {
 			return "", err
 		}
-		if err := t.launch(binary, "--listen=127.0.0.1:0", "--http=127.0.0.1:0", "--config-dir="+t.dir,
-			"--channel-dir="+t.dir, "--token-file="+filepath.Join(t.dir, "token"), "--secret-file="+secretFile,
-			"--session-server="+t.sessions.URL(), "--session-server-burst="+strconv.Itoa(t.players),
-		); err != nil {
+		args := []string{
+			"--listen=127.0.0.1:0", "--http=127.0.0.1:0", "--config-dir=" + t.dir,
+			"--channel-dir=" + t.dir, "--token-file=" + filepath.Join(t.dir, "token"), "--secret-file=" + secretFile,
+			"--session-server=" + t.sessions.URL(), "--session-server-burst=" + strconv.Itoa(t.players),
+		}
+		if t.behindUpstream {
+			args = append(args, "--upstream-secret-file="+upstreamFile)
+		}
+		if err := t.launch(binary, args...); err != nil {
 			return "", err
 		}
 		if _, err := manager.Await(ctx, func(r *agentv1alpha1.ProxyReport) bool { return r.GetDirectoryRevision() == 1 }); err != nil {
@@ -127,10 +159,14 @@ func (t *testbed) startManager() (*proxytest.Manager, error) {
 		return nil, err
 	}
 	t.cleanups = append(t.cleanups, manager.Stop)
-	manager.SetState(&agentv1alpha1.ProxySettings{
+	settings := &agentv1alpha1.ProxySettings{
 		Network: "bench", FallbackGroups: []string{"lobby"}, HoldSeconds: 30, OnlineMode: t.load.online,
 		RateLimits: &agentv1alpha1.RateLimits{ExemptCidrs: []string{"127.0.0.0/8"}},
-	}, &agentv1alpha1.Directory{
+	}
+	if t.behindUpstream {
+		settings.Upstream = &agentv1alpha1.Upstream{TrustedCidrs: []string{"127.0.0.0/8"}}
+	}
+	manager.SetState(settings, &agentv1alpha1.Directory{
 		Revision: 1, Full: true, Groups: []*agentv1alpha1.DirectoryGroup{{Name: "lobby"}},
 		Servers: []*agentv1alpha1.DirectoryServer{{
 			Name: "lobby-a", Group: "lobby", Address: t.server.Address(), SeatAddress: agent.Address(),
@@ -143,16 +179,26 @@ func (t *testbed) startManager() (*proxytest.Manager, error) {
 
 // launch starts the relay's process. It is killed when the trial ends.
 func (t *testbed) launch(program string, args ...string) error {
+	return t.launchIn("", program, args...)
+}
+
+// launchIn is launch with a working directory.
+func (t *testbed) launchIn(dir, program string, args ...string) error {
 	cmd := exec.Command(program, args...)
-	cmd.Stdout, cmd.Stderr = t.log, t.log
+	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, t.log, t.log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	t.pid = cmd.Process.Pid
+	exited := make(chan struct{})
+	go func() {
+		defer close(exited)
+		_ = cmd.Wait()
+	}()
+	t.pids, t.exited = append(t.pids, cmd.Process.Pid), exited
 	t.cleanups = append(t.cleanups, func() {
 		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
+		<-exited
 	})
 	return nil
 }

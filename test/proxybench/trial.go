@@ -131,7 +131,7 @@ func (t *testbed) close() {
 
 // startProfile records the relay with perf, which also sees the time in the kernel.
 func (t *testbed) startProfile(file string) error {
-	perf := exec.Command("perf", "record", "--quiet", "-g", "-F", "2000", "-p", strconv.Itoa(t.pid), "-o", file)
+	perf := exec.Command("perf", "record", "--quiet", "-g", "-F", "2000", "-p", strconv.Itoa(t.pids[0]), "-o", file)
 	perf.Stderr = os.Stderr
 	if err := perf.Start(); err != nil {
 		return fmt.Errorf("starting perf: %w", err)
@@ -145,10 +145,7 @@ func (t *testbed) startProfile(file string) error {
 
 // measure sends the load. If the machine cannot keep up with it, not all packets are delivered.
 func (t *testbed) measure(ctx context.Context, bots *crowd) (result, error) {
-	g, err := newGenerator(t.load, t.server, bots.bots)
-	if err != nil {
-		return result{}, err
-	}
+	g := newGenerator(t.load, t.server, bots)
 	ctx, cancel := context.WithTimeout(ctx, t.timing.warmUp+t.timing.window+t.timing.grace)
 	defer cancel()
 	warmUp, window := g.stepsIn(t.timing.warmUp), g.stepsIn(t.timing.window)
@@ -156,12 +153,12 @@ func (t *testbed) measure(ctx context.Context, bots *crowd) (result, error) {
 		return result{}, err
 	}
 	bots.startRecording(window)
-	start, relayCPU, ownCPU := time.Now(), cpuTime(t.pid), cpuTime(os.Getpid())
+	start, relayCPU, ownCPU := time.Now(), cpuTime(t.pids...), cpuTime(os.Getpid())
 	if err := g.sendUntil(ctx, warmUp+window); err != nil {
 		return result{}, err
 	}
 	elapsed := time.Since(start).Seconds()
-	r := result{cores: (cpuTime(t.pid) - relayCPU) / elapsed, ownCores: (cpuTime(os.Getpid()) - ownCPU) / elapsed}
+	r := result{cores: (cpuTime(t.pids...) - relayCPU) / elapsed, ownCores: (cpuTime(os.Getpid()) - ownCPU) / elapsed}
 	r.scheduled = g.packetsIn(warmUp + window)
 	// Packets that miss the deadline are a result and not an error.
 	_ = poll(ctx, func() bool {
@@ -169,22 +166,28 @@ func (t *testbed) measure(ctx context.Context, bots *crowd) (result, error) {
 		return r.delivered >= r.scheduled
 	})
 	r.delays = bots.sortedDelays()
-	if t.pid == 0 {
-		return r, nil
+	for _, pid := range t.pids {
+		usage, err := procstat.Read(pid)
+		if err != nil {
+			return r, err
+		}
+		r.peakMiB += procstat.MiB(usage.PeakResident)
 	}
-	usage, err := procstat.Read(t.pid)
-	r.peakMiB = procstat.MiB(usage.PeakResident)
-	return r, err
+	return r, nil
 }
 
-// cpuTime returns the CPU seconds of all threads of a process, or NaN if there is no such process.
+// cpuTime returns the CPU seconds of all threads of the processes, or NaN if one of them has ended.
 // The steps of 10 ms in procstat are too coarse for the small loads.
-func cpuTime(pid int) float64 {
+func cpuTime(pids ...int) float64 {
 	// This is the ID that clock_getcpuclockid(3) returns.
 	const schedulerClock = 2
-	var t unix.Timespec
-	if pid == 0 || unix.ClockGettime(int32(^pid<<3|schedulerClock), &t) != nil {
-		return math.NaN()
+	var sum time.Duration
+	for _, pid := range pids {
+		var t unix.Timespec
+		if unix.ClockGettime(int32(^pid<<3|schedulerClock), &t) != nil {
+			return math.NaN()
+		}
+		sum += time.Duration(t.Nano())
 	}
-	return time.Duration(t.Nano()).Seconds()
+	return sum.Seconds()
 }

@@ -175,5 +175,7 @@ func (s *SessionServer) handleHasJoined(w http.ResponseWriter, r *http.Request) 
 	}
 	delete(s.joined, hash)
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(sessionProfile{undashed(profile.ID), profile.Name, profile.Properties})
+	// With null instead of a list, a login at Velocity 3.5.1 never finishes (GameProfileSerializer).
+	properties := append([]protocol.Property{}, profile.Properties...)
+	_ = json.NewEncoder(w).Encode(sessionProfile{undashed(profile.ID), profile.Name, properties})
 }
