@@ -78,5 +78,8 @@ func (p podResolver) ResolveProxy(ctx context.Context, identity auth.Identity) (
 	if group.UID != owner.UID {
 		return sessions.ProxyPod{}, fmt.Errorf("pod %s belongs to no proxy group", key)
 	}
-	return sessions.ProxyPod{UID: pod.UID, Pod: key, Group: group.Name, Network: group.Spec.NetworkRef.Name}, nil
+	// A new manager may send the directory before it has reconciled the group, so the limit is needed here.
+	return sessions.ProxyPod{
+		UID: pod.UID, Pod: key, Group: group.Name, Network: group.Spec.NetworkRef.Name, AllowedGroups: group.Spec.Routing.AllowedGroups,
+	}, nil
 }

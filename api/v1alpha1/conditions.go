@@ -69,6 +69,9 @@ const (
 	// ConditionConfigApplied indicates whether the proxies of a group have loaded all ConfigMaps
 	// that spec.config refers to.
 	ConditionConfigApplied = "ConfigApplied"
+	// ConditionRoutesAllowed indicates whether the groups in a ProxyGroup's routing.allowedGroups
+	// exist and include all of its routes. It is present only if that field is set.
+	ConditionRoutesAllowed = "RoutesAllowed"
 	// ConditionLuckPermsConnected indicates whether the proxies of a group get permissions from
 	// LuckPerms. It is present only if the Network sets luckPerms.
 	ConditionLuckPermsConnected = "LuckPermsConnected"
@@ -177,6 +180,13 @@ const (
 	ReasonConfigMapsUnchanged = "ConfigMapsUnchanged"
 	ReasonConfigMapChanged    = "ConfigMapChanged"
 	ReasonConfigMapIncomplete = "ConfigMapIncomplete"
+)
+
+// Reasons of the RoutesAllowed condition.
+const (
+	ReasonRoutesAllowed        = "RoutesAllowed"
+	ReasonRouteNotAllowed      = "RouteNotAllowed"
+	ReasonAllowedGroupNotFound = "AllowedGroupNotFound"
 )
 
 // Reasons of the other conditions of ServerGroups and ProxyGroups.

@@ -24,6 +24,9 @@ var maxima = []struct {
 	{base: "proxygroup", field: "expose.nodePort.port", limit: 65535},
 	{base: "proxygroup", field: "replicas", limit: 1000},
 	{base: "proxygroup", field: "routing.holdSeconds", limit: 3600},
+	{base: "proxygroup", field: "scaling.maxReplicas", limit: 1000, spec: "{scaling: {playersPerProxy: 1, maxReplicas: %d}}"},
+	{base: "proxygroup", field: "scaling.playersPerProxy", limit: 1_000_000, spec: "{scaling: {maxReplicas: 1, playersPerProxy: %d}}"},
+	{base: "proxygroup", field: "scaling.scaleDownStabilizationSeconds", limit: 86400, spec: "{scaling: {maxReplicas: 1, playersPerProxy: 1, scaleDownStabilizationSeconds: %d}}"},
 	{base: "network", field: "defaults.user.fsGroup", limit: 2_147_483_647},
 	{base: "network", field: "defaults.user.gid", limit: 2_147_483_647},
 	{base: "network", field: "defaults.user.uid", limit: 2_147_483_647},
@@ -64,6 +67,12 @@ func maximumRows() map[string]admissionRow {
 			base:   "ephemeral",
 			accept: `spec: {scaling: {maxReplicas: 1000, minReplicas: 1000}}`,
 			reject: `spec: {scaling: {maxReplicas: 1000, minReplicas: 1001}}`,
+			want:   aboveMaximum("scaling.minReplicas", 1000) + "\nspec.scaling: Invalid value: minReplicas must not exceed maxReplicas",
+		},
+		"minReplicas of proxies is at most 1000": {
+			base:   "proxygroup",
+			accept: `spec: {scaling: {playersPerProxy: 1, maxReplicas: 1000, minReplicas: 1000}}`,
+			reject: `spec: {scaling: {playersPerProxy: 1, maxReplicas: 1000, minReplicas: 1001}}`,
 			want:   aboveMaximum("scaling.minReplicas", 1000) + "\nspec.scaling: Invalid value: minReplicas must not exceed maxReplicas",
 		},
 		"minAvailable is at most 1000": {

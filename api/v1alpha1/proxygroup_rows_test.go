@@ -36,6 +36,38 @@ func proxyGroupRows() map[string]admissionRow {
 			reject: `spec: {replicas: 0}`,
 			want:   "spec.replicas: Invalid value: 0: spec.replicas in body should be greater than or equal to 1",
 		},
+		"proxy scaling has a minimum that is not above its maximum": {
+			base:   "proxygroup",
+			accept: `spec: {scaling: {maxReplicas: 1, playersPerProxy: 100}}`,
+			reject: `spec: {scaling: {minReplicas: 2, maxReplicas: 1, playersPerProxy: 100}}`,
+			want:   "spec.scaling: Invalid value: minReplicas must not exceed maxReplicas",
+		},
+		"proxy scaling requires maxReplicas and playersPerProxy": {
+			base:   "proxygroup",
+			accept: `spec: {scaling: {maxReplicas: 3, playersPerProxy: 1}}`,
+			reject: `spec: {scaling: {}}`,
+			want:   "spec.scaling.maxReplicas: Required value\nspec.scaling.playersPerProxy: Required value",
+		},
+		"proxy scaling has positive numbers": {
+			base:   "proxygroup",
+			accept: `spec: {scaling: {minReplicas: 1, maxReplicas: 1, playersPerProxy: 1}}`,
+			reject: `spec: {scaling: {minReplicas: 0, maxReplicas: 0, playersPerProxy: 0}}`,
+			want: "spec.scaling.maxReplicas: Invalid value: 0: spec.scaling.maxReplicas in body should be greater than or equal to 1\n" +
+				"spec.scaling.minReplicas: Invalid value: 0: spec.scaling.minReplicas in body should be greater than or equal to 1\n" +
+				"spec.scaling.playersPerProxy: Invalid value: 0: spec.scaling.playersPerProxy in body should be greater than or equal to 1",
+		},
+		"proxy scaling stabilizes for at least ten seconds": {
+			base:   "proxygroup",
+			accept: `spec: {scaling: {maxReplicas: 3, playersPerProxy: 1, scaleDownStabilizationSeconds: 10}}`,
+			reject: `spec: {scaling: {maxReplicas: 3, playersPerProxy: 1, scaleDownStabilizationSeconds: 9}}`,
+			want:   "spec.scaling.scaleDownStabilizationSeconds: Invalid value: 9: spec.scaling.scaleDownStabilizationSeconds in body should be greater than or equal to 10",
+		},
+		"allowedGroups is not empty": {
+			base:   "proxygroup",
+			accept: `spec: {routing: {allowedGroups: [hub]}}`,
+			reject: `spec: {routing: {allowedGroups: []}}`,
+			want:   "spec.routing.allowedGroups: Invalid value: 0: spec.routing.allowedGroups in body should have at least 1 items",
+		},
 		"expose type is an enum": {
 			base:   "proxygroup",
 			accept: `spec: {expose: {type: ClusterIP, nodePort: null, clusterIP: {address: "play.example.org"}}}`,

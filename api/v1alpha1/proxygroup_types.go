@@ -87,6 +87,19 @@ type Routing struct {
 	// +kubebuilder:validation:MaxItems=64
 	ForcedHosts []ForcedHost `json:"forcedHosts,omitempty"`
 
+	// allowedGroups limits the proxies to these groups. Their players cannot join or see any other
+	// group. Players who are on a group when it leaves the list stay until they move or are
+	// transferred. A change takes effect without a restart. The RoutesAllowed condition names unknown
+	// groups, and routes to groups outside the list. If unset, all groups are allowed.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=256
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=40
+	AllowedGroups []string `json:"allowedGroups,omitempty"`
+
 	// strategy selects how a proxy picks a server within a group. Spread picks the server with the
 	// fewest players, counted across all proxies. Fill picks the fullest server that has a free
 	// playable seat, so that an Ephemeral group needs fewer servers. Adaptive spreads players over
@@ -297,7 +310,7 @@ type ProxyGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Network"
 	NetworkRef NetworkReference `json:"networkRef,omitzero"`
 
-	// replicas is the desired number of proxies. Defaults to 1.
+	// replicas is the desired number of proxies. It is ignored if scaling is set. Defaults to 1.
 	//
 	// +optional
 	// +default=1
@@ -305,6 +318,13 @@ type ProxyGroupSpec struct {
 	// +kubebuilder:validation:Maximum=1000
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Proxies",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:podCount"}
 	Replicas int32 `json:"replicas,omitempty"`
+
+	// scaling makes the number of proxies follow the number of their players. Scaling down
+	// disconnects no player. If unset, the group runs replicas proxies.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Scaling",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Scaling ProxyScaling `json:"scaling,omitzero"`
 
 	// image is the container image of the proxies. Defaults to the operator's image, which includes
 	// the proxy.
@@ -386,6 +406,7 @@ type ProxyGroupSpec struct {
 type ProxyGroupStatus struct {
 	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
 	// StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
+	// ScalingLimited needs spec.scaling, and RoutesAllowed needs spec.routing.allowedGroups.
 	// Reconciling and Stalled are present only while they are True.
 	//
 	// +optional
@@ -414,6 +435,12 @@ type ProxyGroupStatus struct {
 	// +kubebuilder:validation:Minimum=0
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Ready proxies"
 	ReadyReplicas *int32 `json:"readyReplicas,omitempty"`
+
+	// scaling is the latest decision about the number of proxies. It is unset without spec.scaling.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Scaling"
+	Scaling ProxyScalingStatus `json:"scaling,omitzero"`
 
 	// address is the address that players connect to. It is unset while no proxy is reachable.
 	//

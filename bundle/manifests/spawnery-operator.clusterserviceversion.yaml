@@ -339,7 +339,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-28T01:20:33Z"
+    createdAt: "2026-12-28T02:49:52Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -735,7 +735,8 @@ spec:
         path: podMetadata
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
-      - description: replicas is the desired number of proxies. Defaults to 1.
+      - description: replicas is the desired number of proxies. It is ignored if scaling
+          is set. Defaults to 1.
         displayName: Proxies
         path: replicas
         x-descriptors:
@@ -750,6 +751,13 @@ spec:
       - description: routing defines which servers the proxies send players to.
         displayName: Routing
         path: routing
+      - description: |-
+          scaling makes the number of proxies follow the number of their players. Scaling down
+          disconnects no player. If unset, the group runs replicas proxies.
+        displayName: Scaling
+        path: scaling
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           scheduling constrains the nodes on which the proxies run. Defaults to the Network's
           defaults.scheduling.
@@ -783,6 +791,7 @@ spec:
       - description: |-
           conditions describe the state of the group. The types are Accepted, Available, Progressing,
           StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
+          ScalingLimited needs spec.scaling, and RoutesAllowed needs spec.routing.allowedGroups.
           Reconciling and Stalled are present only while they are True.
         displayName: Conditions
         path: conditions
@@ -804,6 +813,10 @@ spec:
       - description: readyReplicas is the number of proxies that accept players.
         displayName: Ready proxies
         path: readyReplicas
+      - description: scaling is the latest decision about the number of proxies. It
+          is unset without spec.scaling.
+        displayName: Scaling
+        path: scaling
       version: v1alpha1
     - description: |-
         Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never writes

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -30,6 +31,9 @@ const nameAttempts = 5
 func (r *Reconciler) act(ctx context.Context, group *v1alpha1.ProxyGroup, observed observation, decided plan) result.Outcome {
 	for _, uid := range observed.gone {
 		r.Sessions.Forget(uid)
+	}
+	for _, pod := range observed.pods {
+		r.Sessions.SetAllowedGroups(pod.UID, group.Spec.Routing.AllowedGroups)
 	}
 	if observed.Network == nil {
 		return result.Block("", "")
@@ -66,6 +70,10 @@ func (r *Reconciler) sendSettings(group *v1alpha1.ProxyGroup, observed observati
 	for _, pod := range observed.pods {
 		settings := buildSettings(group, observed.Network)
 		settings.Withdrawn = cordoned[pod.Name]
+		if slices.Contains(decided.spared, pod.Name) {
+			// The proxy would otherwise warn its players of a disconnect that never comes.
+			settings.DrainSeconds = math.MaxInt32
+		}
 		settings.ClusterCidrs = observed.clusterCIDRs
 		if podspec.ProxyTransfer(group) == v1alpha1.TransferEnabled {
 			settings.Transfer.Takers = countOthers(targets, pod.Name)

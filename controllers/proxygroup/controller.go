@@ -36,6 +36,8 @@ type Sessions interface {
 	Proxy(pod types.UID) sessions.ProxyState
 	// SetProxySettings sets the settings that are sent to a proxy.
 	SetProxySettings(pod types.UID, settings *agentv1alpha1.ProxySettings)
+	// SetAllowedGroups limits a proxy to some groups.
+	SetAllowedGroups(pod types.UID, groups []string)
 	// Forget removes the state of a deleted pod.
 	Forget(pod types.UID)
 }
@@ -67,6 +69,7 @@ type Reconciler struct {
 	pacer     throttle.Pacer
 	knownPods podTracker
 	lock      rolloutLock
+	sizes     syncmap.Map[types.UID, sizeMemory]
 	// budgets maintains the PodDisruptionBudget of each group.
 	budgets pdb.Reconciler
 	// spacer is set by SetupWithManager.
@@ -107,6 +110,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 	if group.DeletionTimestamp != nil {
 		r.writes.Forget(group.UID)
 		r.budgets.Forget(group.UID)
+		r.sizes.Delete(group.UID)
 		return ctrl.Result{}, nil
 	}
 	if adoption := r.adopt(ctx, group); adoption.Stops() {
@@ -119,7 +123,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 	r.spacer.SetInterval(client.ObjectKeyFromObject(group), reconcileInterval(len(observed.pods)))
 	var decided plan
 	if observed.Network != nil {
-		decided = decide(observed.groupState(group))
+		decided = r.decideSized(group, observed.groupState(group))
+	} else {
+		r.sizes.Delete(group.UID)
 	}
 	outcome := result.Join(r.act(ctx, group, observed, decided), r.protect(ctx, group, observed, decided))
 	due, err := r.report(ctx, group, observed, decided, outcome)

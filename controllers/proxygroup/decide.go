@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 )
 
@@ -72,15 +73,27 @@ const (
 type groupState struct {
 	now      time.Time
 	replicas int
-	proxies  []proxy
+	// scaling is the zero value unless the group scales with its players.
+	scaling v1alpha1.ProxyScaling
+	proxies []proxy
 	// pendingCreates is the number of created pods that are not in the cache yet.
 	pendingCreates int
 	drainTimeout   time.Duration
+	// withdrawTime is how long load balancers may still send players to a cordoned proxy.
+	withdrawTime time.Duration
 	// lockHolder names another group of the Network that is replacing a proxy. It is empty if there
 	// is no such group. A Network replaces one proxy at a time, so that a rollout makes at most one
 	// proxy unavailable to players.
 	lockHolder string
 	port       portMode
+}
+
+// sizeNote returns the desired size for the note of an event.
+func (g groupState) sizeNote() string {
+	if g.scaling != (v1alpha1.ProxyScaling{}) {
+		return fmt.Sprintf("spec.scaling asks for %d", g.replicas)
+	}
+	return fmt.Sprintf("replicas is %d", g.replicas)
 }
 
 // action names a proxy to act on, with the note for the event.
@@ -97,6 +110,10 @@ type plan struct {
 	uncordon   []action
 	cordon     []action
 	remove     []action
+	// spared names the cordoned proxies that keep their players for as long as it takes.
+	spared []string
+	// size is the zero value unless the group scales.
+	size size
 	// rollout is the progress of the rollout.
 	rollout rollout
 	// recheck is the time at which the plan must be computed again, because a deadline expires. It
@@ -152,33 +169,47 @@ func (p *plan) scaleUp(g groupState, sets *proxySets) {
 	})
 	restored := 0
 	for restored < min(missing, len(sets.cordoned)) && sets.cordoned[restored].reason == upToDate {
-		p.uncordon = append(p.uncordon, action{sets.cordoned[restored].name, fmt.Sprintf("replicas is %d again", g.replicas)})
+		p.uncordon = append(p.uncordon, action{sets.cordoned[restored].name, g.sizeNote() + " again"})
 		restored++
 	}
-	p.create, p.createNote = missing-restored, fmt.Sprintf("replicas is %d", g.replicas)
+	p.create, p.createNote = missing-restored, g.sizeNote()
 	sets.cordoned = sets.cordoned[restored:]
 }
 
 // cordonSurplus cordons surplus proxies: first unschedulable pods, then outdated pods and pods on
-// leaving nodes, then those with the fewest players. A pod that is not in the cache yet is never
-// chosen, because its creation may have failed.
+// leaving nodes, then those with the fewest players, unavailable ones first. A pod that is not in the
+// cache yet is never chosen, because its creation may have failed.
 func (p *plan) cordonSurplus(g groupState, sets proxySets, surplus int) {
 	surplus = min(max(0, surplus), len(sets.inService))
 	slices.SortFunc(sets.inService, func(a, b proxy) int {
-		return cmp.Or(b.unschedulableSince.Compare(a.unschedulableSince), -cmp.Compare(min(a.reason, 1), min(b.reason, 1)), byLoad(a, b))
+		return cmp.Or(b.unschedulableSince.Compare(a.unschedulableSince), -cmp.Compare(min(a.reason, 1), min(b.reason, 1)),
+			cmp.Compare(uint(a.players), uint(b.players)), model.FalseFirst(a.available, b.available), byLoad(a, b))
 	})
 	for _, member := range sets.inService[:surplus] {
-		p.cordon = append(p.cordon, action{member.name, fmt.Sprintf("replicas is %d", g.replicas)})
+		p.cordon = append(p.cordon, action{member.name, g.sizeNote()})
+		if member.state = stateCordoned; g.spares(member) {
+			p.spared = append(p.spared, member.name)
+		}
 	}
 }
 
-// deleteDrained deletes the cordoned proxies that are empty or past their drain deadline.
+// deleteDrained deletes the cordoned proxies that are empty, or past their drain deadline and not spared.
 func (p *plan) deleteDrained(g groupState, cordoned []proxy) {
 	for _, member := range cordoned {
 		deadline := member.cordonedAt.Add(g.drainTimeout)
 		switch {
+		case g.spares(member) && g.now.Before(member.cordonedAt.Add(g.withdrawTime)):
+			// A player who still reached a deleted proxy would be disconnected at the end of its drain.
+			p.spared = append(p.spared, member.name)
+			p.recheck = model.Earliest(p.recheck, member.cordonedAt.Add(g.withdrawTime))
 		case member.players == 0:
 			p.remove = append(p.remove, action{member.name, "it has no players"})
+		case g.spares(member):
+			// decideSize takes the proxy back at the deadline.
+			p.spared = append(p.spared, member.name)
+			if g.now.Before(deadline) {
+				p.recheck = model.Earliest(p.recheck, deadline)
+			}
 		case !g.now.Before(deadline):
 			p.remove = append(p.remove, action{member.name, fmt.Sprintf("its drain reached the deadline of %s (drain.timeoutSeconds)", g.drainTimeout)})
 		default:

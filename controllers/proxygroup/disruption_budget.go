@@ -4,6 +4,7 @@ package proxygroup
 
 import (
 	"context"
+	"slices"
 
 	policyv1 "k8s.io/api/policy/v1"
 
@@ -15,8 +16,8 @@ import (
 )
 
 // protect prevents node drains and autoscalers from evicting proxies that may have players. A
-// cordoned proxy is not protected, so it never blocks a node drain. protect also runs when the
-// Network is missing, because the proxies keep their players.
+// cordoned proxy is not protected, so it never blocks a node drain. A spared proxy is protected until
+// its node is leaving. protect also runs when the Network is missing, because the proxies keep their players.
 func (r *Reconciler) protect(ctx context.Context, group *v1alpha1.ProxyGroup, observed observation, decided plan) result.Outcome {
 	due, err := r.budgets.Reconcile(ctx, pdb.Clients{Client: r.Client, Live: r.Live, Owner: fieldOwner}, pdb.Group{
 		UID:    group.UID,
@@ -30,13 +31,14 @@ func (r *Reconciler) protect(ctx context.Context, group *v1alpha1.ProxyGroup, ob
 }
 
 // occupancies marks each pod as Occupied (protected from eviction) or Vacant. A pod that this plan
-// cordons is already Vacant.
+// cordons is already Vacant, unless it is spared.
 func (o observation) occupancies(decided plan) []pdb.Pod {
 	pods := make([]pdb.Pod, 0, len(o.pods))
 	for _, pod := range o.pods {
 		member := o.proxyOf(pod)
 		occupancy := podspec.Vacant
-		if member.state == stateServing && member.players != 0 && !decided.cordons(pod.Name) {
+		stays := member.state == stateServing && !decided.cordons(pod.Name)
+		if member.players != 0 && (stays || slices.Contains(decided.spared, pod.Name)) {
 			occupancy = podspec.Occupied
 		}
 		pods = append(pods, pdb.Pod{Pod: pod.Pod, Occupancy: occupancy})

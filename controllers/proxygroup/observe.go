@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -179,8 +180,10 @@ func (o observation) groupState(group *v1alpha1.ProxyGroup) groupState {
 	g := groupState{
 		now:            o.now,
 		replicas:       int(group.Spec.Replicas),
+		scaling:        group.Spec.Scaling,
 		pendingCreates: len(o.pending.Creates),
 		drainTimeout:   time.Duration(podspec.ProxyDrainSeconds(group)) * time.Second,
+		withdrawTime:   time.Duration(ptr.Deref(group.Spec.Update.WithdrawSeconds, v1alpha1.DefaultWithdrawSeconds)) * time.Second,
 		lockHolder:     o.lockHolder,
 		port:           podPort,
 	}

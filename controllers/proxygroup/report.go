@@ -48,6 +48,8 @@ func (r *Reconciler) report(
 	reportAddresses(conditions, group, observed)
 	reportConfig(conditions, group, observed)
 	reportLuckPerms(conditions, group, observed)
+	reportAllowedGroups(conditions, &group.Spec.Routing, observed.groups)
+	scaling := reportScaling(conditions, group, decided.size)
 	reportHealth(conditions, group, observed)
 	address, err := r.address(ctx, group, observed.service, ready)
 	status := v1alpha1.ProxyGroupStatus{
@@ -55,13 +57,14 @@ func (r *Reconciler) report(
 		ObservedGeneration: new(group.Generation),
 		Phase:              v1alpha1.GroupPending,
 		ReadyReplicas:      new(int32(len(ready))),
+		Scaling:            scaling,
 		Address:            address,
 		ConnectedPlayers:   new(connectedPlayers(observed, ptr.Deref(before.ConnectedPlayers, 0))),
 	}
 	switch {
 	case degraded:
 		status.Phase = v1alpha1.GroupDegraded
-	case len(ready) >= int(group.Spec.Replicas):
+	case len(ready) >= int(group.MinReplicas()):
 		status.Phase = v1alpha1.GroupReady
 	}
 	failed := errors.Join(outcome.Err, err)
@@ -112,18 +115,7 @@ func reportAccepted(conditions *status.Conditions, group *v1alpha1.ProxyGroup, o
 // are named in spec.routing but do not exist. Proxies skip such groups, so the ProxyGroup is still
 // accepted.
 func missingRoutes(routing *v1alpha1.Routing, groups map[string]bool) string {
-	var missing []string
-	check := func(names []string, where string) {
-		for _, name := range names {
-			if !groups[name] {
-				missing = append(missing, fmt.Sprintf("%s (%s)", name, where))
-			}
-		}
-	}
-	check(routing.FallbackGroups, "fallbackGroups")
-	for _, forced := range routing.ForcedHosts {
-		check(forced.Groups, "forcedHosts "+forced.Host)
-	}
+	missing := routesExcept(routing, func(name string) bool { return groups[name] })
 	if len(missing) == 0 {
 		return ""
 	}
@@ -132,12 +124,12 @@ func missingRoutes(routing *v1alpha1.Routing, groups map[string]bool) string {
 }
 
 func reportProgress(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation, decided plan) {
-	service, ready, desired := observed.service, len(readyPods(observed)), int(group.Spec.Replicas)
+	service, ready, desired := observed.service, len(readyPods(observed)), cmp.Or(decided.size.replicas, int(group.DesiredReplicas()))
 	message := fmt.Sprintf("%d of %d proxies are ready", ready, desired)
 	if service != nil && service.Spec.Type == corev1.ServiceTypeLoadBalancer && loadBalancerAddress(service) == "" {
 		message += ", and the load balancer has no address yet; check the events of Service " + service.Name
 	}
-	if ready >= desired {
+	if ready >= int(group.MinReplicas()) {
 		conditions.True(v1alpha1.ConditionAvailable, v1alpha1.ReasonMinimumReplicasReady, message)
 	} else {
 		conditions.False(v1alpha1.ConditionAvailable, v1alpha1.ReasonMinimumReplicasUnready, message)

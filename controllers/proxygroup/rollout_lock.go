@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -77,6 +78,9 @@ func (r *Reconciler) findLockHolder(ctx context.Context, group *v1alpha1.ProxyGr
 // proxy that is still not ready after startupTimeout is ignored. This is safe because its group
 // keeps the old proxy.
 func (r *Reconciler) isRollingOut(ctx context.Context, group *v1alpha1.ProxyGroup, now time.Time) (bool, error) {
+	if onlyScales(group) {
+		return false, nil
+	}
 	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, podspec.RoleProxy, group.Name)
 	if err != nil {
 		return false, err
@@ -92,5 +96,13 @@ func (r *Reconciler) isRollingOut(ctx context.Context, group *v1alpha1.ProxyGrou
 			count++
 		}
 	}
-	return count > group.Spec.Replicas, nil
+	return count > group.DesiredReplicas(), nil
+}
+
+// onlyScales reports whether a group scales by itself and replaces no proxy. Its surplus proxies may
+// wait for their players again and again, which must not hold up the Network's rollouts.
+func onlyScales(group *v1alpha1.ProxyGroup) bool {
+	progressing := apimeta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionProgressing)
+	return group.Scales() && progressing != nil &&
+		progressing.Reason != v1alpha1.ReasonRollingOut && progressing.Reason != v1alpha1.ReasonNoNodeToSurge
 }

@@ -20,7 +20,7 @@ func buildSettings(group *v1alpha1.ProxyGroup, network *v1alpha1.Network) *agent
 	settings := &agentv1alpha1.ProxySettings{
 		Network:            network.Name,
 		OnlineMode:         ptr.Deref(network.Status.OnlineMode, true),
-		FallbackGroups:     group.Spec.Routing.FallbackGroups,
+		FallbackGroups:     group.Spec.Routing.Allowed(group.Spec.Routing.FallbackGroups),
 		Strategy:           strategyOf(group.Spec.Routing.Strategy),
 		HoldSeconds:        ptr.Deref(group.Spec.Routing.HoldSeconds, 0),
 		Motd:               cmp.Or(group.Spec.Config.MOTD, network.Name),
@@ -52,7 +52,7 @@ func buildSettings(group *v1alpha1.ProxyGroup, network *v1alpha1.Network) *agent
 		}
 	}
 	for _, forced := range group.Spec.Routing.ForcedHosts {
-		settings.ForcedHosts = append(settings.ForcedHosts, &agentv1alpha1.ForcedHost{Host: forced.Host, Groups: forced.Groups})
+		settings.ForcedHosts = append(settings.ForcedHosts, &agentv1alpha1.ForcedHost{Host: forced.Host, Groups: group.Spec.Routing.Allowed(forced.Groups)})
 	}
 	for _, grant := range network.Spec.Permissions {
 		settings.Permissions = append(settings.Permissions, &agentv1alpha1.PermissionGroup{

@@ -130,6 +130,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ProxyGroupStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ProxyProtocol"):
 		return &apiv1alpha1.ProxyProtocolApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ProxyScaling"):
+		return &apiv1alpha1.ProxyScalingApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ProxyScalingStatus"):
+		return &apiv1alpha1.ProxyScalingStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ProxyUpdate"):
 		return &apiv1alpha1.ProxyUpdateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RateLimits"):

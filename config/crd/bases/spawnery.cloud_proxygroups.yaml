@@ -539,8 +539,8 @@ spec:
                 type: object
               replicas:
                 default: 1
-                description: replicas is the desired number of proxies. Defaults to
-                  1.
+                description: replicas is the desired number of proxies. It is ignored
+                  if scaling is set. Defaults to 1.
                 format: int32
                 maximum: 1000
                 minimum: 1
@@ -585,6 +585,20 @@ spec:
                 description: routing defines which servers the proxies send players
                   to.
                 properties:
+                  allowedGroups:
+                    description: |-
+                      allowedGroups limits the proxies to these groups. Their players cannot join or see any other
+                      group. Players who are on a group when it leaves the list stay until they move or are
+                      transferred. A change takes effect without a restart. The RoutesAllowed condition names unknown
+                      groups, and routes to groups outside the list. If unset, all groups are allowed.
+                    items:
+                      maxLength: 40
+                      minLength: 1
+                      type: string
+                    maxItems: 256
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: set
                   fallbackGroups:
                     description: |-
                       fallbackGroups names the ServerGroups to try, in order, when a player joins the network or
@@ -667,6 +681,51 @@ spec:
                 required:
                 - fallbackGroups
                 type: object
+              scaling:
+                description: |-
+                  scaling makes the number of proxies follow the number of their players. Scaling down
+                  disconnects no player. If unset, the group runs replicas proxies.
+                properties:
+                  maxReplicas:
+                    description: maxReplicas is the largest number of proxies. A rollout
+                      adds one more.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
+                  minReplicas:
+                    default: 1
+                    description: |-
+                      minReplicas is the smallest number of proxies. The group is available while that many are
+                      ready. Defaults to 1.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
+                  playersPerProxy:
+                    description: |-
+                      playersPerProxy is the average number of players above which the group adds a proxy. It is
+                      not a limit, and no proxy refuses a player because of it.
+                    format: int32
+                    maximum: 1000000
+                    minimum: 1
+                    type: integer
+                  scaleDownStabilizationSeconds:
+                    default: 300
+                    description: |-
+                      scaleDownStabilizationSeconds is how long the players must fit on fewer proxies, at 90 % of
+                      playersPerProxy, before the group scales down. Defaults to 300.
+                    format: int32
+                    maximum: 86400
+                    minimum: 10
+                    type: integer
+                required:
+                - maxReplicas
+                - playersPerProxy
+                type: object
+                x-kubernetes-validations:
+                - message: minReplicas must not exceed maxReplicas
+                  rule: self.minReplicas <= self.maxReplicas
               scheduling:
                 description: |-
                   scheduling constrains the nodes on which the proxies run. Defaults to the Network's
@@ -1325,6 +1384,7 @@ spec:
                 description: |-
                   conditions describe the state of the group. The types are Accepted, Available, Progressing,
                   StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
+                  ScalingLimited needs spec.scaling, and RoutesAllowed needs spec.routing.allowedGroups.
                   Reconciling and Stalled are present only while they are True.
                 items:
                   properties:
@@ -1390,6 +1450,37 @@ spec:
                 format: int32
                 minimum: 0
                 type: integer
+              scaling:
+                description: scaling is the latest decision about the number of proxies.
+                  It is unset without spec.scaling.
+                properties:
+                  desiredReplicas:
+                    description: desiredReplicas is the number of proxies that the
+                      group runs instead of spec.replicas.
+                    format: int32
+                    minimum: 1
+                    type: integer
+                  message:
+                    description: message explains the decision.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  reason:
+                    description: |-
+                      reason is FollowsPlayers, or else says why the group does not scale down now: Stabilizing,
+                      CountsUnknown, ProxiesChanging or NoEmptyProxy.
+                    enum:
+                    - FollowsPlayers
+                    - Stabilizing
+                    - CountsUnknown
+                    - ProxiesChanging
+                    - NoEmptyProxy
+                    type: string
+                required:
+                - desiredReplicas
+                - message
+                - reason
+                type: object
             type: object
         required:
         - spec

@@ -198,7 +198,7 @@ func (o *operation) readProxies(ctx context.Context, name string) (groupState, e
 	if err := o.Client.List(ctx, &pods, client.InNamespace(o.Client.Namespace), selector); err != nil {
 		return groupState{}, fmt.Errorf("listing the proxies of %s: %w", name, err)
 	}
-	state := groupState{object: group, noun: "proxies", minimum: int(group.Spec.Replicas), conditions: group.Status.Conditions}
+	state := groupState{object: group, noun: "proxies", minimum: int(group.MinReplicas()), conditions: group.Status.Conditions}
 	for i := range pods.Items {
 		pod := &pods.Items[i]
 		state.members = append(state.members, member{pod.Annotations[podspec.AnnotationPodHash], podstatus.IsTrue(pod, corev1.PodReady)})

@@ -62,7 +62,7 @@ func (n *network) drainRisk(server *v1alpha1.Server) string {
 		if proxies.Spec.NetworkRef != server.Spec.NetworkRef {
 			continue
 		}
-		if free := n.freeSeats(proxies.Spec.Routing.FallbackGroups, server.Name); free < affected {
+		if free := n.freeSeats(proxies.Spec.Routing.Allowed(proxies.Spec.Routing.FallbackGroups), server.Name); free < affected {
 			return fmt.Sprintf("%s has %s, and the fallback groups of %s have %s elsewhere. Players who get no seat within %d seconds are disconnected.",
 				server.Name, subject, proxies.Name, english.Plural(free, "free seat", ""), status.DrainTimeoutSeconds)
 		}

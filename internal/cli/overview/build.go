@@ -119,7 +119,8 @@ func (b *builder) addProxyGroup(object *v1alpha1.ProxyGroup) {
 	status := &object.Status
 	group := &ProxyGroup{
 		Name: object.Name, State: stateOf(object, status.ObservedGeneration), Phase: status.Phase, RollingOut: rollingOut(status.Conditions),
-		Replicas: object.Spec.Replicas, ReadyReplicas: status.ReadyReplicas, Players: status.ConnectedPlayers, Address: status.Address,
+		Replicas: object.DesiredReplicas(), ReadyReplicas: status.ReadyReplicas, Players: status.ConnectedPlayers, Address: status.Address,
+		Scaling: scalingOf(object),
 	}
 	network := b.network(object.Namespace, object.Spec.NetworkRef.Name)
 	network.ProxyGroups = append(network.ProxyGroups, group)

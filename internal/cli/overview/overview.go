@@ -69,6 +69,8 @@ type ProxyGroup struct {
 	ReadyReplicas *int32              `json:"readyReplicas"`
 	Players       *int32              `json:"players"`
 	Address       string              `json:"address,omitempty"`
+	// Scaling is nil unless the group scales with its players.
+	Scaling *ProxyScaling `json:"scaling,omitempty"`
 }
 
 // ServerGroup is a ServerGroup with its boosts and servers.

@@ -28,7 +28,7 @@ var (
 		networkRef.name groupRef.name forwardingSecretRef.name imagePullSecrets.name secret.name secret.secretName configMap.name
 		secretKeyRef.name secretKeyRef.key configMapKeyRef.name configMapKeyRef.key secretRef.name configMapRef.name fieldRef.fieldPath
 		spec.type spec.forwarding spec.mode spec.podHash spec.retireReason spec.networkPolicy status.podName status.podUID kept.reason kept.servers
-		scaling.consolidation update.strategy update.transfer joinPermission.node joinPermission.mode
+		scaling.consolidation scaling.reason routing.allowedGroups update.strategy update.transfer joinPermission.node joinPermission.mode
 		schedules.name schedules.schedule schedules.timeZone boostSchedules.name boostSchedules.boostName
 		awake.schedule awake.timeZone deferUpdate.until worlds.state worlds.reason worlds.delay
 		storage.size storage.storageClassName storage.accessModes existingClaims.name user.policy
@@ -51,7 +51,7 @@ var (
 		involvedObject.kind involvedObject.name involvedObject.fieldPath related.kind related.name`)...)
 	// scrubbedTexts holds free text and addresses, which the scrubber cleans.
 	scrubbedTexts = sets.New(strings.Fields(`
-		.message conditions.message status.message status.lastDecision decision.outcome status.storageResizeError waiting.message
+		.message conditions.message status.message scaling.message status.lastDecision decision.outcome status.storageResizeError waiting.message
 		spec.image repository.image template.image image.reference containers.image initContainers.image sidecars.image
 		containerStatuses.image containerStatuses.imageID initContainerStatuses.image initContainerStatuses.imageID
 		status.podIP status.hostIP spec.clusterIP ingress.ip`)...)

@@ -79,7 +79,10 @@ func likeness(problem *overview.Problem) string {
 func (p printer) network(network *overview.Network) string {
 	tree := treeprint.NewWithRoot(p.line("Network "+network.Name+" in namespace "+network.Namespace, network.Describe()))
 	for _, group := range network.ProxyGroups {
-		tree.AddNode(p.line("ProxyGroup "+group.Name, group.Describe()))
+		branch := tree.AddBranch(p.line("ProxyGroup "+group.Name, group.Describe()))
+		if group.Scaling != nil {
+			branch.AddNode(terminal.Clean("scaling: " + group.Scaling.Describe()))
+		}
 	}
 	for _, group := range network.ServerGroups {
 		branch := tree.AddBranch(p.line("ServerGroup "+group.Name, group.Describe()))

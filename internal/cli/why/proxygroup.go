@@ -3,6 +3,7 @@
 package why
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -26,18 +27,41 @@ func (e *explainer) explainProxyGroup(object *v1alpha1.ProxyGroup) {
 	} else {
 		e.reason("Last decision: %s", sentence(progressing.Message))
 	}
-	e.reason("The group needs %s (spec.replicas). Players do not change that number.", english.Plural(int(object.Spec.Replicas), "proxy", ""))
+	e.explainProxyCount(object)
 	e.reason("It is exposed as %s (spec.expose.type).", object.Spec.Expose.Type)
+	routing := &object.Spec.Routing
 	e.reason("A player joins the first of these groups that has a seat: %s (spec.routing.fallbackGroups).%s",
-		strings.Join(object.Spec.Routing.FallbackGroups, ", "), describeForcedHosts(object.Spec.Routing.ForcedHosts))
+		cmp.Or(strings.Join(routing.Allowed(routing.FallbackGroups), ", "), "none"), describeForcedHosts(routing.ForcedHosts))
+	if len(routing.AllowedGroups) > 0 {
+		e.reason("Its players can join and see only these groups: %s (spec.routing.allowedGroups).", strings.Join(routing.AllowedGroups, ", "))
+	}
 	if e.held(group.State, object.Status.Conditions) {
 		return
 	}
-	e.change("Change spec.replicas to run more or fewer proxies.")
-	e.change("A proxy that must go is cordoned first. It is deleted when it is empty, or after %d s (spec.drain.timeoutSeconds).",
-		podspec.ProxyDrainSeconds(object))
+	if object.Scales() {
+		e.change("Change spec.scaling to run more or fewer proxies.")
+		e.change("A proxy that must go is cordoned first, and is deleted when it is empty. After %d s (spec.drain.timeoutSeconds), "+
+			"a surplus proxy returns to service, and a replaced one is deleted.", podspec.ProxyDrainSeconds(object))
+	} else {
+		e.change("Change spec.replicas to run more or fewer proxies.")
+		e.change("A proxy that must go is cordoned first. It is deleted when it is empty, or after %d s (spec.drain.timeoutSeconds).",
+			podspec.ProxyDrainSeconds(object))
+	}
 	if group.RollingOut && podspec.ProxyTransfer(object) == v1alpha1.TransferDisabled {
 		e.change("The rollout waits for players to leave. With spec.update.transfer Enabled, they are transferred to another proxy.")
+	}
+}
+
+func (e *explainer) explainProxyCount(object *v1alpha1.ProxyGroup) {
+	if !object.Scales() {
+		e.reason("The group needs %s (spec.replicas). Players do not change that number.", english.Plural(int(object.Spec.Replicas), "proxy", ""))
+		return
+	}
+	scaling := object.Spec.Scaling
+	e.reason("The group has one proxy for every %s, at least %d and at most %d (spec.scaling).",
+		english.Plural(int(scaling.PlayersPerProxy), "player", ""), scaling.MinReplicas, scaling.MaxReplicas)
+	if decision := object.Status.Scaling; decision.Reason != "" {
+		e.reason("Its size (%s): %s", decision.Reason, sentence(decision.Message))
 	}
 }
 

@@ -198,6 +198,16 @@ func TestProxyGroup(t *testing.T) {
 			proxies: `status: {conditions: [{type: Progressing, status: "True", reason: RollingOut, message: "edge-a is cordoned"}]}`,
 			want:    []string{"Last decision: edge-a is cordoned.", "needs 2 proxies", "after 3600 s", "With spec.update.transfer Enabled"},
 		},
+		"a group that scales": {
+			proxies: `spec: {scaling: {minReplicas: 1, maxReplicas: 4, playersPerProxy: 100}},
+status: {scaling: {desiredReplicas: 3, reason: CountsUnknown, message: the group keeps 3 proxies}}`,
+			want:    []string{"one proxy for every 100 players, at least 1 and at most 4", "(CountsUnknown)", "group keeps 3 proxies.", "Change spec.scaling"},
+			wantNot: []string{"spec.replicas"},
+		},
+		"a group that is limited to other groups": {
+			proxies: `spec: {routing: {allowedGroups: [arena]}}`,
+			want:    []string{"has a seat: none", "only these groups: arena"},
+		},
 	})
 }
 

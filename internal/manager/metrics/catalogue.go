@@ -100,7 +100,7 @@ var (
 			"remained at its deadline, and is interrupted if the pod stopped first.", roleLabel, outcomeLabel)
 
 	proxyPlayersMetric = perGroup(Gauge, "spawnery_proxygroup_players", "Players who are connected to the group's proxies.")
-	proxiesMetric      = perGroup(Gauge, "spawnery_proxygroup_desired_proxies", "The group's spec.replicas.")
+	proxiesMetric      = perGroup(Gauge, "spawnery_proxygroup_desired_proxies", "The group's spec.replicas, or the number that spec.scaling asks for.")
 	readyProxiesMetric = perGroup(Gauge, "spawnery_proxygroup_ready_proxies", "Proxies that accept players.")
 
 	playersMetric        = perGroup(Gauge, "spawnery_servergroup_players", "Players on the group's servers.")

@@ -132,7 +132,7 @@ func (c *Collector) collectProxyGroups(ctx context.Context, out output) error {
 		name := client.ObjectKeyFromObject(group)
 		out := out.forObject(name)
 		out.set(proxyPlayersMetric, valueOf(group.Status.ConnectedPlayers))
-		out.set(proxiesMetric, int64(group.Spec.Replicas))
+		out.set(proxiesMetric, int64(group.DesiredReplicas()))
 		out.set(readyProxiesMetric, valueOf(group.Status.ReadyReplicas))
 		out.setEach(peersMetric, peers, string(podspec.RoleProxy))
 		out.setEach(drainsMetric, c.Recorder.snapshot(groupKey{podspec.RoleProxy, name}).drains, string(podspec.RoleProxy))

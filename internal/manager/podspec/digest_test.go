@@ -315,11 +315,13 @@ func proxyFieldChanges() map[string]struct {
 	}{
 		"networkRef": {false, func(s *v1alpha1.ProxyGroupSpec) { s.NetworkRef.Name = "another" }},
 		"replicas":   {false, func(s *v1alpha1.ProxyGroupSpec) { s.Replicas += 3 }},
+		"scaling":    {false, func(s *v1alpha1.ProxyGroupSpec) { s.Scaling.MaxReplicas = 3 }},
 		"image":      {true, func(s *v1alpha1.ProxyGroupSpec) { s.Image += "changed" }},
 		"expose":     {false, func(s *v1alpha1.ProxyGroupSpec) { s.Expose.NodePort.Port = 31234 }},
 		"upstream":   {true, func(s *v1alpha1.ProxyGroupSpec) { s.Upstream.SecretRef.Name = "velocity" }},
 		"routing": {false, func(s *v1alpha1.ProxyGroupSpec) {
 			s.Routing.FallbackGroups, s.Routing.Strategy = []string{"changed"}, v1alpha1.RoutingAdaptive
+			s.Routing.AllowedGroups = []string{"changed"}
 		}},
 		"config": {false, func(s *v1alpha1.ProxyGroupSpec) {
 			s.Config.MOTD, s.Config.Favicon.Key = "changed", "changed.png"

@@ -3,7 +3,9 @@
 package sessions
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -26,6 +28,7 @@ const (
 
 // cloudRequests holds the /cloud requests of one proxy.
 type cloudRequests struct {
+	proxy   *proxy
 	log     requestLog[agentv1alpha1.CloudAnswer]
 	limiter *rate.Limiter
 }
@@ -40,7 +43,7 @@ func (r *cloudRequests) handle(request Request, queue *requestQueue, players *in
 		r.log[i].sent = false
 		return nil
 	}
-	response := validateCloudRequest(request.Cloud)
+	response := cmp.Or(validateCloudRequest(request.Cloud), r.proxy.scope().refuseCloud(request.Cloud))
 	switch {
 	case response != nil:
 	case r.log.pending() >= maxPendingRequests || !r.limiter.AllowN(now, 1):
@@ -112,9 +115,14 @@ func (s *Store) ListPlayers(request Request) *agentv1alpha1.CloudAnswer {
 	response := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
 	s.mu.RLock()
 	proxies := slices.Collect(s.index.connectedProxies(request.Proxy.network()))
+	allowed := s.scopeOf(request.Proxy)
 	s.mu.RUnlock()
 	for _, p := range proxies {
-		for _, entry := range p.roster.list(maxListedPlayers + 1 - len(response.Players)) {
+		limit := maxListedPlayers + 1 - len(response.Players)
+		if allowed.limited() {
+			limit = math.MaxInt
+		}
+		for _, entry := range allowed.filterPlayers(p.roster.list(limit)) {
 			if len(response.Players) == maxListedPlayers {
 				response.Detail = fmt.Sprintf("only the first %d players are listed", maxListedPlayers)
 				return response

@@ -102,7 +102,7 @@ func (s *Store) planConnect(request Request) (*pendingConnect, *agentv1alpha1.An
 	spec := request.Ask.GetConnect()
 	dir, to, from := s.networks[request.Pod.network()].directory, spec.GetTo(), request.Pod.Server.Name
 	if !dir.hasTarget(to) {
-		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("there is no server and no group %q in this network", to))
+		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, unknownTarget(to))
 	}
 	entry := s.index.findPlayer(request.Pod.network(), spec.GetPlayer())
 	// requester is nil if the pod was deleted in the meantime.
@@ -112,16 +112,28 @@ func (s *Store) planConnect(request Request) (*pendingConnect, *agentv1alpha1.An
 		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_DONE, "the player is already there")
 	case entry == nil || current != from:
 		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("player %s was not found on %s", describePlayer(spec.GetPlayer()), from))
-	case to == from:
-		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_REFUSED, "the player is already on "+from)
-	case !entry.proxy.supports(agentv1alpha1.CapabilityConnect):
-		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_REFUSED, entry.proxy.tooOldToMove())
+	}
+	if refusal := entry.proxy.refuseConnect(from, to); refusal != "" {
+		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_REFUSED, refusal)
 	}
 	pending := newConnect(entry, &agentv1alpha1.ConnectOrder{Id: string(request.Pod.UID) + "/" + request.Ask.GetId(), To: to})
 	if requester != nil {
 		requester.moves.add(pending.order, s.clock.Now())
 	}
 	return pending, nil
+}
+
+// refuseConnect says why the proxy cannot move a player between two servers, or returns "".
+func (p *proxy) refuseConnect(from, to string) string {
+	switch {
+	case to == from:
+		return "the player is already on " + from
+	case !p.supports(agentv1alpha1.CapabilityConnect):
+		return p.tooOldToMove()
+	case p.scope().excludes(to):
+		return fmt.Sprintf("the player joined through ProxyGroup %s, whose routing.allowedGroups do not include %s", p.pod.Group, to)
+	}
+	return ""
 }
 
 // tooOldToMove returns the message for a proxy that is too old for connect orders.

@@ -38,7 +38,8 @@ func (s *ProxySession) pickRules() *agentv1alpha1.ProxyOrder {
 		return nil
 	}
 	s.rules = wanted
-	return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_JoinRules{JoinRules: wanted}}
+	rules := s.scope.filterRules(wanted, s.proxy.scope().directory)
+	return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_JoinRules{JoinRules: rules}}
 }
 
 // ProxiesWithoutRules returns the sorted names of a network's connected proxies that are too old to

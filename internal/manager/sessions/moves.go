@@ -65,12 +65,12 @@ func (s *Store) planMoves(request Request) ([]*pendingConnect, *agentv1alpha1.Cl
 	spec := request.Cloud.GetMovePlayers()
 	dir := s.networks[request.Proxy.network()].directory
 	if !dir.hasTarget(spec.GetTo()) {
-		return nil, noMoveResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("there is no server and no group %q in this network", spec.GetTo()))
+		return nil, noMoveResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, unknownTarget(spec.GetTo()))
 	}
 	var moves []*pendingConnect
 	var alreadyThere bool
 	var outdated *proxy
-	for _, entry := range s.index.selectPlayers(request.Proxy.network(), spec) {
+	for _, entry := range s.visiblePlayers(request.Proxy, spec) {
 		switch {
 		case dir.matchesTarget(entry.serverName(), spec.GetTo()):
 			alreadyThere = true
@@ -97,6 +97,15 @@ func (s *Store) planMoves(request Request) ([]*pendingConnect, *agentv1alpha1.Cl
 
 func noMoveResponse(verdict agentv1alpha1.Verdict, detail string) *agentv1alpha1.CloudAnswer {
 	return &agentv1alpha1.CloudAnswer{Verdict: verdict, Detail: detail}
+}
+
+// visiblePlayers returns the selected players, except those that other proxies have on servers outside
+// the requester's scope.
+func (s *Store) visiblePlayers(requester ProxyPod, spec *agentv1alpha1.MovePlayers) []*rosterEntry {
+	allowed := s.scopeOf(requester)
+	return slices.DeleteFunc(s.index.selectPlayers(requester.network(), spec), func(entry *rosterEntry) bool {
+		return entry.proxy.pod.UID != requester.UID && allowed.hides(entry)
+	})
 }
 
 // selectPlayers returns the players that a request selects, on the connected proxies of a network.

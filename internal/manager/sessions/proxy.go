@@ -59,7 +59,11 @@ type MoveProgress struct {
 // proxy is the state of one proxy pod.
 type proxy struct {
 	peer
-	pod ProxyPod
+	store *Store
+	pod   ProxyPod
+	// hasAllowedGroups is true once SetAllowedGroups has set pod.AllowedGroups. scopeChanged is true
+	// if they have changed, or the players on servers outside them, and no session has noticed yet.
+	hasAllowedGroups, scopeChanged bool
 	// namespace is nil until the first session of the pod.
 	namespace *namespace
 	// report is the latest report without its roster, and arrivedAt is when it arrived.
@@ -89,10 +93,12 @@ type ProxySession struct {
 	directory directoryCursor
 	rules     *agentv1alpha1.JoinRules
 	queues    queueCursor
+	scope     scopeCursor
 	// outboxPosition is the position in the proxy's outbox up to which this session has read.
 	outboxPosition int
 	// toList are the rosters that Next must add to the order that was just picked.
-	toList []*proxyRoster
+	toList    []*proxyRoster
+	listScope scope
 }
 
 // peers yields the other connected proxies of the same network.
@@ -119,6 +125,10 @@ func (s *Store) OpenProxy(pod ProxyPod, hello *agentv1alpha1.Hello) *ProxySessio
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	session := &ProxySession{connection: s.newConnection(), proxy: s.getOrCreateProxy(pod.UID)}
+	if session.proxy.hasAllowedGroups {
+		// The pod may have been resolved before the latest change.
+		pod.AllowedGroups = session.proxy.pod.AllowedGroups
+	}
 	session.proxy.pod = pod
 	if session.proxy.namespace == nil {
 		s.index.addProxy(session.proxy)
@@ -135,9 +145,9 @@ func (s *Store) OpenProxy(pod ProxyPod, hello *agentv1alpha1.Hello) *ProxySessio
 func (s *Store) getOrCreateProxy(uid types.UID) *proxy {
 	found, ok := s.proxies[uid]
 	if !ok {
-		found = &proxy{peer: peer{since: s.clock.Now()}, waiting: map[string][]*nameList{}}
+		found = &proxy{peer: peer{since: s.clock.Now()}, store: s, waiting: map[string][]*nameList{}}
 		found.claims, found.relay = newLoginClaims(found), newRelayQueue(found)
-		found.cloud.limiter = rate.NewLimiter(rate.Every(cloudInterval), cloudBurst)
+		found.cloud = cloudRequests{proxy: found, limiter: rate.NewLimiter(rate.Every(cloudInterval), cloudBurst)}
 		s.proxies[uid] = found
 	}
 	return found
@@ -164,9 +174,9 @@ func (s *ProxySession) Next(ctx context.Context) (*agentv1alpha1.ProxyOrder, err
 	if result := order.GetErrandResult(); result != nil {
 		// A list of all players is long, so it is built without the store's lock.
 		for _, roster := range s.toList {
-			result.Roster = append(result.Roster, roster.list(math.MaxInt)...)
+			result.Roster = append(result.Roster, s.listScope.filterPlayers(roster.list(math.MaxInt))...)
 		}
-		s.toList = nil
+		s.toList, s.listScope = nil, scope{}
 	}
 	return order, err
 }
@@ -185,6 +195,7 @@ func (s *ProxySession) pick(now time.Time) (*agentv1alpha1.ProxyOrder, time.Dura
 		s.settings, s.resyncedAt = settings, now
 		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Settings{Settings: settings}}, 0
 	}
+	s.refreshScope()
 	if order := s.pickRules(); order != nil {
 		return order, 0
 	}
@@ -238,7 +249,9 @@ func (s *ProxySession) pickDirectory(now time.Time) (*agentv1alpha1.Directory, t
 	if wanted == nil {
 		return nil, ResyncInterval
 	}
+	before := s.directory.sent
 	order, wait := s.directory.advance(wanted, minDeltaInterval, now)
+	s.scope.filterDirectory(order, before)
 	if order.GetFull() && s.proxy.fullRevision == 0 {
 		s.proxy.fullRevision = wanted.revision
 		if s.proxy.hasDirectory() {

@@ -99,7 +99,7 @@ func (s *Store) handleProxyReport(from *proxy, report *agentv1alpha1.ProxyReport
 		at.recordDepartures(players, from.sampledAt, now)
 	}
 	s.transfers.record(from, update, now)
-	from.setWaiting(report.GetWaiting(), s.triggers)
+	from.setWaiting(from.scope().filterWaiting(report.GetWaiting()), s.triggers)
 	s.setServerNotes(from, report)
 	s.pruneStaleRosters(from.namespace, now)
 	s.triggers.forSecrets(from, before)

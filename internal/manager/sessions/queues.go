@@ -215,7 +215,7 @@ func (s *ProxySession) pickQueues(now time.Time) (*agentv1alpha1.ProxyOrder, tim
 func (all playerQueues) statesFor(p *proxy, dir *directory, now time.Time, allPositions bool) (*agentv1alpha1.Queues, bool) {
 	states, idle := &agentv1alpha1.Queues{}, true
 	for _, group := range dir.groups {
-		if group.GetMaxQueueLength() == 0 {
+		if group.GetMaxQueueLength() == 0 || !p.scope().hasGroup(group.GetName()) {
 			continue
 		}
 		state := &agentv1alpha1.QueueState{Group: group.GetName()}

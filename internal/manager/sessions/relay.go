@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -133,6 +134,9 @@ func (q *relayQueue) route(request *agentv1alpha1.Errand, players *index, now ti
 	case *agentv1alpha1.Errand_FindPlayer:
 		return q.toPlayer(request, body.FindPlayer.GetPlayer(), players, now)
 	case *agentv1alpha1.Errand_SendPlayer:
+		if to := body.SendPlayer.GetTo(); q.proxy.scope().excludes(strings.ToLower(to)) {
+			return relayFailure(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, unknownTarget(to))
+		}
 		return q.toPlayer(request, body.SendPlayer.GetPlayer(), players, now)
 	case *agentv1alpha1.Errand_DisconnectPlayer:
 		return q.toPlayer(request, body.DisconnectPlayer.GetPlayer(), players, now)
@@ -158,7 +162,7 @@ func (s *ProxySession) pickPlayerList(now time.Time) *agentv1alpha1.ProxyOrder {
 		return nil
 	}
 	result := &agentv1alpha1.ErrandResult{Id: queue.lists[0], Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
-	queue.lists = queue.lists[1:]
+	queue.lists, s.listScope = queue.lists[1:], s.proxy.scope()
 	for other := range s.proxy.peers {
 		if other.isFresh(now) {
 			s.toList = append(s.toList, &other.roster)
@@ -171,7 +175,7 @@ func (s *ProxySession) pickPlayerList(now time.Time) *agentv1alpha1.ProxyOrder {
 // That proxy can be the requester itself, if the player has just connected to it.
 func (q *relayQueue) toPlayer(request *agentv1alpha1.Errand, player *agentv1alpha1.Player, players *index, now time.Time) *agentv1alpha1.ErrandResult {
 	entry := players.findPlayer(q.proxy.pod.network(), player)
-	if entry == nil {
+	if entry == nil || q.proxy.scope().hides(entry) {
 		return relayFailure(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, "player "+describePlayer(player)+" was not found on any proxy")
 	}
 	holder := &entry.proxy.relay
@@ -218,7 +222,7 @@ func (q *relayQueue) toServers(wanted *agentv1alpha1.PluginPayload) *agentv1alph
 	carriers := map[*proxy][]string{}
 	for _, server := range slices.Compact(slices.Sorted(slices.Values(wanted.GetServers()))) {
 		at := q.proxy.namespace.places[server]
-		if at == nil {
+		if at == nil || !q.proxy.scope().hasServer(server) {
 			continue
 		}
 		if i := slices.IndexFunc(at.entries, func(e *rosterEntry) bool { return e.proxy.isPeerOf(q.proxy) && e.proxy.relay.accepts() }); i >= 0 {

@@ -47,6 +47,7 @@ func (s *Store) updateRoster(p *proxy, changes []rosterChange, now time.Time) ro
 	}
 	for at, change := range u.touched {
 		s.triggerForPlace(p, at, change)
+		p.noteServer(at.name)
 		s.index.expireIfUnused(at, now)
 	}
 	return u

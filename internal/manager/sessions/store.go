@@ -82,6 +82,8 @@ type ProxyPod struct {
 	Pod     types.NamespacedName
 	Group   string
 	Network string
+	// AllowedGroups is empty if the proxy may reach all groups.
+	AllowedGroups []string
 }
 
 func (p ProxyPod) network() types.NamespacedName {

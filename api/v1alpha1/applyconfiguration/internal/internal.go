@@ -1034,6 +1034,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: routing
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Routing
+    - name: scaling
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ProxyScaling
     - name: scheduling
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Scheduling
@@ -1069,6 +1072,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: readyReplicas
       type:
         scalar: numeric
+    - name: scaling
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ProxyScalingStatus
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ProxyProtocol
   map:
     fields:
@@ -1078,6 +1084,37 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: associative
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ProxyScaling
+  map:
+    fields:
+    - name: maxReplicas
+      type:
+        scalar: numeric
+    - name: minReplicas
+      type:
+        scalar: numeric
+      default: 1
+    - name: playersPerProxy
+      type:
+        scalar: numeric
+    - name: scaleDownStabilizationSeconds
+      type:
+        scalar: numeric
+      default: 300
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ProxyScalingReason
+  scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ProxyScalingStatus
+  map:
+    fields:
+    - name: desiredReplicas
+      type:
+        scalar: numeric
+    - name: message
+      type:
+        scalar: string
+    - name: reason
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ProxyScalingReason
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ProxyUpdate
   map:
     fields:
@@ -1232,6 +1269,12 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Routing
   map:
     fields:
+    - name: allowedGroups
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
     - name: fallbackGroups
       type:
         list:

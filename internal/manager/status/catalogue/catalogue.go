@@ -115,7 +115,7 @@ func proxyGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonPermissionDenied, "The operator lacks a permission. The message contains the API server's error."),
 	)
 	rows = append(rows, entries(kind, v1alpha1.ConditionAvailable,
-		isTrue(v1alpha1.ReasonMinimumReplicasReady, "The desired number of proxies is ready."),
+		isTrue(v1alpha1.ReasonMinimumReplicasReady, "The desired number of proxies is ready. With spec.scaling, minReplicas are enough."),
 		isFalse(v1alpha1.ReasonMinimumReplicasUnready, "Fewer proxies are ready than desired. The message gives the numbers."),
 	)...)
 	rows = append(rows, progressing(kind)...)
@@ -138,6 +138,7 @@ func proxyGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonConfigMapInvalid, "The proxies ignore a missing or invalid part of a ConfigMap. The message gives the ConfigMap, the key, the cause and a remedy."),
 		isFalse(v1alpha1.ReasonUpstreamSecretShared, "The upstream secret is or was the Network's forwarding secret, so the proxies refuse the logins that it signs."),
 	)...)
+	rows = append(rows, proxyLimits(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionLuckPermsConnected,
 		isTrue(v1alpha1.ReasonLuckPermsConnected, "The proxies get permissions and events from LuckPerms. The condition is absent unless the Network sets luckPerms."),
 		isFalse(v1alpha1.ReasonLuckPermsSecretInvalid, "The Secret in the Network's luckPerms is missing or invalid. Grants and denials from LuckPerms do not apply."),
@@ -149,6 +150,18 @@ func proxyGroupConditions() []Entry {
 	return append(rows, entries(kind, v1alpha1.ConditionClientAddressHidden,
 		isTrue(v1alpha1.ReasonClusterAddresses, "Servers see a node's IP address instead of the player's, so an IP ban affects all players."),
 		isFalse(v1alpha1.ReasonPlayerAddresses, "Servers see the players' real IP addresses."),
+	)...)
+}
+
+func proxyLimits(kind string) []Entry {
+	rows := entries(kind, v1alpha1.ConditionScalingLimited,
+		isTrue(v1alpha1.ReasonMaxReplicasReached, "The players need more proxies than scaling.maxReplicas allows. No player is refused because of that."),
+		isFalse(v1alpha1.ReasonWithinLimits, "The desired size is within scaling.maxReplicas. The condition is absent unless the group sets scaling."),
+	)
+	return append(rows, entries(kind, v1alpha1.ConditionRoutesAllowed,
+		isTrue(v1alpha1.ReasonRoutesAllowed, "The allowed groups exist and include all routes. The condition is absent unless the group sets routing.allowedGroups."),
+		isFalse(v1alpha1.ReasonRouteNotAllowed, "A fallback group or a group of a forced host is not allowed, so the proxies skip it. The message names it."),
+		isFalse(v1alpha1.ReasonAllowedGroupNotFound, "An allowed group does not exist in the Network. The message names it."),
 	)...)
 }
 

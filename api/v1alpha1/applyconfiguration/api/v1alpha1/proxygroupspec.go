@@ -15,8 +15,11 @@ import (
 type ProxyGroupSpecApplyConfiguration struct {
 	// networkRef names the Network that this group belongs to. It is immutable.
 	NetworkRef *NetworkReferenceApplyConfiguration `json:"networkRef,omitempty"`
-	// replicas is the desired number of proxies. Defaults to 1.
+	// replicas is the desired number of proxies. It is ignored if scaling is set. Defaults to 1.
 	Replicas *int32 `json:"replicas,omitempty"`
+	// scaling makes the number of proxies follow the number of their players. Scaling down
+	// disconnects no player. If unset, the group runs replicas proxies.
+	Scaling *ProxyScalingApplyConfiguration `json:"scaling,omitempty"`
 	// image is the container image of the proxies. Defaults to the operator's image, which includes
 	// the proxy.
 	Image *string `json:"image,omitempty"`
@@ -68,6 +71,14 @@ func (b *ProxyGroupSpecApplyConfiguration) WithNetworkRef(value *NetworkReferenc
 // If called multiple times, the Replicas field is set to the value of the last call.
 func (b *ProxyGroupSpecApplyConfiguration) WithReplicas(value int32) *ProxyGroupSpecApplyConfiguration {
 	b.Replicas = &value
+	return b
+}
+
+// WithScaling sets the Scaling field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Scaling field is set to the value of the last call.
+func (b *ProxyGroupSpecApplyConfiguration) WithScaling(value *ProxyScalingApplyConfiguration) *ProxyGroupSpecApplyConfiguration {
+	b.Scaling = value
 	return b
 }
 

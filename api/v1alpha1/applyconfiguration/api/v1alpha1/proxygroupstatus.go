@@ -16,6 +16,7 @@ import (
 type ProxyGroupStatusApplyConfiguration struct {
 	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
 	// StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
+	// ScalingLimited needs spec.scaling, and RoutesAllowed needs spec.routing.allowedGroups.
 	// Reconciling and Stalled are present only while they are True.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// observedGeneration is the generation of the spec that this status is based on.
@@ -24,6 +25,8 @@ type ProxyGroupStatusApplyConfiguration struct {
 	Phase *apiv1alpha1.GroupPhase `json:"phase,omitempty"`
 	// readyReplicas is the number of proxies that accept players.
 	ReadyReplicas *int32 `json:"readyReplicas,omitempty"`
+	// scaling is the latest decision about the number of proxies. It is unset without spec.scaling.
+	Scaling *ProxyScalingStatusApplyConfiguration `json:"scaling,omitempty"`
 	// address is the address that players connect to. It is unset while no proxy is reachable.
 	Address *string `json:"address,omitempty"`
 	// connectedPlayers is the number of players connected to the proxies of this group.
@@ -70,6 +73,14 @@ func (b *ProxyGroupStatusApplyConfiguration) WithPhase(value apiv1alpha1.GroupPh
 // If called multiple times, the ReadyReplicas field is set to the value of the last call.
 func (b *ProxyGroupStatusApplyConfiguration) WithReadyReplicas(value int32) *ProxyGroupStatusApplyConfiguration {
 	b.ReadyReplicas = &value
+	return b
+}
+
+// WithScaling sets the Scaling field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Scaling field is set to the value of the last call.
+func (b *ProxyGroupStatusApplyConfiguration) WithScaling(value *ProxyScalingStatusApplyConfiguration) *ProxyGroupStatusApplyConfiguration {
+	b.Scaling = value
 	return b
 }
 

@@ -22,6 +22,11 @@ type RoutingApplyConfiguration struct {
 	// takes precedence over wildcards, and a longer wildcard over a shorter wildcard. A group that
 	// does not exist is skipped and reported in the Accepted condition.
 	ForcedHosts []ForcedHostApplyConfiguration `json:"forcedHosts,omitempty"`
+	// allowedGroups limits the proxies to these groups. Their players cannot join or see any other
+	// group. Players who are on a group when it leaves the list stay until they move or are
+	// transferred. A change takes effect without a restart. The RoutesAllowed condition names unknown
+	// groups, and routes to groups outside the list. If unset, all groups are allowed.
+	AllowedGroups []string `json:"allowedGroups,omitempty"`
 	// strategy selects how a proxy picks a server within a group. Spread picks the server with the
 	// fewest players, counted across all proxies. Fill picks the fullest server that has a free
 	// playable seat, so that an Ephemeral group needs fewer servers. Adaptive spreads players over
@@ -59,6 +64,16 @@ func (b *RoutingApplyConfiguration) WithForcedHosts(values ...*ForcedHostApplyCo
 			panic("nil value passed to WithForcedHosts")
 		}
 		b.ForcedHosts = append(b.ForcedHosts, *values[i])
+	}
+	return b
+}
+
+// WithAllowedGroups adds the given value to the AllowedGroups field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the AllowedGroups field.
+func (b *RoutingApplyConfiguration) WithAllowedGroups(values ...string) *RoutingApplyConfiguration {
+	for i := range values {
+		b.AllowedGroups = append(b.AllowedGroups, values[i])
 	}
 	return b
 }
