@@ -72,6 +72,9 @@ const (
 	// ConditionRoutesAllowed indicates whether the groups in a ProxyGroup's routing.allowedGroups
 	// exist and include all of its routes. It is present only if that field is set.
 	ConditionRoutesAllowed = "RoutesAllowed"
+	// ConditionEntriesReady indicates whether Velocity can use all entries in a ProxyGroup's
+	// spec.upstream.entries.
+	ConditionEntriesReady = "EntriesReady"
 	// ConditionLuckPermsConnected indicates whether the proxies of a group get permissions from
 	// LuckPerms. It is present only if the Network sets luckPerms.
 	ConditionLuckPermsConnected = "LuckPermsConnected"
@@ -230,6 +233,13 @@ const ReasonBoostRefused = "BoostRefused"
 const (
 	ReasonPersistentOnly    = "PersistentOnly"
 	ReasonOrdinalOutOfRange = "OrdinalOutOfRange"
+)
+
+// Reasons of the EntriesReady condition. It also uses ReasonGroupNotFound, ReasonRouteNotAllowed and
+// ReasonProxiesOutdated.
+const (
+	ReasonPortsOpen   = "PortsOpen"
+	ReasonPortNotOpen = "PortNotOpen"
 )
 
 // Reasons of the LuckPermsConnected condition.

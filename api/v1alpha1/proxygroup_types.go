@@ -407,6 +407,7 @@ type ProxyGroupStatus struct {
 	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
 	// StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
 	// ScalingLimited needs spec.scaling, and RoutesAllowed needs spec.routing.allowedGroups.
+	// EntriesReady needs spec.upstream.entries.
 	// Reconciling and Stalled are present only while they are True.
 	//
 	// +optional

@@ -24,4 +24,43 @@ type Upstream struct {
 	// +kubebuilder:validation:items:MaxLength=43
 	// +kubebuilder:validation:items:XValidation:rule="isCIDR(self)",message="trustedCIDRs must be ranges of addresses such as 10.0.0.0/8"
 	TrustedCIDRs []string `json:"trustedCIDRs,omitempty"`
+
+	// entries let Velocity see groups as servers of their own. Each entry gets a port on the proxies
+	// and on the Service. A move to a listed group then goes through Velocity. A change restarts no
+	// proxy. The EntriesReady condition reports problems.
+	//
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:XValidation:rule="self.all(a, self.exists_one(b, a.port == b.port))",message="each entry needs a port of its own, because only the port tells which entry Velocity chose"
+	Entries []UpstreamEntry `json:"entries,omitempty"`
+}
+
+// UpstreamEntry is one line in the table "servers" of velocity.toml.
+type UpstreamEntry struct {
+	// name is the server's name in velocity.toml, in lower case.
+	//
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=40
+	// +kubebuilder:validation:Pattern=`^[a-z0-9][a-z0-9_-]*$`
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^(try|network-[0-9]+)$')",message="the names try and network-N are needed for Velocity's failover: choose another name"
+	Name string `json:"name,omitempty"`
+
+	// group names the ServerGroup or ExternalServer that a login on the port joins.
+	//
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=40
+	Group string `json:"group,omitempty"`
+
+	// port is the TCP port that Velocity connects to for this entry.
+	//
+	// +required
+	// +kubebuilder:validation:Minimum=1024
+	// +kubebuilder:validation:Maximum=65535
+	// +kubebuilder:validation:XValidation:rule="self != 25565 && self != 8080",message="the proxies use the ports 25565 and 8080 themselves: choose another port, such as 25601"
+	Port int32 `json:"port,omitempty"`
 }

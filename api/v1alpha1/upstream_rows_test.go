@@ -18,6 +18,24 @@ func upstreamRows() map[string]admissionRow {
 			reject: `spec: {upstream: {trustedCIDRs: [10.0.0.1]}}`,
 			want:   `spec.upstream.trustedCIDRs[0]: Invalid value: "10.0.0.1": trustedCIDRs must be ranges of addresses such as 10.0.0.0/8`,
 		},
+		"entries need different ports": {
+			base:   "upstream proxygroup",
+			accept: `spec: {upstream: {entries: [{name: lobby, group: hub, port: 25601}, {name: hub, group: hub, port: 25602}]}}`,
+			reject: `spec: {upstream: {entries: [{name: lobby, group: hub, port: 25601}, {name: pvp, group: pvp, port: 25601}]}}`,
+			want:   "spec.upstream.entries: Invalid value: each entry needs a port of its own, because only the port tells which entry Velocity chose",
+		},
+		"an entry cannot take a port of the proxy": {
+			base:   "upstream proxygroup",
+			accept: `spec: {upstream: {entries: [{name: lobby, group: hub, port: 25566}]}}`,
+			reject: `spec: {upstream: {entries: [{name: lobby, group: hub, port: 25565}]}}`,
+			want:   "spec.upstream.entries[0].port: Invalid value: 25565: the proxies use the ports 25565 and 8080 themselves: choose another port, such as 25601",
+		},
+		"an entry cannot take a name of the failover": {
+			base:   "upstream proxygroup",
+			accept: `spec: {upstream: {entries: [{name: network-a, group: hub, port: 25601}]}}`,
+			reject: `spec: {upstream: {entries: [{name: network-1, group: hub, port: 25601}]}}`,
+			want:   `spec.upstream.entries[0].name: Invalid value: "network-1": the names try and network-N are needed for Velocity's failover: choose another name`,
+		},
 		"upstream excludes the PROXY protocol": {
 			base:   "upstream proxygroup",
 			accept: `spec: {config: {rateLimits: {loginBurst: 5}}}`,

@@ -66,13 +66,16 @@ func (r *Reconciler) sendSettings(group *v1alpha1.ProxyGroup, observed observati
 	for _, target := range decided.uncordon {
 		cordoned[target.name] = false
 	}
-	targets := observed.transferTargets(cordoned)
+	targets, entries := observed.transferTargets(cordoned), observed.usableEntries(group)
 	for _, pod := range observed.pods {
 		settings := buildSettings(group, observed.Network)
 		settings.Withdrawn = cordoned[pod.Name]
 		if slices.Contains(decided.spared, pod.Name) {
 			// The proxy would otherwise warn its players of a disconnect that never comes.
 			settings.DrainSeconds = math.MaxInt32
+		}
+		if settings.Upstream != nil {
+			settings.Upstream.Entries = entries
 		}
 		settings.ClusterCidrs = observed.clusterCIDRs
 		if podspec.ProxyTransfer(group) == v1alpha1.TransferEnabled {
@@ -126,6 +129,13 @@ func (r *Reconciler) updateService(ctx context.Context, service, desired *corev1
 		patch := kube.MergePatch{"metadata": map[string]any{"uid": service.UID, "annotations": removals}}
 		if err := r.Client.Patch(ctx, service.DeepCopy(), patch, fieldOwner); err != nil {
 			return fmt.Errorf("remove annotations from service %s: %w", service.Name, err)
+		}
+	}
+	// An apply would not remove a port that was there when the Service was created.
+	if kept := withoutRemovedEntries(service.Spec.Ports, desired); len(kept) < len(service.Spec.Ports) {
+		patch := kube.MergePatch{"metadata": map[string]any{"uid": service.UID}, "spec": map[string]any{"ports": kept}}
+		if err := r.Client.Patch(ctx, service.DeepCopy(), patch, fieldOwner); err != nil {
+			return fmt.Errorf("remove ports from service %s: %w", service.Name, err)
 		}
 	}
 	if equality.Semantic.DeepDerivative(desired.Spec, service.Spec) && equality.Semantic.DeepDerivative(desired.Annotations, service.Annotations) {

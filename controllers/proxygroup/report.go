@@ -47,6 +47,7 @@ func (r *Reconciler) report(
 	reportNodes(conditions, observed)
 	reportAddresses(conditions, group, observed)
 	reportConfig(conditions, group, observed)
+	reportEntries(conditions, group, observed)
 	reportLuckPerms(conditions, group, observed)
 	reportAllowedGroups(conditions, &group.Spec.Routing, observed.groups)
 	scaling := reportScaling(conditions, group, decided.size)

@@ -26,6 +26,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/simulate"
 	"github.com/spawnery/spawnery-operator/internal/cli/status"
 	"github.com/spawnery/spawnery-operator/internal/cli/uninstall"
+	"github.com/spawnery/spawnery-operator/internal/cli/velocity"
 	"github.com/spawnery/spawnery-operator/internal/cli/version"
 	"github.com/spawnery/spawnery-operator/internal/cli/why"
 )
@@ -59,6 +60,7 @@ func NewCommand() *cobra.Command {
 	addGroup(root, "Set up:",
 		scaffold.NewCommand(),
 		playerlists.NewCommand(connection),
+		velocity.NewCommand(connection),
 		simulate.NewCommand(),
 		uninstall.NewCommand(connection),
 	)

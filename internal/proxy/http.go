@@ -27,7 +27,7 @@ func (p *Proxy) ready() error {
 	if p.drainer.Cordoned() {
 		return errors.New("withdrawn")
 	}
-	return nil
+	return p.front.Entries.CheckTried(p.store.View())
 }
 
 // writeOK answers a probe. A write error only means that the client has disconnected.

@@ -6,7 +6,7 @@
 //
 //	accept    front.Server         → guard, front/serverlist
 //	               ↓
-//	log in    front.Identifier     → login, login/keyring, fleet.Handovers
+//	log in    front.Identifier     → login, login/keyring, fleet.Handovers, fleet.Switches
 //	               ↓
 //	admit     admission.Admission  → access, fleet.Roster, fleet.Manager
 //	               ↓
@@ -146,6 +146,7 @@ func (p *Proxy) channelConfig() channel.Config {
 		agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
 		agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityJoinRules,
 		agentv1alpha1.CapabilityAddressBans, agentv1alpha1.CapabilityQueues, agentv1alpha1.CapabilitySleep,
+		agentv1alpha1.CapabilityEntries,
 	}
 	if p.keys.HasTicketKey() {
 		config.Capabilities = append(config.Capabilities, agentv1alpha1.CapabilityTicketKey)
@@ -164,6 +165,6 @@ func (p *Proxy) report() *agentv1alpha1.ProxyMessage {
 	report.DirectoryRevision = p.store.Revision()
 	report.Withdrawn = p.drainer.Cordoned()
 	report.LuckPerms = p.luckPerms.Status()
-	report.ConfigProblems = slices.Concat(p.keys.Problems(), p.configMaps.Content().Problems)
+	report.ConfigProblems = slices.Concat(p.keys.Problems(), p.front.Entries.Problems(), p.configMaps.Content().Problems)
 	return &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: report}}
 }

@@ -33,7 +33,8 @@ import (
 // field to.
 type loadBalancer struct {
 	net.Listener
-	to atomic.Pointer[Proxy]
+	to   atomic.Pointer[Proxy]
+	open atomic.Int32 // connections
 }
 
 func (n *network) newLoadBalancer(to *Proxy) *loadBalancer {
@@ -47,15 +48,20 @@ func (n *network) newLoadBalancer(to *Proxy) *loadBalancer {
 			if err != nil {
 				return
 			}
-			go b.forward(from)
+			b.open.Add(1)
+			go func() {
+				defer b.open.Add(-1)
+				pipe(from, b.to.Load().address())
+			}()
 		}
 	}()
 	return b
 }
 
-func (b *loadBalancer) forward(from net.Conn) {
+// pipe connects from to an address until both sides have closed.
+func pipe(from net.Conn, address string) {
 	defer from.Close()
-	to, err := net.Dial("tcp", b.to.Load().address())
+	to, err := net.Dial("tcp", address)
 	if err != nil {
 		return
 	}

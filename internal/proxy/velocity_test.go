@@ -33,12 +33,14 @@ player-info-forwarding-mode = "modern"
 forwarding-secret-file = "forwarding.secret"
 ping-passthrough = "ALL"
 [servers]
+%[3]s
 a = "%[2]s"
 b = "%[2]s"
 c = "%[2]s"
 d = "%[2]s"
-try = ["a", "b", "c", "d"]
+try = [%[4]s"a", "b", "c", "d"]
 [forced-hosts]
+"smp.example.org" = [%[5]s"a", "b", "c", "d"]
 [advanced]
 login-ratelimit = 0
 [query]
@@ -55,11 +57,30 @@ type realVelocity struct {
 
 func startRealVelocity(t *testing.T, secret string) *realVelocity {
 	t.Helper()
+	command := velocityCommand(t)
+	return runVelocity(t, command, behindVelocity(newSerialNetwork(t)), secret, nil)
+}
+
+func velocityCommand(t *testing.T) []string {
+	t.Helper()
 	command := strings.Fields(os.Getenv(velocityVariable))
 	if len(command) == 0 {
 		t.Skip(velocityVariable + " is not set")
 	}
-	v := &realVelocity{upstreamNetwork: behindVelocity(newSerialNetwork(t))}
+	return command
+}
+
+// runVelocity starts Velocity. servers is optional. It holds further addresses by name, and its "hub"
+// starts the try list. Its "survival" starts the list of the forced host smp.example.org.
+func runVelocity(t *testing.T, command []string, u *upstreamNetwork, secret string, servers map[string]string) *realVelocity {
+	t.Helper()
+	v := &realVelocity{upstreamNetwork: u}
+	var lines strings.Builder
+	first, forced := "", ""
+	for name, address := range servers {
+		fmt.Fprintf(&lines, "%s = %q\n", name, address)
+		first, forced = `"hub", `, `"survival", `
+	}
 	v.sessions, _ = v.startSessionServer()
 	free := listen(t)
 	v.address = free.Addr().String()
@@ -70,7 +91,7 @@ func startRealVelocity(t *testing.T, secret string) *realVelocity {
 	}
 	v.writeFile(filepath.Join(dir, "plugins/bStats/config.txt"), "enabled=false\nserver-uuid=00000000-0000-0000-0000-000000000000\n")
 	v.writeFile(filepath.Join(dir, "forwarding.secret"), secret)
-	v.writeFile(filepath.Join(dir, "velocity.toml"), fmt.Sprintf(velocityConfig, v.address, v.service.Addr()))
+	v.writeFile(filepath.Join(dir, "velocity.toml"), fmt.Sprintf(velocityConfig, v.address, v.service.Addr(), &lines, first, forced))
 	cmd := exec.CommandContext(v.ctx, command[0], command[1:]...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, t.Output(), t.Output()
 	cmd.Env = append(os.Environ(), "JAVA_TOOL_OPTIONS=-Dmojang.sessionserver="+v.sessions.URL()+"/session/minecraft/hasJoined")
@@ -89,7 +110,9 @@ func startRealVelocity(t *testing.T, secret string) *realVelocity {
 func (v *realVelocity) connectPlayer(name string, changes ...func(*mctest.BotSettings)) *mctest.Bot {
 	profile := protocol.Profile{Name: name, ID: protocol.OfflineUUID("online " + name), Properties: ada.Properties}
 	return v.connect(v.current(), name, append(changes, withAccount(v.sessions, profile), func(s *mctest.BotSettings) {
-		s.Address, s.Protocol, s.Moves = v.address, velocityProtocol, 50
+		if s.Address, s.Protocol = v.address, velocityProtocol; s.Moves == 0 {
+			s.Moves = 50
+		}
 	})...)
 }
 

@@ -70,12 +70,13 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 		OnChange: p.manager.RequestReport, ReportForwarding: p.forwarding.Record,
 	}
 	if p.keys.BehindUpstream() {
-		players.Handovers = identifier.Handovers
+		players.Handovers, players.ManagerConnected = identifier.Handovers, p.manager.Connected
 	}
 	p.front = &front.Server{
 		Listener: config.Listener, Gate: gate, Identifier: identifier, Admission: p.wireAdmission(), Roster: p.roster,
 		Players: players, OnLeave: console.Subscribers.Remove,
 		Store: p.store, ConfigMaps: configMaps, Metrics: p.metrics, Clock: config.Clock, Log: log,
+		Entries: front.EntryPorts{OnChange: p.manager.RequestReport},
 	}
 	return p, nil
 }
@@ -152,7 +153,8 @@ func (p *Proxy) wireLogin() (*front.Identifier, error) {
 	handler, err := login.NewHandler(protocols, sessions, p.keys.Tickets, localize)
 	return &front.Identifier{
 		Login: handler, Sessions: sessions, Keys: p.keys, Handovers: fleet.NewHandovers(p.manager, clk),
-		Rates: front.NewRateLimiters(clk), Origins: &front.Origins{Clock: clk}, Cordoned: p.drainer.Cordoned, Store: p.store, Metrics: p.metrics,
+		Switches: fleet.Switches{Roster: p.roster, Manager: p.manager},
+		Rates:    front.NewRateLimiters(clk), Origins: &front.Origins{Clock: clk}, Cordoned: p.drainer.Cordoned, Store: p.store, Metrics: p.metrics,
 	}, err
 }
 

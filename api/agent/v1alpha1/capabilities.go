@@ -41,6 +41,9 @@ const (
 	CapabilityQueues = "queues"
 	// CapabilityHandovers means that a manager accepts PutHandover and TakeHandover.
 	CapabilityHandovers = "handovers"
+	// CapabilityEntries means that a proxy opens the ports in Upstream.entries, and answers an
+	// UpstreamSwitch.
+	CapabilityEntries = "entries"
 	// CapabilityRosterDeltas means that a manager accepts RosterDelta, or that a proxy accepts
 	// ResendRoster.
 	CapabilityRosterDeltas = "roster-deltas"

@@ -28,6 +28,8 @@ spec:
     secretRef:
       name: velocity
     trustedCIDRs: [10.0.0.0/8] # replace with your cluster's pod range
+    entries: # the groups that Velocity sees as servers
+    - {name: lobby, group: hub, port: 25601}
   routing:
     fallbackGroups: [hub]
 ---
@@ -46,9 +48,10 @@ data:
     player-info-forwarding-mode = "modern"
     forwarding-secret-file = "/etc/velocity/secret"
 
-    # All entries lead to the same Service. Velocity needs a next entry to reconnect a player.
-    # A player who waits in a queue without a server uses one entry for each proxy that is replaced.
+    # kubectl spawnery velocity inner prints this table and the next.
+    # Velocity needs network-1 to network-10 to reconnect players when a proxy is replaced.
     [servers]
+    lobby = "inner-proxy:25601"
     network-1 = "inner-proxy:25565"
     network-2 = "inner-proxy:25565"
     network-3 = "inner-proxy:25565"
@@ -60,11 +63,11 @@ data:
     network-9 = "inner-proxy:25565"
     network-10 = "inner-proxy:25565"
     try = [
-      "network-1", "network-2", "network-3", "network-4", "network-5",
+      "lobby", "network-1", "network-2", "network-3", "network-4", "network-5",
       "network-6", "network-7", "network-8", "network-9", "network-10",
     ]
 
-    # Keep this table empty, and use the ProxyGroup's routing.forcedHosts.
+    # A list in this table replaces try, so it needs network-1 to network-10 too.
     [forced-hosts]
 
     [advanced]

@@ -28,6 +28,7 @@ var checks = []struct {
 	{"quotas", perNamespace(checkQuotas), "No quota refuses the next pod of a group."},
 	{"pod-security", perNamespace(checkAdmission), "The API server admits the pods of every group."},
 	{"addresses", perNamespace(checkAddresses), "Every ProxyGroup has a Service and an address."},
+	{"velocity", checkVelocity, "velocity.toml leads to the proxies and to each entry."},
 	{"versions", checkVersions, "Kubernetes, the manager, the plugin, agents and proxies are compatible."},
 }
 
@@ -35,6 +36,9 @@ var checks = []struct {
 func Diagnose(facts *Facts) Diagnosis {
 	var diagnosis Diagnosis
 	for _, check := range checks {
+		if check.name == "velocity" && !facts.usesVelocity() {
+			continue
+		}
 		var found findings
 		check.run(facts, &found)
 		if len(found) == 0 {
@@ -60,9 +64,10 @@ func perNamespace(check func(*Facts, *Namespace, *findings)) func(*Facts, *findi
 // NewCommand returns the doctor command.
 func NewCommand(connection *cluster.Connection) *cobra.Command {
 	var allNamespaces bool
+	var velocityConfig string
 	var format terminal.Format
 	cmd := &cobra.Command{
-		Use:   "doctor [-n NAMESPACE | -A]",
+		Use:   "doctor [-n NAMESPACE | -A] [--velocity-config FILE]",
 		Short: "Check the installation and say what to do about each problem",
 		Long: "Checks the CRDs, the manager and its roles, certificates, images, storage classes, quotas,\n" +
 			"Pod Security, Service addresses and versions. It changes nothing and reads no Secret.\n" +
@@ -71,10 +76,15 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Args:              cluster.Arguments(),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: connection.Run(func(cmd *cobra.Command, client *cluster.Client, _ []string) error {
+			config, err := readVelocityConfig(velocityConfig, cmd.InOrStdin())
+			if err != nil {
+				return err
+			}
 			facts, err := Gather(cmd.Context(), client, allNamespaces)
 			if err != nil {
 				return err
 			}
+			facts.Velocity = config
 			diagnosis, out := Diagnose(facts), cmd.OutOrStdout()
 			hints := cluster.HintsOf(cmd.Flags())
 			for i := range diagnosis.Findings {
@@ -89,6 +99,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		}),
 	}
 	cmd.Flags().BoolVarP(&allNamespaces, "all-namespaces", "A", false, "check the networks of all namespaces")
+	cmd.Flags().StringVar(&velocityConfig, "velocity-config", "", "compare this velocity.toml with the ProxyGroups; - is the standard input")
 	format.AddFlag(cmd)
 	return cmd
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
+	"github.com/spawnery/spawnery-operator/internal/cli/velocity"
 	"github.com/spawnery/spawnery-operator/internal/cli/version"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -34,6 +35,8 @@ type Facts struct {
 	Namespaces     []*Namespace
 	NamespacesGap  installation.Gap
 	StorageClasses installation.Many[storagev1.StorageClass]
+	// Velocity is the file that the caller has named, or nil.
+	Velocity *velocity.Config
 }
 
 // CRD is a CRD as the plugin knows it and as it is installed.

@@ -4,6 +4,7 @@ package podspec
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -15,6 +16,9 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
+
+// EntryPortPrefix starts the name of each Service port that belongs to an entry of spec.upstream.
+const EntryPortPrefix = "entry-"
 
 // BuildService builds the Service of a ProxyGroup.
 func BuildService(group *v1alpha1.ProxyGroup) *corev1.Service {
@@ -32,6 +36,12 @@ func BuildService(group *v1alpha1.ProxyGroup) *corev1.Service {
 				TargetPort: intstr.FromInt32(ProxyPort),
 			}},
 		},
+	}
+	// The target is a number, because the pods declare no such port. A new entry would replace them.
+	for _, entry := range group.Spec.Upstream.Entries {
+		service.Spec.Ports = append(service.Spec.Ports, corev1.ServicePort{
+			Name: fmt.Sprint(EntryPortPrefix, entry.Port), Protocol: corev1.ProtocolTCP, Port: entry.Port, TargetPort: intstr.FromInt32(entry.Port),
+		})
 	}
 	applyExpose(&service.Spec, group.Spec.Expose)
 	// If ipFamilyPolicy is unset, the API server keeps the value that an existing Service has

@@ -16,6 +16,7 @@ func TestProxyBehindUpstreamNeedsItsSecretAndFlag(t *testing.T) {
 	group.Spec.Upstream.SecretRef.Name = "velocity"
 	before := podspec.ProxyDigest(podspec.ResolveProxy(network, group))
 	group.Spec.Upstream.TrustedCIDRs = []string{"10.0.0.0/8"}
+	group.Spec.Upstream.Entries = []v1alpha1.UpstreamEntry{{Name: "lobby", Group: "hub", Port: 25601}}
 	pod := podspec.BuildProxyPod(podspec.ResolveProxy(network, group), podspec.ProxyRuntime{Group: group})
 	compare(t, before, pod.Annotations[podspec.AnnotationPodHash])
 	compare(t, &corev1.SecretVolumeSource{SecretName: "velocity", DefaultMode: new(int32(0o444))}, pod.Spec.Volumes[len(pod.Spec.Volumes)-1].Secret)

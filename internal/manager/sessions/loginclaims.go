@@ -39,6 +39,8 @@ type loginClaim struct {
 	at         time.Time
 	// evictions are the orders that this claim still waits for.
 	evictions []*eviction
+	// handover is the older session's response to a switch of the upstream proxy.
+	handover *agentv1alpha1.Handover
 	// response is nil until the claim is resolved.
 	response *agentv1alpha1.NewcomerAnswer
 }
@@ -148,7 +150,7 @@ func (c *loginClaims) handle(request *agentv1alpha1.Newcomer, now time.Time) err
 		}
 		claim.evictions = append(claim.evictions, &eviction{proxy: other, deadline: now.Add(other.responseTimeoutFor(claim, now))})
 		other.send(&agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_MakeWay{MakeWay: &agentv1alpha1.MakeWay{
-			Id: claim.orderID(), Player: claim.player, Precedence: claim.precedence,
+			Id: claim.orderID(), Player: claim.player, Precedence: claim.precedence, UpstreamSwitch: request.GetUpstreamSwitch(),
 		}}}, claim, now)
 	}
 	claim.grantIfReady(now)
@@ -198,7 +200,7 @@ func (c *loginClaim) grantIfReady(now time.Time) {
 
 // resolve sets and sends the response to a claim.
 func (c *loginClaim) resolve(way agentv1alpha1.Way, name string, now time.Time) {
-	c.response, c.evictions = &agentv1alpha1.NewcomerAnswer{Id: c.id, Way: way, Name: name}, nil
+	c.response, c.evictions = &agentv1alpha1.NewcomerAnswer{Id: c.id, Way: way, Name: name, Handover: c.handover}, nil
 	c.proxy.claims.removePending(c)
 	c.sendResponse(now)
 }
@@ -227,6 +229,7 @@ func (c *loginClaims) handleEvictionResult(result *agentv1alpha1.MakeWayResult, 
 		}
 		claimant.notify()
 	case agentv1alpha1.Way_WAY_TAKEN:
+		claim.handover = result.GetHandover()
 		claim.resolve(agentv1alpha1.Way_WAY_TAKEN, result.GetName(), now)
 	case agentv1alpha1.Way_WAY_UNSPECIFIED, agentv1alpha1.Way_WAY_FREE, agentv1alpha1.Way_WAY_OVERTAKEN:
 		claim.removeEviction(from, now)

@@ -82,15 +82,29 @@ func (s *Store) ForwardingProblem(server types.NamespacedName) agentv1alpha1.For
 }
 
 // NetworkPlayers counts the authenticated players on all proxies of a network that have a fresh
-// report.
+// report. A player who is changing proxies can be in two reports, and is counted once.
 func (s *Store) NetworkPlayers(network types.NamespacedName) int {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	players, now := 0, s.clock.Now()
-	for _, p := range s.index.proxiesIn(network.Namespace) {
-		if p.pod.Network == network.Name && p.isFresh(now) {
+	ns, now := s.index.namespaces[network.Namespace], s.clock.Now()
+	if ns == nil {
+		return 0
+	}
+	counts := func(p *proxy) bool { return p.pod.Network == network.Name && p.isFresh(now) }
+	players := 0
+	for _, p := range ns.proxies {
+		if counts(p) {
 			players += p.roster.size()
 		}
+	}
+	for pl := range ns.shared {
+		reports := 0
+		for entry := pl.entries; entry != nil; entry = entry.next {
+			if counts(entry.proxy) {
+				reports++
+			}
+		}
+		players -= max(0, reports-1)
 	}
 	return players
 }

@@ -31,8 +31,10 @@ func TestProxyReportsAreSummed(t *testing.T) {
 		Waiting: []*agentv1alpha1.WaitingPlayers{{Group: "game", Players: 2}, {Group: "lobby", Players: -4}},
 		Moves:   []*agentv1alpha1.MoveProgress{{Server: "lobby-a", Remaining: 2, WithoutSeat: 1}},
 	})
+	others := []*agentv1alpha1.RosterEntry{steveOn("lobby-a", "lobby-a"), steveOn("", "game-a")}
+	others[0].Player.Name, others[1].Player.Name = "Ada", "Ben"
 	f.proxyReport(second, &agentv1alpha1.ProxyReport{
-		Roster:             []*agentv1alpha1.RosterEntry{steveOn("lobby-a", "lobby-a"), steveOn("", "game-a")},
+		Roster:             others,
 		Waiting:            []*agentv1alpha1.WaitingPlayers{{Group: "game", Players: 1}},
 		Moves:              []*agentv1alpha1.MoveProgress{{Server: "lobby-a", Remaining: 1}},
 		ForwardingProblems: []*agentv1alpha1.ForwardingProblem{{Server: "game-a", State: agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_ACTIVE}},
@@ -115,7 +117,7 @@ func TestReconnectedPlayersArePrunedFromStaleRoster(t *testing.T) {
 		do            func()
 		a, b, players int
 	}{
-		{"the roster of a connected proxy counts in full", func() { f.proxyReport(second, back) }, 3, 1, 4},
+		{"a player in two rosters counts on both servers, and once in the network", func() { f.proxyReport(second, back) }, 3, 1, 3},
 		{"reconnected players are pruned when the proxy disconnects", func() { first.Close() }, 1, 1, 2},
 		{"players who reconnect later are pruned too", func() {
 			back.Roster = append(back.Roster, entry("Eve", "lobby-b"))

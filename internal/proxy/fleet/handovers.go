@@ -74,6 +74,11 @@ func (h *Handovers) Take(ctx context.Context, id uuid.UUID) (*ticket.Ticket, *pr
 	if err != nil {
 		content = own
 	}
+	return openHandover(ctx, content)
+}
+
+// openHandover returns the session to continue, or the reason for a refusal. content may be nil.
+func openHandover(ctx context.Context, content *agentv1alpha1.Handover) (*ticket.Ticket, *protocol.Text) {
 	if content == nil {
 		return nil, nil
 	}

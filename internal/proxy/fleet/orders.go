@@ -83,6 +83,10 @@ func (o *Orders) handleEviction(ctx context.Context, order *agentv1alpha1.MakeWa
 	go func() {
 		ctx, cancel := context.WithTimeout(ctx, EvictionTimeout)
 		defer cancel()
+		if order.GetUpstreamSwitch() != nil {
+			send(switchResult(order.GetId(), offerSwitch(ctx, older, order.GetPlayer(), order.GetUpstreamSwitch())))
+			return
+		}
 		if !o.Roster.Evict(ctx, older, order.GetPrecedence()) {
 			respond(agentv1alpha1.Way_WAY_TAKEN, older.Profile().Name)
 			return

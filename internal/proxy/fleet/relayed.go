@@ -134,7 +134,11 @@ func (o *Orders) tell(body *agentv1alpha1.TellPlayers) error {
 
 // SendPlayer moves a player of this proxy to a server or group, for a plugin. If the switch is
 // refused, it shows the reason in the player's chat. A wait for a sleeping group counts as success.
+// So does an unknown name behind Velocity, which may know it.
 func SendPlayer(ctx context.Context, p *player.Player, to string) error {
+	if p.ConnectUpstream(to) {
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, ConnectTimeout)
 	defer cancel()
 	err := p.Switch(ctx, strings.ToLower(to))

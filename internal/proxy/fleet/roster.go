@@ -36,6 +36,10 @@ func NewRoster() *Roster {
 // ended. If the new login's identity is not proven, the older session is kept as long as its client
 // responds. Otherwise any client could disconnect any player.
 func (r *Roster) Evict(ctx context.Context, older *player.Player, rule agentv1alpha1.Precedence) bool {
+	if older.EndsByItself(ctx) {
+		r.Remove(older)
+		return true
+	}
 	if rule != agentv1alpha1.Precedence_PRECEDENCE_NEWEST_WINS && !older.Leaving() && older.Alive(ctx) {
 		return false
 	}

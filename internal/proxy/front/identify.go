@@ -32,6 +32,7 @@ type Identifier struct {
 	Sessions  *login.SessionServer
 	Keys      *keyring.Keyring
 	Handovers *fleet.Handovers
+	Switches  fleet.Switches
 	Rates     RateLimiters
 	Origins   *Origins
 	// Cordoned reports whether the proxy is being replaced.
@@ -115,8 +116,8 @@ func (i *Identifier) identifyDirect(ctx context.Context, in *incoming, mode logi
 }
 
 // identifyForwarded takes the player from the upstream proxy, and sets in.from to the player's own
-// address. If the player was disconnected a moment ago, it continues that session or repeats the
-// reason.
+// address. If the player was disconnected a moment ago or is switching entries, it continues that
+// session or gives the reason against it.
 func (i *Identifier) identifyForwarded(ctx context.Context, in *incoming) (*login.Client, error) {
 	if !i.isUpstream(in.from) {
 		return nil, i.Login.RejectUpstream(in.packets, in.handshake.Protocol, messages.Text(messages.UpstreamUntrusted, protocol.Plain(in.from.String())))
@@ -125,13 +126,16 @@ func (i *Identifier) identifyForwarded(ctx context.Context, in *incoming) (*logi
 	if err != nil {
 		return nil, err
 	}
-	in.from = from
+	in.from, client.EntryPort = from, in.entryPort
 	i.Origins.count(from, i.Store.Settings().GetClusterCidrs())
 	if !in.permit.Reassign(from) {
 		i.Metrics.CountRefusal(metrics.LimitConnections)
 		return nil, i.reject(in, messages.Text(messages.LoginQueue), login.ErrAddressLimit)
 	}
 	continued, refusal := i.Handovers.Take(ctx, client.Profile.ID)
+	if upstream := i.Store.Settings().GetUpstream(); continued == nil && refusal == nil && len(upstream.GetEntries()) > 0 {
+		continued, refusal = i.Switches.Offer(ctx, client.Profile, &agentv1alpha1.UpstreamSwitch{Group: upstream.GroupAt(in.entryPort), Address: from.String()})
+	}
 	switch {
 	case refusal != nil:
 		return nil, login.Reject(in.packets, in.handshake.Protocol, *refusal, nil)

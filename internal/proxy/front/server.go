@@ -58,18 +58,30 @@ type Server struct {
 	Store      *directory.Store
 	ConfigMaps *configmaps.Reader
 	Metrics    *metrics.Metrics
-	Clock      clock.Clock
+	Clock      clock.WithTicker
 	Log        logr.Logger
+	// Entries holds the further ports of an upstream proxy.
+	Entries EntryPorts
 }
 
 // Serve accepts connections until ctx ends, and returns when all of them are closed.
 func (s *Server) Serve(ctx context.Context) error {
-	stop := context.AfterFunc(ctx, func() { s.Listener.Close() })
-	defer stop()
 	var connections sync.WaitGroup
 	defer connections.Wait()
+	if s.Identifier.Keys.BehindUpstream() {
+		following, stop := context.WithCancel(ctx)
+		defer stop()
+		connections.Go(func() { s.followEntries(following, &connections) })
+	}
+	return s.accept(ctx, s.Listener, 0, &connections)
+}
+
+// accept serves a listener until it is closed or ctx ends. entryPort is 0 for the main port.
+func (s *Server) accept(ctx context.Context, listener net.Listener, entryPort int32, connections *sync.WaitGroup) error {
+	stop := context.AfterFunc(ctx, func() { listener.Close() })
+	defer stop()
 	for {
-		nc, err := s.Listener.Accept()
+		nc, err := listener.Accept()
 		switch {
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
@@ -83,7 +95,7 @@ func (s *Server) Serve(ctx context.Context) error {
 		connections.Go(func() {
 			// Run the session in a new goroutine. The login has grown this goroutine's stack, and
 			// that memory would otherwise stay allocated for hours.
-			if run := s.handle(ctx, nc); run != nil {
+			if run := s.handle(ctx, nc, entryPort); run != nil {
 				connections.Go(run)
 			}
 		})
@@ -92,7 +104,7 @@ func (s *Server) Serve(ctx context.Context) error {
 
 // handle serves a connection until it ends or a player has logged in. After a login it returns the
 // function that runs the player's session.
-func (s *Server) handle(ctx context.Context, nc net.Conn) func() {
+func (s *Server) handle(ctx context.Context, nc net.Conn, entryPort int32) func() {
 	nc, from := s.resolveClient(nc)
 	if nc == nil {
 		return nil
@@ -109,7 +121,7 @@ func (s *Server) handle(ctx context.Context, nc net.Conn) func() {
 	}
 	conn := guard.NewConn(nc, s.Clock)
 	conn.CountTraffic(&s.Metrics.ClientTraffic)
-	p, err := s.handleHandshake(ctx, &incoming{conn: conn, packets: protocol.NewClientConn(conn), from: from, permit: pass})
+	p, err := s.handleHandshake(ctx, &incoming{conn: conn, packets: protocol.NewClientConn(conn), from: from, permit: pass, entryPort: entryPort})
 	if p != nil {
 		pass.MarkProven()
 		return func() {
@@ -192,6 +204,8 @@ type incoming struct {
 	packets *protocol.Conn
 	from    netip.Addr
 	permit  *guard.Permit
+	// entryPort is 0 for the main port.
+	entryPort int32
 	// handshake is set once it is read.
 	handshake protocol.Handshake
 }
@@ -210,7 +224,12 @@ func (s *Server) handleHandshake(ctx context.Context, in *incoming) (*player.Pla
 			return nil, err
 		}
 		s.Metrics.StatusRequests.Inc()
-		return nil, serverlist.Serve(in.packets, s.ConfigMaps.Content().Protocols, handshake.Protocol, func() serverlist.Info { return s.ServerListEntry(handshake.CleanHost()) })
+		return nil, serverlist.Serve(in.packets, s.ConfigMaps.Content().Protocols, handshake.Protocol, func() serverlist.Info {
+			if group := s.Store.Settings().GetUpstream().GroupAt(in.entryPort); group != "" {
+				return s.groupListEntry(group)
+			}
+			return s.ServerListEntry(handshake.CleanHost())
+		})
 	}
 	in.handshake = handshake
 	p, err := s.logIn(ctx, in)
@@ -233,6 +252,13 @@ func (s *Server) logIn(ctx context.Context, in *incoming) (*player.Player, error
 		return nil, err
 	}
 	p := player.New(s.Players, client, mode, in.from)
+	if p.IsSwitching() {
+		if err := s.takeOver(ctx, in, p, client, mode); err != nil {
+			p.Abandon()
+			return nil, err
+		}
+		return p, nil
+	}
 	if reason := s.Admission.Admit(ctx, p, mode); reason != nil {
 		return nil, s.Identifier.reject(in, *reason, admission.Cause(*reason))
 	}
@@ -255,31 +281,36 @@ func (s *Server) runSession(ctx context.Context, p *player.Player) {
 // ServerListEntry returns the data for a server list ping to a host name.
 func (s *Server) ServerListEntry(host string) serverlist.Info {
 	view := s.Store.View()
+	return s.listEntry(view, player.ForcedGroups(view.Settings, host))
+}
+
+// listEntry returns the data for a ping from a client whose login would try the forced groups first.
+func (s *Server) listEntry(view *directory.View, forced []string) serverlist.Info {
 	info := serverlist.Info{
-		MOTD:    s.motd(view, host),
+		MOTD:    s.motd(view, forced),
 		Favicon: s.ConfigMaps.Content().Favicon,
 		Online:  s.Roster.NetworkPlayers(view),
 		Limit:   int(view.Settings.GetPlayerLimit()),
 	}
-	if key := worldNotice(view, host, s.Clock.Now()); key != "" {
+	if key := worldNotice(view, forced, s.Clock.Now()); key != "" {
 		info.Notice = new(s.Players.Localizer.Render("", messages.Text(key)))
 	}
 	return info
 }
 
-// maintenanceOf returns the maintenance that the server list shows for a host, or nil. The maintenance
-// of a group shows on the forced hosts that try this group first.
-func maintenanceOf(view *directory.View, host string, now time.Time) *agentv1alpha1.JoinRule {
+// maintenanceOf returns the maintenance that the server list shows, or nil. The maintenance of a group
+// shows where this group is tried first.
+func maintenanceOf(view *directory.View, forced []string, now time.Time) *agentv1alpha1.JoinRule {
 	rule := view.Rules.NetworkMaintenance(now)
-	if groups := player.ForcedGroups(view.Settings, host); rule == nil && len(groups) > 0 {
-		rule = view.Rules.GroupMaintenance(groups[0], now)
+	if rule == nil && len(forced) > 0 {
+		rule = view.Rules.GroupMaintenance(forced[0], now)
 	}
 	return rule
 }
 
-// motd returns the text for the server list of a client that connects to host.
-func (s *Server) motd(view *directory.View, host string) string {
-	rule := maintenanceOf(view, host, s.Clock.Now())
+// motd returns the text for the server list.
+func (s *Server) motd(view *directory.View, forced []string) string {
+	rule := maintenanceOf(view, forced, s.Clock.Now())
 	switch {
 	case rule == nil:
 		return view.Settings.GetMotd()

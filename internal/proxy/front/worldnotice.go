@@ -8,18 +8,16 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
-	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
 var worldNotices = map[directory.WorldState]messages.Key{directory.Asleep: messages.MOTDAsleep, directory.Starting: messages.MOTDStarting}
 
-// worldNotice returns what the server list says about the world that a login to host would lead to.
+// worldNotice returns what the server list says about the world that a login would lead to.
 // It returns "" if that login would not wait for a world, or if the list shows a maintenance.
-func worldNotice(view *directory.View, host string, now time.Time) messages.Key {
-	forced := player.ForcedGroups(view.Settings, host)
+func worldNotice(view *directory.View, forced []string, now time.Time) messages.Key {
 	groups := slices.Concat(forced, view.Settings.GetFallbackGroups())
 	switch {
-	case maintenanceOf(view, host, now) != nil:
+	case maintenanceOf(view, forced, now) != nil:
 		return ""
 	case (len(forced) > 0 || len(groups) == 1) && view.AllStopped(groups[0]):
 		return messages.MOTDStopped

@@ -122,6 +122,8 @@ type Client struct {
 	Profile   protocol.Profile
 	// Ticket is the client's verified transfer ticket, or nil.
 	Ticket *ticket.Ticket
+	// EntryPort is the port of the upstream proxy's entry that the client came through, or 0.
+	EntryPort int32
 }
 
 // Rules holds the network's settings and callbacks for one login.

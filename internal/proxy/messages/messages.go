@@ -38,6 +38,8 @@ const (
 	UpstreamSecret    Key = "spawnery.upstream.secret"
 	UpstreamInvalid   Key = "spawnery.upstream.invalid"
 	UpstreamReconnect Key = "spawnery.upstream.reconnect"
+	UpstreamWaiting   Key = "spawnery.upstream.waiting"
+	UpstreamStayed    Key = "spawnery.upstream.stayed"
 
 	JoinFull        Key = "spawnery.join.full"
 	JoinDenied      Key = "spawnery.join.denied"

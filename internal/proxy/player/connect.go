@@ -74,6 +74,9 @@ func (c *coordinator) logInToAny(ctx context.Context, req moveRequest, attempts 
 		if err != nil {
 			return nil, cmp.Or(lastErr, err)
 		}
+		if c.entries.beginSwitch(req, place) {
+			return nil, errSwitching
+		}
 		conn, err := c.logIn(ctx, place)
 		if err == nil {
 			return relay.NewServer(c.client, place, conn), nil

@@ -46,6 +46,7 @@ type coordinator struct {
 	lastSearch *search // the last successful search
 	waits      *wait.Machine
 	stops      worldStops
+	entries    upstreamEntries
 }
 
 func newCoordinator(p *Player) *coordinator {
@@ -54,7 +55,10 @@ func newCoordinator(p *Player) *coordinator {
 		moves: make(chan moveRequest, 1), transfers: make(chan TransferRequest, 1), lost: make(chan *relay.Server, 1),
 		waits: wait.NewMachine(p.deps.Clock, p.client),
 	}
-	c.stops.c = c
+	c.stops.c, c.entries.c = c, c
+	if p.deps.behindUpstream() {
+		c.entries.offers = make(chan switchOffer)
+	}
 	return c
 }
 
@@ -63,10 +67,13 @@ func (c *coordinator) run(ctx context.Context) {
 	defer c.leaveCurrent()
 	defer c.waits.End(wait.ForTurn)
 	defer c.waits.End(wait.ForReturn)
+	defer c.waits.End(wait.ForSwitch)
 	c.search = c.initialSearch()
 	c.resumeWaits()
+	c.entries.enterPrepared(ctx)
 	c.reportDeniedGroups()
 	for c.runSearch(ctx) {
+		c.entries.correct(ctx)
 		// Only a player whose session is ending has neither a search nor a server.
 		for c.search == nil && c.current != nil && ctx.Err() == nil {
 			c.handleEvent(ctx, c.moves, c.transfers)
@@ -77,13 +84,20 @@ func (c *coordinator) run(ctx context.Context) {
 // handleEvent blocks until something happens, and handles it. Do not keep a protocol.Text in its
 // stack frame or in that of run: it blocks for hours, and that would double every player's stack.
 func (c *coordinator) handleEvent(ctx context.Context, moves <-chan moveRequest, transfers <-chan TransferRequest) {
+	lost := c.lost
+	if c.entries.pending() != nil {
+		// Velocity would mix a disconnect or a second configuration up with its own switch.
+		moves, transfers, lost = nil, nil, nil
+	}
 	select {
 	case <-ctx.Done():
 	case req := <-moves:
 		c.handleMove(ctx, req)
 	case req := <-transfers:
 		c.handleTransferRequest(ctx, req)
-	case server := <-c.lost:
+	case offer := <-c.entries.offersInWorld():
+		c.entries.handleOffer(ctx, offer)
+	case server := <-lost:
 		c.onServerLost(ctx, server)
 	case <-c.waits.Due():
 		c.waits.TryNext(ctx)

@@ -83,6 +83,8 @@ type Dependencies struct {
 	Transfers        *TransferCache
 	// Handovers is set only if the clients are connections of an upstream proxy.
 	Handovers Handovers
+	// ManagerConnected reports whether this proxy can reach the others. Only upstream entries need it.
+	ManagerConnected func() bool
 	// Traffic counts the bytes of server connections. It is optional.
 	Traffic *guard.Traffic
 	Metrics Metrics

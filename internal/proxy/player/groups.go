@@ -84,9 +84,17 @@ func (g *groupRules) deniedError(group string) error {
 	return &SwitchError{Reason: g.deniedText(group), Cause: errDenied}
 }
 
-// forcedGroups returns the groups that the forced hosts assign to the host name in the player's
-// handshake.
+// entryGroup returns the group that the upstream proxy believes the player to be in, or "".
+func (g *groupRules) entryGroup() string {
+	return g.deps.Store.Settings().GetUpstream().GroupAt(g.login.EntryPort)
+}
+
+// forcedGroups returns the group of the player's entry, or else the groups that the forced hosts assign
+// to the host name in the player's handshake.
 func (g *groupRules) forcedGroups() []string {
+	if group := g.entryGroup(); group != "" {
+		return []string{group}
+	}
 	return ForcedGroups(g.deps.Store.View().Settings, g.login.Handshake.CleanHost())
 }
 

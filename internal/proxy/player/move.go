@@ -24,6 +24,10 @@ func (c *coordinator) handleMove(ctx context.Context, req moveRequest) {
 	start, view := c.deps.Clock.Now(), c.deps.Store.View()
 	c.stops.wokeAgain = c.stops.wokeAgain && req.automatic
 	err := c.moveOrWait(ctx, view, req)
+	if w := c.entries.pending(); w != nil {
+		w.done = req.done
+		return
+	}
 	if _, waiting := errors.AsType[*WaitingError](err); waiting || errors.Is(err, errQueueFull) {
 		req.done <- err
 		return
@@ -157,6 +161,9 @@ func (c *coordinator) move(ctx context.Context, req moveRequest) error {
 		_, noSeat := errors.AsType[*placement.NoPlaceError](err)
 		c.location.update(func(loc *Location) { loc.Stuck = noSeat })
 	}
+	if errors.Is(err, errSwitching) {
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -172,13 +179,18 @@ func (c *coordinator) move(ctx context.Context, req moveRequest) error {
 	delete(attempts.exclusions, previous.Name())
 	c.search.exclusions, c.search.preferredGroups = attempts.exclusions, req.placement.Groups
 	if req.message != "" {
-		c.client.ChatInNextWorld(messages.Text(messages.Fallback, protocol.Plain(previous.Name()), messages.Text(req.message)))
+		c.client.ChatInNextWorld(fallbackText(previous.Name(), req.message))
 	}
 	if err := c.switchTo(ctx, server); err != nil {
 		c.giveUp(ctx, err)
 		return err
 	}
 	return nil
+}
+
+// fallbackText explains why the player was moved off a server.
+func fallbackText(server string, why messages.Key) protocol.Text {
+	return messages.Text(messages.Fallback, protocol.Plain(server), messages.Text(why))
 }
 
 // drainCancelled reports whether the drain or the maintenance ended while the request was queued.

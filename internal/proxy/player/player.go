@@ -2,7 +2,7 @@
 
 // Package player serves one player from the end of the login until they leave.
 //
-//	the proxy ──► Player ──► coordinator ──► wait.Machine ──► hold, queueWait, wakeWait, returnWait
+//	the proxy ──► Player ──► coordinator ──► wait.Machine ──► hold, queueWait, wakeWait, returnWait, switchWait
 //	                │             │
 //	                └──────► relay.Client ◄──► relay.Server
 //
@@ -47,6 +47,7 @@ type Player struct {
 	bypass      atomic.Pointer[ticket.Bypass]
 
 	disconnectOnce sync.Once
+	abandonOnce    sync.Once
 	disconnecting  chan struct{} // closed by the first call of Disconnect
 	done           chan struct{}
 }
@@ -101,7 +102,12 @@ func (p *Player) Run(ctx context.Context) error {
 }
 
 // Abandon ends a session whose Run was never called.
-func (p *Player) Abandon() { close(p.done) }
+func (p *Player) Abandon() {
+	p.abandonOnce.Do(func() {
+		p.coordinator.entries.releasePrepared()
+		close(p.done)
+	})
+}
 
 // Protocol returns the client's protocol version.
 func (p *Player) Protocol() int32 { return p.login.Protocol.Number }

@@ -101,6 +101,14 @@ func (p *Player) SwitchPastQueue(ctx context.Context, target string) error {
 }
 
 func (p *Player) requestSwitch(ctx context.Context, req moveRequest) error {
+	if err := p.resolveTarget(&req); err != nil {
+		return err
+	}
+	return p.submitMove(ctx, req)
+}
+
+// resolveTarget sets the placement of a request from its target, or returns a *SwitchError.
+func (p *Player) resolveTarget(req *moveRequest) error {
 	view, target := p.deps.Store.View(), req.target
 	switch {
 	case view.GroupOf(target) != "":
@@ -124,7 +132,7 @@ func (p *Player) requestSwitch(ctx context.Context, req moveRequest) error {
 	default:
 		return &SwitchError{Reason: messages.Text(messages.JoinUnknown, protocol.Plain(target))}
 	}
-	return p.submitMove(ctx, req)
+	return nil
 }
 
 // Send moves the player to the target. It returns nil if the player was moved or waits for a

@@ -130,6 +130,7 @@ type Bot struct {
 	lastRequestID int32
 	switchStarted time.Time // start of the current server switch
 	stats         BotStats
+	switches      upstreamSwitches
 	err           error
 }
 
@@ -174,7 +175,12 @@ func Join(ctx context.Context, settings BotSettings) (*Bot, error) {
 		b.profile = settings.Account.Profile
 	}
 	maps.Copy(b.cookies, settings.Cookies)
-	nc, err := new(net.Dialer).DialContext(ctx, "tcp", settings.Address)
+	address := settings.Address
+	if v := settings.Velocity; v != nil && len(v.tryList()) > 0 {
+		b.switches = upstreamSwitches{entry: v.tryList()[0], joining: true}
+		address = settings.addressOf(b.switches.entry)
+	}
+	nc, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return nil, fmt.Errorf("bot %s: %w", b.profile.Name, err)
 	}
@@ -189,9 +195,17 @@ func Join(ctx context.Context, settings BotSettings) (*Bot, error) {
 	return b, nil
 }
 
-// serveConnection handles packets until the connection ends, and returns the cause.
+// serveConnection handles packets until the connection ends and no switch follows, and returns the cause.
 func (b *Bot) serveConnection(ctx context.Context) error {
-	err := b.startLogin()
+	err := b.readPackets(ctx, b.startLogin(b.conn))
+	for b.completeSwitch() {
+		err = b.readPackets(ctx, b.sendClientInfo())
+	}
+	return err
+}
+
+// readPackets handles packets until the connection ends. err is the result of the first write.
+func (b *Bot) readPackets(ctx context.Context, err error) error {
 	for err == nil || writeFailed(err) {
 		// Keep reading after a failed write, because a disconnect reason may still be unread.
 		err = b.handleNextPacket(ctx)
@@ -218,7 +232,7 @@ func writeFailed(err error) bool {
 	return errors.As(err, &op) && op.Op == "write"
 }
 
-func (b *Bot) startLogin() error {
+func (b *Bot) startLogin(conn *protocol.Conn) error {
 	host, portText, err := net.SplitHostPort(b.settings.Address)
 	if err != nil {
 		return err
@@ -230,10 +244,10 @@ func (b *Bot) startLogin() error {
 	hello := protocol.Handshake{
 		Protocol: b.version.Number, RawHost: cmp.Or(b.settings.Host, host), Port: uint16(port), Intent: b.settings.Intent,
 	}
-	if err := b.conn.QueuePacket(protocol.HandshakeIntention, hello.Payload()); err != nil {
+	if err := conn.QueuePacket(protocol.HandshakeIntention, hello.Payload()); err != nil {
 		return err
 	}
-	return b.conn.WritePacket(protocol.LoginStart, protocol.LoginStartPayload(b.profile))
+	return conn.WritePacket(protocol.LoginStart, protocol.LoginStartPayload(b.Profile()))
 }
 
 // handleNextPacket reads and handles one packet.
@@ -268,6 +282,9 @@ func (b *Bot) handleNextPacket(ctx context.Context) error {
 func (b *Bot) handlePacket(ctx context.Context, state protocol.State, id int32, payload []byte) error {
 	if err := b.actAsVelocity(state, id); err != nil {
 		return err
+	}
+	if state == protocol.StatePlay && id == b.version.PlayClient.PluginMessage && b.obeyConnect(ctx, payload) {
+		return nil
 	}
 	switch state {
 	case protocol.StateLogin:

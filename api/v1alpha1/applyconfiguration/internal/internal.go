@@ -2059,6 +2059,14 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Upstream
   map:
     fields:
+    - name: entries
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.UpstreamEntry
+          elementRelationship: associative
+          keys:
+          - name
     - name: secretRef
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.LocalReference
@@ -2068,6 +2076,18 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: associative
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.UpstreamEntry
+  map:
+    fields:
+    - name: group
+      type:
+        scalar: string
+    - name: name
+      type:
+        scalar: string
+    - name: port
+      type:
+        scalar: numeric
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.UserPolicy
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Volume

@@ -139,6 +139,7 @@ func proxyGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonUpstreamSecretShared, "The upstream secret is or was the Network's forwarding secret, so the proxies refuse the logins that it signs."),
 	)...)
 	rows = append(rows, proxyLimits(kind)...)
+	rows = append(rows, upstreamEntries(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionLuckPermsConnected,
 		isTrue(v1alpha1.ReasonLuckPermsConnected, "The proxies get permissions and events from LuckPerms. The condition is absent unless the Network sets luckPerms."),
 		isFalse(v1alpha1.ReasonLuckPermsSecretInvalid, "The Secret in the Network's luckPerms is missing or invalid. Grants and denials from LuckPerms do not apply."),

@@ -19,8 +19,8 @@ var warnsWhen = map[metav1.ConditionStatus][]string{
 		BackingOff ChannelDegraded ClientAddressHidden Degraded FieldsIgnored ForwardingSecretRotating NodeDraining ScalingLimited StartBlocked`),
 	metav1.ConditionFalse: strings.Fields(`
 		Accepted BackedUp BoostsScheduled ConfigApplied ConfigMapsCurrent CountsAgree DrainProgressing ForwardingActive ForwardingSecretCurrent ForwardingSecretReady
-		JoinRulesEnforced LuckPermsConnected NamespacePrepared OnlineModeSettled Progressing Reachable Ready RestartScheduled Restorable RoutesAllowed
-		SidecarsRunning SleepReady StorageResize Succeeded TicketKeyEnforced`),
+		EntriesReady JoinRulesEnforced LuckPermsConnected NamespacePrepared OnlineModeSettled Progressing Reachable Ready RestartScheduled
+		Restorable RoutesAllowed SidecarsRunning SleepReady StorageResize Succeeded TicketKeyEnforced`),
 	never: {"Available", "Reconciling", "Stalled"},
 }
 

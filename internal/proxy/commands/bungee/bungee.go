@@ -123,6 +123,11 @@ type Request struct {
 	Payload []byte
 }
 
+// ConnectRequest encodes the request to move the player who carries it to a server.
+func ConnectRequest(server string) []byte {
+	return protocol.NewWriter().JavaString(Connect.String()).JavaString(server).Bytes()
+}
+
 // ErrUnknown is returned for a message on an unknown subchannel.
 var ErrUnknown = errors.New("no such subchannel")
 

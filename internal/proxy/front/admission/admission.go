@@ -72,6 +72,15 @@ func (a *Admission) Admit(ctx context.Context, p *player.Player, mode login.Mode
 	return reason
 }
 
+// PrepareSwitch is the part of an admission that must pass while the player can still stay with their
+// older session. It returns the reason for a refusal, or nil.
+func (a *Admission) PrepareSwitch(ctx context.Context, p *player.Player) *protocol.Text {
+	if reason := a.Rules.refusal(p); reason != nil {
+		return reason
+	}
+	return p.Prepare(ctx)
+}
+
 // Cause returns the error that matches a reason of Admit, or nil.
 func Cause(reason protocol.Text) error {
 	return map[messages.Key]error{

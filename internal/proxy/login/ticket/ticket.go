@@ -95,6 +95,8 @@ type Ticket struct {
 	// Wake is the player's wait for a sleeping world, and Return their wait for a world that they had
 	// to leave. Both are optional, and older proxies ignore them.
 	Wake, Return *WorldWait
+	// Switch is set if the upstream proxy is moving the player to another of its servers.
+	Switch *Switch
 
 	// ID and Expires are set by Seal.
 	ID      uuid.UUID
@@ -121,6 +123,19 @@ type WorldWait struct {
 	// ForSeat is set if the player waits only because they need a seat. The next proxy finds that out
 	// itself.
 	ForSeat bool `json:"forSeat,omitempty"`
+}
+
+// Switch is what a session hands over during a switch of the upstream proxy, besides its waits.
+type Switch struct {
+	// Rejoins is set if the older session is on Ticket.Server itself.
+	Rejoins bool `json:"rejoins,omitempty"`
+	// Draining is the server that the player leaves, if it drains.
+	Draining string `json:"draining,omitempty"`
+	// These fields keep a crashing world from causing a loop. The player last returned to ReturnedTo at
+	// ReturnedAt, and WokeAgain is set if they have already lost a race with a stop.
+	ReturnedTo string    `json:"returnedTo,omitempty"`
+	ReturnedAt time.Time `json:"returnedAt,omitzero"`
+	WokeAgain  bool      `json:"wokeAgain,omitempty"`
 }
 
 // Bypass holds the running maintenances that a player has bypassed. They are not checked again, so
@@ -153,6 +168,7 @@ type wireTicket struct {
 	Bypass        Bypass              `json:"bypass,omitzero"`
 	Wake          *WorldWait          `json:"wake,omitempty"`
 	Return        *WorldWait          `json:"return,omitempty"`
+	Switch        *Switch             `json:"switch,omitempty"`
 }
 
 type key []byte
@@ -217,7 +233,7 @@ func (t Ticket) encodeAndSign(keys []key) ([]byte, error) {
 		UUID: t.Profile.ID, Name: t.Profile.Name, Properties: t.Profile.Properties,
 		Authenticated: t.Authentication == permissions.Authenticated,
 		Server:        t.Server, Groups: t.Groups, Avoid: t.Avoid, Refused: t.Refused, Hops: t.Hops, Retries: t.Retries,
-		Queue: t.Queue, Bypass: t.Bypass, Wake: t.Wake, Return: t.Return,
+		Queue: t.Queue, Bypass: t.Bypass, Wake: t.Wake, Return: t.Return, Switch: t.Switch,
 	}
 	if t.Reason != nil {
 		w.Reason = t.Reason.JSON(textProtocol)
@@ -290,7 +306,7 @@ func (w wireTicket) ticket() (*Ticket, error) {
 		Profile: protocol.Profile{ID: w.UUID, Name: w.Name, Properties: w.Properties},
 		Network: w.Network, Address: w.Address, Server: w.Server, Groups: w.Groups, Avoid: w.Avoid,
 		Refused: w.Refused, Hops: w.Hops, Retries: w.Retries, Queue: w.Queue, Bypass: w.Bypass, ID: w.ID, Expires: time.UnixMilli(w.Expires),
-		Wake: w.Wake, Return: w.Return,
+		Wake: w.Wake, Return: w.Return, Switch: w.Switch,
 	}
 	if w.Authenticated {
 		t.Authentication = permissions.Authenticated

@@ -12,7 +12,8 @@ import (
 // FetchCookie requests a cookie from the client during a login to a server.
 func (c *Client) FetchCookie(ctx context.Context, key string) []byte {
 	response, request := make(chan []byte, 1), protocol.NewWriter().String(key).Bytes()
-	if isReserved(key) || !c.sendQuery(query{kind: queryCookie, key: key}, response, c.version.ConfigClient.CookieRequest, c.version.PlayClient.CookieRequest, request) {
+	// Before Start, the client is still in the login phase.
+	if isReserved(key) || !c.running.Load() || !c.sendQuery(query{kind: queryCookie, key: key}, response, c.version.ConfigClient.CookieRequest, c.version.PlayClient.CookieRequest, request) {
 		return nil
 	}
 	select {

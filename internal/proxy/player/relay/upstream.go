@@ -7,6 +7,7 @@ import (
 	"errors"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/proxy/commands/bungee"
 )
 
 var errNoFinishAck = errors.New("the client did not finish the configuration phase in time")
@@ -49,6 +50,12 @@ func (c *Client) SettlePhase(ctx context.Context) error {
 func (c *Client) NeedsNewConnection() bool {
 	current := c.currentPhase()
 	return current == phaseHasRegistries || c.config.BehindUpstream && current == phaseEntering
+}
+
+// ConnectUpstream asks Velocity to move the player to one of its servers. Velocity reads the request
+// only while the player is in a world, and never answers it (Velocity 3.5.1, BungeeCordMessageResponder).
+func (c *Client) ConnectUpstream(server string) {
+	c.sendInWorld(c.version.PlayClient.PluginMessage, protocol.PluginMessage{Channel: bungee.Channel, Data: bungee.ConnectRequest(server)}.Payload())
 }
 
 // isReplayed reports whether a packet in the configuration phase is really a play packet. Older

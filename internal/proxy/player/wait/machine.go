@@ -89,9 +89,9 @@ func (m *Machine) Due() <-chan time.Time {
 	return overdue
 }
 
-// Signal returns the Signal of a wait. It is nil if there is no such wait.
+// Signal returns the Signal of a wait. It is nil if there is no such wait, or if it pauses.
 func (m *Machine) Signal(reason Reason) <-chan struct{} {
-	if c := m.cases[reason]; c != nil {
+	if c := m.cases[reason]; c != nil && m.cases[ForSwitch] == nil {
 		return c.common().Signal
 	}
 	return nil
@@ -134,6 +134,9 @@ func (m *Machine) schedule(w *Wait) {
 }
 
 func (m *Machine) earliest() *Wait {
+	if c := m.cases[ForSwitch]; c != nil {
+		return c.common()
+	}
 	var first *Wait
 	for _, c := range m.cases {
 		if c != nil && (first == nil || c.common().next.Before(first.next)) {

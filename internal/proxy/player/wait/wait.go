@@ -31,6 +31,9 @@ const (
 	ForStart
 	// ForReturn: the player had to leave a world, and moves back when it runs again.
 	ForReturn
+	// ForSwitch: the player has a seat, and the upstream proxy is to move them there. All other waits
+	// pause meanwhile.
+	ForSwitch
 	reasonCount
 )
 

@@ -17,6 +17,7 @@ type ProxyGroupStatusApplyConfiguration struct {
 	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
 	// StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
 	// ScalingLimited needs spec.scaling, and RoutesAllowed needs spec.routing.allowedGroups.
+	// EntriesReady needs spec.upstream.entries.
 	// Reconciling and Stalled are present only while they are True.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// observedGeneration is the generation of the spec that this status is based on.

@@ -18,6 +18,10 @@ type UpstreamApplyConfiguration struct {
 	// trustedCIDRs are the IP address ranges that Velocity connects from. Logins and server list
 	// requests from other addresses are refused. A change applies from the next connection.
 	TrustedCIDRs []string `json:"trustedCIDRs,omitempty"`
+	// entries let Velocity see groups as servers of their own. Each entry gets a port on the proxies
+	// and on the Service. A move to a listed group then goes through Velocity. A change restarts no
+	// proxy. The EntriesReady condition reports problems.
+	Entries []UpstreamEntryApplyConfiguration `json:"entries,omitempty"`
 }
 
 // UpstreamApplyConfiguration constructs a declarative configuration of the Upstream type for use with
@@ -40,6 +44,19 @@ func (b *UpstreamApplyConfiguration) WithSecretRef(value *LocalReferenceApplyCon
 func (b *UpstreamApplyConfiguration) WithTrustedCIDRs(values ...string) *UpstreamApplyConfiguration {
 	for i := range values {
 		b.TrustedCIDRs = append(b.TrustedCIDRs, values[i])
+	}
+	return b
+}
+
+// WithEntries adds the given value to the Entries field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Entries field.
+func (b *UpstreamApplyConfiguration) WithEntries(values ...*UpstreamEntryApplyConfiguration) *UpstreamApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithEntries")
+		}
+		b.Entries = append(b.Entries, *values[i])
 	}
 	return b
 }

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package velocity
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// Problem is a difference between velocity.toml and a ProxyGroup.
+type Problem struct {
+	// Severe is set if players cannot join or get disconnected.
+	Severe          bool
+	Message, Remedy string
+}
+
+// comparison compares one file with one ProxyGroup.
+type comparison struct {
+	Target
+	config *Config
+	// copyTables is the usual remedy.
+	copyTables string
+	problems   []Problem
+}
+
+// Names reports whether a server in the file has an address that is known to be the target's Service.
+func (c *Config) Names(target Target) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(c.servers)), func(a address) bool { return target.isServiceHost(a.host) })
+}
+
+// Compare returns what is wrong in the file for a Velocity in front of the target.
+func (c *Config) Compare(target Target) []Problem {
+	k := &comparison{Target: target, config: c}
+	k.copyTables = fmt.Sprintf("Copy the lines from kubectl spawnery velocity %s -n %s", target.Group.Name, target.Group.Namespace)
+	k.checkSettings()
+	k.checkEntries()
+	k.checkAddresses()
+	k.checkList("try", c.try)
+	for _, host := range slices.Sorted(maps.Keys(c.forcedHosts)) {
+		k.checkList("the forced host "+host, c.forcedHosts[host])
+	}
+	k.checkForcedHosts()
+	return k.problems
+}
+
+func (k *comparison) fail(message, remedy string) {
+	k.problems = append(k.problems, Problem{Severe: true, Message: message, Remedy: remedy})
+}
+
+func (k *comparison) warn(message, remedy string) {
+	k.problems = append(k.problems, Problem{Message: message, Remedy: remedy})
+}
+
+func (k *comparison) checkSettings() {
+	c := k.config
+	if !strings.EqualFold(c.forwardingMode, "modern") {
+		k.fail("Velocity does not use modern forwarding, so the proxies refuse its players.", `Set player-info-forwarding-mode = "modern".`)
+	}
+	if k.OnlineMode != nil && *k.OnlineMode != c.onlineMode {
+		k.fail(fmt.Sprintf("Velocity has online-mode = %t, but the Network has onlineMode: %t.", c.onlineMode, *k.OnlineMode), "Give both the same value.")
+	}
+	if !c.obeysConnect && len(k.entries()) > 0 {
+		k.fail("Velocity ignores the proxies' requests to move a player to another entry.", "Set bungee-plugin-message-channel = true in [advanced].")
+	}
+	if !c.failsOver {
+		k.warn("Velocity disconnects the players of a proxy that crashes.", "Set failover-on-unexpected-server-disconnect = true in [advanced].")
+	}
+	if c.forcedHosts == nil {
+		k.fail("Without the table [forced-hosts], Velocity uses its examples, and does not start if their servers are missing.", "Add that table. It may be empty.")
+	}
+}
+
+func (k *comparison) checkEntries() {
+	for _, entry := range k.entries() {
+		switch a, found := k.config.server(entry.Name); {
+		case !found:
+			k.fail(fmt.Sprintf("[servers] lacks the entry %s, so players cannot move to the group %s.", entry.Name, entry.Group), k.copyTables)
+		case a.port < 0:
+			k.warn(fmt.Sprintf("The port of the server %s is not a number, so it was not compared.", entry.Name), "Give the file as Velocity reads it.")
+		case !k.reaches(a, entry.Port):
+			k.fail(fmt.Sprintf("The server %s has the address %s, but its entry has the port %d.", entry.Name, a.text, entry.Port), k.copyTables)
+		}
+	}
+}
+
+// checkAddresses finds ports that the Service lacks, and hosts that may be something else.
+func (k *comparison) checkAddresses() {
+	var unknown []string
+	for _, name := range slices.Sorted(maps.Keys(k.config.servers)) {
+		a := k.config.servers[name]
+		_, ours := k.leadsTo(name)
+		switch known := k.isServiceHost(a.host); {
+		case ours && !known && !slices.Contains(unknown, a.host):
+			unknown = append(unknown, a.host)
+			k.warn(fmt.Sprintf("The server %s has the host %s, which is no name or address of the Service.", name, a.host),
+				"Check that it leads there, as a node or a DNS name of your own can. In the cluster, use "+k.serviceHost()+".")
+		case known && !ours && a.port >= 0 && !k.isEntry(name):
+			k.fail(fmt.Sprintf("The server %s has the address %s, but no entry has that port.", name, a.text), "Add it to spec.upstream.entries, or remove the server.")
+		}
+	}
+}
+
+func (k *comparison) isEntry(name string) bool {
+	return slices.ContainsFunc(k.entries(), func(entry v1alpha1.UpstreamEntry) bool { return strings.EqualFold(entry.Name, name) })
+}
+
+// leadsTo reports whether a server of Velocity is one of the proxies' ports, and returns the port's group.
+// That is empty for the main port. If the host is unknown, the server's name decides.
+func (k *comparison) leadsTo(name string) (string, bool) {
+	a := k.config.servers[name]
+	known := k.isServiceHost(a.host)
+	for _, entry := range k.entries() {
+		named := strings.EqualFold(entry.Name, name)
+		if k.reaches(a, entry.Port) && (known || named) || a.port < 0 && named {
+			return entry.Group, true
+		}
+	}
+	return "", (a.port < 0 || k.reaches(a, podspec.ProxyPort)) && (known || strings.HasPrefix(name, "network-"))
+}
+
+// checkList checks the servers that Velocity tries after a disconnect. It takes the first one that the
+// player was not on, so the first two decide where a rollout of the proxies leads.
+func (k *comparison) checkList(list string, names []string) {
+	for _, name := range names {
+		if _, found := k.config.servers[name]; !found {
+			k.fail(fmt.Sprintf("The list of %s names %s, which is not in [servers], so Velocity does not start.", list, name), k.copyTables)
+			return
+		}
+	}
+	distinct := slices.Compact(slices.Clone(names))
+	for _, name := range distinct[:min(2, len(distinct))] {
+		if _, ours := k.leadsTo(name); !ours {
+			k.warn(fmt.Sprintf("The list of %s has %s near its start, so players can end up there when a proxy is replaced.", list, name),
+				"Start the list with two servers that lead to the proxies.")
+			return
+		}
+	}
+	if len(distinct) < 2 {
+		k.fail(fmt.Sprintf("The list of %s has no second server, so players are disconnected when a proxy is replaced.", list), k.copyTables)
+	}
+}
+
+// checkForcedHosts finds the group's forced hosts whose logins arrive at the port of another group.
+func (k *comparison) checkForcedHosts() {
+	for _, forced := range k.Group.Spec.Routing.ForcedHosts {
+		names, listed := k.config.forcedHosts[forced.Host]
+		if !listed {
+			names = k.config.try
+		}
+		groups := k.Group.Spec.Routing.Allowed(forced.Groups)
+		if len(names) == 0 || len(groups) == 0 {
+			continue
+		}
+		if group, _ := k.leadsTo(names[0]); group != "" && group != groups[0] {
+			k.warn(fmt.Sprintf("Velocity sends the players of %s to %s, so spec.routing.forcedHosts does not apply to them.", forced.Host, names[0]), k.copyTables)
+		}
+	}
+}
