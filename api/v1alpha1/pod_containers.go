@@ -19,7 +19,8 @@ const (
 )
 
 // Container is an init container or a sidecar of a server's pod. It runs as the game's user, with
-// no capabilities and no ServiceAccount token. Each field has the same meaning as in a pod spec.
+// no capabilities, and has a token only if the group sets serviceAccountName. Each field has the same
+// meaning as in a pod spec.
 type Container struct {
 	// name is the name of the container. The names of the operator's containers, and names that
 	// start with spawnery-, are rejected.
@@ -124,6 +125,11 @@ type ContainerEnvVar struct {
 	//
 	// +optional
 	ValueFrom *EnvVarSource `json:"valueFrom,omitempty"`
+
+	// fieldRef reads the value from a field of the pod. Set it instead of value and valueFrom.
+	//
+	// +optional
+	FieldRef FieldReference `json:"fieldRef,omitzero"`
 }
 
 // EnvFromSource turns all keys of a Secret or a ConfigMap into environment variables.

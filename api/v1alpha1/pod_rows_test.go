@@ -41,7 +41,7 @@ const (
 func podExtensionRows() map[string]admissionRow {
 	rows := expand("proxygroup", podMetadataRows())
 	for _, part := range [][]podRow{
-		podMetadataRows(), volumeRows(), serviceRows(), containerRows("initContainers"), containerRows("sidecars"),
+		podMetadataRows(), minigameRows(), volumeRows(), serviceRows(), containerRows("initContainers"), containerRows("sidecars"),
 		envFromRows("%s", "spec"), volumeMountRows("%s", "spec", "volumeMounts"),
 	} {
 		maps.Copy(rows, expand("ephemeral", part))

@@ -8,6 +8,10 @@ import corev1 "k8s.io/api/core/v1"
 // cannot mount anything at or below this path.
 const ReservedPath = "/spawnery"
 
+// GameAccountPrefix starts the name of every ServiceAccount that a ServerGroup may use. The name is
+// the account's consent, which the operator can check without the right to read ServiceAccounts.
+const GameAccountPrefix = "spawnery-game-"
+
 // Protocol is the transport protocol of a port.
 //
 // +kubebuilder:validation:Enum=TCP;UDP
@@ -179,6 +183,11 @@ type EnvVar struct {
 	//
 	// +optional
 	ValueFrom *EnvVarSource `json:"valueFrom,omitempty"`
+
+	// fieldRef reads the value from a field of the pod. Set it instead of value and valueFrom.
+	//
+	// +optional
+	FieldRef FieldReference `json:"fieldRef,omitzero"`
 }
 
 // EnvVarSource is the source of an environment variable's value. Exactly one field must be set.
@@ -194,6 +203,19 @@ type EnvVarSource struct {
 	//
 	// +optional
 	ConfigMapKeyRef KeyReference `json:"configMapKeyRef,omitzero"`
+}
+
+// FieldReference selects a field of the pod.
+type FieldReference struct {
+	// fieldPath is metadata.name, metadata.namespace, metadata.uid, metadata.labels['KEY'],
+	// metadata.annotations['KEY'], spec.nodeName, spec.serviceAccountName, status.hostIP,
+	// status.hostIPs, status.podIP or status.podIPs.
+	//
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=341
+	// +kubebuilder:validation:Pattern=`^(metadata\.(name|namespace|uid|(labels|annotations)\['[-A-Za-z0-9_./]+'\])|spec\.(nodeName|serviceAccountName)|status\.(host|pod)IPs?)$`
+	FieldPath string `json:"fieldPath,omitempty"`
 }
 
 // Mount mounts a Secret or a ConfigMap read-only in the game container.

@@ -127,7 +127,7 @@ func testDocumented(t *testing.T, env *testenv.Env) {
 func testDocSnippets(t *testing.T, env *testenv.Env) {
 	for file, base := range map[string]string{
 		"docs/guides/routing.md": "proxygroup", "docs/guides/exposing.md": "proxygroup",
-		"docs/guides/sidecars.md": "ephemeral",
+		"docs/guides/sidecars.md": "ephemeral", "docs/guides/minigames.md": "ephemeral", "docs/plugins/labels-and-readiness.md": "ephemeral",
 	} {
 		content, err := os.ReadFile(testenv.Path(t, file))
 		if err != nil {

@@ -138,6 +138,15 @@ type ServerStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Open for joins"
 	JoinsOpen *bool `json:"joinsOpen,omitempty"`
 
+	// labels are the labels that the server's plugins have published, such as its map. They can lag
+	// like the player count.
+	//
+	// +optional
+	// +kubebuilder:validation:MinProperties=1
+	// +kubebuilder:validation:MaxProperties=8
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Published labels"
+	Labels map[string]string `json:"labels,omitempty"`
+
 	// roundEndedAt is the time at which a plugin reported the end of the round. After that, an exit
 	// with code 0 is not a failure, even if the server was ready only briefly. It is unset if no
 	// round has ended, or if the plugin reopened the server.

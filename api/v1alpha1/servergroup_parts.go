@@ -308,6 +308,18 @@ type GameServer struct {
 	// +optional
 	ManagementServer ManagementServer `json:"managementServer,omitempty"`
 
+	// readinessGates names what plugins must finish before a server is Ready, such as loading a map.
+	// After each start of the game, a plugin must remove each gate through the plugin API, within
+	// startupDeadlineSeconds. A change replaces the servers.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=8
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=32
+	// +kubebuilder:validation:items:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	ReadinessGates []string `json:"readinessGates,omitempty"`
+
 	// acceptEula accepts the Minecraft End User License Agreement (https://aka.ms/MinecraftEULA) on
 	// your behalf. If it is false, the server starts only if its image accepts the agreement.
 	// Defaults to false.

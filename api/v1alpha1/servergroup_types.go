@@ -407,6 +407,17 @@ type ServerGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Scheduling",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Scheduling *Scheduling `json:"scheduling,omitempty"`
 
+	// serviceAccountName names the ServiceAccount of the pods. The game, the init containers and the
+	// sidecars get its token. The name must start with spawnery-game-, which is how an account allows
+	// every ServerGroup of its namespace to use it. If unset, they get no token.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=63
+	// +kubebuilder:validation:XValidation:rule="self.matches('^spawnery-game-[-a-z0-9]*[a-z0-9]$')",message="only a ServiceAccount named spawnery-game-NAME allows a group to use it; create one, and bind the roles to it"
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="ServiceAccount",xDescriptors={"urn:alm:descriptor:io.kubernetes:ServiceAccount","urn:alm:descriptor:com.tectonic.ui:advanced"}
+	ServiceAccountName string `json:"serviceAccountName,omitempty"`
+
 	// podMetadata holds labels and annotations for the pods. A change replaces the servers.
 	//
 	// +optional
@@ -443,9 +454,9 @@ type ServerGroup struct {
 
 	// spec is the desired state of the ServerGroup. Changing image, maxPlayers, server,
 	// configOverlay, rolloutOnConfigMapChange, ports, command, args, env, envFrom, mounts, volumes,
-	// volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
-	// terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows the settings
-	// in update. A Persistent group drains and recreates one server at a time, and keeps each
+	// volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata,
+	// serviceAccountName or terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows
+	// the settings in update. A Persistent group drains and recreates one server at a time, and keeps each
 	// server's claim. An entry of storage.existingClaims replaces only the server of its ordinal.
 	// All other fields apply to running servers.
 	//

@@ -116,6 +116,7 @@ func buildServerEntry(server observedServer, group *v1alpha1.ServerGroup) *agent
 		Door:        observe.DoorOf(&server.Status),
 		Phase:       string(cmp.Or(server.Status.Phase, v1alpha1.ServerPending)),
 		Forwarding:  true,
+		Labels:      observe.LabelsOf(server.agent, &server.Status),
 	}
 	entry.DrainDeadline = drainDeadline(&server.Status)
 	figures := model.SeatLimits{Slots: int(ptr.Deref(server.Status.Slots, 0))}

@@ -131,6 +131,9 @@ func isSurplusOrdinal(rs *reconcileState) bool {
 
 func waitDetail(rs *reconcileState) string {
 	switch {
+	case rs.observed.agent.Report.GetGated() &&
+		(rs.decision.Reason == v1alpha1.ReasonStartupTimeout || rs.decision.Reason == v1alpha1.ReasonRecoveryTimeout):
+		// The game runs and its log shows no error, so the failure must name the gate.
 	case rs.decision.Next != v1alpha1.ServerPending && rs.decision.Next != v1alpha1.ServerStarting:
 		return ""
 	case rs.observed.podState == phase.PodWaiting && rs.observed.podDetail != "":

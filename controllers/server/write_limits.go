@@ -3,6 +3,7 @@
 package server
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -18,7 +19,7 @@ import (
 )
 
 // writeLimits limits the writes that can wait, so that they occupy neither the API server nor the
-// controller's workers. Decisions use the agents' reports, not the counts in the status.
+// controller's workers. Decisions use the agents' reports, not the counts and labels in the status.
 type writeLimits struct {
 	// pacer limits the count writes of each Server.
 	pacer throttle.Pacer
@@ -47,7 +48,7 @@ func (l *writeLimits) postpone(server types.UID, previous, current v1alpha1.Serv
 		if sameOccupancy {
 			wait = l.plugins.WaitAfterBurst(server, now)
 		}
-	case ptr.Equal(previous.Players, current.Players) && len(previous.Conditions) < len(current.Conditions):
+	case ptr.Equal(previous.Players, current.Players) && maps.Equal(previous.Labels, current.Labels) && len(previous.Conditions) < len(current.Conditions):
 		return 0, !l.agreements.Take(now)
 	default:
 		if sameOccupancy {
@@ -91,11 +92,11 @@ func pluginChanged(previous, current v1alpha1.ServerStatus) bool {
 		(previous.RoundEndedAt == nil) != (current.RoundEndedAt == nil)
 }
 
-// onlyCountsChanged reports whether the changes are limited to the player count, the counts in the
-// message of CountsAgree, and the first appearance of CountsAgree=True. The first player and the last
-// are not among them, because they change emptySince.
+// onlyCountsChanged reports whether the changes are limited to the player count, the labels, the counts
+// in the message of CountsAgree, and the first appearance of CountsAgree=True. The first player and the
+// last are not among them, because they change emptySince.
 func onlyCountsChanged(previous, current v1alpha1.ServerStatus) bool {
-	previous.Players = current.Players
+	previous.Players, previous.Labels = current.Players, current.Labels
 	before := apimeta.FindStatusCondition(previous.Conditions, v1alpha1.ConditionCountsAgree)
 	after := apimeta.FindStatusCondition(current.Conditions, v1alpha1.ConditionCountsAgree)
 	switch {

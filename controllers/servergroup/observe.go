@@ -113,6 +113,9 @@ func (r *Reconciler) validateSpec(ctx context.Context, group *v1alpha1.ServerGro
 	if err := podspec.ValidateMounts(group); err != nil {
 		return &invalidSpec{v1alpha1.ReasonInvalidMount, "a mount is invalid", err.Error()}
 	}
+	if err := podspec.ValidateEnv(group); err != nil {
+		return &invalidSpec{v1alpha1.ReasonPodRefused, "a variable is invalid", err.Error()}
+	}
 	if !podspec.HasImageLayer(group) {
 		return nil
 	}

@@ -175,6 +175,72 @@ paths:
           $ref: "#/components/responses/Forbidden"
         "500":
           $ref: "#/components/responses/Failure"
+  /v1/labels:
+    patch:
+      operationId: setLabels
+      summary: Publish or remove labels of this server.
+      description: >-
+        Labels with other keys stay. All labels end when the game exits. A server
+        may change its labels 20 times at once, and then once a second. A request
+        that changes nothing does not count.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/LabelChanges"
+      responses:
+        "200":
+          $ref: "#/components/responses/Self"
+        "400":
+          $ref: "#/components/responses/Failure"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "415":
+          $ref: "#/components/responses/Failure"
+        "429":
+          $ref: "#/components/responses/Failure"
+        "500":
+          $ref: "#/components/responses/Failure"
+        "501":
+          $ref: "#/components/responses/Unsupported"
+  /v1/readiness-gates/{name}:
+    put:
+      operationId: addReadinessGate
+      summary: Keep this server from becoming ready until the gate is removed.
+      description: >-
+        Returns 409 if the server has already become ready since the game started,
+        or if plugins have added 8 gates. The gates in the group's
+        spec.server.readinessGates exist without this call.
+      parameters:
+        - $ref: "#/components/parameters/Gate"
+      responses:
+        "200":
+          $ref: "#/components/responses/Self"
+        "400":
+          $ref: "#/components/responses/Failure"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "409":
+          $ref: "#/components/responses/Failure"
+        "429":
+          $ref: "#/components/responses/Failure"
+        "500":
+          $ref: "#/components/responses/Failure"
+    delete:
+      operationId: removeReadinessGate
+      summary: Remove a readiness gate of a plugin or of the group, if it exists.
+      parameters:
+        - $ref: "#/components/parameters/Gate"
+      responses:
+        "200":
+          $ref: "#/components/responses/Self"
+        "400":
+          $ref: "#/components/responses/Failure"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "500":
+          $ref: "#/components/responses/Failure"
   /v1/events:
     get:
       operationId: streamEvents
@@ -412,6 +478,13 @@ paths:
           $ref: "#/components/responses/NoAnswer"
 components:
   parameters:
+    Gate:
+      name: name
+      in: path
+      required: true
+      schema:
+        type: string
+        pattern: "^[a-z0-9]([-a-z0-9]{0,30}[a-z0-9])?$"
     Key:
       name: Idempotency-Key
       in: header
@@ -477,6 +550,28 @@ components:
           schema:
             $ref: "#/components/schemas/Failure"
   schemas:
+    Labels:
+      type: object
+      description: >-
+        Keys and values have at most 256 bytes in all. A value is plain text of at
+        most 64 bytes, without control characters, invisible characters or the
+        section sign.
+      maxProperties: 8
+      propertyNames:
+        pattern: "^[a-z0-9]([-a-z0-9_.]{0,30}[a-z0-9])?$"
+      additionalProperties:
+        type: string
+        minLength: 1
+    LabelChanges:
+      type: object
+      required: [labels]
+      additionalProperties: false
+      properties:
+        labels:
+          type: object
+          description: Labels to set. A value that is null or empty removes its label. The result must be valid Labels.
+          additionalProperties:
+            type: [string, "null"]
     KeepAwake:
       type: object
       required: [for]
@@ -538,6 +633,9 @@ components:
         to:
           type: string
           description: Name of a Server or a ServerGroup of the network.
+        labels:
+          $ref: "#/components/schemas/Labels"
+          description: Labels that the destination must have. If no such server has a seat, the response is 409 and the player does not wait.
     Network:
       type: object
       required: [players, groups, servers, proxies]
@@ -608,6 +706,9 @@ components:
         freeSeats:
           type: integer
           description: Number of playable seats that routing can fill now. It is 0 if the door is closed.
+        labels:
+          $ref: "#/components/schemas/Labels"
+          description: Labels that its plugins have published. Unset if there are none.
     OfflineWorld:
       type: object
       required: [name, group, state]
@@ -668,6 +769,14 @@ components:
           description: Number of slots that currently count as capacity.
         joins:
           $ref: "#/components/schemas/Joins"
+        labels:
+          $ref: "#/components/schemas/Labels"
+          description: Labels that plugins have published. Unset if there are none.
+        readinessGates:
+          type: array
+          description: Readiness gates that are not removed yet. Unset if there are none.
+          items:
+            type: string
         wishes:
           $ref: "#/components/schemas/Wishes"
     Wishes:

@@ -39,6 +39,7 @@ spec:
   image: spawnery.test/minestom:dev
   server:
     flavor: Custom
+    readinessGates: [map]
   env:
   - name: GAME
     value: Sumo

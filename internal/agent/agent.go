@@ -143,7 +143,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	a.log = logr.FromContextOrDiscard(ctx)
 	endpoints := []*endpoint{
 		{a.newHTTPServer(ctx), a.cfg.Listener},
-		{pluginapi.NewServer(ctx, &pluginBackend{a.manager, a}, a.clock), a.cfg.LocalListener},
+		{pluginapi.NewServer(ctx, newPluginBackend(a), a.clock), a.cfg.LocalListener},
 	}
 	var loops sync.WaitGroup
 	loops.Go(func() { a.watcher.Run(ctx) })
@@ -192,6 +192,7 @@ func shutdown(ctx context.Context, endpoints []*endpoint) {
 func (a *Agent) handleObservation(game players.Observation) {
 	a.updateState(func(s *state) {
 		a.expireOverrides(s, game)
+		s.wasReady = s.wasReady && game.Run == s.game.Run
 		s.game = game
 		if game.Counted {
 			a.occupancy.Observe(game.Sample)
@@ -209,6 +210,8 @@ func (a *Agent) updateState(mutate func(*state)) {
 	mutate(&a.state)
 	a.occupancy.SetLimits(a.state.limits())
 	a.occupancy.SetDoor(a.state.door())
+	a.occupancy.SetLabels(a.state.published.Labels)
+	a.state.wasReady = a.state.wasReady || a.state.gameStatus().ready()
 	if a.state.probeDue() {
 		waiting.Wake(a.probeTrigger)
 	}

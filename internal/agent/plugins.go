@@ -20,7 +20,12 @@ import (
 // pluginBackend implements pluginapi.Agent.
 type pluginBackend struct {
 	*managerClient
+	*publisher
 	agent *Agent
+}
+
+func newPluginBackend(a *Agent) *pluginBackend {
+	return &pluginBackend{managerClient: a.manager, publisher: newPublisher(a), agent: a}
 }
 
 // Self returns the server's state, and a channel that is closed when it may have changed.
@@ -39,7 +44,7 @@ func (p *pluginBackend) UpdateOverrides(change func(*pluginapi.Overrides)) error
 		if updated.Equal(s.overrides) {
 			return
 		}
-		if err = p.agent.saveOverrides(s, updated); err == nil {
+		if err = p.agent.saveOverrides(s, updated, s.published); err == nil {
 			s.overrides = updated
 		}
 	})
@@ -78,10 +83,10 @@ func (p *pluginBackend) ReportPlayers(online []pluginapi.Player) error {
 	return nil
 }
 
-// saveOverrides saves the overrides together with the ID of the current run of the game.
-func (a *Agent) saveOverrides(s *state, overrides pluginapi.Overrides) error {
+// saveOverrides saves what plugins have set, together with the ID of the current run of the game.
+func (a *Agent) saveOverrides(s *state, overrides pluginapi.Overrides, published pluginapi.Published) error {
 	game := a.gameRunID()
-	if err := pluginapi.SaveState(a.cfg.RunDir, pluginapi.SavedState{Overrides: overrides, Game: game, Exited: s.exited}); err != nil {
+	if err := pluginapi.SaveState(a.cfg.RunDir, pluginapi.SavedState{Overrides: overrides, Published: published, Game: game, Exited: s.exited}); err != nil {
 		return err
 	}
 	s.overridesRunID = game
@@ -95,22 +100,30 @@ func (a *Agent) gameRunID() string { return gameSocket(procNetDir, a.cfg.GameHos
 // restore applies the state that a previous agent process saved.
 func (s *state) restore(saved pluginapi.SavedState) {
 	s.overrides, s.overridesRunID, s.exited = saved.Overrides, saved.Game, saved.Exited
+	s.published = saved.Published
 }
 
-// expireOverrides clears the overrides when the game whose plugins set them has exited.
+// expireOverrides clears the overrides, labels and gates when the game whose plugins set them has exited.
 func (a *Agent) expireOverrides(s *state, next players.Observation) {
-	if s.overrides == (pluginapi.Overrides{}) {
+	before, published := s.overrides, s.published
+	overridden := before != pluginapi.Overrides{}
+	// Without this, the first override of the next run would be taken for one of the run that exited.
+	s.exited = s.exited && (overridden || next.Presence == players.Absent)
+	if !overridden && published.Same(pluginapi.Published{}) {
 		return
 	}
-	runID, before := a.gameRunID(), s.overrides
-	s.overrides = s.remainingOverrides(next, runID)
+	runID := a.gameRunID()
+	s.published = s.remainingPublished(next, runID)
+	if overridden {
+		s.overrides = s.remainingOverrides(next, runID)
+	}
 	// A plugin may set overrides before the game listens on its port. In that case the run ID is
 	// unknown at first and is recorded later.
 	identified := s.overridesRunID == "" && runID != ""
-	if s.overrides == before && !identified {
+	if s.overrides == before && s.published.Same(published) && !identified {
 		return
 	}
-	if err := a.saveOverrides(s, s.overrides); err != nil {
+	if err := a.saveOverrides(s, s.overrides, s.published); err != nil {
 		a.log.Error(err, "saving the plugin overrides failed; those of the previous game run may return if the agent restarts")
 	}
 }
@@ -140,6 +153,7 @@ func (s *state) self() pluginapi.Self {
 		State:       stateNames[status.state], Detail: status.detail,
 		Slots: limits.Slots, PlayableSlots: limits.Playable,
 		Joins: s.overrides.Door(), Overrides: s.overrides,
+		Labels: s.published.Labels, ReadinessGates: s.gates(),
 	}
 	if s.game.Counted {
 		self.Players = &s.game.Sample.Online

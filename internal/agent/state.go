@@ -41,6 +41,10 @@ type state struct {
 	closing int64
 	// overrides are the settings that plugins have overridden.
 	overrides pluginapi.Overrides
+	// published holds the labels and the readiness gates of plugins. It is saved with the overrides.
+	published pluginapi.Published
+	// wasReady is true once the current run of the game has been ready.
+	wasReady bool
 	// overridesRunID identifies the run of the game that the saved overrides belong to. It is empty
 	// if the run is unknown.
 	overridesRunID string
@@ -81,6 +85,9 @@ func (s *state) gameStatus() gameStatus {
 	}
 	if problem := s.forwardingProblem(); problem != "" {
 		return gameStatus{agentv1alpha1.GameState_GAME_STATE_STARTING, problem}
+	}
+	if s.gated() {
+		return gameStatus{agentv1alpha1.GameState_GAME_STATE_STARTING, pluginapi.DescribeGates(s.gates())}
 	}
 	return gameStatus{agentv1alpha1.GameState_GAME_STATE_READY, s.game.Detail}
 }
@@ -179,6 +186,8 @@ func (s *state) report(pending int, admitted []seatrequest.Player) *agentv1alpha
 		Admitted:     playersToProto(admitted),
 		RoundEnded:   s.overrides.RoundEnded,
 		Closing:      s.closing,
+		Labels:       s.published.Labels,
+		Gated:        s.gated(),
 	}
 	if s.overrides.PlayableSlots != nil {
 		report.PlayableSlots = new(int32(limits.Playable))

@@ -222,8 +222,9 @@ func (c *Call[Send, Response]) resend() error {
 	if err != nil && c.request.OnDisconnect != KeepWaiting {
 		return err
 	}
-	// Do not resend without a session, because the copies would only fill the send queue.
-	if send != nil {
+	// Do not resend without a session, because the copies would only fill the send queue. A manager
+	// without the capability could carry out a part of the request and ignore the rest.
+	if err == nil {
 		send(c.request.Message)
 	}
 	return nil

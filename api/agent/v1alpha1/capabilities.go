@@ -18,6 +18,9 @@ const (
 	CapabilityRetire = "retire"
 	// CapabilityConnect means that a manager accepts Connect, or that a proxy accepts ConnectOrder.
 	CapabilityConnect = "connect"
+	// CapabilityLabels means that a manager passes on the labels of servers and of Connect, or that a
+	// proxy obeys ConnectOrder.labels.
+	CapabilityLabels = "labels"
 	// CapabilityNewcomers means that a peer detects duplicate sessions. A manager accepts Newcomer,
 	// and a proxy accepts MakeWay.
 	CapabilityNewcomers = "newcomers"

@@ -78,6 +78,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ExternalServerStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("FaviconSource"):
 		return &apiv1alpha1.FaviconSourceApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("FieldReference"):
+		return &apiv1alpha1.FieldReferenceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ForcedHost"):
 		return &apiv1alpha1.ForcedHostApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("GameServer"):

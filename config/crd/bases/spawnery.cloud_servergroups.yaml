@@ -84,9 +84,9 @@ spec:
             description: |-
               spec is the desired state of the ServerGroup. Changing image, maxPlayers, server,
               configOverlay, rolloutOnConfigMapChange, ports, command, args, env, envFrom, mounts, volumes,
-              volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
-              terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows the settings
-              in update. A Persistent group drains and recreates one server at a time, and keeps each
+              volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata,
+              serviceAccountName or terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows
+              the settings in update. A Persistent group drains and recreates one server at a time, and keeps each
               server's claim. An entry of storage.existingClaims replaces only the server of its ordinal.
               All other fields apply to running servers.
             properties:
@@ -469,6 +469,22 @@ spec:
                 items:
                   description: EnvVar is an environment variable of the game container.
                   properties:
+                    fieldRef:
+                      description: fieldRef reads the value from a field of the pod.
+                        Set it instead of value and valueFrom.
+                      properties:
+                        fieldPath:
+                          description: |-
+                            fieldPath is metadata.name, metadata.namespace, metadata.uid, metadata.labels['KEY'],
+                            metadata.annotations['KEY'], spec.nodeName, spec.serviceAccountName, status.hostIP,
+                            status.hostIPs, status.podIP or status.podIPs.
+                          maxLength: 341
+                          minLength: 1
+                          pattern: ^(metadata\.(name|namespace|uid|(labels|annotations)\['[-A-Za-z0-9_./]+'\])|spec\.(nodeName|serviceAccountName)|status\.(host|pod)IPs?)$
+                          type: string
+                      required:
+                      - fieldPath
+                      type: object
                     name:
                       description: |-
                         name is the name of the variable. The names of variables that the operator sets are rejected.
@@ -652,7 +668,8 @@ spec:
                 items:
                   description: |-
                     Container is an init container or a sidecar of a server's pod. It runs as the game's user, with
-                    no capabilities and no ServiceAccount token. Each field has the same meaning as in a pod spec.
+                    no capabilities, and has a token only if the group sets serviceAccountName. Each field has the same
+                    meaning as in a pod spec.
                   properties:
                     args:
                       description: args replaces the image's arguments. $(NAME) is
@@ -680,6 +697,22 @@ spec:
                         description: ContainerEnvVar is an environment variable of
                           an init container or a sidecar.
                         properties:
+                          fieldRef:
+                            description: fieldRef reads the value from a field of
+                              the pod. Set it instead of value and valueFrom.
+                            properties:
+                              fieldPath:
+                                description: |-
+                                  fieldPath is metadata.name, metadata.namespace, metadata.uid, metadata.labels['KEY'],
+                                  metadata.annotations['KEY'], spec.nodeName, spec.serviceAccountName, status.hostIP,
+                                  status.hostIPs, status.podIP or status.podIPs.
+                                maxLength: 341
+                                minLength: 1
+                                pattern: ^(metadata\.(name|namespace|uid|(labels|annotations)\['[-A-Za-z0-9_./]+'\])|spec\.(nodeName|serviceAccountName)|status\.(host|pod)IPs?)$
+                                type: string
+                            required:
+                            - fieldPath
+                            type: object
                           name:
                             description: name is the name of the variable. Names that
                               start with SPAWNERY_ are rejected.
@@ -2036,6 +2069,19 @@ spec:
                         'max-players', 'enable-status', 'prevent-proxy-connections',
                         'accepts-transfers', 'network-compression-threshold']) &&
                         !key.startsWith('management-server-'))
+                  readinessGates:
+                    description: |-
+                      readinessGates names what plugins must finish before a server is Ready, such as loading a map.
+                      After each start of the game, a plugin must remove each gate through the plugin API, within
+                      startupDeadlineSeconds. A change replaces the servers.
+                    items:
+                      maxLength: 32
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: set
                   template:
                     description: |-
                       template lists layers of files, such as plugins and maps, to copy into the data directory
@@ -2250,6 +2296,18 @@ spec:
                     type NodePort or LoadBalancer
                   rule: self.type != 'ClusterIP' || !(has(self.externalTrafficPolicy)
                     || self.ports.exists(port, has(port.nodePort)))
+              serviceAccountName:
+                description: |-
+                  serviceAccountName names the ServiceAccount of the pods. The game, the init containers and the
+                  sidecars get its token. The name must start with spawnery-game-, which is how an account allows
+                  every ServerGroup of its namespace to use it. If unset, they get no token.
+                maxLength: 63
+                minLength: 1
+                type: string
+                x-kubernetes-validations:
+                - message: only a ServiceAccount named spawnery-game-NAME allows a
+                    group to use it; create one, and bind the roles to it
+                  rule: self.matches('^spawnery-game-[-a-z0-9]*[a-z0-9]$')
               sidecars:
                 description: |-
                   sidecars run beside the game. They start before it, are restarted when they exit, and are
@@ -2258,7 +2316,8 @@ spec:
                 items:
                   description: |-
                     Container is an init container or a sidecar of a server's pod. It runs as the game's user, with
-                    no capabilities and no ServiceAccount token. Each field has the same meaning as in a pod spec.
+                    no capabilities, and has a token only if the group sets serviceAccountName. Each field has the same
+                    meaning as in a pod spec.
                   properties:
                     args:
                       description: args replaces the image's arguments. $(NAME) is
@@ -2286,6 +2345,22 @@ spec:
                         description: ContainerEnvVar is an environment variable of
                           an init container or a sidecar.
                         properties:
+                          fieldRef:
+                            description: fieldRef reads the value from a field of
+                              the pod. Set it instead of value and valueFrom.
+                            properties:
+                              fieldPath:
+                                description: |-
+                                  fieldPath is metadata.name, metadata.namespace, metadata.uid, metadata.labels['KEY'],
+                                  metadata.annotations['KEY'], spec.nodeName, spec.serviceAccountName, status.hostIP,
+                                  status.hostIPs, status.podIP or status.podIPs.
+                                maxLength: 341
+                                minLength: 1
+                                pattern: ^(metadata\.(name|namespace|uid|(labels|annotations)\['[-A-Za-z0-9_./]+'\])|spec\.(nodeName|serviceAccountName)|status\.(host|pod)IPs?)$
+                                type: string
+                            required:
+                            - fieldPath
+                            type: object
                           name:
                             description: name is the name of the variable. Names that
                               start with SPAWNERY_ are rejected.

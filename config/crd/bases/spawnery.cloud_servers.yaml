@@ -228,6 +228,15 @@ spec:
                   joinsOpen is false while a plugin has closed the server to new players, for example during a
                   round. It is unset while the state is unknown.
                 type: boolean
+              labels:
+                additionalProperties:
+                  type: string
+                description: |-
+                  labels are the labels that the server's plugins have published, such as its map. They can lag
+                  like the player count.
+                maxProperties: 8
+                minProperties: 1
+                type: object
               phase:
                 description: phase is the current stage in the server's lifecycle.
                 enum:

@@ -851,6 +851,15 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
+          serviceAccountName names the ServiceAccount of the pods. The game, the init containers and the
+          sidecars get its token. The name must start with spawnery-game-, which is how an account allows
+          every ServerGroup of its namespace to use it. If unset, they get no token.
+        displayName: ServiceAccount
+        path: serviceAccountName
+        x-descriptors:
+        - urn:alm:descriptor:io.kubernetes:ServiceAccount
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
           sidecars run beside the game. They start before it, are restarted when they exit, and are
           stopped after it. A sidecar that crashes while the game runs does not affect the server's
           phase. The Server's condition SidecarsRunning reports it.
@@ -1144,6 +1153,11 @@ spec:
           round. It is unset while the state is unknown.
         displayName: Open for joins
         path: joinsOpen
+      - description: |-
+          labels are the labels that the server's plugins have published, such as its map. They can lag
+          like the player count.
+        displayName: Published labels
+        path: labels
       - description: phase is the current stage in the server's lifecycle.
         displayName: Phase
         path: phase

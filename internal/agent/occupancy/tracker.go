@@ -6,6 +6,7 @@
 package occupancy
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -78,6 +79,7 @@ type Tracker struct {
 	limits      Limits
 	door        Door
 	doorMessage string
+	labels      map[string]string
 	sample      Sample
 	countState  countState
 	online      playerSet
@@ -215,7 +217,7 @@ func (t *Tracker) Reserve(now time.Time, request seatrequest.Request) (seatreque
 	if request.Server == t.server && t.door == ByName && request.Way == seatrequest.ByChoice && !t.isCounted(request.Player) {
 		return seatrequest.Seat{}, &seatrequest.Refusal{Reason: seatrequest.DoorClosed, Message: t.doorMessage}
 	}
-	if refusal := t.checkLimits(now, request); refusal != nil {
+	if refusal := cmp.Or(t.checkLimits(now, request), t.checkLabels(request.Labels)); refusal != nil {
 		return seatrequest.Seat{}, refusal
 	}
 	return t.grant(now, t.newID(), request), nil

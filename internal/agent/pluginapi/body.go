@@ -25,6 +25,7 @@ type requestBody interface {
 func (*PlayableSlots) example() string { return `{"playableSlots": 12}` }
 func (*JoinsBody) example() string     { return `{"joins": "Closed"}` }
 func (*KeepAwake) example() string     { return `{"for": "30m"}` }
+func (*LabelChanges) example() string  { return `{"labels": {"map": "dojo"}}` }
 func (*NewBoost) example() string      { return `{"replicas": 2, "for": "2h"}` }
 func (*Move) example() string          { return `{"player": "Ada", "to": "arena"}` }
 func (*Roster) example() string {
@@ -98,6 +99,7 @@ func describeKind(kind reflect.Kind) string {
 	descriptions := map[reflect.Kind]string{
 		reflect.Int:    fmt.Sprintf("a whole number, at most %d", math.MaxInt32),
 		reflect.Slice:  "a list",
+		reflect.Map:    "an object of strings",
 		reflect.Struct: "an object",
 	}
 	return cmp.Or(descriptions[kind], "a string")

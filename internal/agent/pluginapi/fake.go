@@ -39,6 +39,7 @@ type FakeAgent struct {
 	groupPlayableSlots int
 	changed            chan struct{}
 	boosts             []Boost
+	published          Published
 	// online holds the players that a plugin has reported.
 	online []Player
 	// boostResponses holds the response to each boost request, by request ID.
@@ -115,12 +116,12 @@ func (f *FakeAgent) Network(context.Context) (Network, <-chan struct{}, error) {
 		},
 		Servers: []Server{
 			{
-				Name: f.self.Server, Group: f.self.Group, DisplayName: f.self.DisplayName, State: string(Ready),
-				Joins: f.self.Joins, Players: &players, Slots: f.self.Slots, FreeSeats: free,
+				Name: f.self.Server, Group: f.self.Group, DisplayName: f.self.DisplayName, State: string(f.self.State),
+				Joins: f.self.Joins, Players: &players, Slots: f.self.Slots, FreeSeats: free, Labels: f.self.Labels,
 			},
 			{
 				Name: otherServer, Group: otherGroup, DisplayName: otherGroup, State: string(Ready),
-				Joins: Open, Players: new(int), Slots: otherSlots, FreeSeats: otherSlots,
+				Joins: Open, Players: new(int), Slots: otherSlots, FreeSeats: otherSlots, Labels: otherLabels,
 			},
 		},
 		Proxies: []Proxies{{Group: proxyGroup, Proxies: 1, Players: players}},
@@ -171,6 +172,10 @@ func (f *FakeAgent) connect(response *agentv1alpha1.Answer, request *agentv1alph
 	}
 	switch to {
 	case otherServer, otherGroup, f.self.Group:
+		if labels := request.GetLabels(); !agentv1alpha1.MatchLabels(otherLabels, labels) {
+			response.Verdict = agentv1alpha1.Verdict_VERDICT_REFUSED
+			response.Detail = fmt.Sprintf("%s has no free seat on an open server with the labels %s", to, agentv1alpha1.FormatLabels(labels))
+		}
 	case f.self.Server:
 		response.Verdict, response.Detail = agentv1alpha1.Verdict_VERDICT_REFUSED, "the player is already on "+to
 	default:

@@ -10,7 +10,7 @@ import (
 // FuzzDecode decodes arbitrary input as each type of request body.
 func FuzzDecode(f *testing.F) {
 	bodies := func() []requestBody {
-		return []requestBody{&PlayableSlots{}, &JoinsBody{}, &NewBoost{}, &Move{}, &Roster{}}
+		return []requestBody{&PlayableSlots{}, &JoinsBody{}, &LabelChanges{}, &NewBoost{}, &Move{}, &Roster{}}
 	}
 	for _, b := range bodies() {
 		f.Add([]byte(b.example()))

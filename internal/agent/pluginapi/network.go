@@ -49,6 +49,8 @@ type Server struct {
 	Slots   int  `json:"slots"`
 	// FreeSeats is the number of playable seats that the proxies can fill now.
 	FreeSeats int `json:"freeSeats"`
+	// Labels are the labels that the server's plugins have published.
+	Labels map[string]string `json:"labels,omitempty"`
 }
 
 // Proxies summarizes the connected proxies of one ProxyGroup.
@@ -120,7 +122,7 @@ func (o *NetworkView) Network() (Network, bool) {
 func toServer(entry *agentv1alpha1.DirectoryServer) Server {
 	server := Server{
 		Name: entry.GetName(), Group: entry.GetGroup(), DisplayName: entry.GetGroup(), State: entry.GetPhase(),
-		Joins: Closed, Slots: int(entry.GetSlots()), FreeSeats: entry.FreeSeats(),
+		Joins: Closed, Slots: int(entry.GetSlots()), FreeSeats: entry.FreeSeats(), Labels: entry.GetLabels(),
 	}
 	if entry.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_OPEN {
 		server.Joins = Open

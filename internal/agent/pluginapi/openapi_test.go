@@ -70,7 +70,7 @@ func TestOpenAPIMatchesRoutes(t *testing.T) {
 func TestOpenAPIMatchesFields(t *testing.T) {
 	schemas := readDocument(t).Components.Schemas
 	for name, value := range map[string]any{
-		"Self": Self{}, "Wishes": Overrides{}, "PlayableSlots": PlayableSlots{}, "JoinsBody": JoinsBody{}, "Failure": Failure{},
+		"Self": Self{}, "Wishes": Overrides{}, "LabelChanges": LabelChanges{}, "PlayableSlots": PlayableSlots{}, "JoinsBody": JoinsBody{}, "Failure": Failure{},
 		"Roster": Roster{}, "Person": Player{}, "NewBoost": NewBoost{}, "Boost": Boost{}, "Boosts": Boosts{}, "Move": Move{},
 		"Network": Network{}, "Group": Group{}, "Server": Server{}, "Proxies": Proxies{},
 		"KeepAwake": KeepAwake{}, "Awake": Awake{}, "OfflineWorld": OfflineWorld{},
@@ -127,6 +127,8 @@ type failureCase struct {
 	// body is sent instead of the route's valid body, if it is not empty.
 	body    string
 	headers []string
+	// gate is the name in the path, if it is not empty.
+	gate string
 }
 
 // failureCases returns the failures that do not depend on what a request asks for.
@@ -137,6 +139,10 @@ func failureCases() []failureCase {
 		{headers: []string{"Content-Type", "text/plain"}},
 		{headers: []string{KeyHeader, "two words"}},
 		{body: "[]"},
+		{gate: "Not_A_Name"},
+		{wrap: refusePublishing(http.StatusTooManyRequests)},
+		{wrap: refusePublishing(http.StatusInternalServerError)},
+		{wrap: refusePublishing(http.StatusNotImplemented)},
 		{wrap: func(i *FakeAgent) Agent { return &failingHost{i} }},
 		{wrap: func(i *FakeAgent) Agent { return &oldManager{i} }},
 	}
@@ -153,6 +159,8 @@ func failureCases() []failureCase {
 
 func TestOpenAPIMatchesStatuses(t *testing.T) {
 	bodies := map[string]string{
+		"PATCH " + LabelsPath: `{"labels": {}}`,
+
 		"PUT " + PlayableSlotsPath: `{"playableSlots": 1}`, "PUT " + JoinsPath: `{"joins": "Open"}`, "PUT " + PlayersPath: `{"players": []}`,
 		"POST " + BoostsPath: `{"replicas": 1}`, "POST " + ConnectPath: `{"player": "Ada", "to": "arena"}`, "PUT " + AwakePath: `{"for": "1h"}`,
 	}
@@ -189,7 +197,7 @@ func statusFor(t *testing.T, route route, test failureCase, validBody string) st
 	// Cancel the context, so that the routes that stream events return immediately.
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	url := "http://localhost" + strings.ReplaceAll(route.path, "{name}", "one")
+	url := "http://localhost" + strings.ReplaceAll(route.path, "{name}", cmp.Or(test.gate, "one"))
 	request := httptest.NewRequestWithContext(ctx, route.method, url, strings.NewReader(cmp.Or(test.body, validBody)))
 	request.Header.Set("Content-Type", "application/json")
 	for i := 0; i < len(test.headers); i += 2 {

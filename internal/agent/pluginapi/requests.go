@@ -163,6 +163,8 @@ type Move struct {
 	Player string `json:"player"`
 	// To is the name of a Server or a ServerGroup of the network.
 	To string `json:"to"`
+	// Labels are the labels that the destination must have.
+	Labels map[string]string `json:"labels,omitempty"`
 }
 
 // player interprets Player as a UUID if possible, and as a name otherwise.
@@ -181,6 +183,10 @@ func serveConnect(c call) (any, error) {
 	if body.Player == "" || body.To == "" {
 		return nil, badRequest(`set "player" to the name or UUID of a player on this server, and "to" to the name of a server or group`)
 	}
-	_, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_Connect{Connect: &agentv1alpha1.Connect{Player: body.player(), To: body.To}}})
+	if err := agentv1alpha1.ValidateLabels(body.Labels); err != nil {
+		return nil, badRequest("%v", err)
+	}
+	connect := &agentv1alpha1.Connect{Player: body.player(), To: body.To, Labels: body.Labels}
+	_, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_Connect{Connect: connect}})
 	return body, err
 }

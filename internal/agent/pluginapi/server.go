@@ -31,6 +31,8 @@ const (
 	JoinsPath         = "/v1/joins"
 	RoundEndPath      = "/v1/round/end"
 	AwakePath         = "/v1/awake"
+	LabelsPath        = "/v1/labels"
+	ReadinessGatePath = "/v1/readiness-gates/{name}"
 	PlayersPath       = "/v1/players"
 	EventsPath        = "/v1/events"
 	NetworkPath       = "/v1/network"
@@ -85,6 +87,10 @@ type Self struct {
 	// PlayableSlots is the number of slots that currently count as capacity.
 	PlayableSlots int   `json:"playableSlots"`
 	Joins         Joins `json:"joins"`
+	// Labels are the labels that plugins have published.
+	Labels map[string]string `json:"labels,omitempty"`
+	// ReadinessGates names the gates that are not removed yet, sorted.
+	ReadinessGates []string `json:"readinessGates,omitempty"`
 	// Overrides are the settings that plugins have changed.
 	Overrides Overrides `json:"wishes"`
 }
@@ -159,6 +165,7 @@ type Host interface {
 // Agent is the backend of the API.
 type Agent interface {
 	Host
+	Publisher
 	Manager
 }
 
@@ -179,6 +186,9 @@ func routes() []route {
 		{http.MethodGet, AwakePath, serveAwake},
 		{http.MethodPut, AwakePath, serveKeepAwake},
 		{http.MethodDelete, AwakePath, serveAllowSleep},
+		{http.MethodPatch, LabelsPath, serveLabels},
+		{http.MethodPut, ReadinessGatePath, serveAddGate},
+		{http.MethodDelete, ReadinessGatePath, serveRemoveGate},
 		{http.MethodPut, PlayersPath, servePlayers},
 		{http.MethodGet, EventsPath, serveEvents},
 		{http.MethodGet, NetworkPath, serveNetwork},

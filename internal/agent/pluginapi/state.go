@@ -18,6 +18,7 @@ const stateFile = "wishes.json"
 // SavedState is the state that survives a restart of the agent.
 type SavedState struct {
 	Overrides
+	Published
 	// Game identifies the game process whose plugins set the overrides. It is empty if the process
 	// was not identified yet.
 	Game string `json:"game,omitempty"`

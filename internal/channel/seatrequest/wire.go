@@ -58,6 +58,9 @@ type Request struct {
 	// and are admitted if any slot is free.
 	Bypass bool `json:"bypass,omitempty"`
 	Way    Way  `json:"way"`
+	// Labels are the labels that the server must have. The agent checks them, because the proxy's
+	// directory may be late.
+	Labels map[string]string `json:"labels,omitempty"`
 }
 
 // Seat is the agent's response to a granted request.
@@ -88,6 +91,8 @@ const (
 	Full Reason = "Full"
 	// DoorClosed means that a plugin closed the door, and the request is ByChoice.
 	DoorClosed Reason = "DoorClosed"
+	// LabelsDiffer means that the server lacks a label of the request.
+	LabelsDiffer Reason = "LabelsDiffer"
 	// NotReady means that the game does not accept players.
 	NotReady Reason = "NotReady"
 	// WrongServer means that the agent belongs to a different Server.

@@ -103,7 +103,7 @@ func trialOf(group, namespace string, err error) trial {
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err):
 		return trial{group: group}
-	case strings.Contains(err.Error(), "error looking up service account"):
+	case strings.Contains(err.Error(), "error looking up service account") && !strings.Contains(err.Error(), `serviceaccount "`+v1alpha1.GameAccountPrefix):
 		return trial{gap: installation.Gap("the manager has not created the ServiceAccounts in namespace " + namespace)}
 	case strings.Contains(err.Error(), `cannot create resource "pods"`):
 	case apierrors.IsForbidden(err), apierrors.IsInvalid(err), apierrors.IsBadRequest(err):

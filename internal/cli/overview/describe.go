@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/utils/ptr"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -59,7 +60,7 @@ func (s *Server) Describe() string {
 	}
 	closed := s.Phase == v1alpha1.ServerReady && !ptr.Deref(s.JoinsOpen, true)
 	return phrases(string(s.Phase), s.Problem, players, when(closed, "door closed"),
-		when(s.RetireReason != v1alpha1.RetireNone, "retired ("+string(s.RetireReason)+")"))
+		when(s.RetireReason != v1alpha1.RetireNone, "retired ("+string(s.RetireReason)+")"), agentv1alpha1.FormatLabels(s.Labels))
 }
 
 // Describe returns what the boost does, and for how long.

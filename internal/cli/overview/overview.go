@@ -130,6 +130,7 @@ type Server struct {
 	// Uncounted is true if the server may have players, but has no current count.
 	Uncounted    bool                  `json:"uncounted"`
 	JoinsOpen    *bool                 `json:"joinsOpen"`
+	Labels       map[string]string     `json:"labels,omitempty"`
 	RetireReason v1alpha1.RetireReason `json:"retireReason,omitempty"`
 	// Problem is the reason of the server's first problem.
 	Problem string `json:"problem,omitempty"`

@@ -160,6 +160,8 @@ type Spec struct {
 	OnlineMode bool `json:"onlineMode"`
 	// ManagementDisabled turns the game's management server off.
 	ManagementDisabled bool `json:"managementDisabled,omitempty"`
+	// ReadinessGates names the gates that plugins must remove after each start of the game.
+	ReadinessGates []string `json:"readinessGates,omitempty"`
 	// AcceptEULA is true if the user accepts Minecraft's EULA.
 	AcceptEULA bool `json:"acceptEula,omitempty"`
 	// Properties are the user's additions to server.properties.

@@ -26,7 +26,8 @@ func RejectionReason(err error) string {
 		return v1alpha1.ReasonNamespaceTerminating
 	case strings.Contains(message, "exceeded quota"), strings.Contains(message, "failed quota"):
 		return v1alpha1.ReasonQuotaExceeded
-	case strings.Contains(message, "error looking up service account"):
+	// The operator does not create an account that a group chooses.
+	case strings.Contains(message, "error looking up service account") && !strings.Contains(message, `serviceaccount "`+v1alpha1.GameAccountPrefix):
 		return v1alpha1.ReasonNamespaceNotPrepared
 	case isAuthorizationError(message):
 		return v1alpha1.ReasonPermissionDenied

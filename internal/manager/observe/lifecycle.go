@@ -4,6 +4,7 @@ package observe
 
 import (
 	"cmp"
+	"maps"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -161,6 +162,7 @@ func (l *Lifecycle) BuildStatus(previous *v1alpha1.ServerStatus, d phase.Decisio
 		FailedAt:               model.ToAPITime(d.Clocks.FailedAt),
 		EmptySince:             model.ToAPITime(l.Presence.EmptySince(model.FromAPITime(previous.EmptySince), l.Now)),
 		ServedAt:               l.servedAt(previous),
+		Labels:                 maps.Clone(LabelsOf(l.Agent, previous)),
 		DrainTimeoutSeconds:    previous.DrainTimeoutSeconds,
 		FailedRetentionSeconds: previous.FailedRetentionSeconds,
 	}
@@ -206,6 +208,15 @@ func (l *Lifecycle) recordCounts(status, previous *v1alpha1.ServerStatus) {
 	if RoundEnded(l.Agent, previous) {
 		status.RoundEndedAt = cmp.Or(previous.RoundEndedAt, model.ToAPITime(l.Now))
 	}
+}
+
+// LabelsOf returns the labels that a server's plugins have published. Until this manager has a report,
+// it uses the status that the previous leader wrote. The caller must not modify the result.
+func LabelsOf(agent sessions.ServerState, status *v1alpha1.ServerStatus) map[string]string {
+	if agent.Report == nil {
+		return status.Labels
+	}
+	return agent.Report.GetLabels()
 }
 
 // RoundEnded reports whether the game's round has ended, so that its exit is expected. Until this

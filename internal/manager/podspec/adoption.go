@@ -34,7 +34,7 @@ func IsFormerServer(server *v1alpha1.Server, group *v1alpha1.ServerGroup) bool {
 // Server now. It is false for a detached pod (see IsDetached), which status.podUID links to its
 // Server.
 func IsFormerServerPod(pod *corev1.Pod, group string) bool {
-	return isFormerPod(pod, RoleServer, group) && pod.Spec.ServiceAccountName == ServerServiceAccount &&
+	return isFormerPod(pod, RoleServer, group) && isServerAccount(pod.Spec.ServiceAccountName) &&
 		pod.Labels[LabelServer] == pod.Name && !IsAnchored(pod)
 }
 

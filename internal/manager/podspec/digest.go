@@ -47,6 +47,8 @@ func Digest(in Inputs) string {
 		extension:        in.extension,
 
 		FollowsConfigMaps: in.followsConfigMaps,
+		ReadinessGates:    in.readinessGates,
+		ServiceAccount:    in.serviceAccount,
 	}
 	return document.sum()
 }
@@ -118,6 +120,9 @@ type serverDigest struct {
 	ManagementServer v1alpha1.ManagementServer `json:"managementServer,omitempty"`
 
 	FollowsConfigMaps bool `json:"rolloutOnConfigMapChange,omitempty"`
+
+	ReadinessGates []string `json:"readinessGates,omitempty"`
+	ServiceAccount string   `json:"serviceAccountName,omitempty"`
 
 	AgentResources map[string]map[corev1.ResourceName]string `json:"agentResources,omitempty"`
 }

@@ -120,6 +120,12 @@ func serverFieldChanges() map[string]fieldChange {
 		"server.managementServer": podChange(func(s *v1alpha1.ServerGroupSpec) {
 			s.Server.ManagementServer = v1alpha1.ManagementServerDisabled
 		}),
+		"server.readinessGates": podChange(func(s *v1alpha1.ServerGroupSpec) {
+			s.Server.ReadinessGates = []string{"map"}
+		}),
+		"serviceAccountName": podChange(func(s *v1alpha1.ServerGroupSpec) {
+			s.ServiceAccountName = "spawnery-game-maps"
+		}),
 		"server.acceptEula": podChange(func(s *v1alpha1.ServerGroupSpec) {
 			s.Server.AcceptEULA = new(s.Server.AcceptEULA == nil || !*s.Server.AcceptEULA)
 		}),

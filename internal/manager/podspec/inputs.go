@@ -41,6 +41,10 @@ type Inputs struct {
 	properties map[string]string
 	// managementServer defaults to Enabled.
 	managementServer v1alpha1.ManagementServer
+	// readinessGates are sorted.
+	readinessGates []string
+	// serviceAccount is empty unless the group chooses an account.
+	serviceAccount string
 	// template lists the template layers, with the default mode applied to each.
 	template []v1alpha1.TemplateLayer
 	// user has all IDs set if its policy is Fixed.
@@ -123,6 +127,8 @@ func ResolveServer(network *v1alpha1.Network, group *v1alpha1.ServerGroup) Input
 		restartedAt:  group.Annotations[v1alpha1.AnnotationRestartedAt],
 
 		followsConfigMaps: isTrue(spec.RolloutOnConfigMapChange),
+		readinessGates:    slices.Sorted(slices.Values(server.ReadinessGates)),
+		serviceAccount:    spec.ServiceAccountName,
 
 		managementServer: cmp.Or(server.ManagementServer, v1alpha1.ManagementServerEnabled),
 		agentOverrides:   *cmp.Or(spec.AgentResources, defaults.AgentResources, &corev1.ResourceRequirements{}).DeepCopy(),
@@ -232,7 +238,8 @@ func resolveTemplate(group *v1alpha1.ServerGroup) []v1alpha1.TemplateLayer {
 func resolveEnv(configured []v1alpha1.EnvVar) []corev1.EnvVar {
 	result := make([]corev1.EnvVar, 0, len(configured))
 	for _, variable := range configured {
-		result = append(result, corev1.EnvVar{Name: variable.Name, Value: ptr.Deref(variable.Value, ""), ValueFrom: valueSource(variable.ValueFrom)})
+		source := withFieldRef(valueSource(variable.ValueFrom), variable.FieldRef)
+		result = append(result, corev1.EnvVar{Name: variable.Name, Value: ptr.Deref(variable.Value, ""), ValueFrom: source})
 	}
 	return result
 }

@@ -73,6 +73,9 @@ type serverPod struct {
 // BuildServerPod builds the pod of a server. It fails only for settings that API validation
 // rejects.
 func BuildServerPod(in Inputs, runtime Runtime) (*corev1.Pod, error) {
+	if err := validateServiceAccount(in.serviceAccount); err != nil {
+		return nil, err
+	}
 	pod := serverPod{Inputs: in, Runtime: runtime, spec: agentSpec(in, runtime)}
 	pod.spec.EnvFrom = in.envFromCheck(pod.spec)
 	pod.configMaps = pod.followedConfigMaps()
@@ -109,6 +112,7 @@ func agentSpec(in Inputs, runtime Runtime) serverspec.Spec {
 		MemoryBytes:  omitDefault(agentMemoryLimit(in), serverspec.DefaultMemoryBytes),
 
 		ManagementDisabled: in.managementServer == v1alpha1.ManagementServerDisabled,
+		ReadinessGates:     in.readinessGates,
 	}
 }
 
@@ -152,6 +156,7 @@ func (p serverPod) render() *corev1.Pod {
 	applyScheduling(&pod.Spec, p.scheduling)
 	p.applyExistingClaim(pod)
 	p.followConfigMaps(pod)
+	p.useServiceAccount(&pod.Spec)
 	return pod
 }
 

@@ -116,7 +116,10 @@ func (s *Store) planConnect(request Request) (*pendingConnect, *agentv1alpha1.An
 	if refusal := entry.proxy.refuseConnect(from, to); refusal != "" {
 		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_REFUSED, refusal)
 	}
-	pending := newConnect(entry, &agentv1alpha1.ConnectOrder{Id: string(request.Pod.UID) + "/" + request.Ask.GetId(), To: to})
+	if refusal := entry.proxy.refuseLabels(spec.GetLabels()); refusal != nil {
+		return nil, refusal
+	}
+	pending := newConnect(entry, &agentv1alpha1.ConnectOrder{Id: string(request.Pod.UID) + "/" + request.Ask.GetId(), To: to, Labels: spec.GetLabels()})
 	if requester != nil {
 		requester.moves.add(pending.order, s.clock.Now())
 	}

@@ -247,6 +247,7 @@ func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerRepor
 		s.triggers.forArrivals(srv.pod.Server.Namespace, srv.place)
 		s.triggers.add(ServerGroup, srv.pod.Server.Namespace, srv.pod.Group)
 	}
+	s.triggers.forLabels(srv, before)
 	if before.GetSeatsPending() != srv.report.GetSeatsPending() {
 		s.checks.soon(srv)
 	}
@@ -293,6 +294,9 @@ func clampServerReport(report *agentv1alpha1.ServerReport) {
 		report.PlayableSlots = new(max(report.GetPlayableSlots(), 0))
 	}
 	report.Detail = shorten.Runes(report.GetDetail(), maxDetailRunes)
+	if agentv1alpha1.ValidateLabels(report.GetLabels()) != nil {
+		report.Labels = nil
+	}
 }
 
 // maxDetailRunes limits the length of a report's detail, so that it fits into a condition message

@@ -216,7 +216,7 @@ func newWelcome(version string) *agentv1alpha1.Welcome {
 	return &agentv1alpha1.Welcome{
 		Version: version,
 		Capabilities: []string{
-			agentv1alpha1.CapabilityNetwork, agentv1alpha1.CapabilityBoosts, agentv1alpha1.CapabilityRetire,
+			agentv1alpha1.CapabilityNetwork, agentv1alpha1.CapabilityLabels, agentv1alpha1.CapabilityBoosts, agentv1alpha1.CapabilityRetire,
 			agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityNewcomers, agentv1alpha1.CapabilityErrands,
 			agentv1alpha1.CapabilityCloud, agentv1alpha1.CapabilityTickets, agentv1alpha1.CapabilityRosterDeltas,
 			agentv1alpha1.CapabilityHandovers, agentv1alpha1.CapabilitySleep,

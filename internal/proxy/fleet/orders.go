@@ -128,11 +128,15 @@ func (o *Orders) connect(ctx context.Context, order *agentv1alpha1.ConnectOrder)
 	}
 	ctx, cancel := context.WithTimeout(ctx, ConnectTimeout)
 	defer cancel()
-	move := p.Switch
-	if order.GetSkipQueue() {
-		move = p.SwitchPastQueue
+	var err error
+	switch {
+	case len(order.GetLabels()) > 0:
+		err = p.SwitchByLabels(ctx, order.GetTo(), order.GetLabels())
+	case order.GetSkipQueue():
+		err = p.SwitchPastQueue(ctx, order.GetTo())
+	default:
+		err = p.Switch(ctx, order.GetTo())
 	}
-	err := move(ctx, order.GetTo())
 	if _, refused := errors.AsType[*player.SwitchError](err); refused {
 		return agentv1alpha1.Verdict_VERDICT_REFUSED, err.Error()
 	}

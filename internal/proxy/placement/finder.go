@@ -168,6 +168,7 @@ func (a alternative) beats(place, other *Place) bool {
 // disconnect immediately could fill a server with unused seats.
 func (f *Finder) requestSeat(ctx context.Context, server *agentv1alpha1.DirectoryServer, r Request) (*Place, error) {
 	request := seatrequest.Request{Server: server.GetName(), Player: r.Player, Way: r.way(), Bypass: r.privilege(server.GetGroup()) == routing.MayJoinFull}
+	request.Labels = r.Labels
 	requestCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), agentTimeout)
 	defer cancel()
 	// Count the player before the request, so that concurrent searches include this player.
@@ -198,6 +199,6 @@ func (f *Finder) recordRefusal(server *agentv1alpha1.DirectoryServer, err error)
 	case seatrequest.Full:
 		f.estimates.recordAgentCount(server.GetName(), int(server.GetSlots()))
 	case seatrequest.UnknownCounts, seatrequest.DoorClosed, seatrequest.NotReady, seatrequest.WrongServer,
-		seatrequest.UnknownSeat, seatrequest.NotSigned, seatrequest.Malformed:
+		seatrequest.UnknownSeat, seatrequest.NotSigned, seatrequest.Malformed, seatrequest.LabelsDiffer:
 	}
 }

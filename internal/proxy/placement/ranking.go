@@ -13,7 +13,7 @@ import (
 func (f *Finder) rank(view *directory.View, r Request) routing.Ranking {
 	request := routing.Request{Kind: r.Kind, Strategy: r.strategy, Exclude: r.Exclude}
 	if r.Kind == routing.ByName {
-		if server := view.Server(r.Server); server != nil && admitsPlayers(server) {
+		if server := view.Server(r.Server); server != nil && admitsPlayers(server) && server.HasLabels(r.Labels) {
 			request.Groups = []routing.Group{{Name: server.GetGroup(), Servers: []routing.Server{f.toRoutingServer(server, r)}}}
 		}
 		return routing.Rank(request)
@@ -21,7 +21,7 @@ func (f *Finder) rank(view *directory.View, r Request) routing.Ranking {
 	for _, name := range r.Groups {
 		group := routing.Group{Name: name, Privilege: r.privilege(name), Staying: int(view.Group(name).GetStayingServers())}
 		for _, server := range view.Servers(name) {
-			if admitsPlayers(server) {
+			if admitsPlayers(server) && server.HasLabels(r.Labels) {
 				group.Servers = append(group.Servers, f.toRoutingServer(server, r))
 			}
 		}

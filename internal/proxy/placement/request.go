@@ -23,6 +23,8 @@ type Request struct {
 	Server string
 	// Exclude lists servers to skip.
 	Exclude []string
+	// Labels are the labels that the server must have.
+	Labels map[string]string
 	// HasTurn is set for the head of a queue. Servers that look full are then asked too, because the
 	// counts may be out of date. The player gets only a playable seat, even with routing.ByName.
 	HasTurn bool

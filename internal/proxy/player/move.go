@@ -51,6 +51,9 @@ func (c *coordinator) handleMove(ctx context.Context, req moveRequest) {
 
 // moveOrWait is moveOrQueue for a target that may sleep. A wait for another group replaces a return.
 func (c *coordinator) moveOrWait(ctx context.Context, view *directory.View, req moveRequest) error {
+	if len(req.placement.Labels) > 0 {
+		return moveByLabels(ctx, c, view, req)
+	}
 	err := c.moveOrQueue(ctx, view, req)
 	if noPlace, ok := errors.AsType[*placement.NoPlaceError](err); ok && view.World(noPlace.World).State() == directory.Failed {
 		return errWorldFailed

@@ -310,6 +310,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ContainerEnvVar
   map:
     fields:
+    - name: fieldRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.FieldReference
     - name: name
       type:
         scalar: string
@@ -379,6 +382,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.EnvVar
   map:
     fields:
+    - name: fieldRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.FieldReference
     - name: name
       type:
         scalar: string
@@ -540,6 +546,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.FieldReference
+  map:
+    fields:
+    - name: fieldPath
+      type:
+        scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Flavor
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ForcedHost
@@ -593,6 +605,12 @@ var schemaYAML = typed.YAMLObject(`types:
         map:
           elementType:
             scalar: string
+    - name: readinessGates
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
     - name: template
       type:
         list:
@@ -1642,6 +1660,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: service
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerService
+    - name: serviceAccountName
+      type:
+        scalar: string
     - name: sidecars
       type:
         list:
@@ -1875,6 +1896,11 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: joinsOpen
       type:
         scalar: boolean
+    - name: labels
+      type:
+        map:
+          elementType:
+            scalar: string
     - name: phase
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerPhase

@@ -19,12 +19,14 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	"k8s.io/utils/lru"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
 
 const (
 	// Audience is the audience that a token must have.
 	Audience = "spawnery-operator"
-	// ServerAccount is the ServiceAccount of server pods in every namespace.
+	// ServerAccount is the ServiceAccount of server pods, unless their group chooses another.
 	ServerAccount = "spawnery-server"
 	// ProxyAccount is the ServiceAccount of proxy pods in every namespace.
 	ProxyAccount = "spawnery-proxy"
@@ -216,10 +218,11 @@ func identityFromStatus(status authenticationv1.TokenReviewStatus) (Identity, er
 		return Identity{}, errors.New("it does not belong to a ServiceAccount")
 	}
 	identity := Identity{Namespace: namespace}
-	switch name {
-	case ServerAccount:
+	switch {
+	// The game of a pod with such an account has a token too, but not for this audience.
+	case name == ServerAccount, strings.HasPrefix(name, v1alpha1.GameAccountPrefix):
 		identity.Role = RoleServer
-	case ProxyAccount:
+	case name == ProxyAccount:
 		identity.Role = RoleProxy
 	default:
 		return Identity{}, fmt.Errorf("ServiceAccount %s may not use the channel", name)

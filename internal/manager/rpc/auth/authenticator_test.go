@@ -78,6 +78,12 @@ func TestOnlyPodBoundTokensOfKnownAccountsAreAccepted(t *testing.T) {
 			},
 			want: Identity{Role: RoleProxy, Namespace: "minecraft", Pod: "lobby-a", UID: "1234"},
 		},
+		"the token of a server with a chosen account": {
+			change: func(s *authenticationv1.TokenReviewStatus) {
+				s.User.Username = "system:serviceaccount:minecraft:spawnery-game-maps"
+			},
+			want: Identity{Role: RoleServer, Namespace: "minecraft", Pod: "lobby-a", UID: "1234"},
+		},
 		"an unknown token":             {change: func(s *authenticationv1.TokenReviewStatus) { s.Authenticated = false }},
 		"a token with an error":        {change: func(s *authenticationv1.TokenReviewStatus) { s.Error = "expired" }},
 		"a token for another audience": {change: func(s *authenticationv1.TokenReviewStatus) { s.Audiences = []string{"https://kubernetes.default.svc"} }},

@@ -181,7 +181,7 @@ func serverGroupConditions() []Entry {
 		isTrue(v1alpha1.ReasonAccepted, "The group is being reconciled."),
 		isFalse(v1alpha1.ReasonNetworkNotFound, "The Network does not exist in the namespace. Running servers are kept."),
 		isFalse(v1alpha1.ReasonNetworkNotAccepted, "The Network is not accepted."),
-		isFalse(v1alpha1.ReasonPodRefused, "A value in the spec of the group or the Network cannot be read. The message names the field. Running servers are kept."),
+		isFalse(v1alpha1.ReasonPodRefused, "A value in the spec of the group or the Network cannot be read, or a variable has two sources. The message names the field. Running servers are kept."),
 		isFalse(v1alpha1.ReasonInvalidMount, "A mount is invalid, or the group uses the Secret with the ticket key. The message names the field."),
 		isFalse(v1alpha1.ReasonTemplateUnsupported, "A layer of server.template is an image, but this Kubernetes version cannot mount images. The "+
 			"message names the layer and the alternatives."),

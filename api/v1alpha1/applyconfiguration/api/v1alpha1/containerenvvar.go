@@ -15,6 +15,8 @@ type ContainerEnvVarApplyConfiguration struct {
 	Value *string `json:"value,omitempty"`
 	// valueFrom reads the value from a Secret or a ConfigMap when the container starts.
 	ValueFrom *EnvVarSourceApplyConfiguration `json:"valueFrom,omitempty"`
+	// fieldRef reads the value from a field of the pod. Set it instead of value and valueFrom.
+	FieldRef *FieldReferenceApplyConfiguration `json:"fieldRef,omitempty"`
 }
 
 // ContainerEnvVarApplyConfiguration constructs a declarative configuration of the ContainerEnvVar type for use with
@@ -44,5 +46,13 @@ func (b *ContainerEnvVarApplyConfiguration) WithValue(value string) *ContainerEn
 // If called multiple times, the ValueFrom field is set to the value of the last call.
 func (b *ContainerEnvVarApplyConfiguration) WithValueFrom(value *EnvVarSourceApplyConfiguration) *ContainerEnvVarApplyConfiguration {
 	b.ValueFrom = value
+	return b
+}
+
+// WithFieldRef sets the FieldRef field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the FieldRef field is set to the value of the last call.
+func (b *ContainerEnvVarApplyConfiguration) WithFieldRef(value *FieldReferenceApplyConfiguration) *ContainerEnvVarApplyConfiguration {
+	b.FieldRef = value
 	return b
 }

@@ -17,6 +17,8 @@ type EnvVarApplyConfiguration struct {
 	// valueFrom reads the value from a Secret or a ConfigMap when the pod starts. Later changes to
 	// that object do not affect running servers.
 	ValueFrom *EnvVarSourceApplyConfiguration `json:"valueFrom,omitempty"`
+	// fieldRef reads the value from a field of the pod. Set it instead of value and valueFrom.
+	FieldRef *FieldReferenceApplyConfiguration `json:"fieldRef,omitempty"`
 }
 
 // EnvVarApplyConfiguration constructs a declarative configuration of the EnvVar type for use with
@@ -46,5 +48,13 @@ func (b *EnvVarApplyConfiguration) WithValue(value string) *EnvVarApplyConfigura
 // If called multiple times, the ValueFrom field is set to the value of the last call.
 func (b *EnvVarApplyConfiguration) WithValueFrom(value *EnvVarSourceApplyConfiguration) *EnvVarApplyConfiguration {
 	b.ValueFrom = value
+	return b
+}
+
+// WithFieldRef sets the FieldRef field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the FieldRef field is set to the value of the last call.
+func (b *EnvVarApplyConfiguration) WithFieldRef(value *FieldReferenceApplyConfiguration) *EnvVarApplyConfiguration {
+	b.FieldRef = value
 	return b
 }

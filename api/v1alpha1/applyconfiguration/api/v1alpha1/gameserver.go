@@ -32,6 +32,10 @@ type GameServerApplyConfiguration struct {
 	// Disabled, it counts players with the server list ping, and the game must save and stop on
 	// SIGTERM. Use Disabled for Folia. A change replaces the servers. Defaults to Enabled.
 	ManagementServer *apiv1alpha1.ManagementServer `json:"managementServer,omitempty"`
+	// readinessGates names what plugins must finish before a server is Ready, such as loading a map.
+	// After each start of the game, a plugin must remove each gate through the plugin API, within
+	// startupDeadlineSeconds. A change replaces the servers.
+	ReadinessGates []string `json:"readinessGates,omitempty"`
 	// acceptEula accepts the Minecraft End User License Agreement (https://aka.ms/MinecraftEULA) on
 	// your behalf. If it is false, the server starts only if its image accepts the agreement.
 	// Defaults to false.
@@ -93,6 +97,16 @@ func (b *GameServerApplyConfiguration) WithForwarding(value apiv1alpha1.Forwardi
 // If called multiple times, the ManagementServer field is set to the value of the last call.
 func (b *GameServerApplyConfiguration) WithManagementServer(value apiv1alpha1.ManagementServer) *GameServerApplyConfiguration {
 	b.ManagementServer = &value
+	return b
+}
+
+// WithReadinessGates adds the given value to the ReadinessGates field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the ReadinessGates field.
+func (b *GameServerApplyConfiguration) WithReadinessGates(values ...string) *GameServerApplyConfiguration {
+	for i := range values {
+		b.ReadinessGates = append(b.ReadinessGates, values[i])
+	}
 	return b
 }
 

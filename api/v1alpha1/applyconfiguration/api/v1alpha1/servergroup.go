@@ -24,9 +24,9 @@ type ServerGroupApplyConfiguration struct {
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
 	// spec is the desired state of the ServerGroup. Changing image, maxPlayers, server,
 	// configOverlay, rolloutOnConfigMapChange, ports, command, args, env, envFrom, mounts, volumes,
-	// volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata or
-	// terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows the settings
-	// in update. A Persistent group drains and recreates one server at a time, and keeps each
+	// volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata,
+	// serviceAccountName or terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows
+	// the settings in update. A Persistent group drains and recreates one server at a time, and keeps each
 	// server's claim. An entry of storage.existingClaims replaces only the server of its ordinal.
 	// All other fields apply to running servers.
 	Spec *ServerGroupSpecApplyConfiguration `json:"spec,omitempty"`

@@ -142,6 +142,10 @@ type ServerGroupSpecApplyConfiguration struct {
 	// scheduling constrains the nodes on which the servers run. Defaults to the Network's
 	// defaults.scheduling.
 	Scheduling *SchedulingApplyConfiguration `json:"scheduling,omitempty"`
+	// serviceAccountName names the ServiceAccount of the pods. The game, the init containers and the
+	// sidecars get its token. The name must start with spawnery-game-, which is how an account allows
+	// every ServerGroup of its namespace to use it. If unset, they get no token.
+	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
 	// podMetadata holds labels and annotations for the pods. A change replaces the servers.
 	PodMetadata *PodMetadataApplyConfiguration `json:"podMetadata,omitempty"`
 }
@@ -512,6 +516,14 @@ func (b *ServerGroupSpecApplyConfiguration) WithAgentResources(value v1.Resource
 // If called multiple times, the Scheduling field is set to the value of the last call.
 func (b *ServerGroupSpecApplyConfiguration) WithScheduling(value *SchedulingApplyConfiguration) *ServerGroupSpecApplyConfiguration {
 	b.Scheduling = value
+	return b
+}
+
+// WithServiceAccountName sets the ServiceAccountName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ServiceAccountName field is set to the value of the last call.
+func (b *ServerGroupSpecApplyConfiguration) WithServiceAccountName(value string) *ServerGroupSpecApplyConfiguration {
+	b.ServiceAccountName = &value
 	return b
 }
 

@@ -38,6 +38,9 @@ type ServerStatusApplyConfiguration struct {
 	// joinsOpen is false while a plugin has closed the server to new players, for example during a
 	// round. It is unset while the state is unknown.
 	JoinsOpen *bool `json:"joinsOpen,omitempty"`
+	// labels are the labels that the server's plugins have published, such as its map. They can lag
+	// like the player count.
+	Labels map[string]string `json:"labels,omitempty"`
 	// roundEndedAt is the time at which a plugin reported the end of the round. After that, an exit
 	// with code 0 is not a failure, even if the server was ready only briefly. It is unset if no
 	// round has ended, or if the plugin reopened the server.
@@ -160,6 +163,20 @@ func (b *ServerStatusApplyConfiguration) WithPlayableSlots(value int32) *ServerS
 // If called multiple times, the JoinsOpen field is set to the value of the last call.
 func (b *ServerStatusApplyConfiguration) WithJoinsOpen(value bool) *ServerStatusApplyConfiguration {
 	b.JoinsOpen = &value
+	return b
+}
+
+// WithLabels puts the entries into the Labels field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, the entries provided by each call will be put on the Labels field,
+// overwriting an existing map entries in Labels field with the same key.
+func (b *ServerStatusApplyConfiguration) WithLabels(entries map[string]string) *ServerStatusApplyConfiguration {
+	if b.Labels == nil && len(entries) > 0 {
+		b.Labels = make(map[string]string, len(entries))
+	}
+	for k, v := range entries {
+		b.Labels[k] = v
+	}
 	return b
 }
 

@@ -59,7 +59,7 @@ final class GameServer {
         return world;
     }
 
-    /** Opens the port. The agent then reports the server as Ready, so call this last. */
+    /** Opens the port. Without a readiness gate, the agent then reports the server as Ready. */
     void start() {
         minestom.start(Settings.text("SERVER_IP", "0.0.0.0"), port);
         everySecond(this::reportPlayers);

@@ -33,6 +33,7 @@ public final class Lobby {
                 });
             }
         });
+        Maps.register(play, minigame);
         MinecraftServer.getCommandManager().register(play);
         server.start();
     }

@@ -5,9 +5,13 @@ package cloud.spawnery.examples;
 import cloud.spawnery.api.Joins;
 import cloud.spawnery.api.Spawnery;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import net.kyori.adventure.text.Component;
 import net.minestom.server.MinecraftServer;
 import net.minestom.server.coordinate.Pos;
@@ -30,8 +34,15 @@ public final class Sumo {
     private static final Logger LOG = LoggerFactory.getLogger(Sumo.class);
     private static final int PLATFORM_RADIUS = 5;
     private static final float KNOCKBACK = 0.4f;
+    private static final Map<String, Block> MAPS = Map.of("sand", Block.SMOOTH_SANDSTONE, "ice", Block.PACKED_ICE);
 
-    private enum Phase { WAITING, COUNTDOWN, FIGHT, OVER }
+    private enum Phase {
+        WAITING, COUNTDOWN, FIGHT, OVER;
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     private final int seats = Settings.number("ROUND_PLAYERS", 4, 2);
     private final int countdownSeconds = Settings.number("COUNTDOWN_SECONDS", 10, 1);
@@ -56,11 +67,20 @@ public final class Sumo {
     public static void main(String[] args) {
         GameServer server = new GameServer(unit -> {});
         Sumo game = new Sumo(server.world());
-        game.buildPlatform();
         game.listen();
         game.setSeats();
         GameServer.everySecond(game::advance);
         server.start();
+        game.loadMap();
+    }
+
+    /** The group's readiness gate "map" keeps players away until the platform exists. */
+    private void loadMap() {
+        List<String> names = List.copyOf(MAPS.keySet());
+        String map = names.get(ThreadLocalRandom.current().nextInt(names.size()));
+        buildPlatform(MAPS.get(map));
+        Spawnery.api().setLabels(Map.of("map", map, "phase", phase.label())).join();
+        Spawnery.api().removeReadinessGate("map").join();
     }
 
     /**
@@ -75,10 +95,10 @@ public final class Sumo {
         }
     }
 
-    private void buildPlatform() {
+    private void buildPlatform(Block floor) {
         for (int x = -PLATFORM_RADIUS; x <= PLATFORM_RADIUS; x++) {
             for (int z = -PLATFORM_RADIUS; z <= PLATFORM_RADIUS; z++) {
-                world.setBlock(x, GameServer.FLOOR - 1, z, Block.SMOOTH_SANDSTONE);
+                world.setBlock(x, GameServer.FLOOR - 1, z, floor);
             }
         }
     }
@@ -124,6 +144,7 @@ public final class Sumo {
         secondsLeft--;
         fighters.removeIf(player -> !player.isOnline());
         boolean full = world.getPlayers().size() >= seats;
+        Phase before = phase;
         phase = switch (phase) {
             case WAITING -> full ? startCountdown() : phase;
             case COUNTDOWN -> {
@@ -136,6 +157,9 @@ public final class Sumo {
             case FIGHT -> fighters.size() > 1 && secondsLeft > 0 ? phase : finish();
             case OVER -> phase;
         };
+        if (phase != before) {
+            logFailure("publish the phase", Spawnery.api().setLabels(Map.of("phase", phase.label())));
+        }
     }
 
     private Phase startCountdown() {

@@ -85,6 +85,50 @@ final class HttpServerApi implements ServerApi {
     }
 
     @Override
+    public CompletableFuture<Map<String, String>> setLabels(Map<String, String> changes) {
+        return explainOldAgent("labels", ask("PATCH", "/v1/labels", "{\"labels\": " + Json.quoted(changes) + "}", HttpServerApi::labelsOf));
+    }
+
+    @Override
+    public CompletableFuture<Map<String, String>> labels() {
+        return ask("GET", "/v1/self", null, HttpServerApi::labelsOf);
+    }
+
+    private static Map<String, String> labelsOf(String json) {
+        return Json.texts(Json.object(json), "labels");
+    }
+
+    @Override
+    public CompletableFuture<Self> addReadinessGate(String name) {
+        return changeGate("PUT", name);
+    }
+
+    @Override
+    public CompletableFuture<Self> removeReadinessGate(String name) {
+        return changeGate("DELETE", name);
+    }
+
+    private CompletableFuture<Self> changeGate(String method, String name) {
+        // These names would change the path, so the agent could not explain them.
+        if (name.matches("[./]*")) {
+            return CompletableFuture.failedFuture(new SpawneryException(400, "a readiness gate needs a name with letters or digits"));
+        }
+        return explainOldAgent("readiness gates", ask(method, "/v1/readiness-gates/" + URLEncoder.encode(name, StandardCharsets.UTF_8), null));
+    }
+
+    /** Turns an older agent's refusal of an unknown path or field into status 501 with the remedy. */
+    private static <T> CompletableFuture<T> explainOldAgent(String feature, CompletableFuture<T> call) {
+        return call.exceptionally(failure -> {
+            if (cause(failure) instanceof SpawneryException refused
+                    && (refused.status() == 404 && refused.getMessage().matches("[A-Z]+ /\\S* does not exist")
+                            || refused.status() == 400 && refused.getMessage().startsWith("unknown field"))) {
+                throw new SpawneryException(501, "this server's agent is too old for " + feature + "; upgrade the operator, and restart the group");
+            }
+            throw new CompletionException(cause(failure));
+        });
+    }
+
+    @Override
     public CompletableFuture<Self> online(Map<UUID, String> players) {
         String people = players.entrySet().stream()
                 .map(one -> "{\"uuid\": " + Json.quoted(one.getKey().toString()) + ", \"name\": " + Json.quoted(one.getValue()) + "}")
@@ -147,6 +191,15 @@ final class HttpServerApi implements ServerApi {
     @Override
     public CompletableFuture<Void> connect(UUID player, String to) {
         return connect(player.toString(), to);
+    }
+
+    @Override
+    public CompletableFuture<Void> connect(UUID player, String to, Map<String, String> labels) {
+        if (labels.isEmpty()) {
+            return connect(player, to);
+        }
+        String body = "{\"player\": \"" + player + "\", \"to\": " + Json.quoted(to) + ", \"labels\": " + Json.quoted(labels) + "}";
+        return explainOldAgent("labels", ask("POST", "/v1/connect", body, answer -> null));
     }
 
     private CompletableFuture<Self> ask(String method, String path, String body) {

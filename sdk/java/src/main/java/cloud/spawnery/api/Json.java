@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.StringJoiner;
 import java.util.function.Function;
 
 /**
@@ -53,6 +54,22 @@ final class Json {
             }
         }
         return written.append('"').toString();
+    }
+
+    /** Texts as a JSON object. A value may be null. */
+    static String quoted(Map<String, String> texts) {
+        StringJoiner written = new StringJoiner(", ", "{", "}");
+        texts.forEach((key, value) -> written.add(quoted(key) + ": " + (value == null ? "null" : quoted(value))));
+        return written.toString();
+    }
+
+    /** The texts of an object; none when it is absent. */
+    static Map<String, String> texts(Map<?, ?> all, String field) {
+        Map<String, String> found = new LinkedHashMap<>();
+        if (all.get(field) instanceof Map<?, ?> object) {
+            object.forEach((key, value) -> found.put(key.toString(), String.valueOf(value)));
+        }
+        return Map.copyOf(found);
     }
 
     /** A field as text; empty when it is absent. */

@@ -45,6 +45,7 @@ public record Network(int players, List<Group> groups, List<Server> servers, Lis
      * @param players players on it; empty while unknown
      * @param slots the limit of the server
      * @param freeSeats playable seats somebody could be sent to now; 0 behind a closed door
+     * @param labels what its plugins have published; show the values as plain text
      */
     public record Server(
             String name,
@@ -54,7 +55,25 @@ public record Network(int players, List<Group> groups, List<Server> servers, Lis
             Joins joins,
             OptionalInt players,
             int slots,
-            int freeSeats) {
+            int freeSeats,
+            Map<String, String> labels) {
+        /**
+         * Creates a server without labels.
+         *
+         * @param name name of the Server
+         * @param group name of its ServerGroup
+         * @param displayName what players read instead of the group's name
+         * @param state the phase of the Server
+         * @param joins whether players are sent there
+         * @param players players on it; empty while unknown
+         * @param slots the limit of the server
+         * @param freeSeats playable seats somebody could be sent to now
+         */
+        public Server(
+                String name, String group, String displayName, String state, Joins joins, OptionalInt players, int slots, int freeSeats) {
+            this(name, group, displayName, state, joins, players, slots, freeSeats, Map.of());
+        }
+
         static Server of(Map<?, ?> all) {
             return new Server(
                     text(all, "name"),
@@ -64,7 +83,8 @@ public record Network(int players, List<Group> groups, List<Server> servers, Lis
                     Joins.of(text(all, "joins")),
                     number(all, "players"),
                     number(all, "slots").orElse(0),
-                    number(all, "freeSeats").orElse(0));
+                    number(all, "freeSeats").orElse(0),
+                    Json.texts(all, "labels"));
         }
     }
 

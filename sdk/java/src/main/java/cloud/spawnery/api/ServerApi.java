@@ -100,6 +100,53 @@ public interface ServerApi {
     }
 
     /**
+     * Publishes labels, such as the map and the mode. Labels with other keys stay.
+     * A server has at most 8 labels with 256 bytes in all, and may change them 20
+     * times at once and then once a second.
+     *
+     * @param changes keys of up to 32 lower case letters, digits, dashes, dots and
+     *     underscores, with up to 64 bytes of plain text; an empty or null value
+     *     removes its label
+     * @return all labels of this server; fails beyond the limits, and if the agent
+     *     or the operator is too old
+     */
+    default CompletableFuture<Map<String, String>> setLabels(Map<String, String> changes) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("setLabels"));
+    }
+
+    /**
+     * Returns the labels of this server. {@link Network.Server#labels} has those of the others.
+     *
+     * @return the labels that its plugins have published
+     */
+    default CompletableFuture<Map<String, String>> labels() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("labels"));
+    }
+
+    /**
+     * Keeps this server from becoming ready until the gate is removed. Its group
+     * counts it as starting, and orders no other server in its place. A gate in
+     * the group's spec.server.readinessGates exists without this call.
+     *
+     * @param name up to 32 lower case letters, digits and dashes
+     * @return the server; fails if it has already become ready, and if the agent is too old
+     */
+    default CompletableFuture<Self> addReadinessGate(String name) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("addReadinessGate"));
+    }
+
+    /**
+     * Removes a gate of a plugin or of the group, if it exists. A server that still
+     * has a gate at its startup deadline fails.
+     *
+     * @param name of the gate
+     * @return the server; fails if the agent is too old
+     */
+    default CompletableFuture<Self> removeReadinessGate(String name) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("removeReadinessGate"));
+    }
+
+    /**
      * Says who is online, for a game without the management protocol (before
      * 1.21.9, and games that are not Mojang's): a server list ping names only some
      * of its players. It counts for ten seconds, so call it at every join and
@@ -210,6 +257,20 @@ public interface ServerApi {
      * @return done once the player is there
      */
     CompletableFuture<Void> connect(UUID player, String to);
+
+    /**
+     * Sends a player of this server to a server that has all the given labels. The
+     * player waits for no server to start, and joins no queue.
+     *
+     * @param player their UUID
+     * @param to name of a ServerGroup or a Server of the network
+     * @param labels what the server must have published
+     * @return done once the player is there; fails with 409 if no such server has a
+     *     seat, and never ignores the labels
+     */
+    default CompletableFuture<Void> connect(UUID player, String to, Map<String, String> labels) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("connect with labels"));
+    }
 
     /** Something that goes on until it is closed. */
     interface Subscription extends AutoCloseable {

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package sessions
+
+import (
+	"fmt"
+	"maps"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+)
+
+// forLabels wakes the directory and the Server after a change of labels. The group does not use them.
+func (q *triggerQueue) forLabels(srv *server, before *agentv1alpha1.ServerReport) {
+	if !maps.Equal(before.GetLabels(), srv.report.GetLabels()) {
+		q.add(Server, srv.pod.Server.Namespace, srv.pod.Server.Name)
+		q.add(Network, srv.pod.Server.Namespace, srv.pod.Network)
+	}
+}
+
+// refuseLabels returns the response to a move by labels that the proxy cannot make, or nil. An older
+// proxy would ignore the labels and choose any server.
+func (p *proxy) refuseLabels(labels map[string]string) *agentv1alpha1.Answer {
+	if err := agentv1alpha1.ValidateLabels(labels); err != nil {
+		return newAnswer(agentv1alpha1.Verdict_VERDICT_MALFORMED, err.Error())
+	}
+	if len(labels) > 0 && !p.supports(agentv1alpha1.CapabilityLabels) {
+		return newAnswer(agentv1alpha1.Verdict_VERDICT_REFUSED, fmt.Sprintf(
+			"proxy %s (version %s) is too old to choose a server by labels; this will work after the proxy is replaced", p.pod.Pod.Name, p.version))
+	}
+	return nil
+}
