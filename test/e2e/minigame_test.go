@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -37,8 +38,15 @@ var _ = Describe("The Minestom minigame", Label("agent"), orderMinigame, func() 
 		waitForPlayerCount(ctx, first, 1)
 		Expect(cluster.Servers(ctx, sumo)).To(HaveLen(1), "the group must not grow while a seat is free")
 
-		By("taking the last seat")
-		runPlayCommand(ctx, nora, "The round starts in 20 seconds.")
+		By("listing the games, and asking for a map that none has")
+		arena := waitForServer(ctx, first, HaveField("Status.Labels", HaveKey("map"))).Status.Labels["map"]
+		Expect(errorOf(nora.RunCommand(ctx, "games", timeout, func(line string) bool { return line == first+": "+arena+", waiting" }))).To(Succeed())
+		Expect(errorOf(nora.RunCommand(ctx, "play lava", timeout, func(line string) bool {
+			return strings.HasSuffix(line, `sumo has no free seat on an open server with the labels map="lava"`)
+		}))).To(Succeed())
+
+		By("taking the last seat by the map")
+		Expect(errorOf(nora.RunCommand(ctx, "play "+arena, timeout, func(line string) bool { return line == "The round starts in 20 seconds." }))).To(Succeed())
 		waitForServers(ctx, sumo, "a second server", func(_ []string, all []v1alpha1.Server) bool { return len(all) > 1 })
 		Expect(nora.Lines()).NotTo(ContainElement("Fight!"), "the round started before the next server was created")
 
