@@ -25,6 +25,19 @@ type ScalingDecision struct {
 	// +kubebuilder:validation:Minimum=0
 	Waiting *int32 `json:"waiting,omitempty"`
 
+	// parties is the number of parties that wait for seats on one server. Their players are included
+	// in waiting.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	Parties int32 `json:"parties,omitempty"`
+
+	// partiesWithoutRoom is the number of these parties that fit on no running or starting server.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	PartiesWithoutRoom int32 `json:"partiesWithoutRoom,omitempty"`
+
 	// toMove is the number of players who must move off a leaving node.
 	//
 	// +required

@@ -3503,6 +3503,19 @@ spec:
                     maxLength: 1024
                     minLength: 1
                     type: string
+                  parties:
+                    description: |-
+                      parties is the number of parties that wait for seats on one server. Their players are included
+                      in waiting.
+                    format: int32
+                    minimum: 1
+                    type: integer
+                  partiesWithoutRoom:
+                    description: partiesWithoutRoom is the number of these parties
+                      that fit on no running or starting server.
+                    format: int32
+                    minimum: 1
+                    type: integer
                   provisional:
                     description: provisional is the number of free seats, including
                       those of starting servers.

@@ -54,6 +54,7 @@ func buildGroupEntry(group *v1alpha1.ServerGroup) *agentv1alpha1.DirectoryGroup 
 		Name: group.Name, DisplayName: cmp.Or(group.Spec.DisplayName, group.Name),
 		JoinPermission: joinPermissionOf(group.Name, group.Spec.JoinPermission), Type: string(group.Spec.Type),
 		Boosted: ptr.Deref(group.Status.BoostedReplicas, 0), Pinned: group.Status.PinnedReplicas, Trouble: groupProblem(group),
+		PlayableSlots: int32(model.Capacity(int(group.Spec.PlayableSlots), int(group.Spec.MaxPlayers))),
 	}
 	if group.Spec.Type == v1alpha1.GroupPersistent {
 		entry.MinServers = ptr.Deref(group.Spec.Replicas, 0)

@@ -48,6 +48,10 @@ func (s staffRequest) eventRef(fieldPath string) *corev1.ObjectReference {
 // handleStaffRequest handles a /cloud request and sends the response.
 func (h *Handler) handleStaffRequest(ctx context.Context, request sessions.Request) {
 	sender := staffRequest{request}
+	if request.Cloud.GetMovePlayers().GetParty() != nil {
+		h.moves.Go(func() { h.sendParty(ctx, sender) })
+		return
+	}
 	if request.Cloud.GetMovePlayers() != nil {
 		h.moves.Go(func() { h.handleMove(ctx, sender) })
 		return

@@ -56,6 +56,8 @@ type Players interface {
 	// MovePlayers orders proxies to move players and waits for the result. It also returns the
 	// moved players.
 	MovePlayers(ctx context.Context, request sessions.Request) (*agentv1alpha1.CloudAnswer, []*agentv1alpha1.Player)
+	// MoveParty moves a party and waits for the result. It calls onWait if the party waits for a server.
+	MoveParty(ctx context.Context, request sessions.Request, onWait func(*agentv1alpha1.Answer)) *agentv1alpha1.Answer
 	// ListPlayers lists the players on each server.
 	ListPlayers(request sessions.Request) *agentv1alpha1.CloudAnswer
 }
@@ -73,8 +75,8 @@ type Handler struct {
 	Clock    clock.PassiveClock
 
 	// moves tracks the goroutines that wait for proxies to move players. Their number is bounded,
-	// because each session may have only a limited number of open requests. The exception is a move
-	// of many players, which continues after its response is sent.
+	// because each session may have only a limited number of open requests. The exceptions are a move
+	// of many players and a waiting party, which continue after their response is sent.
 	moves sync.WaitGroup
 }
 
@@ -113,6 +115,11 @@ func (h *Handler) HandleNext(ctx context.Context) error {
 	}
 	requestCtx, cancel := context.WithTimeout(ctx, requestTimeout)
 	sender, err := h.readSender(requestCtx, request)
+	if err == nil && request.Ask.GetConnect().GetParty() != nil {
+		cancel()
+		h.moves.Go(func() { h.connectParty(ctx, sender, request) })
+		return nil
+	}
 	if err == nil && request.Ask.GetConnect() != nil {
 		// A move lasts until the target server has admitted the player. It runs in its own
 		// goroutine, so that it does not block a worker that other requests need.

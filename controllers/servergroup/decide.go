@@ -26,6 +26,7 @@ func (r *Reconciler) decide(group *v1alpha1.ServerGroup, observed observation) p
 		Sleep:               observed.sleep.Sleep,
 		Boosts:              observed.boosts,
 		Waiting:             observed.waiting,
+		Parties:             observed.parties,
 		Channel:             observed.channel,
 		LeaderSince:         r.LeaderSince(),
 		ConsolidationTimers: timers,

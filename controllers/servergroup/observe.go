@@ -71,6 +71,7 @@ type observation struct {
 	boosts       boosts.Effect
 	scheduled    scheduledBoosts
 	waiting      int
+	parties      []model.Party
 	// isResync is true if this reconcile is a periodic resync.
 	isResync bool
 }
@@ -227,7 +228,7 @@ func (r *Reconciler) countPlayers(group client.ObjectKey, observed *observation)
 		pods[observed.objects[i].Name] = types.UID(observed.objects[i].Status.PodUID)
 	}
 	count := r.Sessions.CountPlayers(group, pods)
-	observed.waiting = count.Waiting
+	observed.waiting, observed.parties = count.Waiting, count.Parties
 	for i := range observed.servers {
 		observed.servers[i].Counts = observed.servers[i].Counts.WithSeated(count.Seated[observed.servers[i].Name])
 	}

@@ -117,6 +117,7 @@ func decisionOf(decided plan.Plan) v1alpha1.ScalingDecision {
 	decision := v1alpha1.ScalingDecision{
 		Provisional: new(int32(s.Provisional)), Spare: new(int32(s.Spare)), Waiting: new(int32(s.Waiting)), ToMove: new(int32(s.Displaced)),
 		Wanted: new(int32(s.Wanted)), Alive: new(int32(s.Alive)), Floor: new(int32(s.Floor)), Ceiling: new(int32(s.Ceiling)),
+		Parties: int32(s.Parties), PartiesWithoutRoom: int32(s.PartiesWithoutRoom),
 		Outcome: status.EventNote(s.Outcome),
 	}
 	for _, kept := range decided.Kept {

@@ -432,7 +432,7 @@ paths:
   /v1/connect:
     post:
       operationId: connect
-      summary: Move a player on this server to another server or group.
+      summary: Move a player or a party on this server to another server or group.
       description: >-
         The player's proxy moves the player, by the same rules as for the player's
         own request. If the move fails, the player stays and the response is 409
@@ -441,6 +441,8 @@ paths:
         the target is a sleeping group or world, the response is 503, and the proxy
         moves the player when a server is ready. The same applies if the player has
         joined the queue of a full group.
+        With players, all get playable seats on one server, or nobody is moved. A party
+        that waits for a server gets the response 200.
       parameters:
         - $ref: "#/components/parameters/Key"
       requestBody:
@@ -451,11 +453,11 @@ paths:
               $ref: "#/components/schemas/Move"
       responses:
         "200":
-          description: The player has been moved.
+          description: The player has been moved, or the party has its seats or waits for them.
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/Move"
+                $ref: "#/components/schemas/MoveOutcome"
         "400":
           $ref: "#/components/responses/Failure"
         "403":
@@ -622,14 +624,61 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Boost"
-    Move:
+    MoveOutcome:
       type: object
       required: [player, to]
+      properties:
+        player:
+          type: string
+          description: The requested player, or the first player of a party.
+        labels:
+          type: object
+          description: The requested labels.
+          additionalProperties:
+            type: string
+        to:
+          type: string
+          description: The requested Server or ServerGroup.
+        server:
+          type: string
+          description: The Server that has a party's seats. Absent while the party waits.
+        waitSeconds:
+          type: integer
+          description: How long a party waits at most. Absent if it has its seats.
+        members:
+          type: array
+          description: The result for each player of a party, in the order of the request.
+          items:
+            $ref: "#/components/schemas/Member"
+    Member:
+      type: object
+      required: [player, result]
+      properties:
+        player:
+          type: string
+          description: The name or UUID from the request.
+        result:
+          type: string
+          enum: [Moved, Waiting, Failed, Unconfirmed]
+          description: After Failed, the seat is released. After Unconfirmed, the player may still be moved.
+        detail:
+          type: string
+          description: Why the player was not moved.
+    Move:
+      type: object
+      required: [to]
       additionalProperties: false
       properties:
         player:
           type: string
-          description: Name or UUID of a player on this server.
+          description: Name or UUID of a player on this server. Set either this or players.
+        players:
+          type: array
+          minItems: 1
+          maxItems: 32
+          description: Names or UUIDs of the players of a party, all on this server.
+          items:
+            type: string
         to:
           type: string
           description: Name of a Server or a ServerGroup of the network.

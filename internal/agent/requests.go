@@ -29,6 +29,8 @@ func requiredCapability(ask *agentv1alpha1.Ask) (string, string) {
 	switch {
 	case ask.GetRetire() != nil:
 		return agentv1alpha1.CapabilityRetire, "retiring this server"
+	case ask.GetConnect().GetParty() != nil:
+		return agentv1alpha1.CapabilityParties, "moving a party"
 	case len(ask.GetConnect().GetLabels()) > 0:
 		return agentv1alpha1.CapabilityLabels, "choosing a server by labels"
 	case ask.GetConnect() != nil:

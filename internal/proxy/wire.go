@@ -61,6 +61,7 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 	console, pluginHandler := p.wireCommands()
 	finder := placement.NewFinder(config.Clock, p.store, p.keys.Agents)
 	finder.OnSeatRequest = p.metrics.ObserveSeatRequest
+	p.orders.Finder = finder
 	players := &player.Dependencies{
 		Clock: config.Clock, Log: log, Store: p.store, Localizer: p.translator(), Metrics: p.metrics, Traffic: &p.metrics.ServerTraffic,
 		Finder: finder, Held: held, Returns: player.NewReturnPacer(), Queues: p.orders.Queues, MoveSlots: make(chan struct{}, maxConcurrentMoves),
@@ -173,7 +174,7 @@ func (p *Proxy) wireCommands() (*commands.Console, *plugins.Handler) {
 	announcer := &bridge.Announcer{Store: p.store, Roster: p.roster, Subscribers: console.Subscribers, Clock: clk}
 	p.loops = append(p.loops, announcer.Run)
 	if p.config.StateDir != "" {
-		socket := &adminsocket.Server{Roster: p.roster, Store: p.store, Log: p.log}
+		socket := &adminsocket.Server{Roster: p.roster, Store: p.store, Manager: p.manager, Log: p.log}
 		p.loops = append(p.loops, func(ctx context.Context) { socket.Serve(ctx, p.config.StateDir) })
 	}
 	handler := &plugins.Handler{Roster: p.roster, Relay: relay, Tasks: p.orders.Tasks, Store: p.store, Clock: clk, Log: p.log}

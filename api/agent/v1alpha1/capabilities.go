@@ -21,6 +21,8 @@ const (
 	// CapabilityLabels means that a manager passes on the labels of servers and of Connect, or that a
 	// proxy obeys ConnectOrder.labels.
 	CapabilityLabels = "labels"
+	// CapabilityParties means that a manager accepts a Party, or that a proxy accepts PartyOrder.
+	CapabilityParties = "parties"
 	// CapabilityNewcomers means that a peer detects duplicate sessions. A manager accepts Newcomer,
 	// and a proxy accepts MakeWay.
 	CapabilityNewcomers = "newcomers"

@@ -27,6 +27,7 @@ type Handler struct {
 // Register adds the routes for seats.
 func (h Handler) Register(mux *http.ServeMux) {
 	mux.Handle("POST "+seatrequest.Path, h.Verifier.Protect(http.HandlerFunc(h.serveSeat)))
+	mux.Handle("POST "+seatrequest.PartyPath, h.Verifier.Protect(http.HandlerFunc(h.serveParty)))
 	mux.Handle("PUT "+seatrequest.Path+"/{id}", h.Verifier.Protect(http.HandlerFunc(h.serveSeat)))
 	mux.Handle("DELETE "+seatrequest.Path+"/{id}", h.Verifier.Protect(http.HandlerFunc(h.serveRelease)))
 }

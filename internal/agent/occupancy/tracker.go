@@ -211,16 +211,21 @@ func (t *Tracker) Reserve(now time.Time, request seatrequest.Request) (seatreque
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.expire(now)
-	if request.Server == t.server && t.door == Shut {
-		return seatrequest.Seat{}, &seatrequest.Refusal{Reason: seatrequest.NotReady, Message: t.doorMessage}
-	}
-	if request.Server == t.server && t.door == ByName && request.Way == seatrequest.ByChoice && !t.isCounted(request.Player) {
-		return seatrequest.Seat{}, &seatrequest.Refusal{Reason: seatrequest.DoorClosed, Message: t.doorMessage}
-	}
-	if refusal := cmp.Or(t.checkLimits(now, request), t.checkLabels(request.Labels)); refusal != nil {
+	if refusal := t.check(now, request); refusal != nil {
 		return seatrequest.Seat{}, refusal
 	}
 	return t.grant(now, t.newID(), request), nil
+}
+
+// check returns the reason why the door, the limits or the labels keep the player out, or nil.
+func (t *Tracker) check(now time.Time, request seatrequest.Request) *seatrequest.Refusal {
+	if request.Server == t.server && t.door == Shut {
+		return &seatrequest.Refusal{Reason: seatrequest.NotReady, Message: t.doorMessage}
+	}
+	if request.Server == t.server && t.door == ByName && request.Way == seatrequest.ByChoice && !t.isCounted(request.Player) {
+		return &seatrequest.Refusal{Reason: seatrequest.DoorClosed, Message: t.doorMessage}
+	}
+	return cmp.Or(t.checkLimits(now, request), t.checkLabels(request.Labels))
 }
 
 // Renew extends a seat. An unknown seat is granted again under the same ID if there is room,

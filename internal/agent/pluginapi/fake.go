@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"k8s.io/utils/clock"
 
@@ -164,6 +165,10 @@ func (f *FakeAgent) Ask(_ context.Context, request *agentv1alpha1.Ask) (*agentv1
 // connect simulates moving a player. While the player list is empty, any player counts as online.
 // The caller holds the lock.
 func (f *FakeAgent) connect(response *agentv1alpha1.Answer, request *agentv1alpha1.Connect) {
+	if request.GetParty() != nil {
+		f.connectParty(response, request)
+		return
+	}
 	to := request.GetTo()
 	if len(f.online) > 0 && !slices.ContainsFunc(f.online, func(player Player) bool { return matchesPlayer(player, request.GetPlayer()) }) {
 		response.Verdict = agentv1alpha1.Verdict_VERDICT_NOT_FOUND
@@ -182,6 +187,25 @@ func (f *FakeAgent) connect(response *agentv1alpha1.Answer, request *agentv1alph
 		response.Verdict = agentv1alpha1.Verdict_VERDICT_NOT_FOUND
 		response.Detail = fmt.Sprintf("there is no server and no group %q in this network", to)
 	}
+}
+
+// connectParty simulates moving a party. The caller holds the lock.
+func (f *FakeAgent) connectParty(response *agentv1alpha1.Answer, request *agentv1alpha1.Connect) {
+	players, result := request.GetParty().GetPlayers(), &agentv1alpha1.PartyResult{Server: otherServer}
+	if len(players) > otherSlots {
+		response.Verdict = agentv1alpha1.Verdict_VERDICT_REFUSED
+		response.Detail = fmt.Sprintf("the party has %d players, but %s has only %d playable seats", len(players), otherServer, otherSlots)
+		return
+	}
+	for _, player := range players {
+		single := proto.CloneOf(request)
+		single.Party, single.Player = nil, player
+		if f.connect(response, single); response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+			return
+		}
+		result.Members = append(result.Members, &agentv1alpha1.PartyMember{Player: player, Verdict: response.GetVerdict()})
+	}
+	response.Party = result
 }
 
 // matchesPlayer compares by UUID if the request has a UUID, and by name otherwise.

@@ -72,6 +72,7 @@ func TestOpenAPIMatchesFields(t *testing.T) {
 	for name, value := range map[string]any{
 		"Self": Self{}, "Wishes": Overrides{}, "LabelChanges": LabelChanges{}, "PlayableSlots": PlayableSlots{}, "JoinsBody": JoinsBody{}, "Failure": Failure{},
 		"Roster": Roster{}, "Person": Player{}, "NewBoost": NewBoost{}, "Boost": Boost{}, "Boosts": Boosts{}, "Move": Move{},
+		"MoveOutcome": MoveOutcome{}, "Member": Member{},
 		"Network": Network{}, "Group": Group{}, "Server": Server{}, "Proxies": Proxies{},
 		"KeepAwake": KeepAwake{}, "Awake": Awake{}, "OfflineWorld": OfflineWorld{},
 	} {

@@ -157,10 +157,12 @@ func serveRetire(c call) (any, error) {
 	return serveSelf(c)
 }
 
-// Move is the request and response body of POST /v1/connect.
+// Move is the request body of POST /v1/connect.
 type Move struct {
 	// Player is the name or UUID of a player on this server.
-	Player string `json:"player"`
+	Player string `json:"player,omitempty"`
+	// Players replaces Player for a party, which gets its seats together or not at all.
+	Players []string `json:"players,omitempty"`
 	// To is the name of a Server or a ServerGroup of the network.
 	To string `json:"to"`
 	// Labels are the labels that the destination must have.
@@ -180,6 +182,9 @@ func serveConnect(c call) (any, error) {
 	if err := c.readBody(&body, maxBodyBytes); err != nil {
 		return nil, err
 	}
+	if body.Players != nil {
+		return serveParty(c, body)
+	}
 	if body.Player == "" || body.To == "" {
 		return nil, badRequest(`set "player" to the name or UUID of a player on this server, and "to" to the name of a server or group`)
 	}
@@ -188,5 +193,5 @@ func serveConnect(c call) (any, error) {
 	}
 	connect := &agentv1alpha1.Connect{Player: body.player(), To: body.To, Labels: body.Labels}
 	_, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_Connect{Connect: connect}})
-	return body, err
+	return MoveOutcome{Player: body.Player, To: body.To, Labels: body.Labels}, err
 }

@@ -148,7 +148,7 @@ func TestConnect(t *testing.T) {
 		"to the same server": {`{"player": "Ada", "to": "lobby-ab2c"}`, 409, "is already on lobby-ab2c"},
 		"unknown target":     {`{"player": "Ada", "to": "skywars"}`, 404, `no group \"skywars\"`},
 		"empty player":       {`{"player": "", "to": "arena"}`, 400, `set \"player\" to the name or UUID`},
-		"missing player":     {`{"to": "arena"}`, 400, "player is missing"},
+		"missing player":     {`{"to": "arena"}`, 400, `set \"player\" to the name or UUID`},
 		"empty target":       {`{"player": "Ada", "to": ""}`, 400, "to the name of a server or group"},
 		"missing target":     {`{"player": "Ada"}`, 400, "to is missing"},
 	} {

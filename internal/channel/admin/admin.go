@@ -24,6 +24,8 @@ const (
 	ListPlayers Verb = "players"
 	// SendPlayer moves a player, and returns that player.
 	SendPlayer Verb = "send"
+	// SendParty moves players of any proxies to one server together, and returns them. It needs the manager.
+	SendParty Verb = "send-party"
 )
 
 // Request is a request to a proxy.
@@ -31,7 +33,9 @@ type Request struct {
 	Verb Verb `json:"verb"`
 	// Player is a name in any letter case, or a UUID. It is optional for ListPlayers.
 	Player string `json:"player,omitempty"`
-	// To is the server or the group that SendPlayer moves the player to.
+	// Party holds the UUIDs of the players for SendParty.
+	Party []string `json:"party,omitempty"`
+	// To is the server or the group that SendPlayer and SendParty move the players to.
 	To string `json:"to,omitempty"`
 	// Addresses asks for the players' IP addresses.
 	Addresses bool `json:"addresses,omitempty"`
@@ -69,6 +73,8 @@ type Player struct {
 	Spectator bool `json:"spectator,omitempty"`
 	// Stuck is set if the player must leave Server, but no other server has a free seat.
 	Stuck bool `json:"stuck,omitempty"`
+	// Problem says why a player of a party did not arrive with the others.
+	Problem string `json:"problem,omitempty"`
 	// Address is the player's IP address, if it was requested.
 	Address string `json:"address,omitempty"`
 }

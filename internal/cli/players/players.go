@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package players has the commands that list and move players. They ask the proxies, so they also
-// work while the manager is down.
+// Package players has the commands that list and move players. They ask the proxies, so only the
+// move of a party needs the manager.
 package players
 
 import (

@@ -25,33 +25,45 @@ const completionTimeout = 3 * time.Second
 func NewSendCommand(connection *cluster.Connection) *cobra.Command {
 	var format terminal.Format
 	cmd := &cobra.Command{
-		Use:   "send PLAYER SERVER|GROUP",
-		Short: "Move a player to a server or a group",
+		Use:   "send PLAYER... SERVER|GROUP",
+		Short: "Move a player or a party to a server or a group",
 		Long: `Move a player to a Server, or to a server of a ServerGroup. PLAYER is a name or a UUID.
 
 The rules of /cloud send apply: the player needs a free seat and the permission to join.
 A refused player stays on their server, and the command exits with code 1. If the group
-or the world sleeps, the player keeps playing and is moved when a server is ready.`,
+or the world sleeps, the player keeps playing and is moved when a server is ready.
+
+Several players are a party: all get playable seats on one server, or nobody is moved.
+A party that fits nowhere waits until the group has started a server. A party has at most
+32 players, does not pass a queue, and needs the manager.`,
 		Example: `  # Move Ada to one server.
   kubectl spawnery send Ada survival-0
 
   # Move her to any server of the group hub.
-  kubectl spawnery send Ada hub`,
-		Args: cluster.Arguments("PLAYER", "SERVER|GROUP"),
+  kubectl spawnery send Ada hub
+
+  # Move three players to the same server of the group arena.
+  kubectl spawnery send Ada Ben Cleo arena`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			return cluster.Arguments("PLAYER", "SERVER|GROUP")(cmd, args[max(0, len(args)-2):])
+		},
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
 			if len(args) == 0 {
 				return completePlayers(connection)(cmd, args, prefix)
 			}
-			return connection.CompleteNames(1, cluster.Server, cluster.ServerGroup, cluster.ExternalServer, cluster.Worlds)(cmd, args, prefix)
+			return connection.CompleteNames(len(args), cluster.Server, cluster.ServerGroup, cluster.ExternalServer, cluster.Worlds)(cmd, args, prefix)
 		},
 		RunE: connection.Run(func(cmd *cobra.Command, c *cluster.Client, args []string) error {
-			to, err := findDestination(cmd.Context(), c, args[1])
+			to, err := findDestination(cmd.Context(), c, args[len(args)-1])
 			if err != nil {
 				return err
 			}
 			found, err := findProxies(cmd.Context(), c, nil)
 			if err != nil {
 				return err
+			}
+			if len(args) > 2 {
+				return found.sendParty(cmd.Context(), args[:len(args)-1], to).print(cmd, format)
 			}
 			moved, err := found.send(cmd.Context(), args[0], to)
 			if err != nil {

@@ -81,6 +81,9 @@ func (g groupExplainer) explainDemand() {
 	}
 	has := "It has " + freeSeats(d.Provisional) + ", counting starting servers"
 	switch {
+	case d.PartiesWithoutRoom > 0:
+		g.reason("%s. Of %s, %d %s on no server, so demand asks for %s.", has, english.Plural(d.Parties, "waiting party", "waiting parties"),
+			d.PartiesWithoutRoom, english.PluralWord(d.PartiesWithoutRoom, "fits", "fit"), serversForParties(d.Wanted))
 	case d.Wanted > 0:
 		g.reason("%s, so demand asks for %s.", has, english.Plural(d.Wanted, "more server", ""))
 	case d.Headroom() < 0:
@@ -88,6 +91,16 @@ func (g groupExplainer) explainDemand() {
 	default:
 		g.reason("%s, so demand asks for no more servers.", has)
 	}
+	if d.Parties > 0 && d.PartiesWithoutRoom == 0 {
+		g.reason("%s for seats on one server. No further server is needed for that.", english.Plural(d.Parties, "party waits", "parties wait"))
+	}
+}
+
+func serversForParties(wanted int) string {
+	if wanted == 0 {
+		return "one more server every five seconds"
+	}
+	return english.Plural(wanted, "more server", "")
 }
 
 func (g groupExplainer) suggestSizes() {

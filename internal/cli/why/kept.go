@@ -33,6 +33,7 @@ func decisionOf(status *v1alpha1.ServerGroupStatus) (scaling.Summary, bool) {
 	return scaling.Summary{
 		Provisional: value(d.Provisional), Spare: value(d.Spare), Waiting: value(d.Waiting), Displaced: value(d.ToMove),
 		Wanted: value(d.Wanted), Alive: value(d.Alive), Floor: value(d.Floor), Ceiling: value(d.Ceiling), Outcome: d.Outcome,
+		Parties: int(d.Parties), PartiesWithoutRoom: int(d.PartiesWithoutRoom),
 	}, true
 }
 

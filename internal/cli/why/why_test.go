@@ -93,6 +93,14 @@ func TestServerGroup(t *testing.T) {
 				"1 for spareSlots, 2 for players who wait at the proxies, and 3 for players",
 			},
 		},
+		"a party fits nowhere": {
+			group: `status: {decision: {provisional: 6, spare: 2, waiting: 4, parties: 1, partiesWithoutRoom: 1, wanted: 1, alive: 3, ceiling: 7, outcome: create 1}}`,
+			want:  []string{"Of 1 waiting party, 1 fits on no server, so demand asks for 1 more server."},
+		},
+		"a party waits for a starting server": {
+			group: `status: {decision: {provisional: 56, spare: 2, waiting: 4, parties: 1, alive: 4, ceiling: 7, outcome: no change needed}}`,
+			want:  []string{"1 party waits for seats on one server. No further server is needed"},
+		},
 		"players are spread thinly": {
 			group: `status: {lastDecision: "provisional 80, spare 30, waiting 0, wanted 0, alive 3, floor 2, ceiling 8: no change needed"}`,
 			want:  []string{"Set spec.scaling.consolidation to Enabled"},

@@ -37,6 +37,8 @@ type Input struct {
 	Boosts  boosts.Effect
 	// Waiting is the number of players who wait at the proxies for a seat in this group.
 	Waiting int
+	// Parties are the parties among the waiting players, oldest first.
+	Parties []model.Party
 	Channel model.ChannelHealth
 	// LeaderSince is the time at which this manager became the leader.
 	LeaderSince time.Time
@@ -141,6 +143,7 @@ func (p *Plan) planEphemeral(in Input) {
 		Servers:             p.Rollout.Apply(in.Servers),
 		PendingCreates:      len(in.Pending),
 		Waiting:             in.Waiting,
+		Parties:             in.Parties,
 		Surge:               p.Rollout.Surge,
 		MinAvailable:        int(in.Group.Spec.Update.MinAvailable),
 		Displaced:           nodedrain.Displaced(in.Servers, in.Now),

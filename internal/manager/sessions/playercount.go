@@ -9,6 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 )
 
 // PlayerCounts holds the player counts of a group. Each player is counted once, even if several reports
@@ -18,6 +20,9 @@ type PlayerCounts struct {
 	Seated map[string]int
 	// Waiting is the number of players who wait at the proxies for a seat in the group.
 	Waiting int
+	// Parties are the parties that wait for the group, oldest first. Waiting includes their players,
+	// except those who are in the group already.
+	Parties []model.Party
 }
 
 // CountPlayers counts the players of a group. The pods map holds the pod UID by server name.
@@ -41,6 +46,7 @@ func (s *Store) CountPlayers(group types.NamespacedName, pods map[string]types.U
 			count.Waiting += c.countWaiting(p)
 		}
 	}
+	c.countParties(s.parties.waiting[group], &count)
 	return count
 }
 

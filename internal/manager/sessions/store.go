@@ -11,7 +11,7 @@
 // does not know the Store, and its caller holds the lock.
 //
 //	the Store has        index, serverChecks, triggerQueue, requestQueue, playerQueues, transfers,
-//	                     tickets.Used and tickets.Handovers
+//	                     parties, tickets.Used and tickets.Handovers
 //	each proxy has       proxyRoster, outbox, loginClaims, relayQueue, connectOrders and cloudRequests
 //	each server has      pluginRequests
 package sessions
@@ -117,6 +117,7 @@ type Store struct {
 	requests  requestQueue
 	queues    playerQueues
 	transfers transfers
+	parties   parties
 	tickets   tickets.Used
 	handovers tickets.Handovers
 }
@@ -136,6 +137,7 @@ func New(cfg Config) *Store {
 		requests:  requestQueue{busy: map[types.NamespacedName]bool{}, signal: make(chan struct{}, 1)},
 		queues:    playerQueues{groups: map[types.NamespacedName]*groupQueue{}, transfers: transferring},
 		transfers: transferring,
+		parties:   parties{byMember: map[types.NamespacedName]*party{}, waiting: map[types.NamespacedName][]*party{}},
 		tickets:   tickets.Used{},
 		handovers: tickets.Handovers{},
 	}
@@ -218,6 +220,7 @@ func newWelcome(version string) *agentv1alpha1.Welcome {
 		Capabilities: []string{
 			agentv1alpha1.CapabilityNetwork, agentv1alpha1.CapabilityLabels, agentv1alpha1.CapabilityBoosts, agentv1alpha1.CapabilityRetire,
 			agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityNewcomers, agentv1alpha1.CapabilityErrands,
+			agentv1alpha1.CapabilityParties,
 			agentv1alpha1.CapabilityCloud, agentv1alpha1.CapabilityTickets, agentv1alpha1.CapabilityRosterDeltas,
 			agentv1alpha1.CapabilityHandovers, agentv1alpha1.CapabilitySleep,
 		},

@@ -124,6 +124,11 @@ func (v *View) Wakes(name, from string) bool {
 	return running < ceiling(group)
 }
 
+// Grows reports whether a group starts servers on demand. It may be at its ceiling for now.
+func (v *View) Grows(name string) bool {
+	return v.Group(name).GetType() == typeEphemeral && !v.ScaledToZero(name)
+}
+
 // ScaledToZero reports whether a group may have no server, because of a pin or its spec.
 func (v *View) ScaledToZero(name string) bool {
 	// A group without a type comes from a manager that sends no sizes.

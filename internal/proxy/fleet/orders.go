@@ -13,6 +13,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
@@ -34,6 +35,7 @@ type Orders struct {
 	Queues *queue.Queues
 	Roster *Roster
 	Tasks  Tasks
+	Finder *placement.Finder
 
 	// connects maps the IDs of recent connect orders to their results, which are nil while they run.
 	connects *lru.Cache // string → *atomic.Pointer[agentv1alpha1.ConnectResult]
@@ -111,9 +113,13 @@ func (o *Orders) handleConnect(ctx context.Context, order *agentv1alpha1.Connect
 	}
 	stored := &atomic.Pointer[agentv1alpha1.ConnectResult]{}
 	o.connects.Add(order.GetId(), stored)
+	finish := func(result *agentv1alpha1.ConnectResult) { result.Verdict, result.Detail = o.connect(ctx, order) }
+	if order.GetParty() != nil {
+		finish = o.beginPartyStep(ctx, order)
+	}
 	go func() {
 		result := &agentv1alpha1.ConnectResult{Id: order.GetId()}
-		result.Verdict, result.Detail = o.connect(ctx, order)
+		finish(result)
 		stored.Store(result)
 		respond(result)
 	}()

@@ -64,6 +64,12 @@ const (
 	WakeFailed    Key = "spawnery.wake.failed"
 	WakeSlow      Key = "spawnery.wake.slow"
 
+	PartyWaiting   Key = "spawnery.party.waiting"
+	PartyProgress  Key = "spawnery.party.progress"
+	PartyEnded     Key = "spawnery.party.ended"
+	PartyCancelled Key = "spawnery.party.cancelled"
+	PartyLeft      Key = "spawnery.party.left"
+
 	ReturnWaiting   Key = "spawnery.return.waiting"
 	ReturnCancelled Key = "spawnery.return.cancelled"
 	ReturnEnded     Key = "spawnery.return.ended"

@@ -39,8 +39,11 @@ func NewFinder(clk clock.WithTicker, store *directory.Store, agents *seatrequest
 }
 
 // Find reserves a seat for the request. The caller must close the returned Place. The error is a
-// *NoPlaceError or context.Cause(ctx).
+// *NoPlaceError or context.Cause(ctx). With Request.Seat, it is that of Rejoin.
 func (f *Finder) Find(ctx context.Context, r Request) (*Place, error) {
+	if r.Seat != "" {
+		return f.Rejoin(ctx, r)
+	}
 	view := f.store.View()
 	r.strategy = strategyOf(view)
 	ranking := f.rank(view, r)
@@ -174,7 +177,7 @@ func (f *Finder) requestSeat(ctx context.Context, server *agentv1alpha1.Director
 	// Count the player before the request, so that concurrent searches include this player.
 	f.estimates.addLocal(server.GetName(), 1)
 	start := f.clock.Now()
-	seat, err := f.agents.Reserve(requestCtx, server.GetSeatAddress(), request)
+	seat, err := f.reserve(requestCtx, server.GetSeatAddress(), r.Seat, request)
 	if f.OnSeatRequest != nil {
 		f.OnSeatRequest(f.clock.Since(start), err)
 	}
@@ -185,6 +188,14 @@ func (f *Finder) requestSeat(ctx context.Context, server *agentv1alpha1.Director
 	}
 	f.estimates.recordAgentCount(server.GetName(), int(seat.Taken))
 	return newPlace(ctx, f, server, request, seat), nil
+}
+
+// reserve requests a new seat, or takes over the seat with an ID by renewing it.
+func (f *Finder) reserve(ctx context.Context, address, id string, request seatrequest.Request) (seatrequest.Seat, error) {
+	if id != "" {
+		return f.agents.Renew(ctx, address, id, request)
+	}
+	return f.agents.Reserve(ctx, address, request)
 }
 
 // recordRefusal records that a server is full, so that the next searches skip it.

@@ -21,6 +21,8 @@ type Request struct {
 	Groups []string
 	// Server is the requested server with routing.ByName.
 	Server string
+	// Seat is the ID of a seat that the player's party has reserved on Server. It is optional.
+	Seat string
 	// Exclude lists servers to skip.
 	Exclude []string
 	// Labels are the labels that the server must have.
@@ -45,7 +47,7 @@ func (r Request) privilege(group string) routing.Privilege {
 
 // way converts the request's join kind to the corresponding value of the seat protocol.
 func (r Request) way() seatrequest.Way {
-	if r.Kind == routing.ByChoice || r.HasTurn {
+	if r.Kind == routing.ByChoice || r.HasTurn || r.Seat != "" {
 		return seatrequest.ByChoice
 	}
 	return seatrequest.ByName

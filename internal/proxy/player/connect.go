@@ -171,6 +171,7 @@ func (c *coordinator) leaveCurrent() {
 		return
 	}
 	c.waits.Cancel(wait.ForStart, c.client.ChatInNextWorld)
+	c.waits.Cancel(wait.ForParty, c.client.ChatInNextWorld)
 	c.client.Detach(c.current)
 	c.current = nil
 	c.location.update(func(loc *Location) { loc.Server, loc.Spectator, loc.Stuck = "", false, false })

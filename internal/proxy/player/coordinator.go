@@ -38,6 +38,7 @@ type coordinator struct {
 
 	moves     chan moveRequest
 	transfers chan TransferRequest
+	party     chan partyStep
 	lost      chan *relay.Server // servers that ended the connection or failed
 	stays     atomic.Bool        // the player does not want to return to a world
 
@@ -53,7 +54,7 @@ func newCoordinator(p *Player) *coordinator {
 	c := &coordinator{
 		player: p, deps: p.deps, log: p.log, login: p.login, client: p.client, groups: &p.groups, location: &p.location,
 		moves: make(chan moveRequest, 1), transfers: make(chan TransferRequest, 1), lost: make(chan *relay.Server, 1),
-		waits: wait.NewMachine(p.deps.Clock, p.client),
+		party: make(chan partyStep, maxPartySteps), waits: wait.NewMachine(p.deps.Clock, p.client),
 	}
 	c.stops.c, c.entries.c = c, c
 	if p.deps.behindUpstream() {
@@ -93,6 +94,8 @@ func (c *coordinator) handleEvent(ctx context.Context, moves <-chan moveRequest,
 	case <-ctx.Done():
 	case req := <-moves:
 		c.handleMove(ctx, req)
+	case step := <-c.partyStepsWith(moves):
+		step(ctx)
 	case req := <-transfers:
 		c.handleTransferRequest(ctx, req)
 	case offer := <-c.entries.offersInWorld():
@@ -109,6 +112,8 @@ func (c *coordinator) handleEvent(ctx context.Context, moves <-chan moveRequest,
 		c.waits.Try(ctx, wait.ForStart)
 	case <-c.waits.Signal(wait.ForReturn):
 		c.waits.Try(ctx, wait.ForReturn)
+	case <-c.waits.Signal(wait.ForParty):
+		c.waits.Try(ctx, wait.ForParty)
 	}
 }
 

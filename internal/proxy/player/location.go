@@ -32,6 +32,9 @@ type Location struct {
 	Wake, Return *ticket.WorldWait
 	// ReturnPlace is the place that a returning player has at the head of a queue.
 	ReturnPlace *queue.Entry
+	// PartyGroup is set while the player's party waits for a group. The manager knows that demand.
+	// PartyWorld is the world that must wake for the party, if any.
+	PartyGroup, PartyWorld string
 }
 
 // AwaitedWorlds returns the worlds that the player waits for.
@@ -39,6 +42,9 @@ func (l Location) AwaitedWorlds() []string {
 	var worlds []string
 	if l.QueueWorld != "" {
 		worlds = append(worlds, l.QueueWorld)
+	}
+	if l.PartyWorld != "" && l.PartyWorld != l.QueueWorld {
+		worlds = append(worlds, l.PartyWorld)
 	}
 	for _, w := range []*ticket.WorldWait{l.Wake, l.Return} {
 		if w != nil && !slices.Contains(worlds, w.World) {

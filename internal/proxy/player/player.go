@@ -2,7 +2,7 @@
 
 // Package player serves one player from the end of the login until they leave.
 //
-//	the proxy ──► Player ──► coordinator ──► wait.Machine ──► hold, queueWait, wakeWait, returnWait, switchWait
+//	the proxy ──► Player ──► coordinator ──► wait.Machine ──► hold, queueWait, wakeWait, returnWait, partyWait, switchWait
 //	                │             │
 //	                └──────► relay.Client ◄──► relay.Server
 //

@@ -1399,6 +1399,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: outcome
       type:
         scalar: string
+    - name: parties
+      type:
+        scalar: numeric
+    - name: partiesWithoutRoom
+      type:
+        scalar: numeric
     - name: provisional
       type:
         scalar: numeric

@@ -17,6 +17,7 @@ func Decide(in Input) Plan {
 	wanted := g.wanted()
 	plan := Plan{ConsolidationTimers: g.consolidationTimers(), Summary: Summary{
 		Provisional: g.provisional, Spare: g.Sizes.SpareSlots, Waiting: g.waiting, Displaced: g.Displaced,
+		Parties: len(g.Parties), PartiesWithoutRoom: len(g.withoutRoom),
 		Wanted: wanted, Alive: g.count, Floor: g.floor, Ceiling: g.ceiling,
 	}}
 	missing := g.floor - g.count
@@ -125,7 +126,7 @@ func (g *group) deadlines(s *model.Server) []time.Time {
 	if g.count > g.ceiling {
 		all = append(all, s.ClearsAt(g.Now))
 	}
-	if s.FirstStart() && g.Waiting > g.waiting {
+	if s.FirstStart() && (g.Waiting > g.waiting || len(g.withoutRoom) > 0) {
 		all = append(all, s.CreatedAt.Add(resyncInterval))
 	}
 	if g.Trigger == OnResync && s.Counts.KnownEmpty() && !s.EmptySince.IsZero() {

@@ -28,10 +28,11 @@ type group struct {
 	provisional  int
 	syncState    model.SyncState
 	syncDeadline time.Time
-	available    int  // free seats of the Ready servers
-	current      int  // alive servers with the new spec
-	joinable     int  // alive servers that the proxies may choose
-	rollingOut   bool // a server with an old spec is alive or retired for a rollout
+	available    int           // free seats of the Ready servers
+	current      int           // alive servers with the new spec
+	joinable     int           // alive servers that the proxies may choose
+	rollingOut   bool          // a server with an old spec is alive or retired for a rollout
+	withoutRoom  []model.Party // waiting parties that need another server
 }
 
 func newGroup(in *Input) *group {
@@ -58,6 +59,7 @@ func newGroup(in *Input) *group {
 	g.syncState, g.syncDeadline = model.LeaderSyncState(in.Servers, in.LeaderSince, in.Now)
 	g.reverseConsolidation()
 	g.countAlive()
+	g.withoutRoom = g.partiesWithoutRoom()
 	return g
 }
 
@@ -150,13 +152,16 @@ func (g *group) everRegistered() bool {
 	return !g.FirstRegisteredAt.IsZero() || slices.ContainsFunc(g.Servers, func(s model.Server) bool { return s.Registration.Ever() })
 }
 
-// wanted returns the number of additional servers needed to have minFree free seats.
+// wanted returns the number of additional servers needed to have minFree free seats, and room for
+// each party.
 func (g *group) wanted() int {
-	gap := g.minFree - g.provisional
-	if gap <= 0 || g.syncState == model.Syncing {
+	wanted := g.wantedForParties()
+	if gap := g.minFree - g.provisional; gap > 0 {
+		wanted = max(wanted, (gap+g.Sizes.Capacity-1)/g.Sizes.Capacity)
+	}
+	if wanted == 0 || g.syncState == model.Syncing {
 		return 0
 	}
-	wanted := (gap + g.Sizes.Capacity - 1) / g.Sizes.Capacity
 	if since, noCounts := g.outage(); noCounts {
 		return min(wanted, max(0, 1-g.createdSince(since)))
 	}

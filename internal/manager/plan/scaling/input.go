@@ -57,6 +57,8 @@ type Input struct {
 	PendingCreates int
 	// Waiting is the number of players who wait at the proxies for a seat in this group.
 	Waiting int
+	// Parties are the parties among the waiting players, oldest first.
+	Parties []model.Party
 	// Surge is the number of additional servers that a rollout requests. It blocks scale-down only
 	// if a server is actually created.
 	Surge int

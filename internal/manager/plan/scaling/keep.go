@@ -37,7 +37,7 @@ func (g *group) keepAll(missing, creates int) v1alpha1.KeepReason {
 		return v1alpha1.KeepAtFloor
 	case g.count <= g.floor:
 		return v1alpha1.KeepBoosted
-	case missing > 0:
+	case missing > 0 || len(g.Parties) > 0:
 		return v1alpha1.KeepSeatsNeeded
 	case creates > 0 || g.hasStartingServers():
 		return v1alpha1.KeepServerStarting

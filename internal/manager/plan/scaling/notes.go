@@ -18,6 +18,8 @@ func (g *group) createNote(missing int, plan *Plan) string {
 		return "a rollout needs a server with the new spec"
 	case g.Boosts.Pin.Active():
 		return fmt.Sprintf("boost %s pins the group to %s", g.Boosts.Pin.Name, formatServers(g.ceiling))
+	case plan.Wanted > g.floor-g.count && len(g.withoutRoom) > 0:
+		return fmt.Sprintf("a party of %d fits on no server", g.withoutRoom[0].Size)
 	case plan.Wanted > g.floor-g.count:
 		return fmt.Sprintf("the group has %d of the %d free seats that it needs", g.provisional, g.minFree)
 	case g.Boosts.Added > 0:
@@ -56,6 +58,8 @@ func describeActions(missing int, plan *Plan) string {
 	switch {
 	case plan.Creates > max(0, missing):
 		parts = append(parts, fmt.Sprintf("create %d for a rollout", plan.Creates))
+	case plan.Creates > 0 && plan.PartiesWithoutRoom > 0:
+		parts = append(parts, fmt.Sprintf("create %d for a party that fits on no server", plan.Creates))
 	case plan.Creates > 0:
 		parts = append(parts, fmt.Sprintf("create %d", plan.Creates))
 	}

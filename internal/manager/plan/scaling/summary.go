@@ -15,6 +15,10 @@ type Summary struct {
 	Spare int `json:"spare"`
 	// Waiting is the number of waiting players that count as demand.
 	Waiting int `json:"waiting"`
+	// Parties is the number of waiting parties, and PartiesWithoutRoom of those that fit on no running or
+	// starting server. String omits both.
+	Parties            int `json:"parties,omitempty"`
+	PartiesWithoutRoom int `json:"partiesWithoutRoom,omitempty"`
 	// Displaced is the number of players who must move off a leaving node.
 	Displaced int `json:"toMove"`
 	// Wanted is the number of additional servers that demand requires.

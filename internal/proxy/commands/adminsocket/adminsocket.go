@@ -4,6 +4,7 @@
 package adminsocket
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -40,7 +41,9 @@ const (
 type Server struct {
 	Roster *fleet.Roster
 	Store  *directory.Store
-	Log    logr.Logger
+	// Manager moves parties.
+	Manager *fleet.Manager
+	Log     logr.Logger
 }
 
 // Ask sends an admin.Request in JSON to the proxy that runs with the state directory, and
@@ -101,6 +104,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if err = s.sendPlayer(r.Context(), request); err == nil {
 			response.Players = s.listPlayers(request)
 		}
+	case request.Verb == admin.SendParty:
+		response.Players, err = s.sendParty(r.Context(), request)
 	default:
 		err = fmt.Errorf("this proxy does not know the verb %q; restart its group to update it", request.Verb)
 	}
@@ -134,7 +139,7 @@ func (s *Server) listPlayers(request admin.Request) []admin.Player {
 		list[i] = admin.Player{
 			Name: p.Profile().Name, UUID: p.Profile().ID.String(),
 			Server: at.Server, Group: view.Server(at.Server).GetGroup(),
-			ConnectingTo: at.Destination, WaitingFor: at.AwaitedGroup(), Spectator: at.Spectator, Stuck: at.Stuck,
+			ConnectingTo: at.Destination, WaitingFor: cmp.Or(at.AwaitedGroup(), at.PartyGroup), Spectator: at.Spectator, Stuck: at.Stuck,
 		}
 		if request.Addresses {
 			list[i].Address = p.Address().String()

@@ -34,6 +34,8 @@ const (
 	// ForSwitch: the player has a seat, and the upstream proxy is to move them there. All other waits
 	// pause meanwhile.
 	ForSwitch
+	// ForParty: the player is on a server, and their party waits for one that has room for all.
+	ForParty
 	reasonCount
 )
 

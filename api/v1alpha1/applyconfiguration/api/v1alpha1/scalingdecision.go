@@ -16,6 +16,11 @@ type ScalingDecisionApplyConfiguration struct {
 	Spare *int32 `json:"spare,omitempty"`
 	// waiting is the number of waiting players that count as demand.
 	Waiting *int32 `json:"waiting,omitempty"`
+	// parties is the number of parties that wait for seats on one server. Their players are included
+	// in waiting.
+	Parties *int32 `json:"parties,omitempty"`
+	// partiesWithoutRoom is the number of these parties that fit on no running or starting server.
+	PartiesWithoutRoom *int32 `json:"partiesWithoutRoom,omitempty"`
 	// toMove is the number of players who must move off a leaving node.
 	ToMove *int32 `json:"toMove,omitempty"`
 	// wanted is the number of additional servers that demand requires.
@@ -60,6 +65,22 @@ func (b *ScalingDecisionApplyConfiguration) WithSpare(value int32) *ScalingDecis
 // If called multiple times, the Waiting field is set to the value of the last call.
 func (b *ScalingDecisionApplyConfiguration) WithWaiting(value int32) *ScalingDecisionApplyConfiguration {
 	b.Waiting = &value
+	return b
+}
+
+// WithParties sets the Parties field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Parties field is set to the value of the last call.
+func (b *ScalingDecisionApplyConfiguration) WithParties(value int32) *ScalingDecisionApplyConfiguration {
+	b.Parties = &value
+	return b
+}
+
+// WithPartiesWithoutRoom sets the PartiesWithoutRoom field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PartiesWithoutRoom field is set to the value of the last call.
+func (b *ScalingDecisionApplyConfiguration) WithPartiesWithoutRoom(value int32) *ScalingDecisionApplyConfiguration {
+	b.PartiesWithoutRoom = &value
 	return b
 }
 

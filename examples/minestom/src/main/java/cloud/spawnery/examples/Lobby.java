@@ -2,14 +2,14 @@
 
 package cloud.spawnery.examples;
 
-import cloud.spawnery.api.Spawnery;
+import java.util.Map;
 import net.kyori.adventure.text.Component;
 import net.minestom.server.MinecraftServer;
 import net.minestom.server.command.builder.Command;
 import net.minestom.server.entity.Player;
 import net.minestom.server.instance.block.Block;
 
-/** A lobby: a flat meadow, and the command /play, which sends a player to the minigame. */
+/** A lobby: a flat meadow, and the command /play, which sends a player and their party to the minigame. */
 public final class Lobby {
     private Lobby() {}
 
@@ -23,17 +23,18 @@ public final class Lobby {
                 unit -> unit.modifier().fillHeight(GameServer.FLOOR - 1, GameServer.FLOOR, Block.GRASS_BLOCK));
         String minigame = Settings.text("MINIGAME_GROUP", "sumo");
 
+        Parties parties = new Parties();
         Command play = new Command("play");
         play.setDefaultExecutor((sender, context) -> {
             if (sender instanceof Player player) {
-                Spawnery.api().connect(player.getUuid(), minigame).exceptionally(failure -> {
+                parties.connect(player, minigame, Map.of()).exceptionally(failure -> {
                     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
                     player.sendMessage(Component.text("You cannot play right now: " + cause.getMessage()));
                     return null;
                 });
             }
         });
-        Maps.register(play, minigame);
+        Maps.register(play, minigame, parties);
         MinecraftServer.getCommandManager().register(play);
         server.start();
     }

@@ -17,12 +17,11 @@ import net.minestom.server.entity.Player;
 final class Maps {
     private Maps() {}
 
-    static void register(Command play, String minigame) {
+    static void register(Command play, String minigame, Parties parties) {
         ArgumentWord map = ArgumentType.Word("map");
         play.addSyntax((sender, context) -> {
             if (sender instanceof Player player) {
-                Spawnery.api()
-                        .connect(player.getUuid(), minigame, Map.of("map", context.get(map)))
+                parties.connect(player, minigame, Map.of("map", context.get(map)))
                         .exceptionally(failure -> explain(player, "You cannot play this map right now: ", failure));
             }
         }, map);

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -180,6 +181,13 @@ final class HttpServerApi implements ServerApi {
     @Override
     public CompletableFuture<Self> retire() {
         return ask("POST", "/v1/retire", null);
+    }
+
+    @Override
+    public CompletableFuture<PartyMove> connect(Collection<UUID> party, String to, Map<String, String> labels) {
+        String players = party.stream().map(player -> Json.quoted(player.toString())).collect(Collectors.joining(", "));
+        String body = "{\"players\": [" + players + "], \"to\": " + Json.quoted(to) + ", \"labels\": " + Json.quoted(labels) + "}";
+        return explainOldAgent("parties", ask("POST", "/v1/connect", body, PartyMove::of));
     }
 
     @Override

@@ -4,6 +4,7 @@ package cloud.spawnery.api;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -236,6 +237,32 @@ public interface ServerApi {
      * @return the server
      */
     CompletableFuture<Self> retire();
+
+    /**
+     * Sends players of this server to one server together. All get playable
+     * seats, or the future fails and nobody is moved. A party that fits nowhere
+     * waits until the group has started a server. The future does not wait for that.
+     *
+     * @param party 1 to 32 players
+     * @param to name of a Server or a ServerGroup of the network
+     * @return the server and the result for each player, or how long the party waits
+     */
+    default CompletableFuture<PartyMove> connect(Collection<UUID> party, String to) {
+        return connect(party, to, Map.of());
+    }
+
+    /**
+     * Sends a party to a server that has all these labels, as
+     * {@link #connect(Collection, String)}. With labels, a party does not wait.
+     *
+     * @param party 1 to 32 players
+     * @param to name of a Server or a ServerGroup of the network
+     * @param labels the labels that the server must have
+     * @return the server and the result for each player
+     */
+    default CompletableFuture<PartyMove> connect(Collection<UUID> party, String to, Map<String, String> labels) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("connect with a party"));
+    }
 
     /**
      * Sends a player of this server elsewhere, by the same rules as if they had

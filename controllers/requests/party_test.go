@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package requests
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"k8s.io/client-go/tools/events"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+)
+
+// waitingParty is a fake session store whose parties wait until they get a result.
+type waitingParty struct {
+	*sessions.Store
+
+	result chan *agentv1alpha1.Answer
+}
+
+func (w waitingParty) MoveParty(_ context.Context, _ sessions.Request, onWait func(*agentv1alpha1.Answer)) *agentv1alpha1.Answer {
+	onWait(&agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Party: &agentv1alpha1.PartyResult{
+		WaitSeconds: 30, Members: []*agentv1alpha1.PartyMember{{Player: &agentv1alpha1.Player{Name: "Ada"}}},
+	}})
+	return <-w.result
+}
+
+func TestWaitingPartyIsAnsweredAtOnceAndRecordedAtTheEnd(t *testing.T) {
+	for want, result := range map[string]*agentv1alpha1.Answer{
+		"a plugin sent a party of 2 with Ada to duels-a; Ben did not arrive: banned": {Party: &agentv1alpha1.PartyResult{
+			Server: "duels-a", Members: []*agentv1alpha1.PartyMember{
+				{Player: &agentv1alpha1.Player{Name: "Ada"}, Verdict: agentv1alpha1.Verdict_VERDICT_DONE},
+				{Player: &agentv1alpha1.Player{Name: "Ben"}, Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED, Detail: "banned"},
+			},
+		}},
+		"with Ada, which waited in vain: no room": newResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, "no room"),
+	} {
+		recorded := events.NewFakeRecorder(1)
+		f := newFixture(t, recorded, "mc")
+		players := waitingParty{f.Store, make(chan *agentv1alpha1.Answer)}
+		f.handler.Players = players
+		session, request := f.openSession("mc"), connectRequest("1", "")
+		request.GetConnect().Party = &agentv1alpha1.Party{}
+		f.send(session, request)
+		if err := f.handler.HandleNext(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if got := f.waitForResponse(session); got.GetParty().GetWaitSeconds() != 30 {
+			t.Errorf("response = %v, want a wait", got)
+		}
+		players.result <- result
+		if got := <-recorded.Events; !strings.Contains(got, want) {
+			t.Errorf("event = %q, want %q", got, want)
+		}
+	}
+}

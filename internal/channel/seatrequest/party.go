@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package seatrequest
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+)
+
+// PartyPath is the URL path to which a PartyRequest is posted. It is a route of its own, because an
+// older agent would ignore a list in a Request, and seat one player.
+const PartyPath = "/v1/party-seats"
+
+// ErrUnknownRoute means that the agent is too old for the request.
+var ErrUnknownRoute = errors.New("the agent does not know the request")
+
+// PartyRequest asks for a playable seat for each of the players, or for none.
+type PartyRequest struct {
+	// Server is the name of the target Server, as in Request.
+	Server  string   `json:"server"`
+	Players []Player `json:"players"`
+	// Way only decides whether a closed door admits the party.
+	Way Way `json:"way"`
+	// Labels are the labels that the server must have.
+	Labels map[string]string `json:"labels,omitempty"`
+}
+
+// PartySeats is the agent's response to a granted PartyRequest.
+type PartySeats struct {
+	// IDs identifies the seats, in the order of the players. Any proxy may renew or release them.
+	IDs []string `json:"ids"`
+	// Taken is the number of players who are online or have a seat, including the party.
+	Taken int32 `json:"taken"`
+}
+
+// ReserveParty is Reserve for a party. The error wraps ErrUnknownRoute if the agent is too old.
+func (c *Client) ReserveParty(ctx context.Context, address string, request PartyRequest) (PartySeats, error) {
+	body, err := json.Marshal(request)
+	if err != nil {
+		return PartySeats{}, fmt.Errorf("encoding the request: %w", err)
+	}
+	var seats PartySeats
+	response, _, err := c.do(ctx, endpoint{http.MethodPost, address, PartyPath}, body)
+	if err == nil {
+		err = json.Unmarshal(response, &seats)
+	}
+	if err == nil && len(seats.IDs) != len(request.Players) {
+		err = fmt.Errorf("the response has %d seats", len(seats.IDs))
+	}
+	if err != nil {
+		return PartySeats{}, fmt.Errorf("requesting %d seats on %s: %w", len(request.Players), request.Server, err)
+	}
+	return seats, nil
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package sessions
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+)
+
+var supportsParties = &agentv1alpha1.Hello{Version: "3", Capabilities: []string{agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityParties}}
+
+func partyRequest(to string, names ...string) Request {
+	request, party := connectRequest(nil, to), &agentv1alpha1.Party{}
+	for _, name := range names {
+		party.Players = append(party.Players, &agentv1alpha1.Player{Name: name})
+	}
+	request.Ask.GetConnect().Party = party
+	return request
+}
+
+func TestPartyIsRefusedBeforeAnyOrder(t *testing.T) {
+	for name, test := range map[string]struct {
+		request Request
+		verdict agentv1alpha1.Verdict
+		text    string
+	}{
+		"a member is on another server": {partyRequest("duels", "Ada", "Ben"), agentv1alpha1.Verdict_VERDICT_NOT_FOUND, `player "Ben" was not found on lobby-a`},
+		"a member is offline":           {partyRequest("duels", "Ada", "Dee"), agentv1alpha1.Verdict_VERDICT_NOT_FOUND, `player "Dee" was not found on lobby-a`},
+		"a member's proxy is old":       {partyRequest("duels", "Ada", "Cy"), agentv1alpha1.Verdict_VERDICT_REFUSED, "(version 2) is too old for parties"},
+		"a member is repeated":          {partyRequest("duels", "Ada", "ada"), agentv1alpha1.Verdict_VERDICT_MALFORMED, "Ada is listed twice"},
+		"too many members":              {partyRequest("duels", make([]string, 33)...), agentv1alpha1.Verdict_VERDICT_MALFORMED, "1 to 32"},
+		"the party is there":            {partyRequest("lobby-a", "Ada"), agentv1alpha1.Verdict_VERDICT_REFUSED, "already on lobby-a"},
+		"unknown target":                {partyRequest("skywars", "Ada"), agentv1alpha1.Verdict_VERDICT_NOT_FOUND, `no group "skywars"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t)
+			f.populate(supportsParties)
+			f.proxyReport(f.OpenProxy(proxyPod("old"), supportsConnect), &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{
+				{Player: &agentv1alpha1.Player{Name: "Cy"}, Server: "lobby-a"},
+			}})
+			_, got := f.beginParty(test.request)
+			if got.GetVerdict() != test.verdict || !strings.Contains(got.GetDetail(), test.text) || len(f.parties.byMember) > 0 {
+				t.Errorf("response = %v with %d registered players, want %s with %q and none", got, len(f.parties.byMember), test.verdict, test.text)
+			}
+		})
+	}
+}
+
+func TestPartyDoesNotLeaveAllowedGroups(t *testing.T) {
+	f := newFixture(t)
+	f.populate(supportsParties)
+	f.SetAllowedGroups("p", []string{"lobby"})
+	if _, got := f.beginParty(partyRequest("duels", "Ada")); !strings.Contains(got.GetDetail(), "allowedGroups") {
+		t.Errorf("response = %v, want a refusal that names allowedGroups", got)
+	}
+}
+
+func TestPartyStopsCountingWhenAgentReportsItsSeats(t *testing.T) {
+	f := newFixture(t)
+	f.populate(supportsParties)
+	p, refusal := f.beginParty(partyRequest("duels", "Ada"))
+	if refusal != nil {
+		t.Fatal(refusal)
+	}
+	p.grows = true
+	f.takeTriggers()
+	defer f.countAsDemand(p)()
+	if _, triggered := f.takeTriggers()[Trigger{ServerGroup, objectKey("duels")}]; !triggered {
+		t.Error("the group was not triggered")
+	}
+	pods := map[string]types.UID{"duels-b": "b"}
+	if got := f.CountPlayers(objectKey("duels"), pods); got.Waiting != 1 || !slices.Equal(got.Parties, []model.Party{{Size: 1, From: "lobby-a"}}) {
+		t.Errorf("counts = %+v, want one party of one", got)
+	}
+	agent := f.OpenServer(ServerPod{UID: "b", Server: objectKey("duels-b"), Group: "duels", Network: "production"}, &agentv1alpha1.Hello{})
+	f.report(agent, &agentv1alpha1.ServerReport{Admitted: []*agentv1alpha1.Player{{Name: "Ada"}}}, 0, 0)
+	if got := f.CountPlayers(objectKey("duels"), pods); got.Waiting != 0 || len(got.Parties) > 0 || got.Seated["duels-b"] != 1 {
+		t.Errorf("counts = %+v, want one seat and no party", got)
+	}
+}

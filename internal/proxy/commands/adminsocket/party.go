@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package adminsocket
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/google/uuid"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel"
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
+	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
+)
+
+// partyTimeout limits the wait for the manager, and leaves time to respond.
+const partyTimeout = timeout - time.Second
+
+// sendParty lets the manager move a party, and returns its players. A player has a Server only after
+// arriving there.
+func (s *Server) sendParty(ctx context.Context, request admin.Request) ([]admin.Player, error) {
+	party := &agentv1alpha1.Party{}
+	for _, text := range request.Party {
+		id, err := uuid.Parse(text)
+		if err != nil {
+			return nil, fmt.Errorf("reading the UUID %q: %w", text, err)
+		}
+		party.Players = append(party.Players, &agentv1alpha1.Player{Uuid: id[:]})
+	}
+	s.Log.Info("an administrator sends a party", "players", request.Party, "to", request.To)
+	result, err := s.askManager(ctx, &agentv1alpha1.MovePlayers{Who: &agentv1alpha1.MovePlayers_Party{Party: party}, To: request.To})
+	if err != nil {
+		return nil, err
+	}
+	var players []admin.Player
+	for _, member := range result.GetMembers() {
+		id, _ := uuid.FromBytes(member.GetPlayer().GetUuid()) // The manager has found the player by this UUID.
+		p := admin.Player{Name: member.GetPlayer().GetName(), UUID: id.String(), Problem: member.GetDetail()}
+		if result.GetServer() == "" {
+			p.WaitingFor = request.To
+		} else if member.GetVerdict() == agentv1alpha1.Verdict_VERDICT_DONE {
+			p.Server, p.Group = result.GetServer(), s.Store.View().GroupOf(result.GetServer())
+		}
+		players = append(players, p)
+	}
+	return players, nil
+}
+
+func (s *Server) askManager(ctx context.Context, move *agentv1alpha1.MovePlayers) (*agentv1alpha1.PartyResult, error) {
+	ask := &agentv1alpha1.CloudAsk{Id: uuid.NewString(), Ask: &agentv1alpha1.CloudAsk_MovePlayers{MovePlayers: move}}
+	response, err := s.Manager.Do(ctx, fleet.Request{
+		ID: ask.GetId(), Capability: agentv1alpha1.CapabilityParties, Timeout: partyTimeout,
+		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CloudAsk{CloudAsk: ask}},
+	})
+	answer := response.GetCloudAnswer()
+	switch _, tooOld := errors.AsType[*channel.UnsupportedError](err); {
+	case tooOld:
+		return nil, errors.New("the manager is too old for parties; upgrade the operator")
+	case errors.Is(err, channel.ErrUnavailable):
+		return nil, errors.New("a party needs the manager, and none is connected; run kubectl spawnery doctor")
+	case err != nil:
+		return nil, fmt.Errorf("the manager did not respond, and the party may still be moved: %w", err)
+	case answer.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE:
+		return nil, fmt.Errorf("nobody was moved: %s", answer.GetDetail())
+	}
+	return answer.GetParty(), nil
+}

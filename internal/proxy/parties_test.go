@@ -1,0 +1,449 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package proxy
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
+)
+
+const messagePartyCancelled = "Your party is no longer waiting for arena."
+
+var arenaKey = types.NamespacedName{Namespace: "minecraft", Name: "arena"}
+
+// partyFixture has the real manager's store, two proxies, lobby-a, and the group arena without servers.
+type partyFixture struct {
+	*network
+
+	manager  *rpcManager
+	bots     map[string]*mctest.Bot
+	trackers map[string]*occupancy.Tracker
+	running  sync.WaitGroup
+}
+
+// newPartyFixture spreads the players over both proxies. change is optional.
+func newPartyFixture(n *network, change func(*agentv1alpha1.DirectoryGroup), players ...string) *partyFixture {
+	n.t.Helper()
+	var cancel context.CancelFunc
+	n.ctx, cancel = context.WithCancel(n.ctx)
+	n.worlds = &agentv1alpha1.DirectoryGroup{Name: "arena", Type: string(v1alpha1.GroupEphemeral), MaxServers: 8, PlayableSlots: 4}
+	if change != nil {
+		change(n.worlds)
+	}
+	f := &partyFixture{network: n, manager: n.startRPCManager(), bots: map[string]*mctest.Bot{}, trackers: map[string]*occupancy.Tracker{}}
+	n.addServer("lobby-a", serverOptions{})
+	proxies := []*Proxy{f.manager.startProxy("a"), f.manager.startProxy("b")}
+	n.t.Cleanup(func() { cancel(); f.running.Wait() })
+	for i, name := range players {
+		f.bots[name] = n.connect(proxies[i%2], name)
+		n.waitForServer(f.bots[name], "lobby-a")
+	}
+	f.manager.waitForPlayers("lobby-a", len(players))
+	return f
+}
+
+func newPatientNetwork(t *testing.T) *network {
+	t.Helper()
+	n := newNetwork(t)
+	n.settings.HoldSeconds = longHold
+	return n
+}
+
+// addArena starts a server with the real seat tracker, and waits until the proxies know it.
+func (f *partyFixture) addArena(name string, playable int, labels ...map[string]string) *server {
+	f.t.Helper()
+	s := f.startServer(name, serverOptions{playable: playable, slots: playable + 10})
+	tracker := occupancy.New(name, occupancy.Limits{Slots: playable + 10, Playable: playable})
+	tracker.SetDoor(occupancy.Open, "")
+	observe := func() {
+		sample := occupancy.Sample{At: time.Now()}
+		for _, profile := range s.Players() {
+			sample.Online, sample.Players = sample.Online+1, append(sample.Players, seatrequest.Player{UUID: profile.ID, Name: profile.Name})
+		}
+		tracker.Observe(sample)
+	}
+	observe()
+	f.running.Go(func() {
+		for range waiting.Ticks(f.ctx.Done(), clock.RealClock{}, 50*time.Millisecond) {
+			observe()
+		}
+	})
+	verifier, err := seatrequest.NewVerifier(clock.RealClock{}, []byte(secret))
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	mux := http.NewServeMux()
+	occupancy.Handler{Tracker: tracker, Verifier: verifier, Clock: clock.RealClock{}, Changed: func() {}}.Register(mux)
+	agent := httptest.NewServer(mux)
+	f.t.Cleanup(agent.Close)
+	s.entry.SeatAddress, f.trackers[name] = agent.Listener.Addr().String(), tracker
+	for _, s.entry.Labels = range labels {
+		tracker.SetLabels(s.entry.GetLabels())
+	}
+	f.list(s)
+	return s
+}
+
+func (f *partyFixture) list(s *server) {
+	f.mu.Lock()
+	f.servers[s.entry.GetName()] = s
+	f.mu.Unlock()
+	f.manager.publish()
+	f.eventually("the proxies know the server", func() bool {
+		return !slices.ContainsFunc(f.proxies, func(p *Proxy) bool { return p.store.View().Server(s.entry.GetName()) == nil })
+	})
+}
+
+// leaveSeats makes an agent grant fewer seats than the directory shows, as after a race.
+func (f *partyFixture) leaveSeats(server string, seats int) {
+	f.trackers[server].SetLimits(occupancy.Limits{Slots: seats, Playable: seats})
+}
+
+func partyRequest(to string, names ...string) sessions.Request {
+	party := &agentv1alpha1.Party{}
+	for _, name := range names {
+		party.Players = append(party.Players, &agentv1alpha1.Player{Name: name})
+	}
+	return sessions.Request{
+		Pod: sessions.ServerPod{Server: types.NamespacedName{Namespace: "minecraft", Name: "lobby-a"}, Network: "production"},
+		Ask: &agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_Connect{Connect: &agentv1alpha1.Connect{Party: party, To: to}}},
+	}
+}
+
+// move runs a request that must not wait.
+func (f *partyFixture) move(request sessions.Request) *agentv1alpha1.Answer {
+	ctx, cancel := context.WithCancel(f.ctx)
+	defer cancel()
+	return f.manager.store.MoveParty(ctx, request, func(*agentv1alpha1.Answer) {
+		f.t.Error("the party waits")
+		cancel()
+	})
+}
+
+// beginWait runs a request that must wait, and returns its final result.
+func (f *partyFixture) beginWait(to string, names ...string) <-chan *agentv1alpha1.Answer {
+	f.t.Helper()
+	answers := make(chan *agentv1alpha1.Answer, 2)
+	f.running.Go(func() {
+		answers <- f.manager.store.MoveParty(f.ctx, partyRequest(to, names...), func(answer *agentv1alpha1.Answer) { answers <- answer })
+	})
+	if first := <-answers; first.GetParty().GetWaitSeconds() == 0 {
+		f.t.Fatalf("first response = %v, want a wait", first)
+	}
+	for _, name := range names {
+		f.expectChat(f.bots[name], "Your party waits for a server with room in "+to)
+	}
+	return answers
+}
+
+func (f *partyFixture) expectMoved(answer *agentv1alpha1.Answer, server string) {
+	f.t.Helper()
+	if answer.GetParty().GetServer() != server {
+		f.t.Fatalf("response = %v, want seats on %s", answer, server)
+	}
+	for _, member := range answer.GetParty().GetMembers() {
+		if member.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+			f.t.Fatalf("member = %v, want DONE", member)
+		}
+		f.waitForServer(f.bots[member.GetPlayer().GetName()], server)
+	}
+}
+
+// expectRefused also checks that nobody was moved.
+func (f *partyFixture) expectRefused(answer *agentv1alpha1.Answer, text string) {
+	f.t.Helper()
+	if answer.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || !strings.Contains(answer.GetDetail(), text) {
+		f.t.Errorf("response = %v, want REFUSED with %q", answer, text)
+	}
+	for name, s := range f.servers {
+		if name != "lobby-a" && s.Joins() > 0 {
+			f.t.Errorf("%s had %d joins, want none", name, s.Joins())
+		}
+	}
+}
+
+func (f *partyFixture) expectNoPendingSeat(server string) {
+	f.t.Helper()
+	if got := f.trackers[server].Pending(time.Now()); got != 0 {
+		f.t.Errorf("pending seats on %s = %d, want 0", server, got)
+	}
+}
+
+func (f *partyFixture) expectDemand(want ...model.Party) {
+	f.t.Helper()
+	if got := f.manager.store.CountPlayers(arenaKey, nil).Parties; !slices.Equal(got, want) {
+		f.t.Errorf("waiting parties = %v, want %v", got, want)
+	}
+}
+
+func TestPartyOnTwoProxiesSkipsServerWithTooFewSeats(t *testing.T) {
+	f := newPartyFixture(newPatientNetwork(t), nil, "Ada", "Ben", "Cy")
+	f.addArena("arena-a", 4)
+	f.addArena("arena-b", 4)
+	f.leaveSeats("arena-a", 2)
+	f.expectRefused(f.move(partyRequest("arena-a", "Ada", "Ben", "Cy")), "arena-a has no room for a party of 3")
+	f.expectMoved(f.move(partyRequest("arena", "Ada", "Ben", "Cy")), "arena-b")
+	f.expectNoPendingSeat("arena-a")
+	f.expectNoViolations()
+}
+
+func TestPartyThatFitsNowhereWaitsForNewServer(t *testing.T) {
+	party := []string{"Ada", "Ben", "Cy", "Dee"}
+	f := newPartyFixture(newPatientNetwork(t), nil, party...)
+	for _, name := range []string{"arena-a", "arena-b", "arena-c"} {
+		f.addArena(name, 4)
+		f.leaveSeats(name, 2)
+	}
+	result := f.beginWait("arena", party...)
+	f.expectDemand(model.Party{Size: 4, From: "lobby-a"})
+	f.eventually("Ben sees the wait", func() bool { return strings.HasPrefix(f.bots["Ben"].ActionBar(), "Your party waits for arena: ") })
+	f.expectRefused(f.move(partyRequest("arena-a", "Ben")), "Ben: the player is in a party that is already on its way to arena")
+
+	f.addArena("arena-d", 4)
+	f.expectMoved(<-result, "arena-d")
+	f.expectDemand()
+	for _, name := range party {
+		if slices.Contains(f.bots[name].Lines(), messagePartyCancelled) {
+			t.Errorf("%s read %q", name, messagePartyCancelled)
+		}
+	}
+}
+
+func TestPartyWaitEndsForAllAtDeadline(t *testing.T) {
+	n := newNetwork(t)
+	n.settings.HoldSeconds = 1
+	f := newPartyFixture(n, nil, "Ada", "Ben")
+	f.expectRefused(<-f.beginWait("arena", "Ada", "Ben"), "arena has no room for a party of 2")
+	for _, b := range f.bots {
+		f.expectChat(b, "arena had no room for your party in time.")
+	}
+	f.expectDemand()
+}
+
+func TestPartyWaitEndsWhenMemberLeaves(t *testing.T) {
+	t.Parallel()
+	for leaver, stayer := range map[string]string{"Ada": "Ben", "Ben": "Ada"} {
+		t.Run(leaver, func(t *testing.T) {
+			f := newPartyFixture(newPatientNetwork(t), nil, "Ada", "Ben")
+			result := f.beginWait("arena", "Ada", "Ben")
+			f.bots[leaver].Leave()
+			f.expectRefused(<-result, "the player has")
+			f.expectChat(f.bots[stayer], messagePartyCancelled)
+			f.expectDemand()
+			f.addArena("arena-a", 4)
+			f.expectMoved(f.move(partyRequest("arena", stayer)), "arena-a")
+		})
+	}
+}
+
+func TestPartyWaitEndsWithoutManager(t *testing.T) {
+	n := newNetwork(t)
+	n.settings.HoldSeconds = 3
+	f := newPartyFixture(n, nil, "Ada", "Ben")
+	f.beginWait("arena", "Ada", "Ben")
+	f.manager.stop()
+	for _, b := range f.bots {
+		f.expectChat(b, "arena had no room for your party in time.")
+	}
+}
+
+func requirePermission(g *agentv1alpha1.DirectoryGroup) {
+	g.JoinPermission = &agentv1alpha1.JoinPermission{Node: "arena.join", Mode: agentv1alpha1.JoinMode_JOIN_MODE_REQUIRED}
+}
+
+func permitted(players ...string) []*agentv1alpha1.PermissionGroup {
+	return []*agentv1alpha1.PermissionGroup{{Name: "fighters", TrustOfflineNames: true, Players: players, Permissions: []string{"arena.join"}}}
+}
+
+func TestPartyIsRefusedAtOnce(t *testing.T) {
+	n := newPatientNetwork(t)
+	n.settings.Permissions = permitted("Ada", "Ben", "Cy", "Dee", "Eve")
+	f := newPartyFixture(n, requirePermission, "Ada", "Ben", "Cy", "Dee", "Eve", "Fay")
+	f.expectRefused(f.move(partyRequest("arena", "Ada", "Ben", "Cy", "Dee", "Eve")), "has 5 players, but a server there has only 4 playable seats")
+	f.addArena("arena-a", 2) // A plugin has set fewer seats than the group.
+	f.expectRefused(f.move(partyRequest("arena", "Ada", "Ben", "Cy")), "only 2 playable seats")
+	f.expectRefused(f.move(partyRequest("arena-a", "Ada", "Ben", "Cy")), "only 2 playable seats")
+	f.expectRefused(f.move(partyRequest("arena", "Ada", "Fay")), "Fay: You do not have permission to join arena.")
+	f.expectNoPendingSeat("arena-a")
+}
+
+func TestMemberWhoLosesPermissionDuringWaitStopsParty(t *testing.T) {
+	n := newPatientNetwork(t)
+	n.settings.Permissions = permitted("Ada", "Ben")
+	f := newPartyFixture(n, requirePermission, "Ada", "Ben")
+	result := f.beginWait("arena", "Ada", "Ben")
+	settings := proto.CloneOf(n.settings)
+	settings.Permissions = permitted("Ada")
+	f.manager.store.SetProxySettings("b", settings)
+	f.eventually("Ben's proxy has the settings", func() bool { return proto.Equal(f.proxies[1].store.Settings(), settings) })
+	f.addArena("arena-a", 4)
+	f.expectRefused(<-result, "Ben: You do not have permission")
+	f.expectNoPendingSeat("arena-a")
+	f.expectChat(f.bots["Ada"], messagePartyCancelled)
+}
+
+func TestFailedLoginOfMemberIsReportedAndReleasesSeat(t *testing.T) {
+	f := newPartyFixture(newPatientNetwork(t), nil, "Ada", "Ben")
+	f.addArena("arena-a", 4).Refuse(mctest.AtLogin, protocol.Plain("You are banned."))
+	members := f.move(partyRequest("arena", "Ada", "Ben")).GetParty().GetMembers()
+	if len(members) != 2 {
+		t.Fatalf("members = %v, want 2", members)
+	}
+	for _, member := range members {
+		if member.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || !strings.Contains(member.GetDetail(), "You are banned.") {
+			t.Errorf("member = %v, want REFUSED with the server's reason", member)
+		}
+		f.expectChat(f.bots[member.GetPlayer().GetName()], "You could not follow your party to arena-a")
+	}
+	f.expectNoPendingSeat("arena-a")
+}
+
+func TestOlderAgentSeatsNoMember(t *testing.T) {
+	f := newPartyFixture(newPatientNetwork(t), nil, "Ada", "Ben")
+	old := f.startServer("arena-a", serverOptions{playable: 4}) // The fake agent has no route for parties.
+	f.list(old)
+	f.expectRefused(f.move(partyRequest("arena", "Ada", "Ben")), "the agent of arena-a is too old for parties")
+	if got := old.agent.Pending(); got != 0 {
+		t.Errorf("pending seats = %d, want 0", got)
+	}
+	f.addArena("arena-b", 4)
+	f.expectMoved(f.move(partyRequest("arena", "Ada", "Ben")), "arena-b")
+}
+
+func TestPartyDoesNotPassQueue(t *testing.T) {
+	f := newPartyFixture(newPatientNetwork(t), func(g *agentv1alpha1.DirectoryGroup) { g.MaxQueueLength = 10 }, "Ada", "Ben", "Cy")
+	f.addArena("arena-a", 2)
+	f.leaveSeats("arena-a", 0)
+	f.addArena("arena-b", 2)
+	if err := f.bots["Cy"].Command("server arena-a"); err != nil {
+		t.Fatal(err)
+	}
+	f.eventually("the queue has a player", func() bool { return f.proxies[0].orders.Queues.Length("arena") == 1 })
+	f.expectRefused(f.move(partyRequest("arena", "Ada", "Ben")), "a party must not pass them")
+}
+
+func TestPartyWakesWorld(t *testing.T) {
+	f := newPartyFixture(newPatientNetwork(t), func(g *agentv1alpha1.DirectoryGroup) {
+		g.Type, g.Sleeps = string(v1alpha1.GroupPersistent), true
+	}, "Ada", "Ben")
+	result := f.beginWait("arena-2", "Ada", "Ben")
+	f.eventually("the world is awaited", func() bool { return slices.Equal(f.manager.store.AwaitedWorlds(arenaKey), []string{"arena-2"}) })
+	f.addArena("arena-2", 4)
+	f.expectMoved(<-result, "arena-2")
+	f.eventually("no world is awaited", func() bool { return len(f.manager.store.AwaitedWorlds(arenaKey)) == 0 })
+}
+
+func TestPartyChoosesByLabelsAndDoesNotWait(t *testing.T) {
+	f := newPartyFixture(newPatientNetwork(t), nil, "Ada", "Ben")
+	request := partyRequest("arena", "Ada", "Ben")
+	request.Ask.GetConnect().Labels = map[string]string{"map": "dojo"}
+	f.addArena("arena-a", 4, map[string]string{"map": "dojo"})
+	f.trackers["arena-a"].SetLabels(map[string]string{"map": "pier"}) // The directory is late.
+	f.addArena("arena-b", 4)
+	f.expectRefused(f.move(request), `with the labels map="dojo"`)
+	f.addArena("arena-c", 4, map[string]string{"map": "dojo"})
+	f.expectMoved(f.move(request), "arena-c")
+}
+
+func TestPartyJoinsExternalServer(t *testing.T) {
+	f := newPartyFixture(newPatientNetwork(t), nil, "Ada", "Ben", "Cy")
+	f.addExternal(2)
+	f.list(f.servers[moddedServer])
+	f.expectRefused(f.move(partyRequest("modded", "Ada", "Ben", "Cy")), "only 2 playable seats")
+	f.expectMoved(f.move(partyRequest("modded", "Ada", "Ben")), moddedServer)
+	f.expectNoViolations()
+}
+
+func TestStaffPartyJoinsMemberWhoIsThere(t *testing.T) {
+	f := newPartyFixture(newPatientNetwork(t), nil, "Ada", "Ben", "Cy")
+	f.addArena("arena-a", 3)
+	f.expectMoved(f.move(partyRequest("arena", "Ada")), "arena-a")
+	f.manager.waitForPlayers("arena-a", 1)
+	party, to := partyRequest("arena-a", "Ada", "Ben", "Cy").Party()
+	f.expectMoved(f.move(sessions.Request{
+		Proxy: sessions.ProxyPod{Pod: types.NamespacedName{Namespace: "minecraft", Name: "a"}, Network: "production"},
+		Cloud: &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_MovePlayers{MovePlayers: &agentv1alpha1.MovePlayers{
+			Who: &agentv1alpha1.MovePlayers_Party{Party: party}, To: to,
+		}}},
+	}), "arena-a")
+	if got := len(f.bots["Ada"].Stats().Switches); got != 1 {
+		t.Errorf("Ada switched %d times, want 1", got)
+	}
+}
+
+// There are fewer seats than players, so that they compete for the last ones.
+func TestPartiesAndSinglePlayersRaceThroughTwoProxies(t *testing.T) {
+	partyCount, singles := testSize(8, 50), testSize(12, 100)
+	var parties [][]string
+	var names []string
+	for i := range partyCount + singles {
+		size := 1
+		if i < partyCount {
+			size = 2 + i%4
+		}
+		for member := range size {
+			names = append(names, fmt.Sprintf("p%d_%d", i, member))
+		}
+		parties = append(parties, names[len(names)-size:])
+	}
+	n := newSerialNetwork(t)
+	n.settings.HoldSeconds, n.quiet = 0, true
+	f := newPartyFixture(n, nil, names...)
+	const servers = 4
+	playable := len(names) * 4 / 5 / servers
+	for i := range servers {
+		f.addArena(fmt.Sprint("arena-", i), playable)
+	}
+	answers := make([]*agentv1alpha1.Answer, len(parties))
+	var racing sync.WaitGroup
+	for i, party := range parties {
+		racing.Go(func() {
+			if i < partyCount {
+				answers[i] = f.move(partyRequest("arena", party...))
+			} else if err := f.proxies[slices.Index(names, party[0])%2].player(party[0]).Switch(f.ctx, "arena"); err == nil {
+				f.eventually("the player has arrived", func() bool { return strings.HasPrefix(f.bots[party[0]].Server(), "arena-") })
+			}
+		})
+	}
+	racing.Wait()
+	seated := 0
+	for i, party := range parties[:partyCount] {
+		server := "lobby-a"
+		if result := answers[i].GetParty(); result != nil {
+			server, seated = result.GetServer(), seated+1
+		}
+		for _, name := range party {
+			f.waitForServer(f.bots[name], server)
+		}
+	}
+	for name := range f.trackers {
+		if joins := f.servers[name].Joins(); joins > playable {
+			t.Errorf("%s had %d joins on %d playable seats", name, joins, playable)
+		}
+	}
+	if seated == 0 {
+		t.Errorf("no party got seats: %v", answers)
+	}
+	t.Logf("%d of %d parties got seats beside %d single players; none was split", seated, partyCount, singles)
+}
