@@ -183,10 +183,10 @@ func (f *partyFixture) expectRefused(answer *agentv1alpha1.Answer, text string) 
 	}
 }
 
-func (f *partyFixture) expectNoPendingSeat(server string) {
+func (f *partyFixture) expectNoPendingSeat() {
 	f.t.Helper()
-	if got := f.trackers[server].Pending(time.Now()); got != 0 {
-		f.t.Errorf("pending seats on %s = %d, want 0", server, got)
+	if got := f.trackers["arena-a"].Pending(time.Now()); got != 0 {
+		f.t.Errorf("pending seats on arena-a = %d, want 0", got)
 	}
 }
 
@@ -204,7 +204,7 @@ func TestPartyOnTwoProxiesSkipsServerWithTooFewSeats(t *testing.T) {
 	f.leaveSeats("arena-a", 2)
 	f.expectRefused(f.move(partyRequest("arena-a", "Ada", "Ben", "Cy")), "arena-a has no room for a party of 3")
 	f.expectMoved(f.move(partyRequest("arena", "Ada", "Ben", "Cy")), "arena-b")
-	f.expectNoPendingSeat("arena-a")
+	f.expectNoPendingSeat()
 	f.expectNoViolations()
 }
 
@@ -285,7 +285,7 @@ func TestPartyIsRefusedAtOnce(t *testing.T) {
 	f.expectRefused(f.move(partyRequest("arena", "Ada", "Ben", "Cy")), "only 2 playable seats")
 	f.expectRefused(f.move(partyRequest("arena-a", "Ada", "Ben", "Cy")), "only 2 playable seats")
 	f.expectRefused(f.move(partyRequest("arena", "Ada", "Fay")), "Fay: You do not have permission to join arena.")
-	f.expectNoPendingSeat("arena-a")
+	f.expectNoPendingSeat()
 }
 
 func TestMemberWhoLosesPermissionDuringWaitStopsParty(t *testing.T) {
@@ -299,7 +299,7 @@ func TestMemberWhoLosesPermissionDuringWaitStopsParty(t *testing.T) {
 	f.eventually("Ben's proxy has the settings", func() bool { return proto.Equal(f.proxies[1].store.Settings(), settings) })
 	f.addArena("arena-a", 4)
 	f.expectRefused(<-result, "Ben: You do not have permission")
-	f.expectNoPendingSeat("arena-a")
+	f.expectNoPendingSeat()
 	f.expectChat(f.bots["Ada"], messagePartyCancelled)
 }
 
@@ -316,7 +316,7 @@ func TestFailedLoginOfMemberIsReportedAndReleasesSeat(t *testing.T) {
 		}
 		f.expectChat(f.bots[member.GetPlayer().GetName()], "You could not follow your party to arena-a")
 	}
-	f.expectNoPendingSeat("arena-a")
+	f.expectNoPendingSeat()
 }
 
 func TestOlderAgentSeatsNoMember(t *testing.T) {
@@ -392,9 +392,8 @@ func TestStaffPartyJoinsMemberWhoIsThere(t *testing.T) {
 	}
 }
 
-// There are fewer seats than players, so that they compete for the last ones.
-func TestPartiesAndSinglePlayersRaceThroughTwoProxies(t *testing.T) {
-	partyCount, singles := testSize(8, 50), testSize(12, 100)
+// newRacers returns parties of 2 to 5 followed by single players, and all their names.
+func newRacers(partyCount, singles int) ([][]string, []string) {
 	var parties [][]string
 	var names []string
 	for i := range partyCount + singles {
@@ -407,6 +406,13 @@ func TestPartiesAndSinglePlayersRaceThroughTwoProxies(t *testing.T) {
 		}
 		parties = append(parties, names[len(names)-size:])
 	}
+	return parties, names
+}
+
+// There are fewer seats than players, so that they compete for the last ones.
+func TestPartiesAndSinglePlayersRaceThroughTwoProxies(t *testing.T) {
+	partyCount, singles := testSize(8, 50), testSize(12, 100)
+	parties, names := newRacers(partyCount, singles)
 	n := newSerialNetwork(t)
 	n.settings.HoldSeconds, n.quiet = 0, true
 	f := newPartyFixture(n, nil, names...)

@@ -39,6 +39,10 @@ func (n *network) requestParty(t *rapid.T) {
 	for i, person := range people {
 		n.seated[person] = seats.IDs[i]
 	}
+	n.checkPlayable(t)
+}
+
+func (n *network) checkPlayable(t *rapid.T) {
 	expected := len(n.online)
 	for person := range n.seated {
 		if !n.online[person] {

@@ -23,13 +23,19 @@ func TestSendPartyReportsEachPlayer(t *testing.T) {
 		response      admin.Response
 		want, wantErr string
 	}{
-		"all arrive": {"BEN", admin.Response{Players: []admin.Player{ada, ben}}, "Ada is on duels-a.\nben is on duels-a.\n", "<nil>"},
+		"all arrive": {
+			"BEN",
+			admin.Response{Players: []admin.Player{ada, ben}},
+			"Ada is on duels-a.\nben is on duels-a.\n", "<nil>",
+		},
 		"they wait": {
-			"2", admin.Response{Players: []admin.Player{{Name: "Ada", WaitingFor: "duels"}, {Name: "ben", WaitingFor: "duels"}}},
+			"2",
+			admin.Response{Players: []admin.Player{{Name: "Ada", WaitingFor: "duels"}, {Name: "ben", WaitingFor: "duels"}}},
 			"Ada stays on hub-a until a server of duels is ready.\nben stays on hub-a until a server of duels is ready.\n", "<nil>",
 		},
 		"a login fails": {
-			"ben", admin.Response{Players: []admin.Player{ada, {Name: "ben", Problem: "§cbanned"}}},
+			"ben",
+			admin.Response{Players: []admin.Player{ada, {Name: "ben", Problem: "§cbanned"}}},
 			"Ada is on duels-a.\nben is on hub-a.\n", "ben did not arrive with the party: banned",
 		},
 		"it is refused":       {"ben", admin.Response{Error: "nobody was moved"}, "", "sending the party to duels: nobody was moved"},
