@@ -40,13 +40,14 @@ import (
 // setup holds the dependencies that the controllers share.
 type setup struct {
 	Options
-	mgr        ctrl.Manager
-	store      *sessions.Store
-	authority  *certs.Authority
-	wakeups    *wakeSources
-	recorder   metrics.Recorder
-	claimLocks claims.Locks
-	externals  kube.ExternalServers
+	mgr         ctrl.Manager
+	store       *sessions.Store
+	authority   *certs.Authority
+	wakeups     *wakeSources
+	recorder    metrics.Recorder
+	claimLocks  claims.Locks
+	externals   kube.ExternalServers
+	assignments kube.Assignments
 	// leaderSince returns the time at which this manager became the leader. The first call sets that
 	// time, so only code that runs in the leader may call it.
 	leaderSince func() time.Time
@@ -66,12 +67,14 @@ func (s *setup) addNetwork() error {
 
 		LeaderSince:    s.leaderSince,
 		Externals:      s.externals,
+		Assignments:    s.assignments,
 		ChannelChanges: s.channelChanges,
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.Network))
 }
 
 func (s *setup) addServerGroup() error {
 	return (&servergroup.Reconciler{
+		Assignments:       s.assignments,
 		Client:            s.mgr.GetClient(),
 		Live:              s.mgr.GetAPIReader(),
 		Sessions:          s.store,
@@ -91,6 +94,7 @@ func (s *setup) addServerGroup() error {
 
 func (s *setup) addServer(ctx context.Context) error {
 	return (&server.Reconciler{
+		Assignments:     s.assignments,
 		Client:          s.mgr.GetClient(),
 		Live:            s.mgr.GetAPIReader(),
 		Sessions:        s.store,
@@ -157,7 +161,7 @@ func (s *setup) addRuns() error {
 func (s *setup) addRequestHandler() error {
 	handler := &requests.Handler{
 		Client: s.mgr.GetClient(), Live: s.mgr.GetAPIReader(), Sessions: s.store, Players: s.store,
-		Events: s.mgr.GetEventRecorder("spawnery-asks"), Clock: s.Clock, Externals: s.externals,
+		Events: s.mgr.GetEventRecorder("spawnery-asks"), Clock: s.Clock, Externals: s.externals, Assignments: s.assignments,
 	}
 	if err := s.mgr.Add(handler); err != nil {
 		return fmt.Errorf("add the request handler: %w", err)

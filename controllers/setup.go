@@ -72,11 +72,15 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	if err != nil {
 		return err
 	}
+	assignments, err := kube.FindAssignments(ctx, mgr, o.WatchNamespaces, o.Clock)
+	if err != nil {
+		return err
+	}
 	store := sessions.New(sessions.Config{Version: o.Version, Clock: o.Clock})
 	channelChanges := network.NewChannelChanges()
 	s := &setup{
 		Options: o, mgr: mgr, store: store, wakeups: newWakeSources(store), leaderSince: sync.OnceValue(o.Clock.Now),
-		channelChanges: channelChanges, externals: externals,
+		channelChanges: channelChanges, externals: externals, assignments: assignments,
 		authority: certs.New(certs.Config{
 			Secrets:   o.Kube.CoreV1().Secrets(o.Namespace),
 			Service:   rpc.ServiceName,

@@ -38,6 +38,7 @@ cp api/v1alpha1/*.go "$api/"
 rm -f "$api"/*_test.go
 sed -i 's|^\tSpec ScaleBoostSpec .*|&\n\tStatus noStatus `json:"status,omitzero"`|; $a type noStatus struct{}' "$api/scaleboost_types.go"
 sed -i 's|^\tSpec JoinRuleSpec .*|&\n\tStatus noStatus `json:"status,omitzero"`|' "$api/joinrule_types.go"
+sed -i 's|^\tSpec WorldAssignmentSpec .*|&\n\tStatus noStatus `json:"status,omitzero"`|' "$api/worldassignment_types.go"
 quietly "$bin/operator-sdk" generate kustomize manifests --quiet --interactive=false --apis-dir "${api#"$PWD/"}"
 # Where it finds no type it only warns, and keeps the old descriptors.
 if grep 'Skipping definitions parsing' "$log" >&2; then exit 1; fi

@@ -23,6 +23,10 @@ func updateRows() map[string]admissionRow {
 			base: "external", accept: `spec: {address: "192.0.2.7:25565"}`, reject: `spec: {networkRef: {name: other}}`,
 			want: "spec.networkRef: Invalid value: networkRef cannot be changed; create another ExternalServer",
 		},
+		"an assignment's title is immutable": {
+			base: "assignment", accept: `spec: {players: [Ada, Ben]}`, reject: `spec: {title: ben}`,
+			want: `spec.title: Invalid value: "ben": title is immutable, because the world's claim and its backups have it too`,
+		},
 		"a backup is immutable": {
 			base: "backup", accept: `metadata: {labels: {keep: "yes"}}`, reject: `spec: {ordinal: 1}`,
 			want: "spec: Invalid value: spec is immutable; create another Backup",
@@ -117,7 +121,7 @@ func createRows() map[string]admissionRow {
 	for _, part := range []map[string]admissionRow{
 		networkRows(), proxyGroupRows(), routingRows(), proxyBoundsRows(), proxyProtocolRows(), upstreamRows(), proxyConfigMapRows(), rateLimitRows(), joinPermissionRows(), groupTypeRows(), groupNumberRows(),
 		updateStrategyRows(), gameServerRows(), environmentRows(), claimAnnotationRows(), existingClaimRows(), templateRows(),
-		agentResourcesRows(), scheduleRows(), boostScheduleRows(), windowRows(), worldFieldRows(),
+		agentResourcesRows(), scheduleRows(), boostScheduleRows(), windowRows(), worldFieldRows(), privateWorldRows(),
 		podExtensionRows(), runRows(), backupRows(), restoreRows(), joinRuleRows(), externalServerRows(),
 		portRows(), policyRows(), serverRows(), boostRows(), proxyUpdateRows(), maximumRows(),
 	} {

@@ -86,6 +86,10 @@ spec: {groupRef: {name: survival}, source: {ordinal: 0}}`,
 	"external": `
 kind: ExternalServer
 spec: {networkRef: {name: production}, address: "modded.example.org:25565", maxPlayers: 40, forwardingSecretRef: {name: modded}}`,
+	"assignment": `
+kind: WorldAssignment
+metadata: {name: islands-17}
+spec: {groupRef: {name: islands}, ordinal: 17, title: ada, players: [Ada]}`,
 	"rule": `
 kind: JoinRule
 spec: {networkRef: {name: production}, type: Maintenance}`,

@@ -29,8 +29,8 @@ const (
 	// operator writes it.
 	AnnotationKeepRetired = GroupName + "/keep-retired"
 
-	// AnnotationRequestedBy on a JoinRule names the player whose command created it. Only the
-	// operator writes it.
+	// AnnotationRequestedBy on a JoinRule or a WorldAssignment names the player whose command created it.
+	// Only the operator writes it.
 	AnnotationRequestedBy = GroupName + "/requested-by"
 
 	// FinalizerDrain keeps a Server until its players have left and its pod is deleted.

@@ -46,6 +46,8 @@ const (
 	ConditionRestartScheduled = "RestartScheduled"
 	// ConditionSleepReady indicates whether the worlds of a group can sleep and wake as spec.sleep says.
 	ConditionSleepReady = "SleepReady"
+	// ConditionAssignmentsEnforced indicates whether each WorldAssignment of a group gives its players a world.
+	ConditionAssignmentsEnforced = "AssignmentsEnforced"
 	// ConditionNamespacePrepared indicates whether the namespace has the ServiceAccounts and the
 	// ConfigMap that pods need to connect to the manager, and the Secret with the ticket key.
 	ConditionNamespacePrepared = "NamespacePrepared"
@@ -120,6 +122,8 @@ const (
 	ReasonPodNameTerminating   = "PodNameTerminating"
 	ReasonPodNameConflict      = "PodNameConflict"
 	ReasonClaimNotOurs         = "ClaimNotOurs"
+	ReasonClaimOfAnotherWorld  = "ClaimOfAnotherWorld"
+	ReasonWorldNotAssigned     = "WorldNotAssigned"
 	ReasonClaimTerminating     = "ClaimTerminating"
 	ReasonClaimNotFound        = "ClaimNotFound"
 	ReasonClaimNotRetained     = "ClaimNotRetained"
@@ -233,6 +237,7 @@ const ReasonBoostRefused = "BoostRefused"
 const (
 	ReasonPersistentOnly    = "PersistentOnly"
 	ReasonOrdinalOutOfRange = "OrdinalOutOfRange"
+	ReasonWorldsArePrivate  = "WorldsArePrivate"
 )
 
 // Reasons of the EntriesReady condition. It also uses ReasonGroupNotFound, ReasonRouteNotAllowed and
@@ -263,6 +268,14 @@ const (
 	ReasonScheduled         = "Scheduled"
 	ReasonRestarting        = "Restarting"
 	ReasonRestartMissed     = "RestartMissed"
+)
+
+// Reasons of the condition AssignmentsEnforced. It also uses ReasonClaimOfAnotherWorld,
+// ReasonOrdinalOutOfRange and ReasonProxiesOutdated.
+const (
+	ReasonAssignmentsValid = "AssignmentsValid"
+	ReasonDuplicateTitle   = "DuplicateTitle"
+	ReasonNoPrivateWorlds  = "NoPrivateWorlds"
 )
 
 // Reasons of the SleepReady condition. It also uses ReasonInvalidSchedule.

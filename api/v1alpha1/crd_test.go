@@ -45,15 +45,16 @@ func TestEveryFieldIsDescribed(t *testing.T) {
 func TestKindsAreNamedAndListedAsDocumented(t *testing.T) {
 	type listing struct{ ShortNames, Columns []string }
 	want := map[string]listing{
-		"Network":        {[]string{"mcnet"}, []string{"Proxies", "Groups", "Players", "Accepted", "Age"}},
-		"ProxyGroup":     {[]string{"mcproxy"}, []string{"Phase", "Ready", "Address", "Players", "Age"}},
-		"ServerGroup":    {[]string{"mcgroup"}, []string{"Type", "Phase", "Ready", "Replicas", "Players", "Free Slots", "Boosted", "Age", "Sleeping"}},
-		"Server":         {[]string{"mcsrv"}, []string{"Group", "Phase", "Players", "Slots", "Registered", "Age"}},
-		"ScaleBoost":     {[]string{"boost", "boosts"}, []string{"Group", "Mode", "Replicas", "Expires", "Age"}},
-		"JoinRule":       {nil, []string{"Type", "Players", "Names", "Addresses", "Group", "Expires", "Age"}},
-		"ExternalServer": {nil, []string{"Address", "Ready", "Reachable", "Forwarding", "Players", "Age"}},
-		"Backup":         {[]string{"mcbackup"}, []string{"Group", "Claim", "Phase", "Reason", "Bytes", "Age"}},
-		"Restore":        {[]string{"mcrestore"}, []string{"Group", "Drill", "Claim", "Phase", "Reason", "Age"}},
+		"Network":         {[]string{"mcnet"}, []string{"Proxies", "Groups", "Players", "Accepted", "Age"}},
+		"ProxyGroup":      {[]string{"mcproxy"}, []string{"Phase", "Ready", "Address", "Players", "Age"}},
+		"ServerGroup":     {[]string{"mcgroup"}, []string{"Type", "Phase", "Ready", "Replicas", "Players", "Free Slots", "Boosted", "Age", "Sleeping"}},
+		"Server":          {[]string{"mcsrv"}, []string{"Group", "Phase", "Players", "Slots", "Registered", "Age"}},
+		"ScaleBoost":      {[]string{"boost", "boosts"}, []string{"Group", "Mode", "Replicas", "Expires", "Age"}},
+		"JoinRule":        {nil, []string{"Type", "Players", "Names", "Addresses", "Group", "Expires", "Age"}},
+		"WorldAssignment": {nil, []string{"Title", "Players", "Age"}},
+		"ExternalServer":  {nil, []string{"Address", "Ready", "Reachable", "Forwarding", "Players", "Age"}},
+		"Backup":          {[]string{"mcbackup"}, []string{"Group", "Claim", "Phase", "Reason", "Bytes", "Age"}},
+		"Restore":         {[]string{"mcrestore"}, []string{"Group", "Drill", "Claim", "Phase", "Reason", "Age"}},
 	}
 	got := map[string]listing{}
 	for _, crd := range crds(t) {
@@ -95,8 +96,8 @@ var kubernetesFields = []string{"affinity", "agentResources", "conditions", "res
 func crds(t *testing.T) map[string]*apiextensionsv1.CustomResourceDefinition {
 	t.Helper()
 	files, err := filepath.Glob(testenv.Path(t, "config/crd/bases/*.yaml"))
-	if err != nil || len(files) != 9 {
-		t.Fatalf("found %d CRDs, want 9: %v", len(files), err)
+	if err != nil || len(files) != 10 {
+		t.Fatalf("found %d CRDs, want 10: %v", len(files), err)
 	}
 	found := map[string]*apiextensionsv1.CustomResourceDefinition{}
 	for _, file := range files {

@@ -19,6 +19,8 @@ const (
 	EventWorldAsleep = "WorldAsleep"
 	// EventWorldStopped records that a world in spec.stoppedOrdinals has stopped.
 	EventWorldStopped = "WorldStopped"
+	// EventWorldAssigned records that a WorldAssignment was created for a plugin or a /cloud command.
+	EventWorldAssigned = "WorldAssigned"
 	// EventBackupCreated records that a Backup was created for spec.backup.
 	EventBackupCreated = "BackupCreated"
 	// EventDrillCreated records that a drill was created for spec.backup.drillSchedule.

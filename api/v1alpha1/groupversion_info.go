@@ -39,6 +39,7 @@ func addKnownTypes(scheme *runtime.Scheme) error {
 		&ServerGroup{}, &ServerGroupList{},
 		&Server{}, &ServerList{},
 		&ScaleBoost{}, &ScaleBoostList{},
+		&WorldAssignment{}, &WorldAssignmentList{},
 		&Backup{}, &BackupList{},
 		&Restore{}, &RestoreList{},
 		&JoinRule{}, &JoinRuleList{},

@@ -36,6 +36,15 @@ type RestoreSource struct {
 	// +kubebuilder:validation:Maximum=999
 	Ordinal *int32 `json:"ordinal,omitempty"`
 
+	// title is the title of a private world. No snapshot of another title is restored, and the new claim
+	// gets the title, so that the world's WorldAssignment can use it.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=40
+	// +kubebuilder:validation:Pattern=`^[a-z0-9_][a-z0-9_-]*$`
+	Title string `json:"title,omitempty"`
+
 	// before ignores snapshots that are newer than this time.
 	//
 	// +optional

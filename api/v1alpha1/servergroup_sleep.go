@@ -22,8 +22,16 @@ type Sleep struct {
 	Awake []Window `json:"awake,omitempty"`
 }
 
-// Sleeps reports whether the group is Persistent and has spec.sleep.
-func (g *ServerGroup) Sleeps() bool { return !g.IsEphemeral() && g.Spec.Sleep.AfterSeconds > 0 }
+// Sleeps reports whether the group is Persistent and has spec.sleep or spec.privateWorlds.
+func (g *ServerGroup) Sleeps() bool { return !g.IsEphemeral() && g.SleepSeconds() > 0 }
+
+// SleepSeconds returns how long a world must be empty to fall asleep, or 0 if it never does.
+func (g *ServerGroup) SleepSeconds() int32 {
+	if g.Spec.Sleep.AfterSeconds == 0 && g.HasPrivateWorlds() {
+		return DefaultPrivateSleepSeconds
+	}
+	return g.Spec.Sleep.AfterSeconds
+}
 
 // Window is a period that recurs on a schedule.
 type Window struct {
@@ -60,7 +68,14 @@ type WorldStatus struct {
 	// +kubebuilder:validation:Maximum=999
 	Ordinal *int32 `json:"ordinal,omitempty"`
 
-	// state is Awake, Waking, Stopping, Asleep or Stopped. Later versions may add values.
+	// title is the title of a private world. It is unset while the world has no valid WorldAssignment.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=40
+	Title string `json:"title,omitempty"`
+
+	// state is Awake, Waking, Stopping, Asleep, Stopped or Unassigned. Later versions may add values.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1
@@ -82,13 +97,18 @@ type WorldStatus struct {
 	// +optional
 	AwakeUntil *metav1.Time `json:"awakeUntil,omitempty"`
 
-	// delay says why a Waking world does not start yet: Backup, BackOff or Failed. It is unset if
-	// nothing delays the start. Later versions may add values.
+	// delay says why a Waking world does not start yet: Backup, BackOff, Failed or MaxAwake. It is
+	// unset if nothing delays the start. Later versions may add values.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
 	Delay WakeDelay `json:"delay,omitempty"`
+
+	// waitingSince is set while the delay is MaxAwake. The world that has waited longest starts next.
+	//
+	// +optional
+	WaitingSince *metav1.Time `json:"waitingSince,omitempty"`
 
 	// stoppedAt is set while the world has no Server. The world has not run since that time.
 	//
@@ -101,6 +121,12 @@ type WorldStatus struct {
 	//
 	// +optional
 	FailedAt *metav1.Time `json:"failedAt,omitempty"`
+
+	// failures counts the failed starts in a row of a private world, which has a back-off of its own.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	Failures int32 `json:"failures,omitempty"`
 
 	// lastStartSeconds is how long the world's last start took, from the creation of its pod until it
 	// was Ready. It is unset until a start has succeeded.
@@ -126,6 +152,8 @@ const (
 	WorldAsleep WorldState = "Asleep"
 	// WorldStopped means that the world has no Server, because spec.stoppedOrdinals lists it.
 	WorldStopped WorldState = "Stopped"
+	// WorldUnassigned means that a private world has no Server, because it has no valid WorldAssignment.
+	WorldUnassigned WorldState = "Unassigned"
 )
 
 // AwakeReason says why a world of a group with spec.sleep runs.
@@ -161,4 +189,6 @@ const (
 	WakeAfterBackOff WakeDelay = "BackOff"
 	// WakeFailed means that the world does not start until its owner acts.
 	WakeFailed WakeDelay = "Failed"
+	// WakeAfterOtherWorld means that privateWorlds.maxAwake worlds run, so that one must stop first.
+	WakeAfterOtherWorld WakeDelay = "MaxAwake"
 )

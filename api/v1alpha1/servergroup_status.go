@@ -142,8 +142,8 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Scheduled restarts"
 	ScheduledRestart ScheduledRestartStatus `json:"scheduledRestart,omitzero"`
 
-	// worlds has the state of each ordinal below spec.replicas, in order. It is unset unless spec.sleep
-	// or spec.stoppedOrdinals is set.
+	// worlds has the state of each ordinal below spec.replicas, in order. It is unset unless spec.sleep,
+	// spec.privateWorlds or spec.stoppedOrdinals is set.
 	//
 	// +optional
 	// +listType=atomic

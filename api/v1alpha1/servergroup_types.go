@@ -181,6 +181,14 @@ type ServerGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Sleep (Persistent)"
 	Sleep Sleep `json:"sleep,omitzero"`
 
+	// privateWorlds makes the group a pool of worlds, which WorldAssignments give to players. replicas
+	// limits their number. Without sleep, a world sleeps after 300 seconds. It applies only to a
+	// Persistent group.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Private worlds (Persistent)",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	PrivateWorlds PrivateWorlds `json:"privateWorlds,omitzero"`
+
 	// stoppedOrdinals lists the worlds that must not run. Their servers are drained and deleted, their
 	// claims are kept, and no player can wake them. It applies only to a Persistent group.
 	//

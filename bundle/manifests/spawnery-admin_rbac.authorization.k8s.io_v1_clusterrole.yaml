@@ -13,6 +13,7 @@ rules:
   - externalservers
   - scaleboosts
   - joinrules
+  - worldassignments
   - backups
   - restores
   verbs:
@@ -27,6 +28,7 @@ rules:
   - servergroups
   - scaleboosts
   - joinrules
+  - worldassignments
   - backups
   - restores
   verbs:

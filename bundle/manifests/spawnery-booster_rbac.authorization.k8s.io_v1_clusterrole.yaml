@@ -13,6 +13,7 @@ rules:
   - externalservers
   - scaleboosts
   - joinrules
+  - worldassignments
   - backups
   - restores
   verbs:

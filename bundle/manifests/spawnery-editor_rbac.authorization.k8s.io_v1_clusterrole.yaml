@@ -14,6 +14,7 @@ rules:
   - servergroups
   - scaleboosts
   - joinrules
+  - worldassignments
   - backups
   - restores
   verbs:

@@ -17,6 +17,7 @@ rules:
   - externalservers
   - scaleboosts
   - joinrules
+  - worldassignments
   - backups
   - restores
   verbs:

@@ -1316,6 +1316,58 @@ spec:
                   of transferring a player, they let Velocity reconnect the player to the next entry of its try
                   list. It can only be set when the group is created. If unset, players connect directly.
                 properties:
+                  entries:
+                    description: |-
+                      entries let Velocity see groups as servers of their own. Each entry gets a port on the proxies
+                      and on the Service. A move to a listed group then goes through Velocity. A change restarts no
+                      proxy. The EntriesReady condition reports problems.
+                    items:
+                      description: UpstreamEntry is one line in the table "servers"
+                        of velocity.toml.
+                      properties:
+                        group:
+                          description: group names the ServerGroup or ExternalServer
+                            that a login on the port joins.
+                          maxLength: 40
+                          minLength: 1
+                          type: string
+                        name:
+                          description: name is the server's name in velocity.toml,
+                            in lower case.
+                          maxLength: 40
+                          minLength: 1
+                          pattern: ^[a-z0-9][a-z0-9_-]*$
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 'the names try and network-N are needed for Velocity''s
+                              failover: choose another name'
+                            rule: '!self.matches(''^(try|network-[0-9]+)$'')'
+                        port:
+                          description: port is the TCP port that Velocity connects
+                            to for this entry.
+                          format: int32
+                          maximum: 65535
+                          minimum: 1024
+                          type: integer
+                          x-kubernetes-validations:
+                          - message: 'the proxies use the ports 25565 and 8080 themselves:
+                              choose another port, such as 25601'
+                            rule: self != 25565 && self != 8080
+                      required:
+                      - group
+                      - name
+                      - port
+                      type: object
+                    maxItems: 64
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                    x-kubernetes-validations:
+                    - message: each entry needs a port of its own, because only the
+                        port tells which entry Velocity chose
+                      rule: self.all(a, self.exists_one(b, a.port == b.port))
                   secretRef:
                     description: |-
                       secretRef names the Secret that holds Velocity's forwarding secret in the key "secret". It
@@ -1384,6 +1436,7 @@ spec:
                   conditions describe the state of the group. The types are Accepted, Available, Progressing,
                   StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
                   ScalingLimited needs spec.scaling, and RoutesAllowed needs spec.routing.allowedGroups.
+                  EntriesReady needs spec.upstream.entries.
                   Reconciling and Stalled are present only while they are True.
                 items:
                   properties:

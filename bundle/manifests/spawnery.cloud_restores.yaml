@@ -215,6 +215,14 @@ spec:
                     minLength: 8
                     pattern: ^[0-9a-f]+$
                     type: string
+                  title:
+                    description: |-
+                      title is the title of a private world. No snapshot of another title is restored, and the new claim
+                      gets the title, so that the world's WorldAssignment can use it.
+                    maxLength: 40
+                    minLength: 1
+                    pattern: ^[a-z0-9_][a-z0-9_-]*$
+                    type: string
                 type: object
                 x-kubernetes-validations:
                 - message: set either snapshotID or ordinal

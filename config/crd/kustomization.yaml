@@ -9,4 +9,5 @@ resources:
 - bases/spawnery.cloud_restores.yaml
 - bases/spawnery.cloud_joinrules.yaml
 - bases/spawnery.cloud_externalservers.yaml
+- bases/spawnery.cloud_worldassignments.yaml
 # +kubebuilder:scaffold:crdkustomizeresource

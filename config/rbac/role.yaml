@@ -156,6 +156,15 @@ rules:
   - get
   - list
   - watch
+- apiGroups:
+  - spawnery.cloud
+  resources:
+  - worldassignments
+  verbs:
+  - create
+  - get
+  - list
+  - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

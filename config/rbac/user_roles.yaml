@@ -13,7 +13,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: [spawnery.cloud]
-  resources: [networks, proxygroups, servergroups, servers, externalservers, scaleboosts, joinrules, backups, restores]
+  resources: [networks, proxygroups, servergroups, servers, externalservers, scaleboosts, joinrules, worldassignments, backups, restores]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -25,7 +25,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: [spawnery.cloud]
-  resources: [networks, proxygroups, servergroups, scaleboosts, joinrules, backups, restores]
+  resources: [networks, proxygroups, servergroups, scaleboosts, joinrules, worldassignments, backups, restores]
   verbs: [create, update, patch, delete, deletecollection]
 - apiGroups: [spawnery.cloud]
   resources: [servers]
@@ -38,7 +38,7 @@ metadata:
   name: spawnery-booster
 rules:
 - apiGroups: [spawnery.cloud]
-  resources: [networks, proxygroups, servergroups, servers, externalservers, scaleboosts, joinrules, backups, restores]
+  resources: [networks, proxygroups, servergroups, servers, externalservers, scaleboosts, joinrules, worldassignments, backups, restores]
   verbs: [get, list, watch]
 - apiGroups: [spawnery.cloud]
   resources: [scaleboosts]
@@ -52,10 +52,10 @@ metadata:
   name: spawnery-admin
 rules:
 - apiGroups: [spawnery.cloud]
-  resources: [networks, proxygroups, servergroups, servers, externalservers, scaleboosts, joinrules, backups, restores]
+  resources: [networks, proxygroups, servergroups, servers, externalservers, scaleboosts, joinrules, worldassignments, backups, restores]
   verbs: [get, list, watch]
 - apiGroups: [spawnery.cloud]
-  resources: [networks, proxygroups, servergroups, scaleboosts, joinrules, backups, restores]
+  resources: [networks, proxygroups, servergroups, scaleboosts, joinrules, worldassignments, backups, restores]
   verbs: [create, update, patch, delete, deletecollection]
 - apiGroups: [spawnery.cloud]
   resources: [externalservers]

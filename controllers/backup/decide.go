@@ -13,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/gitops"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -156,7 +157,7 @@ func podInputs(o *observation) podspec.Run {
 	inputs := o.PodInputs()
 	inputs.Server, inputs.SubPath = o.serverPod, o.mount.SubPath
 	inputs.Job = job.Spec{
-		World:    job.World{Namespace: o.backup.Namespace, Group: o.Run.Group, Ordinal: o.ordinal, Claim: o.Claim},
+		World:    job.World{Namespace: o.backup.Namespace, Group: o.Run.Group, Ordinal: o.ordinal, Claim: o.Claim, Title: claims.TitleOf(o.claim)},
 		ClaimUID: string(o.claim.UID), Exclude: policy.Exclude, BeforeImageChange: o.beforeImageChange(),
 	}
 	own := policy.Repository.SecretRef == o.Repository.SecretRef && policy.Repository.ClaimName == o.Repository.ClaimName

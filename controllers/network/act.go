@@ -71,6 +71,7 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 	addExternals(&directory, observed)
 	var acted actResult
 	directory.Rules, acted.omittedRules = joinrules.Build(observed.rules)
+	directory.Rules.PrivateWorlds = observed.privateWorlds
 	r.Sessions.SetDirectory(key, directory)
 	acted.recheck, acted.prepareErr = r.prepareNamespace(ctx, network, observed.now)
 	if network.Spec.ForwardingSecretRef.Name == "" {

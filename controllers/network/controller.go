@@ -55,6 +55,8 @@ type Reconciler struct {
 	// Kube is an uncached client for kinds that are only written or read by name.
 	Kube     kubernetes.Interface
 	Sessions Sessions
+	// Assignments reads the WorldAssignments.
+	Assignments kube.Assignments
 	// Externals reads the ExternalServers.
 	Externals kube.ExternalServers
 	// Channel returns the manager's current endpoint and CA bundle.
@@ -102,7 +104,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, network *v1alpha1.Network) (
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	r.spacer.SetInterval(client.ObjectKeyFromObject(network), reconcileInterval(len(observed.servers)+len(observed.rules)/rulesPerServer))
+	r.spacer.SetInterval(client.ObjectKeyFromObject(network), reconcileInterval(len(observed.servers)+(len(observed.rules)+len(observed.privateWorlds))/rulesPerServer))
 	decided := decide(network, observed)
 	acted := r.act(ctx, network, observed, decided)
 	due, err := r.report(ctx, network, observed, decided, acted)

@@ -31,7 +31,10 @@ func buildDirectory(observed observation) sessions.Directory {
 		group := &observed.serverGroups[i]
 		groups[group.Name] = group
 		entry := buildGroupEntry(group)
-		entry.MaxQueueLength = maxQueueLength(observed.rules, group.Name)
+		// The members of different private worlds do not compete for a seat.
+		if !group.HasPrivateWorlds() {
+			entry.MaxQueueLength = maxQueueLength(observed.rules, group.Name)
+		}
 		directory.Groups = append(directory.Groups, entry)
 	}
 	for _, server := range observed.servers {

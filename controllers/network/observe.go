@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -35,7 +36,8 @@ type observation struct {
 	externals    []v1alpha1.ExternalServer
 	relays       []observedRelay
 	// rules are the Network's JoinRules that are in effect, oldest first.
-	rules []v1alpha1.JoinRule
+	rules         []v1alpha1.JoinRule
+	privateWorlds []*agentv1alpha1.PrivateWorld
 	// proxiesWithoutRules are the connected proxies that are too old to enforce rules.
 	proxiesWithoutRules []string
 	// signers are the proxies that may lack the ticket key.
@@ -68,7 +70,10 @@ func (r *Reconciler) observe(ctx context.Context, network *v1alpha1.Network) (ob
 		return observed, fmt.Errorf("list networks: %w", err)
 	}
 	observed.networks = networks.Items
-	return observed, errors.Join(r.observeMembers(ctx, network, &observed), r.observePods(ctx, network, &observed), r.observeRules(ctx, network, &observed))
+	return observed, errors.Join(
+		r.observeMembers(ctx, network, &observed), r.observePods(ctx, network, &observed),
+		r.observeRules(ctx, network, &observed), r.observePrivateWorlds(ctx, &observed),
+	)
 }
 
 // observeMembers lists the Network's groups and Servers. It sorts the ServerGroups, because the

@@ -45,6 +45,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&v1alpha1.JoinRule{}, own).
 		Watches(&v1alpha1.Server{}, r.spacer.Handler(own, throttle.Prompt), builder.WithPredicates(serverEntryChanged())).
 		Watches(&v1alpha1.Server{}, r.spacer.Handler(own, throttle.Routine)).
+		WatchesRawSource(r.Assignments.Source(mgr.GetCache(), r.spacer.Handler(all, throttle.Prompt))).
 		Watches(&corev1.PersistentVolumeClaim{}, r.spacer.Handler(all, throttle.Routine)).
 		Watches(&corev1.Pod{}, r.spacer.Handler(own, throttle.Routine), builder.WithPredicates(kube.PodProgressed())).
 		WatchesRawSource(r.spacer.Source(wakes, throttle.Routine)).

@@ -10,15 +10,16 @@ import (
 )
 
 var wakeDelays = map[v1alpha1.WakeDelay]agentv1alpha1.WakeDelay{
-	v1alpha1.WakeAfterBackup:  agentv1alpha1.WakeDelay_WAKE_DELAY_BACKUP,
-	v1alpha1.WakeAfterBackOff: agentv1alpha1.WakeDelay_WAKE_DELAY_BACK_OFF,
-	v1alpha1.WakeFailed:       agentv1alpha1.WakeDelay_WAKE_DELAY_FAILED,
+	v1alpha1.WakeAfterBackup:     agentv1alpha1.WakeDelay_WAKE_DELAY_BACKUP,
+	v1alpha1.WakeAfterBackOff:    agentv1alpha1.WakeDelay_WAKE_DELAY_BACK_OFF,
+	v1alpha1.WakeAfterOtherWorld: agentv1alpha1.WakeDelay_WAKE_DELAY_MAX_AWAKE,
+	v1alpha1.WakeFailed:          agentv1alpha1.WakeDelay_WAKE_DELAY_FAILED,
 }
 
 // describeWorlds adds the worlds of a Persistent group to its directory entry. Which worlds can wake
 // comes from the spec, so it does not depend on how fresh the status is.
 func describeWorlds(entry *agentv1alpha1.DirectoryGroup, group *v1alpha1.ServerGroup) {
-	entry.Sleeps, entry.ReturnSeconds = group.Sleeps(), group.Spec.Drain.ReturnSeconds
+	entry.Sleeps, entry.PrivateWorlds, entry.ReturnSeconds = group.Sleeps(), group.HasPrivateWorlds(), group.Spec.Drain.ReturnSeconds
 	for _, ordinal := range slices.Sorted(slices.Values(group.Spec.StoppedOrdinals)) {
 		if ordinal < entry.GetMaxServers() {
 			entry.StoppedOrdinals = append(entry.StoppedOrdinals, ordinal)

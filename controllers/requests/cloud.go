@@ -85,6 +85,8 @@ func (h *Handler) dispatchStaffRequest(ctx context.Context, sender staffRequest)
 		return retryOnConflict(func() (*agentv1alpha1.CloudAnswer, error) {
 			return h.retireForStaff(ctx, sender, body.UnretireServer.GetServer(), retirement.Unretire)
 		})
+	case *agentv1alpha1.CloudAsk_AssignWorld:
+		return h.assignForStaff(ctx, sender, body.AssignWorld)
 	case *agentv1alpha1.CloudAsk_AddRule:
 		return h.addRule(ctx, sender, body.AddRule)
 	case *agentv1alpha1.CloudAsk_RemoveRule:

@@ -16,12 +16,13 @@ import (
 
 // These events are recorded on a group for the requests of plugins and staff.
 var (
-	boostAddedEvent = status.Event{Reason: v1alpha1.EventBoostAdded, Action: v1alpha1.EventActionBoost}
-	boostEndedEvent = status.Event{Reason: v1alpha1.EventBoostEnded, Action: v1alpha1.EventActionBoost}
-	retiredEvent    = status.Event{Reason: v1alpha1.EventServerRetired, Action: v1alpha1.EventActionRetire}
-	unretiredEvent  = status.Event{Reason: v1alpha1.EventServerTakenBack, Action: v1alpha1.EventActionTakeBack}
-	playerSentEvent = status.Event{Reason: v1alpha1.EventPlayerSent, Action: v1alpha1.EventActionSend}
-	refusedEvent    = status.Event{Reason: v1alpha1.EventAskRefused, Action: v1alpha1.EventActionRefuse}
+	boostAddedEvent    = status.Event{Reason: v1alpha1.EventBoostAdded, Action: v1alpha1.EventActionBoost}
+	boostEndedEvent    = status.Event{Reason: v1alpha1.EventBoostEnded, Action: v1alpha1.EventActionBoost}
+	retiredEvent       = status.Event{Reason: v1alpha1.EventServerRetired, Action: v1alpha1.EventActionRetire}
+	unretiredEvent     = status.Event{Reason: v1alpha1.EventServerTakenBack, Action: v1alpha1.EventActionTakeBack}
+	playerSentEvent    = status.Event{Reason: v1alpha1.EventPlayerSent, Action: v1alpha1.EventActionSend}
+	worldAssignedEvent = status.Event{Reason: v1alpha1.EventWorldAssigned, Action: v1alpha1.EventActionCreate}
+	refusedEvent       = status.Event{Reason: v1alpha1.EventAskRefused, Action: v1alpha1.EventActionRefuse}
 )
 
 func eventFor(request retirement.Request) status.Event {

@@ -65,6 +65,8 @@ type Players interface {
 // Handler handles requests while this manager is the leader.
 type Handler struct {
 	Client client.Client
+	// Assignments reads the WorldAssignments.
+	Assignments kube.Assignments
 	// Externals reads the ExternalServers.
 	Externals kube.ExternalServers
 	// Live is an uncached reader, so that limits are checked against the current state.
@@ -178,6 +180,8 @@ func (h *Handler) dispatch(ctx context.Context, sender serverInfo, request sessi
 		return h.listBoosts(ctx, sender)
 	case *agentv1alpha1.Ask_EndBoost:
 		return h.endBoost(ctx, sender, body.EndBoost.GetName())
+	case *agentv1alpha1.Ask_AssignWorld:
+		return h.assignForPlugin(ctx, sender, body.AssignWorld)
 	case *agentv1alpha1.Ask_Retire:
 		return retryOnConflict(func() (*agentv1alpha1.Answer, error) { return h.retire(ctx, request) })
 	}

@@ -135,7 +135,9 @@ func podInputs(o *observation, claim *corev1.PersistentVolumeClaim) podspec.Run 
 	source := o.restore.Spec.Source
 	inputs := o.PodInputs()
 	inputs.Job = job.Spec{
-		World:      job.World{Namespace: cmp.Or(source.Namespace, o.restore.Namespace), Group: cmp.Or(source.Group, o.Run.Group), Ordinal: source.Ordinal},
+		World: job.World{
+			Namespace: cmp.Or(source.Namespace, o.restore.Namespace), Group: cmp.Or(source.Group, o.Run.Group), Ordinal: source.Ordinal, Title: source.Title,
+		},
 		SnapshotID: source.SnapshotID, CapacityBytes: claim.Spec.Resources.Requests.Storage().Value(),
 	}
 	if source.Before != nil {

@@ -65,7 +65,9 @@ func (r *Reconciler) sendSettings(_ context.Context, rs *reconcileState) result.
 		return result.Continue()
 	}
 	if group := rs.observed.group; group != nil {
-		r.Sessions.SetServerSettings(uid, buildSettings(rs.server, group))
+		settings := buildSettings(rs.server, group)
+		settings.PrivateWorld = rs.observed.privateWorld
+		r.Sessions.SetServerSettings(uid, settings)
 	}
 	return result.Continue()
 }
@@ -236,7 +238,7 @@ func (r *Reconciler) syncPodHash(ctx context.Context, rs *reconcileState) error 
 // runtime returns the inputs for building the pod that do not come from the user's spec.
 func (r *Reconciler) runtime(rs *reconcileState) podspec.Runtime {
 	return podspec.Runtime{
-		Server: rs.server, OperatorImage: r.Image, StopToken: r.NewStopToken(),
+		Server: rs.server, OperatorImage: r.Image, StopToken: r.NewStopToken(), Title: rs.observed.privateWorld.GetTitle(),
 		ExistingClaim: podspec.ExistingClaimOf(rs.observed.group, rs.server.Spec.Ordinal),
 	}
 }

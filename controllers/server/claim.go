@@ -46,9 +46,14 @@ func (r *Reconciler) observeClaim(ctx context.Context, server *v1alpha1.Server, 
 		return nil
 	}
 	observed.mount = mountOf(server, observed)
-	if observed.podState != phase.PodNotCreated {
-		return nil
+	if err := r.observePrivateWorld(ctx, server, observed); err != nil || observed.podState != phase.PodNotCreated {
+		return err
 	}
+	return r.observeNewMount(ctx, server, observed)
+}
+
+// observeNewMount checks the claim of a server whose pod is not created yet.
+func (r *Reconciler) observeNewMount(ctx context.Context, server *v1alpha1.Server, observed *observation) error {
 	wasBlocked := observe.ClaimUnavailable(server)
 	reader := r.Live
 	if !wasBlocked && !observed.mount.Existing {
@@ -58,7 +63,7 @@ func (r *Reconciler) observeClaim(ctx context.Context, server *v1alpha1.Server, 
 	if err != nil {
 		return err
 	}
-	observed.claimProblem = observed.mount.Check(claim)
+	observed.claimProblem = observed.checkNewMount(claim)
 	if observed.mount.Existing {
 		observed.claimProblem = cmp.Or(observed.claimProblem, claims.CheckVolume(claim))
 	}
@@ -122,12 +127,13 @@ func (r *Reconciler) ensureClaim(ctx context.Context, rs *reconcileState) (*core
 		existing, err := live.Claim(ctx, r.Client, mount.Namespace, mount.Claim)
 		return existing, result.FromError(err)
 	}
-	desired := podspec.BuildDataClaim(rs.observed.group.DeepCopy(), *rs.server.Spec.Ordinal)
+	desired := podspec.WithTitle(podspec.BuildDataClaim(rs.observed.group.DeepCopy(), *rs.server.Spec.Ordinal), rs.observed.privateWorld.GetTitle())
 	existing, err := live.Claim(ctx, r.Client, desired.Namespace, desired.Name)
 	if err != nil {
 		return nil, result.Retry(err)
 	}
-	if existing != nil || rs.decision.Next != v1alpha1.ServerPending {
+	lacksTitle := rs.observed.privateWorld != nil && rs.observed.privateWorld.GetTitle() == ""
+	if existing != nil || rs.decision.Next != v1alpha1.ServerPending || lacksTitle {
 		// If the server is past Pending, a pod has already mounted the claim. A claim that is
 		// missing then means that the cache is stale or the label was removed, so it is not created
 		// again.

@@ -28,7 +28,7 @@ func (r *Reconciler) createPodOnFreeClaim(ctx context.Context, rs *reconcileStat
 	}
 	var busyUntil time.Time
 	defer func() { r.ClaimLocks.Unlock(mount, busyUntil) }()
-	problem, err := r.checkLockedClaim(ctx, mount)
+	problem, err := r.checkLockedClaim(ctx, &rs.observed)
 	switch {
 	case err != nil:
 		return result.Retry(err)
@@ -43,14 +43,16 @@ func (r *Reconciler) createPodOnFreeClaim(ctx context.Context, rs *reconcileStat
 }
 
 // checkLockedClaim reads a claim of storage.existingClaims again, because a Restore may have created
-// another claim with its name since the first check. Then it looks for other pods on the claim.
-func (r *Reconciler) checkLockedClaim(ctx context.Context, mount claims.Mount) (claims.Problem, error) {
-	if mount.Existing {
+// another claim with its name since the first check. It does the same for a private world, whose claim the
+// cache may have lacked. Then it looks for other pods on the claim.
+func (r *Reconciler) checkLockedClaim(ctx context.Context, observed *observation) (claims.Problem, error) {
+	mount := observed.mount
+	if mount.Existing || observed.privateWorld != nil {
 		claim, err := live.Claim(ctx, r.Live, mount.Namespace, mount.Claim)
 		if err != nil {
 			return claims.Problem{}, err
 		}
-		if problem := mount.Check(claim); problem.Found() {
+		if problem := observed.checkNewMount(claim); problem.Found() {
 			return problem, nil
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
@@ -78,6 +79,8 @@ type Reconciler struct {
 	DrainTaints []string
 	// NewStopToken generates the token with which a pod's preStop hook calls the agent.
 	NewStopToken func() string
+	// Assignments reads the WorldAssignments.
+	Assignments kube.Assignments
 	// ClaimLocks is shared with the controllers of Backups and Restores.
 	ClaimLocks *claims.Locks
 	// CountInterval replaces throttle.CountInterval, unless it is zero. SetupWithManager reads it.

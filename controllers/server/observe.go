@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
@@ -53,6 +54,8 @@ type observation struct {
 	// created on that claim.
 	mount        claims.Mount
 	claimProblem claims.Problem
+	// privateWorld is nil unless the world is private. It is empty if the world has no valid assignment.
+	privateWorld *agentv1alpha1.PrivateWorld
 	// duplicate names another Server that has the same ordinal and takes precedence.
 	duplicate string
 	// awaitsNode is true if the Server has AnnotationStandby and its pod is not scheduled yet. Such

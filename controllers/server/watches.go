@@ -46,6 +46,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.serversForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.startingWorlds), builder.WithPredicates(outageChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.serversWithCrashedSidecars), builder.WithPredicates(outageChanged())).
+		WatchesRawSource(r.Assignments.Source(mgr.GetCache(), &handler.EnqueueRequestForObject{})).
 		WatchesRawSource(throttle.MergeWakes(wakes, r.Clock, isServing)).
 		WithOptions(options).
 		Named("server").

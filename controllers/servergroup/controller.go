@@ -73,6 +73,8 @@ type Reconciler struct {
 	// ResyncInterval and CountInterval replace the default intervals, unless they are zero.
 	// SetupWithManager reads them.
 	ResyncInterval, CountInterval time.Duration
+	// Assignments reads the WorldAssignments.
+	Assignments kube.Assignments
 	// Metrics may be nil.
 	Metrics *metrics.Recorder
 

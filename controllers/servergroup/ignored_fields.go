@@ -26,6 +26,11 @@ func reportIgnoredFields(conditions *status.Conditions, group *v1alpha1.ServerGr
 		}
 		return
 	}
+	if group.HasPrivateWorlds() && len(group.Spec.Sleep.Awake) > 0 {
+		conditions.True(v1alpha1.ConditionFieldsIgnored, v1alpha1.ReasonWorldsArePrivate,
+			"spec.sleep.awake has no effect, because a private world runs only while it is visited. Remove it")
+		return
+	}
 	replicas := ptr.Deref(group.Spec.Replicas, 0)
 	var missing []string
 	for _, ordinal := range slices.Sorted(slices.Values(group.Spec.StoppedOrdinals)) {
@@ -45,6 +50,9 @@ func persistentOnlyFields(spec *v1alpha1.ServerGroupSpec) []string {
 	var fields []string
 	if spec.Sleep.AfterSeconds > 0 {
 		fields = append(fields, "spec.sleep")
+	}
+	if spec.PrivateWorlds.MaxAwake > 0 {
+		fields = append(fields, "spec.privateWorlds")
 	}
 	if len(spec.StoppedOrdinals) > 0 {
 		fields = append(fields, "spec.stoppedOrdinals")

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -63,6 +64,8 @@ type observation struct {
 	drillRefusal         string
 	// sleep is empty unless the group has spec.sleep or spec.stoppedOrdinals.
 	sleep sleepObservation
+	// pool is empty unless the group has spec.privateWorlds or WorldAssignments.
+	pool claims.Pool
 	// outdated is a message that names the agents that are too old for the manager, or is empty.
 	outdated string
 	pending  expectations.Pending
@@ -95,6 +98,9 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ServerGroup, s
 		return observed, err
 	}
 	if err := r.observeSleep(ctx, group, &observed); err != nil {
+		return observed, err
+	}
+	if err := r.observePool(ctx, group, &observed); err != nil {
 		return observed, err
 	}
 	if err := r.observeBoosts(ctx, group, &observed); err != nil {

@@ -51,6 +51,7 @@ func (r *Reconciler) report(
 	reportHealth(conditions, group, observed, decided)
 	reportRestarts(conditions, observed, decided)
 	reportSleep(conditions, group, observed, decided)
+	r.reportPool(conditions, group, &observed)
 	status := buildStatus(group, observed, decided)
 	status.Backup = reportBackups(conditions, group, observed, decided)
 	status.ScheduledRestart = restartStatus(group, observed, decided, outcome)
@@ -93,7 +94,7 @@ func buildStatus(group *v1alpha1.ServerGroup, observed observation, decided plan
 		FreeSlots:           new(int32(count.free)),
 		BoostedReplicas:     new(int32(observed.boosts.Added)),
 		BoostSchedules:      observed.scheduled.statuses,
-		ConsecutiveFailures: new(int32(decided.Failures.Streak.Failures)),
+		ConsecutiveFailures: new(int32(max(decided.Failures.Streak.Failures, decided.Worlds.MostFailures))),
 		LastFailureAt:       model.ToAPITime(decided.Failures.Streak.LastFailureAt),
 		FirstRegisteredAt:   previous.FirstRegisteredAt,
 		LastDecision:        status.EventNote(decided.Note),

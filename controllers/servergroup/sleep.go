@@ -57,13 +57,21 @@ func (r *Reconciler) observeSleep(ctx context.Context, group *v1alpha1.ServerGro
 		case pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded:
 		case state.Pod.UID == "":
 			sleep.UnknownProxies++
-		case !slices.Contains(state.Capabilities, agentv1alpha1.CapabilitySleep):
+		case !slices.Contains(state.Capabilities, capabilityToWake(group)):
 			sleep.OutdatedProxies = append(sleep.OutdatedProxies, pod.Name)
 		}
 	}
 	slices.Sort(sleep.OutdatedProxies)
 	sleep.proxyGroups, err = kube.ListProxyGroups(ctx, r.Client, group.Namespace, group.Spec.NetworkRef.Name)
 	return err
+}
+
+// capabilityToWake returns what a proxy needs to wake the group's worlds.
+func capabilityToWake(group *v1alpha1.ServerGroup) string {
+	if group.HasPrivateWorlds() {
+		return agentv1alpha1.CapabilityPrivateWorlds
+	}
+	return agentv1alpha1.CapabilitySleep
 }
 
 // recordAndCreate creates the planned Servers. If the group has status.worlds, it writes that field

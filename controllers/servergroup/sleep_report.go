@@ -13,6 +13,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
@@ -29,11 +30,15 @@ func reportSleep(conditions *status.Conditions, group *v1alpha1.ServerGroup, obs
 	switch slow := describeSlowStarts(group, worlds.Status, observed.sleep.proxyGroups); {
 	case worlds.InvalidWindow != "":
 		conditions.False(kind, v1alpha1.ReasonInvalidSchedule, worlds.InvalidWindow+". All worlds stay awake until you correct it")
+	case failed != "" && group.HasPrivateWorlds():
+		conditions.False(kind, v1alpha1.ReasonWakeFailed, fmt.Sprintf(
+			"the last server of %s has failed. Each world has %d attempts of its own, which status.worlds counts. "+
+				"Fix the cause, then edit the group or change its annotation %s", failed, backoff.GiveUpAfter, v1alpha1.AnnotationRetry))
 	case failed != "":
 		conditions.False(kind, v1alpha1.ReasonWakeFailed, fmt.Sprintf(
 			"the last server of %s has failed. The conditions StartBlocked and BackingOff give the cause and the next attempt. "+
 				"Fix the cause, then edit the group or change its annotation %s", failed, v1alpha1.AnnotationRetry))
-	case len(observed.sleep.OutdatedProxies) > 0:
+	case len(observed.sleep.OutdatedProxies) > 0 && !group.HasPrivateWorlds():
 		conditions.False(kind, v1alpha1.ReasonProxiesCannotWake, fmt.Sprintf(
 			"all worlds stay awake, because these proxies are too old to wake them: %s. To replace them, change the annotation %s of their ProxyGroup",
 			shorten.Join(observed.sleep.OutdatedProxies, maxListedServers), v1alpha1.AnnotationRestartedAt))
@@ -43,7 +48,7 @@ func reportSleep(conditions *status.Conditions, group *v1alpha1.ServerGroup, obs
 		conditions.False(kind, v1alpha1.ReasonStartOutlastsHold, slow)
 	default:
 		conditions.True(kind, v1alpha1.ReasonWorldsMaySleep, fmt.Sprintf(
-			"a world falls asleep after %d s without players, and a player who joins wakes it", group.Spec.Sleep.AfterSeconds))
+			"a world falls asleep after %d s without players, and a player who joins wakes it", group.SleepSeconds()))
 	}
 }
 
@@ -99,9 +104,9 @@ var wakeNotes = map[v1alpha1.AwakeReason]string{
 }
 
 func changeOf(before, after *v1alpha1.WorldStatus) (worldChange, bool) {
-	rested := before.State == v1alpha1.WorldAsleep || before.State == v1alpha1.WorldStopped
+	rested := slices.Contains([]v1alpha1.WorldState{v1alpha1.WorldAsleep, v1alpha1.WorldStopped, v1alpha1.WorldUnassigned}, before.State)
 	switch {
-	case before.State == after.State:
+	case before.State == after.State, before.State == v1alpha1.WorldUnassigned && after.State == v1alpha1.WorldAsleep:
 	case after.State == v1alpha1.WorldWaking && rested:
 		return worldChange{wakingEvent, cmp.Or(wakeNotes[after.Reason], "starting again")}, true
 	case after.State == v1alpha1.WorldAsleep:

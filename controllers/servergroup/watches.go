@@ -57,6 +57,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&v1alpha1.Restore{}, kube.EnqueueNamed(groupOfDrill)).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.groupsForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.allGroups), builder.WithPredicates(kube.NodeChanged())).
+		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(r.poolOfClaim), builder.WithPredicates(predicate.AnnotationChangedPredicate{})).
+		WatchesRawSource(r.Assignments.Source(mgr.GetCache(), kube.EnqueueNamed(func(a *v1alpha1.WorldAssignment) string { return a.Spec.GroupRef.Name }))).
 		WatchesRawSource(throttle.MergeWakes(wakes, r.Clock, r.noWorldIsAwaited)).
 		WithOptions(options).
 		Named("servergroup").

@@ -80,12 +80,16 @@ func onlyProgressChanged(previous, current v1alpha1.ServerGroupStatus) bool {
 	previous.Replicas, previous.ReadyReplicas, previous.UpdatedReplicas = current.Replicas, current.ReadyReplicas, current.UpdatedReplicas
 	previous.Conditions = current.Conditions
 	if slices.EqualFunc(previous.Worlds, current.Worlds, sameButForReason) {
-		previous.Worlds = current.Worlds
+		previous.Worlds, previous.SleepingReplicas = current.Worlds, current.SleepingReplicas
 	}
 	return sameConditions && onlyCountsChanged(previous, current)
 }
 
 func sameButForReason(a, b v1alpha1.WorldStatus) bool {
-	return a.State == b.State && a.Delay == b.Delay && a.LastStartSeconds == b.LastStartSeconds &&
+	// Nothing depends on the record of a new assignment before its world wakes.
+	if a.State == v1alpha1.WorldUnassigned && b.State == v1alpha1.WorldAsleep {
+		return true
+	}
+	return a.State == b.State && a.Delay == b.Delay && a.LastStartSeconds == b.LastStartSeconds && a.Title == b.Title && a.Failures == b.Failures &&
 		a.StoppedAt.Equal(b.StoppedAt) && a.FailedAt.Equal(b.FailedAt)
 }

@@ -399,6 +399,51 @@ paths:
           $ref: "#/components/responses/NoManager"
         "504":
           $ref: "#/components/responses/NoAnswer"
+  /v1/worlds:
+    post:
+      operationId: assignWorld
+      summary: Get the private world with a title, and assign one if there is none.
+      description: >-
+        If the title is new, the players get a free world of the group. Otherwise
+        nothing changes, and the response lists that world's members. Pass target to
+        /v1/connect. Returns 409 if privateWorlds.assignedBy of the group lacks this
+        server's group, if all worlds are taken, or if a claim without an assignment
+        has the title.
+      parameters:
+        - $ref: "#/components/parameters/Key"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NewWorld"
+      responses:
+        "200":
+          description: The world.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PrivateWorld"
+        "400":
+          $ref: "#/components/responses/Failure"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "404":
+          $ref: "#/components/responses/Failure"
+        "409":
+          $ref: "#/components/responses/Failure"
+        "415":
+          $ref: "#/components/responses/Failure"
+        "429":
+          $ref: "#/components/responses/Failure"
+        "501":
+          $ref: "#/components/responses/Unsupported"
+        "502":
+          $ref: "#/components/responses/Unknown"
+        "503":
+          $ref: "#/components/responses/NoManager"
+        "504":
+          $ref: "#/components/responses/NoAnswer"
   /v1/retire:
     post:
       operationId: retire
@@ -624,6 +669,40 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Boost"
+    NewWorld:
+      type: object
+      required: [group, title, players]
+      additionalProperties: false
+      properties:
+        group:
+          type: string
+          description: Name of a ServerGroup with privateWorlds.
+        title:
+          type: string
+          description: 1 to 40 lower case letters, digits, underscores and dashes.
+        players:
+          type: array
+          description: Names or UUIDs of 1 to 32 members.
+          items:
+            type: string
+    PrivateWorld:
+      type: object
+      required: [name, target, players, created]
+      properties:
+        name:
+          type: string
+          description: Name that its Server has while it runs.
+        target:
+          type: string
+          description: GROUP/TITLE, for the field to of /v1/connect.
+        players:
+          type: array
+          description: Names and UUIDs of the members.
+          items:
+            type: string
+        created:
+          type: boolean
+          description: False if the title already had a world.
     MoveOutcome:
       type: object
       required: [player, to]
@@ -797,6 +876,9 @@ components:
         displayName:
           type: string
           description: Name of the group as shown to players.
+        title:
+          type: string
+          description: Title of a private world. Unset on other servers.
         ordinal:
           type: integer
           format: int32

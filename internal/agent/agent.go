@@ -123,6 +123,7 @@ func New(cfg Config) (*Agent, error) {
 	}
 	a.manager = newManagerClient(a.clock, a.reportTrigger)
 	a.occupancy = occupancy.New(cfg.Spec.Server, a.state.limits())
+	a.occupancy.SetMembers(a.state.members())
 	managementPort := cfg.Spec.ManagementPort()
 	if cfg.Spec.ManagementDisabled {
 		managementPort = 0
@@ -209,6 +210,7 @@ func (a *Agent) updateState(mutate func(*state)) {
 	defer a.mu.Unlock()
 	mutate(&a.state)
 	a.occupancy.SetLimits(a.state.limits())
+	a.occupancy.SetMembers(a.state.members())
 	a.occupancy.SetDoor(a.state.door())
 	a.occupancy.SetLabels(a.state.published.Labels)
 	a.state.wasReady = a.state.wasReady || a.state.gameStatus().ready()

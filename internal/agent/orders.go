@@ -62,7 +62,7 @@ func (a *Agent) applySettings(settings *agentv1alpha1.ServerSettings) {
 		if settings.GetEnforcePlayableSlots() {
 			s.playableRule = occupancy.Enforced
 		}
-		s.displayName = settings.GetDisplayName()
+		s.displayName, s.privateWorld = settings.GetDisplayName(), settings.GetPrivateWorld()
 		s.closing = settings.GetClosing()
 	})
 }

@@ -149,8 +149,8 @@ func (s *state) self() pluginapi.Self {
 	status, limits := s.gameStatus(), s.limits()
 	self := pluginapi.Self{
 		Server: s.spec.Server, Group: s.spec.Group, Ordinal: s.spec.Ordinal,
-		DisplayName: cmp.Or(s.displayName, s.spec.Group),
-		State:       stateNames[status.state], Detail: status.detail,
+		DisplayName: cmp.Or(s.displayName, s.spec.Group), Title: cmp.Or(s.spec.Title, s.privateWorld.GetTitle()),
+		State: stateNames[status.state], Detail: status.detail,
 		Slots: limits.Slots, PlayableSlots: limits.Playable,
 		Joins: s.overrides.Door(), Overrides: s.overrides,
 		Labels: s.published.Labels, ReadinessGates: s.gates(),

@@ -27,6 +27,8 @@ const (
 // operation's name for error messages.
 func requiredCapability(ask *agentv1alpha1.Ask) (string, string) {
 	switch {
+	case ask.GetAssignWorld() != nil:
+		return agentv1alpha1.CapabilityPrivateWorlds, "assigning a world"
 	case ask.GetRetire() != nil:
 		return agentv1alpha1.CapabilityRetire, "retiring this server"
 	case ask.GetConnect().GetParty() != nil:

@@ -36,6 +36,8 @@ type state struct {
 	playableRule occupancy.PlayableRule
 	// displayName is the group's display name from the manager's latest settings.
 	displayName string
+	// privateWorld comes from the manager's latest settings. It is nil unless the world is private.
+	privateWorld *agentv1alpha1.PrivateWorld
 	// closing is not 0 while the world is about to fall asleep. The report repeats it, which tells the
 	// manager that no seat can follow those in the report.
 	closing int64
@@ -112,6 +114,18 @@ func (s *state) door() (occupancy.Door, string) {
 		agentv1alpha1.GameState_GAME_STATE_STOPPING:
 	}
 	return occupancy.Shut, status.detail
+}
+
+// members returns who may join, or nil if everybody may. A pod that was started on a private world admits
+// nobody until the manager has named the members of that very world.
+func (s *state) members() occupancy.Members {
+	switch {
+	case s.spec.Title != "" && s.privateWorld.GetTitle() != s.spec.Title:
+		return &agentv1alpha1.PrivateWorld{}
+	case s.privateWorld != nil:
+		return s.privateWorld
+	}
+	return nil
 }
 
 // forwardingState returns the forwarding state of the current run of the game.

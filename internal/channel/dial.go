@@ -58,6 +58,10 @@ func readEndpoint(directory string) (endpoint, error) {
 	}, nil
 }
 
+// maxOrderBytes leaves room for the members of private worlds, which are sent together with the JoinRules.
+// A full group needs at most 1.4 MB.
+const maxOrderBytes = 64 << 20
+
 // dial creates a new gRPC connection for each session. The session therefore uses the current name,
 // CA and token, and does not inherit the backoff of an earlier connection. gRPC tries every address
 // that the name resolves to. Managers that are not the leader refuse the connection.
@@ -70,6 +74,7 @@ func dial(target endpoint, tokenFile string, timeout time.Duration, options ...g
 		})),
 		grpc.WithPerRPCCredentials(bearerToken{file: tokenFile}),
 		grpc.WithNoProxy(),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxOrderBytes)),
 		grpc.WithDisableServiceConfig(),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: timeout / 2}),
 		// A paused or unreachable leader is noticed within 15 s, about when a standby takes over.

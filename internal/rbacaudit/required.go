@@ -33,6 +33,10 @@ func apiPermissions() []Permission {
 			Reason: "Users own ExternalServers. The manager only reads them, and runs a pod for each.",
 		},
 		{
+			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "worldassignments", Verbs: []string{"get", "list", "watch", "create"},
+			Reason: "An assignment gives a private world to its members. The manager creates one for a plugin or a `/cloud` command, and never edits or deletes it.",
+		},
+		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "scaleboosts", Verbs: []string{"get", "list", "watch", "create", "delete"},
 			Reason: "Active boosts change the size of a group. The manager creates and ends boosts for schedules, plugins and " +
 				"in-game commands, within the group's maxReplicas. It deletes expired boosts unless a GitOps tool tracks them.",

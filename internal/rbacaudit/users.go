@@ -22,10 +22,10 @@ type UserRole struct {
 // UserRoles returns the roles for users. config/rbac/user_roles.yaml must match them exactly.
 func UserRoles() []UserRole {
 	read := spawneryRules([]string{"get", "list", "watch"}, "Every command reads the network.",
-		"networks", "proxygroups", "servergroups", "servers", "externalservers", "scaleboosts", "joinrules", "backups", "restores")
+		"networks", "proxygroups", "servergroups", "servers", "externalservers", "scaleboosts", "joinrules", "worldassignments", "backups", "restores")
 	edit := slices.Concat(
 		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "Users own these objects. `restart` and `wake` annotate a group, `stop` and `start` edit it, and `import` creates JoinRules.",
-			"networks", "proxygroups", "servergroups", "scaleboosts", "joinrules"),
+			"networks", "proxygroups", "servergroups", "scaleboosts", "joinrules", "worldassignments"),
 		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "`backup` and `restore` create these objects.",
 			"backups", "restores"),
 		spawneryRules([]string{"delete", "deletecollection"}, "`drain` and `restart` delete a Server. Only the manager creates one.", "servers"),

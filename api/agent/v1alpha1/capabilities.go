@@ -32,6 +32,9 @@ const (
 	// CapabilityErrands means that a manager relays Errand requests between proxies, or that a
 	// proxy handles them.
 	CapabilityErrands = "errands"
+	// CapabilityPrivateWorlds means that a manager accepts AssignWorld, or that a proxy sends only members to a
+	// private world.
+	CapabilityPrivateWorlds = "private-worlds"
 	// CapabilityCloud means that a manager accepts CloudAsk, the request of a /cloud command.
 	CapabilityCloud = "cloud"
 	// CapabilityJoinRules means that a proxy enforces JoinRules.

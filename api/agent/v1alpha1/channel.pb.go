@@ -771,6 +771,8 @@ const (
 	WakeDelay_WAKE_DELAY_BACK_OFF WakeDelay = 2
 	// The world does not start until its owner acts.
 	WakeDelay_WAKE_DELAY_FAILED WakeDelay = 3
+	// As many private worlds run as the group allows, so that one must stop first.
+	WakeDelay_WAKE_DELAY_MAX_AWAKE WakeDelay = 4
 )
 
 // Enum value maps for WakeDelay.
@@ -780,12 +782,14 @@ var (
 		1: "WAKE_DELAY_BACKUP",
 		2: "WAKE_DELAY_BACK_OFF",
 		3: "WAKE_DELAY_FAILED",
+		4: "WAKE_DELAY_MAX_AWAKE",
 	}
 	WakeDelay_value = map[string]int32{
 		"WAKE_DELAY_UNSPECIFIED": 0,
 		"WAKE_DELAY_BACKUP":      1,
 		"WAKE_DELAY_BACK_OFF":    2,
 		"WAKE_DELAY_FAILED":      3,
+		"WAKE_DELAY_MAX_AWAKE":   4,
 	}
 )
 
@@ -1232,6 +1236,7 @@ type Ask struct {
 	//	*Ask_AddBoost
 	//	*Ask_ListBoosts
 	//	*Ask_EndBoost
+	//	*Ask_AssignWorld
 	//	*Ask_Retire
 	//	*Ask_Connect
 	Ask           isAsk_Ask `protobuf_oneof:"ask"`
@@ -1310,6 +1315,15 @@ func (x *Ask) GetEndBoost() *EndBoost {
 	return nil
 }
 
+func (x *Ask) GetAssignWorld() *AssignWorld {
+	if x != nil {
+		if x, ok := x.Ask.(*Ask_AssignWorld); ok {
+			return x.AssignWorld
+		}
+	}
+	return nil
+}
+
 func (x *Ask) GetRetire() *Retire {
 	if x != nil {
 		if x, ok := x.Ask.(*Ask_Retire); ok {
@@ -1345,6 +1359,11 @@ type Ask_EndBoost struct {
 	EndBoost *EndBoost `protobuf:"bytes,4,opt,name=end_boost,json=endBoost,proto3,oneof"`
 }
 
+type Ask_AssignWorld struct {
+	// Requires the capability "private-worlds".
+	AssignWorld *AssignWorld `protobuf:"bytes,140,opt,name=assign_world,json=assignWorld,proto3,oneof"`
+}
+
 type Ask_Retire struct {
 	// Requires the capability "retire".
 	Retire *Retire `protobuf:"bytes,5,opt,name=retire,proto3,oneof"`
@@ -1360,6 +1379,8 @@ func (*Ask_AddBoost) isAsk_Ask() {}
 func (*Ask_ListBoosts) isAsk_Ask() {}
 
 func (*Ask_EndBoost) isAsk_Ask() {}
+
+func (*Ask_AssignWorld) isAsk_Ask() {}
 
 func (*Ask_Retire) isAsk_Ask() {}
 
@@ -1788,6 +1809,142 @@ func (x *PartyMember) GetDetail() string {
 	return ""
 }
 
+// AssignWorld requests the private world with a title. If the title is new, the players get a free
+// world. Otherwise nothing changes, and the response describes the world as it is.
+type AssignWorld struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of a ServerGroup with private worlds.
+	Group string `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
+	Title string `protobuf:"bytes,2,opt,name=title,proto3" json:"title,omitempty"`
+	// Names and UUIDs.
+	Players       []string `protobuf:"bytes,3,rep,name=players,proto3" json:"players,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AssignWorld) Reset() {
+	*x = AssignWorld{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AssignWorld) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AssignWorld) ProtoMessage() {}
+
+func (x *AssignWorld) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AssignWorld.ProtoReflect.Descriptor instead.
+func (*AssignWorld) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *AssignWorld) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *AssignWorld) GetTitle() string {
+	if x != nil {
+		return x.Title
+	}
+	return ""
+}
+
+func (x *AssignWorld) GetPlayers() []string {
+	if x != nil {
+		return x.Players
+	}
+	return nil
+}
+
+// PrivateWorld is a world that admits only its members. GROUP/TITLE names it wherever the name of a
+// Server can stand.
+type PrivateWorld struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name that its Server has while it runs.
+	Name  string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Group string `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
+	Title string `protobuf:"bytes,3,opt,name=title,proto3" json:"title,omitempty"`
+	// The members, as names and UUIDs in any letter case.
+	Players       []string `protobuf:"bytes,4,rep,name=players,proto3" json:"players,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PrivateWorld) Reset() {
+	*x = PrivateWorld{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PrivateWorld) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PrivateWorld) ProtoMessage() {}
+
+func (x *PrivateWorld) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PrivateWorld.ProtoReflect.Descriptor instead.
+func (*PrivateWorld) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *PrivateWorld) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *PrivateWorld) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *PrivateWorld) GetTitle() string {
+	if x != nil {
+		return x.Title
+	}
+	return ""
+}
+
+func (x *PrivateWorld) GetPlayers() []string {
+	if x != nil {
+		return x.Players
+	}
+	return nil
+}
+
 // Answer is the response to an Ask.
 type Answer struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1800,14 +1957,17 @@ type Answer struct {
 	// has created.
 	Boosts []*OwnBoost `protobuf:"bytes,4,rep,name=boosts,proto3" json:"boosts,omitempty"`
 	// For a Connect with a party, if the verdict is DONE.
-	Party         *PartyResult `protobuf:"bytes,120,opt,name=party,proto3" json:"party,omitempty"`
+	Party *PartyResult `protobuf:"bytes,120,opt,name=party,proto3" json:"party,omitempty"`
+	// For AssignWorld, the world, and whether this request has assigned it.
+	World         *PrivateWorld `protobuf:"bytes,140,opt,name=world,proto3" json:"world,omitempty"`
+	Created       bool          `protobuf:"varint,141,opt,name=created,proto3" json:"created,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[13]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1819,7 +1979,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[13]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1832,7 +1992,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{13}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Answer) GetId() string {
@@ -1870,6 +2030,20 @@ func (x *Answer) GetParty() *PartyResult {
 	return nil
 }
 
+func (x *Answer) GetWorld() *PrivateWorld {
+	if x != nil {
+		return x.World
+	}
+	return nil
+}
+
+func (x *Answer) GetCreated() bool {
+	if x != nil {
+		return x.Created
+	}
+	return false
+}
+
 // OwnBoost describes a boost that was created through the channel.
 type OwnBoost struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1882,7 +2056,7 @@ type OwnBoost struct {
 
 func (x *OwnBoost) Reset() {
 	*x = OwnBoost{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[14]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1894,7 +2068,7 @@ func (x *OwnBoost) String() string {
 func (*OwnBoost) ProtoMessage() {}
 
 func (x *OwnBoost) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[14]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1907,7 +2081,7 @@ func (x *OwnBoost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnBoost.ProtoReflect.Descriptor instead.
 func (*OwnBoost) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{14}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *OwnBoost) GetName() string {
@@ -2004,7 +2178,7 @@ type ServerReport struct {
 
 func (x *ServerReport) Reset() {
 	*x = ServerReport{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[15]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2016,7 +2190,7 @@ func (x *ServerReport) String() string {
 func (*ServerReport) ProtoMessage() {}
 
 func (x *ServerReport) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[15]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2029,7 +2203,7 @@ func (x *ServerReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerReport.ProtoReflect.Descriptor instead.
 func (*ServerReport) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{15}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ServerReport) GetSampledAt() *timestamppb.Timestamp {
@@ -2213,7 +2387,7 @@ type SaveResult struct {
 
 func (x *SaveResult) Reset() {
 	*x = SaveResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[16]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2225,7 +2399,7 @@ func (x *SaveResult) String() string {
 func (*SaveResult) ProtoMessage() {}
 
 func (x *SaveResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[16]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2238,7 +2412,7 @@ func (x *SaveResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveResult.ProtoReflect.Descriptor instead.
 func (*SaveResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{16}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *SaveResult) GetId() string {
@@ -2273,7 +2447,7 @@ type ServerOrder struct {
 
 func (x *ServerOrder) Reset() {
 	*x = ServerOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[17]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2285,7 +2459,7 @@ func (x *ServerOrder) String() string {
 func (*ServerOrder) ProtoMessage() {}
 
 func (x *ServerOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[17]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2298,7 +2472,7 @@ func (x *ServerOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerOrder.ProtoReflect.Descriptor instead.
 func (*ServerOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{17}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ServerOrder) GetOrder() isServerOrder_Order {
@@ -2421,6 +2595,9 @@ type ServerSettings struct {
 	// If true, only players with the permission to join full servers are admitted once the playable
 	// seats are taken.
 	EnforcePlayableSlots bool `protobuf:"varint,6,opt,name=enforce_playable_slots,json=enforcePlayableSlots,proto3" json:"enforce_playable_slots,omitempty"`
+	// Set if the server's world is private. The agent then grants seats only to its members. A world
+	// without a valid assignment has none.
+	PrivateWorld *PrivateWorld `protobuf:"bytes,140,opt,name=private_world,json=privateWorld,proto3" json:"private_world,omitempty"`
 	// If not 0, the world is about to fall asleep, and the agent grants no new seat. Each attempt to
 	// fall asleep has another number.
 	Closing       int64 `protobuf:"varint,110,opt,name=closing,proto3" json:"closing,omitempty"`
@@ -2430,7 +2607,7 @@ type ServerSettings struct {
 
 func (x *ServerSettings) Reset() {
 	*x = ServerSettings{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[18]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2442,7 +2619,7 @@ func (x *ServerSettings) String() string {
 func (*ServerSettings) ProtoMessage() {}
 
 func (x *ServerSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[18]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2455,7 +2632,7 @@ func (x *ServerSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerSettings.ProtoReflect.Descriptor instead.
 func (*ServerSettings) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{18}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ServerSettings) GetServer() string {
@@ -2500,6 +2677,13 @@ func (x *ServerSettings) GetEnforcePlayableSlots() bool {
 	return false
 }
 
+func (x *ServerSettings) GetPrivateWorld() *PrivateWorld {
+	if x != nil {
+		return x.PrivateWorld
+	}
+	return nil
+}
+
 func (x *ServerSettings) GetClosing() int64 {
 	if x != nil {
 		return x.Closing
@@ -2520,7 +2704,7 @@ type Watchers struct {
 
 func (x *Watchers) Reset() {
 	*x = Watchers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[19]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2532,7 +2716,7 @@ func (x *Watchers) String() string {
 func (*Watchers) ProtoMessage() {}
 
 func (x *Watchers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[19]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2545,7 +2729,7 @@ func (x *Watchers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watchers.ProtoReflect.Descriptor instead.
 func (*Watchers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{19}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Watchers) GetPlayers() []*Player {
@@ -2566,7 +2750,7 @@ type SaveOrder struct {
 
 func (x *SaveOrder) Reset() {
 	*x = SaveOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[20]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2578,7 +2762,7 @@ func (x *SaveOrder) String() string {
 func (*SaveOrder) ProtoMessage() {}
 
 func (x *SaveOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[20]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2591,7 +2775,7 @@ func (x *SaveOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveOrder.ProtoReflect.Descriptor instead.
 func (*SaveOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{20}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *SaveOrder) GetId() string {
@@ -2624,7 +2808,7 @@ type ProxyMessage struct {
 
 func (x *ProxyMessage) Reset() {
 	*x = ProxyMessage{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[21]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2636,7 +2820,7 @@ func (x *ProxyMessage) String() string {
 func (*ProxyMessage) ProtoMessage() {}
 
 func (x *ProxyMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[21]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2649,7 +2833,7 @@ func (x *ProxyMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyMessage.ProtoReflect.Descriptor instead.
 func (*ProxyMessage) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{21}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ProxyMessage) GetMessage() isProxyMessage_Message {
@@ -2851,7 +3035,7 @@ type Newcomer struct {
 
 func (x *Newcomer) Reset() {
 	*x = Newcomer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2863,7 +3047,7 @@ func (x *Newcomer) String() string {
 func (*Newcomer) ProtoMessage() {}
 
 func (x *Newcomer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2876,7 +3060,7 @@ func (x *Newcomer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Newcomer.ProtoReflect.Descriptor instead.
 func (*Newcomer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{22}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Newcomer) GetId() string {
@@ -2921,7 +3105,7 @@ type UpstreamSwitch struct {
 
 func (x *UpstreamSwitch) Reset() {
 	*x = UpstreamSwitch{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2933,7 +3117,7 @@ func (x *UpstreamSwitch) String() string {
 func (*UpstreamSwitch) ProtoMessage() {}
 
 func (x *UpstreamSwitch) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2946,7 +3130,7 @@ func (x *UpstreamSwitch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpstreamSwitch.ProtoReflect.Descriptor instead.
 func (*UpstreamSwitch) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{23}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *UpstreamSwitch) GetGroup() string {
@@ -2980,7 +3164,7 @@ type NewcomerAnswer struct {
 
 func (x *NewcomerAnswer) Reset() {
 	*x = NewcomerAnswer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2992,7 +3176,7 @@ func (x *NewcomerAnswer) String() string {
 func (*NewcomerAnswer) ProtoMessage() {}
 
 func (x *NewcomerAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3005,7 +3189,7 @@ func (x *NewcomerAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewcomerAnswer.ProtoReflect.Descriptor instead.
 func (*NewcomerAnswer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{24}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *NewcomerAnswer) GetId() string {
@@ -3053,7 +3237,7 @@ type MakeWay struct {
 
 func (x *MakeWay) Reset() {
 	*x = MakeWay{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3065,7 +3249,7 @@ func (x *MakeWay) String() string {
 func (*MakeWay) ProtoMessage() {}
 
 func (x *MakeWay) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3078,7 +3262,7 @@ func (x *MakeWay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MakeWay.ProtoReflect.Descriptor instead.
 func (*MakeWay) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{25}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *MakeWay) GetId() string {
@@ -3127,7 +3311,7 @@ type MakeWayResult struct {
 
 func (x *MakeWayResult) Reset() {
 	*x = MakeWayResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3139,7 +3323,7 @@ func (x *MakeWayResult) String() string {
 func (*MakeWayResult) ProtoMessage() {}
 
 func (x *MakeWayResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3152,7 +3336,7 @@ func (x *MakeWayResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MakeWayResult.ProtoReflect.Descriptor instead.
 func (*MakeWayResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{26}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *MakeWayResult) GetId() string {
@@ -3200,7 +3384,7 @@ type TicketUse struct {
 
 func (x *TicketUse) Reset() {
 	*x = TicketUse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3212,7 +3396,7 @@ func (x *TicketUse) String() string {
 func (*TicketUse) ProtoMessage() {}
 
 func (x *TicketUse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3225,7 +3409,7 @@ func (x *TicketUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketUse.ProtoReflect.Descriptor instead.
 func (*TicketUse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{27}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *TicketUse) GetId() string {
@@ -3254,7 +3438,7 @@ type TicketAnswer struct {
 
 func (x *TicketAnswer) Reset() {
 	*x = TicketAnswer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3266,7 +3450,7 @@ func (x *TicketAnswer) String() string {
 func (*TicketAnswer) ProtoMessage() {}
 
 func (x *TicketAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3279,7 +3463,7 @@ func (x *TicketAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketAnswer.ProtoReflect.Descriptor instead.
 func (*TicketAnswer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{28}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *TicketAnswer) GetId() string {
@@ -3311,7 +3495,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3323,7 +3507,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3336,7 +3520,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{29}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Handover) GetTicket() []byte {
@@ -3368,7 +3552,7 @@ type PutHandover struct {
 
 func (x *PutHandover) Reset() {
 	*x = PutHandover{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3380,7 +3564,7 @@ func (x *PutHandover) String() string {
 func (*PutHandover) ProtoMessage() {}
 
 func (x *PutHandover) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3393,7 +3577,7 @@ func (x *PutHandover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutHandover.ProtoReflect.Descriptor instead.
 func (*PutHandover) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{30}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *PutHandover) GetId() string {
@@ -3432,7 +3616,7 @@ type TakeHandover struct {
 
 func (x *TakeHandover) Reset() {
 	*x = TakeHandover{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3444,7 +3628,7 @@ func (x *TakeHandover) String() string {
 func (*TakeHandover) ProtoMessage() {}
 
 func (x *TakeHandover) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3457,7 +3641,7 @@ func (x *TakeHandover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeHandover.ProtoReflect.Descriptor instead.
 func (*TakeHandover) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{31}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TakeHandover) GetId() string {
@@ -3487,7 +3671,7 @@ type HandoverAnswer struct {
 
 func (x *HandoverAnswer) Reset() {
 	*x = HandoverAnswer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3499,7 +3683,7 @@ func (x *HandoverAnswer) String() string {
 func (*HandoverAnswer) ProtoMessage() {}
 
 func (x *HandoverAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3512,7 +3696,7 @@ func (x *HandoverAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAnswer.ProtoReflect.Descriptor instead.
 func (*HandoverAnswer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{32}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *HandoverAnswer) GetId() string {
@@ -3551,7 +3735,7 @@ type Errand struct {
 
 func (x *Errand) Reset() {
 	*x = Errand{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3563,7 +3747,7 @@ func (x *Errand) String() string {
 func (*Errand) ProtoMessage() {}
 
 func (x *Errand) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3576,7 +3760,7 @@ func (x *Errand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Errand.ProtoReflect.Descriptor instead.
 func (*Errand) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{33}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Errand) GetId() string {
@@ -3697,7 +3881,7 @@ type ListPlayers struct {
 
 func (x *ListPlayers) Reset() {
 	*x = ListPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3709,7 +3893,7 @@ func (x *ListPlayers) String() string {
 func (*ListPlayers) ProtoMessage() {}
 
 func (x *ListPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3722,7 +3906,7 @@ func (x *ListPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPlayers.ProtoReflect.Descriptor instead.
 func (*ListPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{34}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{36}
 }
 
 // FindPlayer requests the address that a player connects from.
@@ -3736,7 +3920,7 @@ type FindPlayer struct {
 
 func (x *FindPlayer) Reset() {
 	*x = FindPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3748,7 +3932,7 @@ func (x *FindPlayer) String() string {
 func (*FindPlayer) ProtoMessage() {}
 
 func (x *FindPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3761,7 +3945,7 @@ func (x *FindPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindPlayer.ProtoReflect.Descriptor instead.
 func (*FindPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{35}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *FindPlayer) GetPlayer() *Player {
@@ -3784,7 +3968,7 @@ type SendPlayer struct {
 
 func (x *SendPlayer) Reset() {
 	*x = SendPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3796,7 +3980,7 @@ func (x *SendPlayer) String() string {
 func (*SendPlayer) ProtoMessage() {}
 
 func (x *SendPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3809,7 +3993,7 @@ func (x *SendPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendPlayer.ProtoReflect.Descriptor instead.
 func (*SendPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{36}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *SendPlayer) GetPlayer() *Player {
@@ -3840,7 +4024,7 @@ type TellPlayers struct {
 
 func (x *TellPlayers) Reset() {
 	*x = TellPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3852,7 +4036,7 @@ func (x *TellPlayers) String() string {
 func (*TellPlayers) ProtoMessage() {}
 
 func (x *TellPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3865,7 +4049,7 @@ func (x *TellPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TellPlayers.ProtoReflect.Descriptor instead.
 func (*TellPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{37}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *TellPlayers) GetPlayer() *Player {
@@ -3895,7 +4079,7 @@ type DisconnectPlayer struct {
 
 func (x *DisconnectPlayer) Reset() {
 	*x = DisconnectPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3907,7 +4091,7 @@ func (x *DisconnectPlayer) String() string {
 func (*DisconnectPlayer) ProtoMessage() {}
 
 func (x *DisconnectPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3920,7 +4104,7 @@ func (x *DisconnectPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPlayer.ProtoReflect.Descriptor instead.
 func (*DisconnectPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{38}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *DisconnectPlayer) GetPlayer() *Player {
@@ -3955,7 +4139,7 @@ type PluginPayload struct {
 
 func (x *PluginPayload) Reset() {
 	*x = PluginPayload{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3967,7 +4151,7 @@ func (x *PluginPayload) String() string {
 func (*PluginPayload) ProtoMessage() {}
 
 func (x *PluginPayload) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3980,7 +4164,7 @@ func (x *PluginPayload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PluginPayload.ProtoReflect.Descriptor instead.
 func (*PluginPayload) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{39}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *PluginPayload) GetPlayer() *Player {
@@ -4024,7 +4208,7 @@ type ErrandResult struct {
 
 func (x *ErrandResult) Reset() {
 	*x = ErrandResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4036,7 +4220,7 @@ func (x *ErrandResult) String() string {
 func (*ErrandResult) ProtoMessage() {}
 
 func (x *ErrandResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4049,7 +4233,7 @@ func (x *ErrandResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErrandResult.ProtoReflect.Descriptor instead.
 func (*ErrandResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{40}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *ErrandResult) GetId() string {
@@ -4107,6 +4291,7 @@ type CloudAsk struct {
 	//	*CloudAsk_UnretireServer
 	//	*CloudAsk_MovePlayers
 	//	*CloudAsk_NamePlayers
+	//	*CloudAsk_AssignWorld
 	//	*CloudAsk_AddRule
 	//	*CloudAsk_RemoveRule
 	Ask           isCloudAsk_Ask `protobuf_oneof:"ask"`
@@ -4116,7 +4301,7 @@ type CloudAsk struct {
 
 func (x *CloudAsk) Reset() {
 	*x = CloudAsk{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4128,7 +4313,7 @@ func (x *CloudAsk) String() string {
 func (*CloudAsk) ProtoMessage() {}
 
 func (x *CloudAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4141,7 +4326,7 @@ func (x *CloudAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloudAsk.ProtoReflect.Descriptor instead.
 func (*CloudAsk) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{41}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *CloudAsk) GetId() string {
@@ -4237,6 +4422,15 @@ func (x *CloudAsk) GetNamePlayers() *NamePlayers {
 	return nil
 }
 
+func (x *CloudAsk) GetAssignWorld() *AssignWorld {
+	if x != nil {
+		if x, ok := x.Ask.(*CloudAsk_AssignWorld); ok {
+			return x.AssignWorld
+		}
+	}
+	return nil
+}
+
 func (x *CloudAsk) GetAddRule() *RuleChange {
 	if x != nil {
 		if x, ok := x.Ask.(*CloudAsk_AddRule); ok {
@@ -4298,6 +4492,10 @@ type CloudAsk_NamePlayers struct {
 	NamePlayers *NamePlayers `protobuf:"bytes,10,opt,name=name_players,json=namePlayers,proto3,oneof"`
 }
 
+type CloudAsk_AssignWorld struct {
+	AssignWorld *AssignWorld `protobuf:"bytes,140,opt,name=assign_world,json=assignWorld,proto3,oneof"`
+}
+
 type CloudAsk_AddRule struct {
 	// Creates a JoinRule. It replaces an earlier rule from the game with the same subject.
 	AddRule *RuleChange `protobuf:"bytes,70,opt,name=add_rule,json=addRule,proto3,oneof"`
@@ -4324,6 +4522,8 @@ func (*CloudAsk_MovePlayers) isCloudAsk_Ask() {}
 
 func (*CloudAsk_NamePlayers) isCloudAsk_Ask() {}
 
+func (*CloudAsk_AssignWorld) isCloudAsk_Ask() {}
+
 func (*CloudAsk_AddRule) isCloudAsk_Ask() {}
 
 func (*CloudAsk_RemoveRule) isCloudAsk_Ask() {}
@@ -4349,7 +4549,7 @@ type RuleChange struct {
 
 func (x *RuleChange) Reset() {
 	*x = RuleChange{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4361,7 +4561,7 @@ func (x *RuleChange) String() string {
 func (*RuleChange) ProtoMessage() {}
 
 func (x *RuleChange) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4374,7 +4574,7 @@ func (x *RuleChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RuleChange.ProtoReflect.Descriptor instead.
 func (*RuleChange) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{42}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *RuleChange) GetType() JoinRuleType {
@@ -4423,15 +4623,18 @@ func (x *RuleChange) GetAddress() string {
 // one type are sorted oldest first. The manager sends the list before the first Directory of a
 // session, and then after each change.
 type JoinRules struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Rules         []*JoinRule            `protobuf:"bytes,1,rep,name=rules,proto3" json:"rules,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Rules []*JoinRule            `protobuf:"bytes,1,rep,name=rules,proto3" json:"rules,omitempty"`
+	// The assigned worlds of all groups with private worlds, by group and ordinal. Sent only to proxies
+	// that announced the capability "private-worlds".
+	PrivateWorlds []*PrivateWorld `protobuf:"bytes,140,rep,name=private_worlds,json=privateWorlds,proto3" json:"private_worlds,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *JoinRules) Reset() {
 	*x = JoinRules{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4443,7 +4646,7 @@ func (x *JoinRules) String() string {
 func (*JoinRules) ProtoMessage() {}
 
 func (x *JoinRules) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4456,12 +4659,19 @@ func (x *JoinRules) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRules.ProtoReflect.Descriptor instead.
 func (*JoinRules) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{43}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *JoinRules) GetRules() []*JoinRule {
 	if x != nil {
 		return x.Rules
+	}
+	return nil
+}
+
+func (x *JoinRules) GetPrivateWorlds() []*PrivateWorld {
+	if x != nil {
+		return x.PrivateWorlds
 	}
 	return nil
 }
@@ -4488,7 +4698,7 @@ type JoinRule struct {
 
 func (x *JoinRule) Reset() {
 	*x = JoinRule{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4500,7 +4710,7 @@ func (x *JoinRule) String() string {
 func (*JoinRule) ProtoMessage() {}
 
 func (x *JoinRule) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4513,7 +4723,7 @@ func (x *JoinRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRule.ProtoReflect.Descriptor instead.
 func (*JoinRule) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{44}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *JoinRule) GetName() string {
@@ -4585,7 +4795,7 @@ type ScaleGroup struct {
 
 func (x *ScaleGroup) Reset() {
 	*x = ScaleGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4597,7 +4807,7 @@ func (x *ScaleGroup) String() string {
 func (*ScaleGroup) ProtoMessage() {}
 
 func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4610,7 +4820,7 @@ func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScaleGroup.ProtoReflect.Descriptor instead.
 func (*ScaleGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{45}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ScaleGroup) GetGroup() string {
@@ -4644,7 +4854,7 @@ type GroupName struct {
 
 func (x *GroupName) Reset() {
 	*x = GroupName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4656,7 +4866,7 @@ func (x *GroupName) String() string {
 func (*GroupName) ProtoMessage() {}
 
 func (x *GroupName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4669,7 +4879,7 @@ func (x *GroupName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupName.ProtoReflect.Descriptor instead.
 func (*GroupName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{46}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *GroupName) GetGroup() string {
@@ -4689,7 +4899,7 @@ type ServerName struct {
 
 func (x *ServerName) Reset() {
 	*x = ServerName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4701,7 +4911,7 @@ func (x *ServerName) String() string {
 func (*ServerName) ProtoMessage() {}
 
 func (x *ServerName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4714,7 +4924,7 @@ func (x *ServerName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerName.ProtoReflect.Descriptor instead.
 func (*ServerName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{47}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ServerName) GetServer() string {
@@ -4743,7 +4953,7 @@ type MovePlayers struct {
 
 func (x *MovePlayers) Reset() {
 	*x = MovePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4755,7 +4965,7 @@ func (x *MovePlayers) String() string {
 func (*MovePlayers) ProtoMessage() {}
 
 func (x *MovePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4768,7 +4978,7 @@ func (x *MovePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MovePlayers.ProtoReflect.Descriptor instead.
 func (*MovePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *MovePlayers) GetWho() isMovePlayers_Who {
@@ -4862,7 +5072,7 @@ type Everybody struct {
 
 func (x *Everybody) Reset() {
 	*x = Everybody{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4874,7 +5084,7 @@ func (x *Everybody) String() string {
 func (*Everybody) ProtoMessage() {}
 
 func (x *Everybody) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4887,7 +5097,7 @@ func (x *Everybody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Everybody.ProtoReflect.Descriptor instead.
 func (*Everybody) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
 }
 
 // NamePlayers requests the list of players and their servers.
@@ -4899,7 +5109,7 @@ type NamePlayers struct {
 
 func (x *NamePlayers) Reset() {
 	*x = NamePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4911,7 +5121,7 @@ func (x *NamePlayers) String() string {
 func (*NamePlayers) ProtoMessage() {}
 
 func (x *NamePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4924,7 +5134,7 @@ func (x *NamePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NamePlayers.ProtoReflect.Descriptor instead.
 func (*NamePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
 }
 
 // CloudAnswer is the response to a CloudAsk.
@@ -4944,6 +5154,9 @@ type CloudAnswer struct {
 	Stayed int32 `protobuf:"varint,7,opt,name=stayed,proto3" json:"stayed,omitempty"`
 	// The players and their servers, at most 1000 entries.
 	Players []*RosterEntry `protobuf:"bytes,8,rep,name=players,proto3" json:"players,omitempty"`
+	// For AssignWorld, the world, and whether this request has assigned it.
+	World   *PrivateWorld `protobuf:"bytes,140,opt,name=world,proto3" json:"world,omitempty"`
+	Created bool          `protobuf:"varint,141,opt,name=created,proto3" json:"created,omitempty"`
 	// The JoinRule that was created, or the JoinRules that were deleted.
 	Rules []*JoinRule `protobuf:"bytes,70,rep,name=rules,proto3" json:"rules,omitempty"`
 	// For a MovePlayers with a party, if the verdict is DONE.
@@ -4954,7 +5167,7 @@ type CloudAnswer struct {
 
 func (x *CloudAnswer) Reset() {
 	*x = CloudAnswer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4966,7 +5179,7 @@ func (x *CloudAnswer) String() string {
 func (*CloudAnswer) ProtoMessage() {}
 
 func (x *CloudAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4979,7 +5192,7 @@ func (x *CloudAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloudAnswer.ProtoReflect.Descriptor instead.
 func (*CloudAnswer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *CloudAnswer) GetId() string {
@@ -5038,6 +5251,20 @@ func (x *CloudAnswer) GetPlayers() []*RosterEntry {
 	return nil
 }
 
+func (x *CloudAnswer) GetWorld() *PrivateWorld {
+	if x != nil {
+		return x.World
+	}
+	return nil
+}
+
+func (x *CloudAnswer) GetCreated() bool {
+	if x != nil {
+		return x.Created
+	}
+	return false
+}
+
 func (x *CloudAnswer) GetRules() []*JoinRule {
 	if x != nil {
 		return x.Rules
@@ -5068,7 +5295,7 @@ type ConnectResult struct {
 
 func (x *ConnectResult) Reset() {
 	*x = ConnectResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5080,7 +5307,7 @@ func (x *ConnectResult) String() string {
 func (*ConnectResult) ProtoMessage() {}
 
 func (x *ConnectResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5093,7 +5320,7 @@ func (x *ConnectResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectResult.ProtoReflect.Descriptor instead.
 func (*ConnectResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ConnectResult) GetId() string {
@@ -5141,7 +5368,7 @@ type PartySeats struct {
 
 func (x *PartySeats) Reset() {
 	*x = PartySeats{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5153,7 +5380,7 @@ func (x *PartySeats) String() string {
 func (*PartySeats) ProtoMessage() {}
 
 func (x *PartySeats) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5166,7 +5393,7 @@ func (x *PartySeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartySeats.ProtoReflect.Descriptor instead.
 func (*PartySeats) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *PartySeats) GetServer() string {
@@ -5241,7 +5468,7 @@ type ProxyReport struct {
 
 func (x *ProxyReport) Reset() {
 	*x = ProxyReport{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5253,7 +5480,7 @@ func (x *ProxyReport) String() string {
 func (*ProxyReport) ProtoMessage() {}
 
 func (x *ProxyReport) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5266,7 +5493,7 @@ func (x *ProxyReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyReport.ProtoReflect.Descriptor instead.
 func (*ProxyReport) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ProxyReport) GetSampledAt() *timestamppb.Timestamp {
@@ -5379,7 +5606,7 @@ type RosterDelta struct {
 
 func (x *RosterDelta) Reset() {
 	*x = RosterDelta{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5391,7 +5618,7 @@ func (x *RosterDelta) String() string {
 func (*RosterDelta) ProtoMessage() {}
 
 func (x *RosterDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5404,7 +5631,7 @@ func (x *RosterDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterDelta.ProtoReflect.Descriptor instead.
 func (*RosterDelta) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *RosterDelta) GetSequence() uint64 {
@@ -5444,7 +5671,7 @@ type ResendRoster struct {
 
 func (x *ResendRoster) Reset() {
 	*x = ResendRoster{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5456,7 +5683,7 @@ func (x *ResendRoster) String() string {
 func (*ResendRoster) ProtoMessage() {}
 
 func (x *ResendRoster) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5469,7 +5696,7 @@ func (x *ResendRoster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResendRoster.ProtoReflect.Descriptor instead.
 func (*ResendRoster) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
 }
 
 // LoginOrigins counts logins by their source address.
@@ -5484,7 +5711,7 @@ type LoginOrigins struct {
 
 func (x *LoginOrigins) Reset() {
 	*x = LoginOrigins{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5496,7 +5723,7 @@ func (x *LoginOrigins) String() string {
 func (*LoginOrigins) ProtoMessage() {}
 
 func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5509,7 +5736,7 @@ func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginOrigins.ProtoReflect.Descriptor instead.
 func (*LoginOrigins) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *LoginOrigins) GetLogins() int32 {
@@ -5538,7 +5765,7 @@ type LuckPermsStatus struct {
 
 func (x *LuckPermsStatus) Reset() {
 	*x = LuckPermsStatus{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5550,7 +5777,7 @@ func (x *LuckPermsStatus) String() string {
 func (*LuckPermsStatus) ProtoMessage() {}
 
 func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5563,7 +5790,7 @@ func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LuckPermsStatus.ProtoReflect.Descriptor instead.
 func (*LuckPermsStatus) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *LuckPermsStatus) GetState() LuckPermsState {
@@ -5595,7 +5822,7 @@ type ConfigProblem struct {
 
 func (x *ConfigProblem) Reset() {
 	*x = ConfigProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5607,7 +5834,7 @@ func (x *ConfigProblem) String() string {
 func (*ConfigProblem) ProtoMessage() {}
 
 func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5620,7 +5847,7 @@ func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigProblem.ProtoReflect.Descriptor instead.
 func (*ConfigProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ConfigProblem) GetPart() ConfigPart {
@@ -5663,7 +5890,7 @@ type RosterEntry struct {
 
 func (x *RosterEntry) Reset() {
 	*x = RosterEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5675,7 +5902,7 @@ func (x *RosterEntry) String() string {
 func (*RosterEntry) ProtoMessage() {}
 
 func (x *RosterEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5688,7 +5915,7 @@ func (x *RosterEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterEntry.ProtoReflect.Descriptor instead.
 func (*RosterEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *RosterEntry) GetPlayer() *Player {
@@ -5749,7 +5976,7 @@ type QueueEntry struct {
 
 func (x *QueueEntry) Reset() {
 	*x = QueueEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5761,7 +5988,7 @@ func (x *QueueEntry) String() string {
 func (*QueueEntry) ProtoMessage() {}
 
 func (x *QueueEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5774,7 +6001,7 @@ func (x *QueueEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueEntry.ProtoReflect.Descriptor instead.
 func (*QueueEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *QueueEntry) GetId() uint64 {
@@ -5831,7 +6058,7 @@ type Queues struct {
 
 func (x *Queues) Reset() {
 	*x = Queues{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5843,7 +6070,7 @@ func (x *Queues) String() string {
 func (*Queues) ProtoMessage() {}
 
 func (x *Queues) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5856,7 +6083,7 @@ func (x *Queues) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Queues.ProtoReflect.Descriptor instead.
 func (*Queues) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Queues) GetQueues() []*QueueState {
@@ -5883,7 +6110,7 @@ type QueueState struct {
 
 func (x *QueueState) Reset() {
 	*x = QueueState{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5895,7 +6122,7 @@ func (x *QueueState) String() string {
 func (*QueueState) ProtoMessage() {}
 
 func (x *QueueState) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5908,7 +6135,7 @@ func (x *QueueState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueState.ProtoReflect.Descriptor instead.
 func (*QueueState) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *QueueState) GetGroup() string {
@@ -5949,7 +6176,7 @@ type QueuePlace struct {
 
 func (x *QueuePlace) Reset() {
 	*x = QueuePlace{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5961,7 +6188,7 @@ func (x *QueuePlace) String() string {
 func (*QueuePlace) ProtoMessage() {}
 
 func (x *QueuePlace) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5974,7 +6201,7 @@ func (x *QueuePlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueuePlace.ProtoReflect.Descriptor instead.
 func (*QueuePlace) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *QueuePlace) GetId() uint64 {
@@ -6024,7 +6251,7 @@ type WaitingPlayers struct {
 
 func (x *WaitingPlayers) Reset() {
 	*x = WaitingPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6036,7 +6263,7 @@ func (x *WaitingPlayers) String() string {
 func (*WaitingPlayers) ProtoMessage() {}
 
 func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6049,7 +6276,7 @@ func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitingPlayers.ProtoReflect.Descriptor instead.
 func (*WaitingPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *WaitingPlayers) GetGroup() string {
@@ -6094,7 +6321,7 @@ type MoveProgress struct {
 
 func (x *MoveProgress) Reset() {
 	*x = MoveProgress{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6106,7 +6333,7 @@ func (x *MoveProgress) String() string {
 func (*MoveProgress) ProtoMessage() {}
 
 func (x *MoveProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6119,7 +6346,7 @@ func (x *MoveProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveProgress.ProtoReflect.Descriptor instead.
 func (*MoveProgress) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *MoveProgress) GetServer() string {
@@ -6156,7 +6383,7 @@ type ForwardingProblem struct {
 
 func (x *ForwardingProblem) Reset() {
 	*x = ForwardingProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6168,7 +6395,7 @@ func (x *ForwardingProblem) String() string {
 func (*ForwardingProblem) ProtoMessage() {}
 
 func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6181,7 +6408,7 @@ func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForwardingProblem.ProtoReflect.Descriptor instead.
 func (*ForwardingProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ForwardingProblem) GetServer() string {
@@ -6224,7 +6451,7 @@ type ProxyOrder struct {
 
 func (x *ProxyOrder) Reset() {
 	*x = ProxyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6236,7 +6463,7 @@ func (x *ProxyOrder) String() string {
 func (*ProxyOrder) ProtoMessage() {}
 
 func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6249,7 +6476,7 @@ func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyOrder.ProtoReflect.Descriptor instead.
 func (*ProxyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ProxyOrder) GetOrder() isProxyOrder_Order {
@@ -6507,7 +6734,7 @@ type ConnectOrder struct {
 
 func (x *ConnectOrder) Reset() {
 	*x = ConnectOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6519,7 +6746,7 @@ func (x *ConnectOrder) String() string {
 func (*ConnectOrder) ProtoMessage() {}
 
 func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6532,7 +6759,7 @@ func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectOrder.ProtoReflect.Descriptor instead.
 func (*ConnectOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ConnectOrder) GetId() string {
@@ -6603,7 +6830,7 @@ type PartyOrder struct {
 
 func (x *PartyOrder) Reset() {
 	*x = PartyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6615,7 +6842,7 @@ func (x *PartyOrder) String() string {
 func (*PartyOrder) ProtoMessage() {}
 
 func (x *PartyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6628,7 +6855,7 @@ func (x *PartyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartyOrder.ProtoReflect.Descriptor instead.
 func (*PartyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *PartyOrder) GetStep() PartyStep {
@@ -6736,7 +6963,7 @@ type ProxySettings struct {
 
 func (x *ProxySettings) Reset() {
 	*x = ProxySettings{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6748,7 +6975,7 @@ func (x *ProxySettings) String() string {
 func (*ProxySettings) ProtoMessage() {}
 
 func (x *ProxySettings) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6761,7 +6988,7 @@ func (x *ProxySettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxySettings.ProtoReflect.Descriptor instead.
 func (*ProxySettings) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ProxySettings) GetNetwork() string {
@@ -6945,7 +7172,7 @@ type Upstream struct {
 
 func (x *Upstream) Reset() {
 	*x = Upstream{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6957,7 +7184,7 @@ func (x *Upstream) String() string {
 func (*Upstream) ProtoMessage() {}
 
 func (x *Upstream) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6970,7 +7197,7 @@ func (x *Upstream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upstream.ProtoReflect.Descriptor instead.
 func (*Upstream) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Upstream) GetTrustedCidrs() []string {
@@ -7000,7 +7227,7 @@ type UpstreamEntry struct {
 
 func (x *UpstreamEntry) Reset() {
 	*x = UpstreamEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7012,7 +7239,7 @@ func (x *UpstreamEntry) String() string {
 func (*UpstreamEntry) ProtoMessage() {}
 
 func (x *UpstreamEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7025,7 +7252,7 @@ func (x *UpstreamEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpstreamEntry.ProtoReflect.Descriptor instead.
 func (*UpstreamEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *UpstreamEntry) GetName() string {
@@ -7062,7 +7289,7 @@ type SessionServerLimits struct {
 
 func (x *SessionServerLimits) Reset() {
 	*x = SessionServerLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7074,7 +7301,7 @@ func (x *SessionServerLimits) String() string {
 func (*SessionServerLimits) ProtoMessage() {}
 
 func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7087,7 +7314,7 @@ func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionServerLimits.ProtoReflect.Descriptor instead.
 func (*SessionServerLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{74}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *SessionServerLimits) GetRequestsPerMinute() int32 {
@@ -7126,7 +7353,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7138,7 +7365,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7151,7 +7378,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{75}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Transfer) GetAddress() string {
@@ -7200,7 +7427,7 @@ type RateLimits struct {
 
 func (x *RateLimits) Reset() {
 	*x = RateLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7212,7 +7439,7 @@ func (x *RateLimits) String() string {
 func (*RateLimits) ProtoMessage() {}
 
 func (x *RateLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7225,7 +7452,7 @@ func (x *RateLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RateLimits.ProtoReflect.Descriptor instead.
 func (*RateLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{76}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *RateLimits) GetLoginsPerSecond() int32 {
@@ -7273,7 +7500,7 @@ type Commands struct {
 
 func (x *Commands) Reset() {
 	*x = Commands{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7285,7 +7512,7 @@ func (x *Commands) String() string {
 func (*Commands) ProtoMessage() {}
 
 func (x *Commands) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7298,7 +7525,7 @@ func (x *Commands) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commands.ProtoReflect.Descriptor instead.
 func (*Commands) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Commands) GetNames() []string {
@@ -7319,7 +7546,7 @@ type ProxyProtocol struct {
 
 func (x *ProxyProtocol) Reset() {
 	*x = ProxyProtocol{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7331,7 +7558,7 @@ func (x *ProxyProtocol) String() string {
 func (*ProxyProtocol) ProtoMessage() {}
 
 func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7344,7 +7571,7 @@ func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyProtocol.ProtoReflect.Descriptor instead.
 func (*ProxyProtocol) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ProxyProtocol) GetTrustedCidrs() []string {
@@ -7367,7 +7594,7 @@ type ForcedHost struct {
 
 func (x *ForcedHost) Reset() {
 	*x = ForcedHost{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7379,7 +7606,7 @@ func (x *ForcedHost) String() string {
 func (*ForcedHost) ProtoMessage() {}
 
 func (x *ForcedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7392,7 +7619,7 @@ func (x *ForcedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForcedHost.ProtoReflect.Descriptor instead.
 func (*ForcedHost) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{79}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ForcedHost) GetHost() string {
@@ -7428,7 +7655,7 @@ type PermissionGroup struct {
 
 func (x *PermissionGroup) Reset() {
 	*x = PermissionGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7440,7 +7667,7 @@ func (x *PermissionGroup) String() string {
 func (*PermissionGroup) ProtoMessage() {}
 
 func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7453,7 +7680,7 @@ func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PermissionGroup.ProtoReflect.Descriptor instead.
 func (*PermissionGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{80}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *PermissionGroup) GetName() string {
@@ -7515,7 +7742,7 @@ type Directory struct {
 
 func (x *Directory) Reset() {
 	*x = Directory{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7527,7 +7754,7 @@ func (x *Directory) String() string {
 func (*Directory) ProtoMessage() {}
 
 func (x *Directory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7540,7 +7767,7 @@ func (x *Directory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directory.ProtoReflect.Descriptor instead.
 func (*Directory) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{81}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Directory) GetRevision() uint64 {
@@ -7606,7 +7833,7 @@ type DirectoryProxies struct {
 
 func (x *DirectoryProxies) Reset() {
 	*x = DirectoryProxies{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7618,7 +7845,7 @@ func (x *DirectoryProxies) String() string {
 func (*DirectoryProxies) ProtoMessage() {}
 
 func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7631,7 +7858,7 @@ func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryProxies.ProtoReflect.Descriptor instead.
 func (*DirectoryProxies) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{82}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *DirectoryProxies) GetGroup() string {
@@ -7693,6 +7920,10 @@ type DirectoryGroup struct {
 	// each ordinal below max_servers. A world that has no joinable server starts when a proxy names it
 	// in WaitingPlayers.server.
 	Sleeps bool `protobuf:"varint,100,opt,name=sleeps,proto3" json:"sleeps,omitempty"`
+	// True if the group's worlds are private. Only those in JoinRules.private_worlds exist, and a proxy
+	// sends only their members there. A proxy without the capability "private-worlds" gets the group with
+	// max_servers 0, and its servers without addresses.
+	PrivateWorlds bool `protobuf:"varint,140,opt,name=private_worlds,json=privateWorlds,proto3" json:"private_worlds,omitempty"`
 	// The worlds that are stopped. They do not wake, and no player waits for them.
 	StoppedOrdinals []int32 `protobuf:"varint,101,rep,packed,name=stopped_ordinals,json=stoppedOrdinals,proto3" json:"stopped_ordinals,omitempty"`
 	// How long the last start of each world took, by ordinal. A missing entry or 0 means unknown. For
@@ -7709,7 +7940,7 @@ type DirectoryGroup struct {
 
 func (x *DirectoryGroup) Reset() {
 	*x = DirectoryGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7721,7 +7952,7 @@ func (x *DirectoryGroup) String() string {
 func (*DirectoryGroup) ProtoMessage() {}
 
 func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7734,7 +7965,7 @@ func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryGroup.ProtoReflect.Descriptor instead.
 func (*DirectoryGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{83}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *DirectoryGroup) GetName() string {
@@ -7849,6 +8080,13 @@ func (x *DirectoryGroup) GetSleeps() bool {
 	return false
 }
 
+func (x *DirectoryGroup) GetPrivateWorlds() bool {
+	if x != nil {
+		return x.PrivateWorlds
+	}
+	return false
+}
+
 func (x *DirectoryGroup) GetStoppedOrdinals() []int32 {
 	if x != nil {
 		return x.StoppedOrdinals
@@ -7888,7 +8126,7 @@ type DelayedWorld struct {
 
 func (x *DelayedWorld) Reset() {
 	*x = DelayedWorld{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7900,7 +8138,7 @@ func (x *DelayedWorld) String() string {
 func (*DelayedWorld) ProtoMessage() {}
 
 func (x *DelayedWorld) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7913,7 +8151,7 @@ func (x *DelayedWorld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelayedWorld.ProtoReflect.Descriptor instead.
 func (*DelayedWorld) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{84}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *DelayedWorld) GetOrdinal() int32 {
@@ -7943,7 +8181,7 @@ type JoinPermission struct {
 
 func (x *JoinPermission) Reset() {
 	*x = JoinPermission{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7955,7 +8193,7 @@ func (x *JoinPermission) String() string {
 func (*JoinPermission) ProtoMessage() {}
 
 func (x *JoinPermission) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7968,7 +8206,7 @@ func (x *JoinPermission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinPermission.ProtoReflect.Descriptor instead.
 func (*JoinPermission) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{85}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *JoinPermission) GetNode() string {
@@ -8015,7 +8253,7 @@ type DirectoryServer struct {
 
 func (x *DirectoryServer) Reset() {
 	*x = DirectoryServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8027,7 +8265,7 @@ func (x *DirectoryServer) String() string {
 func (*DirectoryServer) ProtoMessage() {}
 
 func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8040,7 +8278,7 @@ func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryServer.ProtoReflect.Descriptor instead.
 func (*DirectoryServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{86}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *DirectoryServer) GetName() string {
@@ -8148,13 +8386,14 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\vsave_result\x18\x03 \x01(\v2#.spawnery.agent.v1alpha1.SaveResultH\x00R\n" +
 	"saveResult\x120\n" +
 	"\x03ask\x18\x04 \x01(\v2\x1c.spawnery.agent.v1alpha1.AskH\x00R\x03askB\t\n" +
-	"\amessage\"\xe1\x02\n" +
+	"\amessage\"\xad\x03\n" +
 	"\x03Ask\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12@\n" +
 	"\tadd_boost\x18\x02 \x01(\v2!.spawnery.agent.v1alpha1.AddBoostH\x00R\baddBoost\x12F\n" +
 	"\vlist_boosts\x18\x03 \x01(\v2#.spawnery.agent.v1alpha1.ListBoostsH\x00R\n" +
 	"listBoosts\x12@\n" +
-	"\tend_boost\x18\x04 \x01(\v2!.spawnery.agent.v1alpha1.EndBoostH\x00R\bendBoost\x129\n" +
+	"\tend_boost\x18\x04 \x01(\v2!.spawnery.agent.v1alpha1.EndBoostH\x00R\bendBoost\x12J\n" +
+	"\fassign_world\x18\x8c\x01 \x01(\v2$.spawnery.agent.v1alpha1.AssignWorldH\x00R\vassignWorld\x129\n" +
 	"\x06retire\x18\x05 \x01(\v2\x1f.spawnery.agent.v1alpha1.RetireH\x00R\x06retire\x12<\n" +
 	"\aconnect\x18\x06 \x01(\v2 .spawnery.agent.v1alpha1.ConnectH\x00R\aconnectB\x05\n" +
 	"\x03ask\"@\n" +
@@ -8183,13 +8422,24 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\vPartyMember\x127\n" +
 	"\x06player\x18\x01 \x01(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\x06player\x12:\n" +
 	"\averdict\x18\x02 \x01(\x0e2 .spawnery.agent.v1alpha1.VerdictR\averdict\x12\x16\n" +
-	"\x06detail\x18\x03 \x01(\tR\x06detail\"\xe3\x01\n" +
+	"\x06detail\x18\x03 \x01(\tR\x06detail\"S\n" +
+	"\vAssignWorld\x12\x14\n" +
+	"\x05group\x18\x01 \x01(\tR\x05group\x12\x14\n" +
+	"\x05title\x18\x02 \x01(\tR\x05title\x12\x18\n" +
+	"\aplayers\x18\x03 \x03(\tR\aplayers\"h\n" +
+	"\fPrivateWorld\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x05group\x18\x02 \x01(\tR\x05group\x12\x14\n" +
+	"\x05title\x18\x03 \x01(\tR\x05title\x12\x18\n" +
+	"\aplayers\x18\x04 \x03(\tR\aplayers\"\xbc\x02\n" +
 	"\x06Answer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12:\n" +
 	"\averdict\x18\x02 \x01(\x0e2 .spawnery.agent.v1alpha1.VerdictR\averdict\x12\x16\n" +
 	"\x06detail\x18\x03 \x01(\tR\x06detail\x129\n" +
 	"\x06boosts\x18\x04 \x03(\v2!.spawnery.agent.v1alpha1.OwnBoostR\x06boosts\x12:\n" +
-	"\x05party\x18x \x01(\v2$.spawnery.agent.v1alpha1.PartyResultR\x05party\"u\n" +
+	"\x05party\x18x \x01(\v2$.spawnery.agent.v1alpha1.PartyResultR\x05party\x12<\n" +
+	"\x05world\x18\x8c\x01 \x01(\v2%.spawnery.agent.v1alpha1.PrivateWorldR\x05world\x12\x19\n" +
+	"\acreated\x18\x8d\x01 \x01(\bR\acreated\"u\n" +
 	"\bOwnBoost\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\breplicas\x18\x02 \x01(\x05R\breplicas\x129\n" +
@@ -8243,7 +8493,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\bwatchers\x18\x04 \x01(\v2!.spawnery.agent.v1alpha1.WatchersH\x00R\bwatchers\x12>\n" +
 	"\anetwork\x18\x05 \x01(\v2\".spawnery.agent.v1alpha1.DirectoryH\x00R\anetwork\x129\n" +
 	"\x06answer\x18\x06 \x01(\v2\x1f.spawnery.agent.v1alpha1.AnswerH\x00R\x06answerB\a\n" +
-	"\x05order\"\x91\x02\n" +
+	"\x05order\"\xde\x02\n" +
 	"\x0eServerSettings\x12\x16\n" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12!\n" +
@@ -8251,7 +8501,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\vmax_players\x18\x04 \x01(\x05R\n" +
 	"maxPlayers\x12*\n" +
 	"\x0eplayable_slots\x18\x05 \x01(\x05H\x00R\rplayableSlots\x88\x01\x01\x124\n" +
-	"\x16enforce_playable_slots\x18\x06 \x01(\bR\x14enforcePlayableSlots\x12\x18\n" +
+	"\x16enforce_playable_slots\x18\x06 \x01(\bR\x14enforcePlayableSlots\x12K\n" +
+	"\rprivate_world\x18\x8c\x01 \x01(\v2%.spawnery.agent.v1alpha1.PrivateWorldR\fprivateWorld\x12\x18\n" +
 	"\aclosing\x18n \x01(\x03R\aclosingB\x11\n" +
 	"\x0f_playable_slots\"E\n" +
 	"\bWatchers\x129\n" +
@@ -8353,7 +8604,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\averdict\x18\x02 \x01(\x0e2 .spawnery.agent.v1alpha1.VerdictR\averdict\x12\x16\n" +
 	"\x06detail\x18\x03 \x01(\tR\x06detail\x12<\n" +
 	"\x06roster\x18\x04 \x03(\v2$.spawnery.agent.v1alpha1.RosterEntryR\x06roster\x12\x18\n" +
-	"\aaddress\x18\x05 \x01(\tR\aaddress\"\xb0\x06\n" +
+	"\aaddress\x18\x05 \x01(\tR\aaddress\"\xfc\x06\n" +
 	"\bCloudAsk\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12/\n" +
 	"\x02by\x18\x02 \x01(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\x02by\x12F\n" +
@@ -8368,7 +8619,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x0funretire_server\x18\b \x01(\v2#.spawnery.agent.v1alpha1.ServerNameH\x00R\x0eunretireServer\x12I\n" +
 	"\fmove_players\x18\t \x01(\v2$.spawnery.agent.v1alpha1.MovePlayersH\x00R\vmovePlayers\x12I\n" +
 	"\fname_players\x18\n" +
-	" \x01(\v2$.spawnery.agent.v1alpha1.NamePlayersH\x00R\vnamePlayers\x12@\n" +
+	" \x01(\v2$.spawnery.agent.v1alpha1.NamePlayersH\x00R\vnamePlayers\x12J\n" +
+	"\fassign_world\x18\x8c\x01 \x01(\v2$.spawnery.agent.v1alpha1.AssignWorldH\x00R\vassignWorld\x12@\n" +
 	"\badd_rule\x18F \x01(\v2#.spawnery.agent.v1alpha1.RuleChangeH\x00R\aaddRule\x12F\n" +
 	"\vremove_rule\x18G \x01(\v2#.spawnery.agent.v1alpha1.RuleChangeH\x00R\n" +
 	"removeRuleB\x05\n" +
@@ -8380,9 +8632,10 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x05group\x18\x03 \x01(\tR\x05group\x12\x18\n" +
 	"\aseconds\x18\x04 \x01(\x03R\aseconds\x12\x16\n" +
 	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x18\n" +
-	"\aaddress\x18\x06 \x01(\tR\aaddress\"D\n" +
+	"\aaddress\x18\x06 \x01(\tR\aaddress\"\x93\x01\n" +
 	"\tJoinRules\x127\n" +
-	"\x05rules\x18\x01 \x03(\v2!.spawnery.agent.v1alpha1.JoinRuleR\x05rules\"\x8e\x02\n" +
+	"\x05rules\x18\x01 \x03(\v2!.spawnery.agent.v1alpha1.JoinRuleR\x05rules\x12M\n" +
+	"\x0eprivate_worlds\x18\x8c\x01 \x03(\v2%.spawnery.agent.v1alpha1.PrivateWorldR\rprivateWorlds\"\x8e\x02\n" +
 	"\bJoinRule\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x129\n" +
 	"\x04type\x18\x02 \x01(\x0e2%.spawnery.agent.v1alpha1.JoinRuleTypeR\x04type\x12\x18\n" +
@@ -8411,7 +8664,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x02to\x18\x04 \x01(\tR\x02toB\x05\n" +
 	"\x03who\"\v\n" +
 	"\tEverybody\"\r\n" +
-	"\vNamePlayers\"\xa8\x03\n" +
+	"\vNamePlayers\"\x81\x04\n" +
 	"\vCloudAnswer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12:\n" +
 	"\averdict\x18\x02 \x01(\x0e2 .spawnery.agent.v1alpha1.VerdictR\averdict\x12\x16\n" +
@@ -8420,7 +8673,9 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\aby_hand\x18\x05 \x03(\tR\x06byHand\x12\x14\n" +
 	"\x05moved\x18\x06 \x01(\x05R\x05moved\x12\x16\n" +
 	"\x06stayed\x18\a \x01(\x05R\x06stayed\x12>\n" +
-	"\aplayers\x18\b \x03(\v2$.spawnery.agent.v1alpha1.RosterEntryR\aplayers\x127\n" +
+	"\aplayers\x18\b \x03(\v2$.spawnery.agent.v1alpha1.RosterEntryR\aplayers\x12<\n" +
+	"\x05world\x18\x8c\x01 \x01(\v2%.spawnery.agent.v1alpha1.PrivateWorldR\x05world\x12\x19\n" +
+	"\acreated\x18\x8d\x01 \x01(\bR\acreated\x127\n" +
 	"\x05rules\x18F \x03(\v2!.spawnery.agent.v1alpha1.JoinRuleR\x05rules\x12:\n" +
 	"\x05party\x18x \x01(\v2$.spawnery.agent.v1alpha1.PartyResultR\x05party\"\xae\x01\n" +
 	"\rConnectResult\x12\x0e\n" +
@@ -8622,7 +8877,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x10DirectoryProxies\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x18\n" +
 	"\aproxies\x18\x02 \x01(\x05R\aproxies\x12\x18\n" +
-	"\aplayers\x18\x03 \x01(\x05R\aplayers\"\xd6\x06\n" +
+	"\aplayers\x18\x03 \x01(\x05R\aplayers\"\xfe\x06\n" +
 	"\x0eDirectoryGroup\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12!\n" +
 	"\fdisplay_name\x18\x02 \x01(\tR\vdisplayName\x12P\n" +
@@ -8641,7 +8896,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\frestart_time\x18[ \x01(\v2\x1a.google.protobuf.TimestampR\vrestartTime\x12(\n" +
 	"\x10max_queue_length\x18P \x01(\x05R\x0emaxQueueLength\x12%\n" +
 	"\x0eplayable_slots\x18x \x01(\x05R\rplayableSlots\x12\x16\n" +
-	"\x06sleeps\x18d \x01(\bR\x06sleeps\x12)\n" +
+	"\x06sleeps\x18d \x01(\bR\x06sleeps\x12&\n" +
+	"\x0eprivate_worlds\x18\x8c\x01 \x01(\bR\rprivateWorlds\x12)\n" +
 	"\x10stopped_ordinals\x18e \x03(\x05R\x0fstoppedOrdinals\x12,\n" +
 	"\x12last_start_seconds\x18f \x03(\x05R\x10lastStartSeconds\x12L\n" +
 	"\x0edelayed_worlds\x18g \x03(\v2%.spawnery.agent.v1alpha1.DelayedWorldR\rdelayedWorlds\x12%\n" +
@@ -8750,12 +9006,13 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x1cROUTING_STRATEGY_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17ROUTING_STRATEGY_SPREAD\x10\x01\x12\x19\n" +
 	"\x15ROUTING_STRATEGY_FILL\x10\x02\x12\x1d\n" +
-	"\x19ROUTING_STRATEGY_ADAPTIVE\x10\x03*n\n" +
+	"\x19ROUTING_STRATEGY_ADAPTIVE\x10\x03*\x88\x01\n" +
 	"\tWakeDelay\x12\x1a\n" +
 	"\x16WAKE_DELAY_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11WAKE_DELAY_BACKUP\x10\x01\x12\x17\n" +
 	"\x13WAKE_DELAY_BACK_OFF\x10\x02\x12\x15\n" +
-	"\x11WAKE_DELAY_FAILED\x10\x03*V\n" +
+	"\x11WAKE_DELAY_FAILED\x10\x03\x12\x18\n" +
+	"\x14WAKE_DELAY_MAX_AWAKE\x10\x04*V\n" +
 	"\bJoinMode\x12\x19\n" +
 	"\x15JOIN_MODE_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12JOIN_MODE_REQUIRED\x10\x01\x12\x17\n" +
@@ -8783,7 +9040,7 @@ func file_api_agent_v1alpha1_channel_proto_rawDescGZIP() []byte {
 }
 
 var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 15)
-var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 91)
+var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 93)
 var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Verdict)(0),                  // 0: spawnery.agent.v1alpha1.Verdict
 	(GameState)(0),                // 1: spawnery.agent.v1alpha1.GameState
@@ -8813,253 +9070,261 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(*Party)(nil),                 // 25: spawnery.agent.v1alpha1.Party
 	(*PartyResult)(nil),           // 26: spawnery.agent.v1alpha1.PartyResult
 	(*PartyMember)(nil),           // 27: spawnery.agent.v1alpha1.PartyMember
-	(*Answer)(nil),                // 28: spawnery.agent.v1alpha1.Answer
-	(*OwnBoost)(nil),              // 29: spawnery.agent.v1alpha1.OwnBoost
-	(*ServerReport)(nil),          // 30: spawnery.agent.v1alpha1.ServerReport
-	(*SaveResult)(nil),            // 31: spawnery.agent.v1alpha1.SaveResult
-	(*ServerOrder)(nil),           // 32: spawnery.agent.v1alpha1.ServerOrder
-	(*ServerSettings)(nil),        // 33: spawnery.agent.v1alpha1.ServerSettings
-	(*Watchers)(nil),              // 34: spawnery.agent.v1alpha1.Watchers
-	(*SaveOrder)(nil),             // 35: spawnery.agent.v1alpha1.SaveOrder
-	(*ProxyMessage)(nil),          // 36: spawnery.agent.v1alpha1.ProxyMessage
-	(*Newcomer)(nil),              // 37: spawnery.agent.v1alpha1.Newcomer
-	(*UpstreamSwitch)(nil),        // 38: spawnery.agent.v1alpha1.UpstreamSwitch
-	(*NewcomerAnswer)(nil),        // 39: spawnery.agent.v1alpha1.NewcomerAnswer
-	(*MakeWay)(nil),               // 40: spawnery.agent.v1alpha1.MakeWay
-	(*MakeWayResult)(nil),         // 41: spawnery.agent.v1alpha1.MakeWayResult
-	(*TicketUse)(nil),             // 42: spawnery.agent.v1alpha1.TicketUse
-	(*TicketAnswer)(nil),          // 43: spawnery.agent.v1alpha1.TicketAnswer
-	(*Handover)(nil),              // 44: spawnery.agent.v1alpha1.Handover
-	(*PutHandover)(nil),           // 45: spawnery.agent.v1alpha1.PutHandover
-	(*TakeHandover)(nil),          // 46: spawnery.agent.v1alpha1.TakeHandover
-	(*HandoverAnswer)(nil),        // 47: spawnery.agent.v1alpha1.HandoverAnswer
-	(*Errand)(nil),                // 48: spawnery.agent.v1alpha1.Errand
-	(*ListPlayers)(nil),           // 49: spawnery.agent.v1alpha1.ListPlayers
-	(*FindPlayer)(nil),            // 50: spawnery.agent.v1alpha1.FindPlayer
-	(*SendPlayer)(nil),            // 51: spawnery.agent.v1alpha1.SendPlayer
-	(*TellPlayers)(nil),           // 52: spawnery.agent.v1alpha1.TellPlayers
-	(*DisconnectPlayer)(nil),      // 53: spawnery.agent.v1alpha1.DisconnectPlayer
-	(*PluginPayload)(nil),         // 54: spawnery.agent.v1alpha1.PluginPayload
-	(*ErrandResult)(nil),          // 55: spawnery.agent.v1alpha1.ErrandResult
-	(*CloudAsk)(nil),              // 56: spawnery.agent.v1alpha1.CloudAsk
-	(*RuleChange)(nil),            // 57: spawnery.agent.v1alpha1.RuleChange
-	(*JoinRules)(nil),             // 58: spawnery.agent.v1alpha1.JoinRules
-	(*JoinRule)(nil),              // 59: spawnery.agent.v1alpha1.JoinRule
-	(*ScaleGroup)(nil),            // 60: spawnery.agent.v1alpha1.ScaleGroup
-	(*GroupName)(nil),             // 61: spawnery.agent.v1alpha1.GroupName
-	(*ServerName)(nil),            // 62: spawnery.agent.v1alpha1.ServerName
-	(*MovePlayers)(nil),           // 63: spawnery.agent.v1alpha1.MovePlayers
-	(*Everybody)(nil),             // 64: spawnery.agent.v1alpha1.Everybody
-	(*NamePlayers)(nil),           // 65: spawnery.agent.v1alpha1.NamePlayers
-	(*CloudAnswer)(nil),           // 66: spawnery.agent.v1alpha1.CloudAnswer
-	(*ConnectResult)(nil),         // 67: spawnery.agent.v1alpha1.ConnectResult
-	(*PartySeats)(nil),            // 68: spawnery.agent.v1alpha1.PartySeats
-	(*ProxyReport)(nil),           // 69: spawnery.agent.v1alpha1.ProxyReport
-	(*RosterDelta)(nil),           // 70: spawnery.agent.v1alpha1.RosterDelta
-	(*ResendRoster)(nil),          // 71: spawnery.agent.v1alpha1.ResendRoster
-	(*LoginOrigins)(nil),          // 72: spawnery.agent.v1alpha1.LoginOrigins
-	(*LuckPermsStatus)(nil),       // 73: spawnery.agent.v1alpha1.LuckPermsStatus
-	(*ConfigProblem)(nil),         // 74: spawnery.agent.v1alpha1.ConfigProblem
-	(*RosterEntry)(nil),           // 75: spawnery.agent.v1alpha1.RosterEntry
-	(*QueueEntry)(nil),            // 76: spawnery.agent.v1alpha1.QueueEntry
-	(*Queues)(nil),                // 77: spawnery.agent.v1alpha1.Queues
-	(*QueueState)(nil),            // 78: spawnery.agent.v1alpha1.QueueState
-	(*QueuePlace)(nil),            // 79: spawnery.agent.v1alpha1.QueuePlace
-	(*WaitingPlayers)(nil),        // 80: spawnery.agent.v1alpha1.WaitingPlayers
-	(*MoveProgress)(nil),          // 81: spawnery.agent.v1alpha1.MoveProgress
-	(*ForwardingProblem)(nil),     // 82: spawnery.agent.v1alpha1.ForwardingProblem
-	(*ProxyOrder)(nil),            // 83: spawnery.agent.v1alpha1.ProxyOrder
-	(*ConnectOrder)(nil),          // 84: spawnery.agent.v1alpha1.ConnectOrder
-	(*PartyOrder)(nil),            // 85: spawnery.agent.v1alpha1.PartyOrder
-	(*ProxySettings)(nil),         // 86: spawnery.agent.v1alpha1.ProxySettings
-	(*Upstream)(nil),              // 87: spawnery.agent.v1alpha1.Upstream
-	(*UpstreamEntry)(nil),         // 88: spawnery.agent.v1alpha1.UpstreamEntry
-	(*SessionServerLimits)(nil),   // 89: spawnery.agent.v1alpha1.SessionServerLimits
-	(*Transfer)(nil),              // 90: spawnery.agent.v1alpha1.Transfer
-	(*RateLimits)(nil),            // 91: spawnery.agent.v1alpha1.RateLimits
-	(*Commands)(nil),              // 92: spawnery.agent.v1alpha1.Commands
-	(*ProxyProtocol)(nil),         // 93: spawnery.agent.v1alpha1.ProxyProtocol
-	(*ForcedHost)(nil),            // 94: spawnery.agent.v1alpha1.ForcedHost
-	(*PermissionGroup)(nil),       // 95: spawnery.agent.v1alpha1.PermissionGroup
-	(*Directory)(nil),             // 96: spawnery.agent.v1alpha1.Directory
-	(*DirectoryProxies)(nil),      // 97: spawnery.agent.v1alpha1.DirectoryProxies
-	(*DirectoryGroup)(nil),        // 98: spawnery.agent.v1alpha1.DirectoryGroup
-	(*DelayedWorld)(nil),          // 99: spawnery.agent.v1alpha1.DelayedWorld
-	(*JoinPermission)(nil),        // 100: spawnery.agent.v1alpha1.JoinPermission
-	(*DirectoryServer)(nil),       // 101: spawnery.agent.v1alpha1.DirectoryServer
-	nil,                           // 102: spawnery.agent.v1alpha1.Connect.LabelsEntry
-	nil,                           // 103: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	nil,                           // 104: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	nil,                           // 105: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	(*timestamppb.Timestamp)(nil), // 106: google.protobuf.Timestamp
+	(*AssignWorld)(nil),           // 28: spawnery.agent.v1alpha1.AssignWorld
+	(*PrivateWorld)(nil),          // 29: spawnery.agent.v1alpha1.PrivateWorld
+	(*Answer)(nil),                // 30: spawnery.agent.v1alpha1.Answer
+	(*OwnBoost)(nil),              // 31: spawnery.agent.v1alpha1.OwnBoost
+	(*ServerReport)(nil),          // 32: spawnery.agent.v1alpha1.ServerReport
+	(*SaveResult)(nil),            // 33: spawnery.agent.v1alpha1.SaveResult
+	(*ServerOrder)(nil),           // 34: spawnery.agent.v1alpha1.ServerOrder
+	(*ServerSettings)(nil),        // 35: spawnery.agent.v1alpha1.ServerSettings
+	(*Watchers)(nil),              // 36: spawnery.agent.v1alpha1.Watchers
+	(*SaveOrder)(nil),             // 37: spawnery.agent.v1alpha1.SaveOrder
+	(*ProxyMessage)(nil),          // 38: spawnery.agent.v1alpha1.ProxyMessage
+	(*Newcomer)(nil),              // 39: spawnery.agent.v1alpha1.Newcomer
+	(*UpstreamSwitch)(nil),        // 40: spawnery.agent.v1alpha1.UpstreamSwitch
+	(*NewcomerAnswer)(nil),        // 41: spawnery.agent.v1alpha1.NewcomerAnswer
+	(*MakeWay)(nil),               // 42: spawnery.agent.v1alpha1.MakeWay
+	(*MakeWayResult)(nil),         // 43: spawnery.agent.v1alpha1.MakeWayResult
+	(*TicketUse)(nil),             // 44: spawnery.agent.v1alpha1.TicketUse
+	(*TicketAnswer)(nil),          // 45: spawnery.agent.v1alpha1.TicketAnswer
+	(*Handover)(nil),              // 46: spawnery.agent.v1alpha1.Handover
+	(*PutHandover)(nil),           // 47: spawnery.agent.v1alpha1.PutHandover
+	(*TakeHandover)(nil),          // 48: spawnery.agent.v1alpha1.TakeHandover
+	(*HandoverAnswer)(nil),        // 49: spawnery.agent.v1alpha1.HandoverAnswer
+	(*Errand)(nil),                // 50: spawnery.agent.v1alpha1.Errand
+	(*ListPlayers)(nil),           // 51: spawnery.agent.v1alpha1.ListPlayers
+	(*FindPlayer)(nil),            // 52: spawnery.agent.v1alpha1.FindPlayer
+	(*SendPlayer)(nil),            // 53: spawnery.agent.v1alpha1.SendPlayer
+	(*TellPlayers)(nil),           // 54: spawnery.agent.v1alpha1.TellPlayers
+	(*DisconnectPlayer)(nil),      // 55: spawnery.agent.v1alpha1.DisconnectPlayer
+	(*PluginPayload)(nil),         // 56: spawnery.agent.v1alpha1.PluginPayload
+	(*ErrandResult)(nil),          // 57: spawnery.agent.v1alpha1.ErrandResult
+	(*CloudAsk)(nil),              // 58: spawnery.agent.v1alpha1.CloudAsk
+	(*RuleChange)(nil),            // 59: spawnery.agent.v1alpha1.RuleChange
+	(*JoinRules)(nil),             // 60: spawnery.agent.v1alpha1.JoinRules
+	(*JoinRule)(nil),              // 61: spawnery.agent.v1alpha1.JoinRule
+	(*ScaleGroup)(nil),            // 62: spawnery.agent.v1alpha1.ScaleGroup
+	(*GroupName)(nil),             // 63: spawnery.agent.v1alpha1.GroupName
+	(*ServerName)(nil),            // 64: spawnery.agent.v1alpha1.ServerName
+	(*MovePlayers)(nil),           // 65: spawnery.agent.v1alpha1.MovePlayers
+	(*Everybody)(nil),             // 66: spawnery.agent.v1alpha1.Everybody
+	(*NamePlayers)(nil),           // 67: spawnery.agent.v1alpha1.NamePlayers
+	(*CloudAnswer)(nil),           // 68: spawnery.agent.v1alpha1.CloudAnswer
+	(*ConnectResult)(nil),         // 69: spawnery.agent.v1alpha1.ConnectResult
+	(*PartySeats)(nil),            // 70: spawnery.agent.v1alpha1.PartySeats
+	(*ProxyReport)(nil),           // 71: spawnery.agent.v1alpha1.ProxyReport
+	(*RosterDelta)(nil),           // 72: spawnery.agent.v1alpha1.RosterDelta
+	(*ResendRoster)(nil),          // 73: spawnery.agent.v1alpha1.ResendRoster
+	(*LoginOrigins)(nil),          // 74: spawnery.agent.v1alpha1.LoginOrigins
+	(*LuckPermsStatus)(nil),       // 75: spawnery.agent.v1alpha1.LuckPermsStatus
+	(*ConfigProblem)(nil),         // 76: spawnery.agent.v1alpha1.ConfigProblem
+	(*RosterEntry)(nil),           // 77: spawnery.agent.v1alpha1.RosterEntry
+	(*QueueEntry)(nil),            // 78: spawnery.agent.v1alpha1.QueueEntry
+	(*Queues)(nil),                // 79: spawnery.agent.v1alpha1.Queues
+	(*QueueState)(nil),            // 80: spawnery.agent.v1alpha1.QueueState
+	(*QueuePlace)(nil),            // 81: spawnery.agent.v1alpha1.QueuePlace
+	(*WaitingPlayers)(nil),        // 82: spawnery.agent.v1alpha1.WaitingPlayers
+	(*MoveProgress)(nil),          // 83: spawnery.agent.v1alpha1.MoveProgress
+	(*ForwardingProblem)(nil),     // 84: spawnery.agent.v1alpha1.ForwardingProblem
+	(*ProxyOrder)(nil),            // 85: spawnery.agent.v1alpha1.ProxyOrder
+	(*ConnectOrder)(nil),          // 86: spawnery.agent.v1alpha1.ConnectOrder
+	(*PartyOrder)(nil),            // 87: spawnery.agent.v1alpha1.PartyOrder
+	(*ProxySettings)(nil),         // 88: spawnery.agent.v1alpha1.ProxySettings
+	(*Upstream)(nil),              // 89: spawnery.agent.v1alpha1.Upstream
+	(*UpstreamEntry)(nil),         // 90: spawnery.agent.v1alpha1.UpstreamEntry
+	(*SessionServerLimits)(nil),   // 91: spawnery.agent.v1alpha1.SessionServerLimits
+	(*Transfer)(nil),              // 92: spawnery.agent.v1alpha1.Transfer
+	(*RateLimits)(nil),            // 93: spawnery.agent.v1alpha1.RateLimits
+	(*Commands)(nil),              // 94: spawnery.agent.v1alpha1.Commands
+	(*ProxyProtocol)(nil),         // 95: spawnery.agent.v1alpha1.ProxyProtocol
+	(*ForcedHost)(nil),            // 96: spawnery.agent.v1alpha1.ForcedHost
+	(*PermissionGroup)(nil),       // 97: spawnery.agent.v1alpha1.PermissionGroup
+	(*Directory)(nil),             // 98: spawnery.agent.v1alpha1.Directory
+	(*DirectoryProxies)(nil),      // 99: spawnery.agent.v1alpha1.DirectoryProxies
+	(*DirectoryGroup)(nil),        // 100: spawnery.agent.v1alpha1.DirectoryGroup
+	(*DelayedWorld)(nil),          // 101: spawnery.agent.v1alpha1.DelayedWorld
+	(*JoinPermission)(nil),        // 102: spawnery.agent.v1alpha1.JoinPermission
+	(*DirectoryServer)(nil),       // 103: spawnery.agent.v1alpha1.DirectoryServer
+	nil,                           // 104: spawnery.agent.v1alpha1.Connect.LabelsEntry
+	nil,                           // 105: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	nil,                           // 106: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	nil,                           // 107: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	(*timestamppb.Timestamp)(nil), // 108: google.protobuf.Timestamp
 }
 var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	15,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	30,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
-	31,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
+	32,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
+	33,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
 	19,  // 3: spawnery.agent.v1alpha1.ServerMessage.ask:type_name -> spawnery.agent.v1alpha1.Ask
 	20,  // 4: spawnery.agent.v1alpha1.Ask.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
 	21,  // 5: spawnery.agent.v1alpha1.Ask.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
 	22,  // 6: spawnery.agent.v1alpha1.Ask.end_boost:type_name -> spawnery.agent.v1alpha1.EndBoost
-	23,  // 7: spawnery.agent.v1alpha1.Ask.retire:type_name -> spawnery.agent.v1alpha1.Retire
-	24,  // 8: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
-	17,  // 9: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
-	25,  // 10: spawnery.agent.v1alpha1.Connect.party:type_name -> spawnery.agent.v1alpha1.Party
-	102, // 11: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
-	17,  // 12: spawnery.agent.v1alpha1.Party.players:type_name -> spawnery.agent.v1alpha1.Player
-	27,  // 13: spawnery.agent.v1alpha1.PartyResult.members:type_name -> spawnery.agent.v1alpha1.PartyMember
-	17,  // 14: spawnery.agent.v1alpha1.PartyMember.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 15: spawnery.agent.v1alpha1.PartyMember.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	0,   // 16: spawnery.agent.v1alpha1.Answer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	29,  // 17: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	26,  // 18: spawnery.agent.v1alpha1.Answer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
-	106, // 19: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
-	106, // 20: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
-	1,   // 21: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
-	2,   // 22: spawnery.agent.v1alpha1.ServerReport.forwarding:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	17,  // 23: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
-	106, // 24: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
-	17,  // 25: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
-	103, // 26: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	106, // 27: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
-	3,   // 28: spawnery.agent.v1alpha1.ServerReport.reachability:type_name -> spawnery.agent.v1alpha1.Reachability
-	16,  // 29: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	33,  // 30: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
-	35,  // 31: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
-	34,  // 32: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
-	96,  // 33: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
-	28,  // 34: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
-	17,  // 35: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
-	15,  // 36: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	69,  // 37: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
-	67,  // 38: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
-	56,  // 39: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
-	37,  // 40: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
-	41,  // 41: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
-	48,  // 42: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	55,  // 43: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	42,  // 44: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
-	45,  // 45: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
-	46,  // 46: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
-	17,  // 47: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
-	4,   // 48: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	38,  // 49: spawnery.agent.v1alpha1.Newcomer.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
-	5,   // 50: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
-	44,  // 51: spawnery.agent.v1alpha1.NewcomerAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	17,  // 52: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
-	4,   // 53: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	38,  // 54: spawnery.agent.v1alpha1.MakeWay.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
-	5,   // 55: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
-	44,  // 56: spawnery.agent.v1alpha1.MakeWayResult.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	6,   // 57: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
-	44,  // 58: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	44,  // 59: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	49,  // 60: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
-	50,  // 61: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
-	51,  // 62: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
-	52,  // 63: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
-	53,  // 64: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
-	54,  // 65: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
-	17,  // 66: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	17,  // 67: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	17,  // 68: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	17,  // 69: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	17,  // 70: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 71: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	75,  // 72: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	17,  // 73: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
-	60,  // 74: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	60,  // 75: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	61,  // 76: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
-	61,  // 77: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
-	62,  // 78: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	62,  // 79: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	63,  // 80: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
-	65,  // 81: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
-	57,  // 82: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	57,  // 83: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	7,   // 84: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	59,  // 85: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	7,   // 86: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	106, // 87: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
-	17,  // 88: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	64,  // 89: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
-	25,  // 90: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
-	0,   // 91: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	29,  // 92: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	75,  // 93: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	59,  // 94: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	26,  // 95: spawnery.agent.v1alpha1.CloudAnswer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
-	0,   // 96: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	68,  // 97: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
-	106, // 98: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
-	75,  // 99: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	80,  // 100: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
-	81,  // 101: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
-	82,  // 102: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
-	106, // 103: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
-	74,  // 104: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
-	73,  // 105: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
-	72,  // 106: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
-	70,  // 107: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
-	75,  // 108: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	9,   // 109: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
-	8,   // 110: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
-	17,  // 111: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
-	76,  // 112: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
-	78,  // 113: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
-	79,  // 114: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
-	2,   // 115: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	16,  // 116: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	86,  // 117: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
-	96,  // 118: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
-	84,  // 119: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
-	66,  // 120: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
-	39,  // 121: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
-	40,  // 122: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
-	48,  // 123: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	55,  // 124: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	43,  // 125: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
-	58,  // 126: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
-	47,  // 127: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
-	71,  // 128: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
-	77,  // 129: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
-	17,  // 130: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
-	104, // 131: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	85,  // 132: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
-	10,  // 133: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
-	75,  // 134: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	11,  // 135: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	95,  // 136: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
-	94,  // 137: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
-	93,  // 138: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
-	91,  // 139: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
-	92,  // 140: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
-	90,  // 141: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
-	89,  // 142: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
-	87,  // 143: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
-	88,  // 144: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
-	101, // 145: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
-	98,  // 146: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
-	97,  // 147: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
-	100, // 148: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
-	106, // 149: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
-	106, // 150: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
-	99,  // 151: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
-	12,  // 152: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
-	13,  // 153: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	14,  // 154: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
-	105, // 155: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	106, // 156: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
-	18,  // 157: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	36,  // 158: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	32,  // 159: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	83,  // 160: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	159, // [159:161] is the sub-list for method output_type
-	157, // [157:159] is the sub-list for method input_type
-	157, // [157:157] is the sub-list for extension type_name
-	157, // [157:157] is the sub-list for extension extendee
-	0,   // [0:157] is the sub-list for field type_name
+	28,  // 7: spawnery.agent.v1alpha1.Ask.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
+	23,  // 8: spawnery.agent.v1alpha1.Ask.retire:type_name -> spawnery.agent.v1alpha1.Retire
+	24,  // 9: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
+	17,  // 10: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
+	25,  // 11: spawnery.agent.v1alpha1.Connect.party:type_name -> spawnery.agent.v1alpha1.Party
+	104, // 12: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
+	17,  // 13: spawnery.agent.v1alpha1.Party.players:type_name -> spawnery.agent.v1alpha1.Player
+	27,  // 14: spawnery.agent.v1alpha1.PartyResult.members:type_name -> spawnery.agent.v1alpha1.PartyMember
+	17,  // 15: spawnery.agent.v1alpha1.PartyMember.player:type_name -> spawnery.agent.v1alpha1.Player
+	0,   // 16: spawnery.agent.v1alpha1.PartyMember.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	0,   // 17: spawnery.agent.v1alpha1.Answer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	31,  // 18: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	26,  // 19: spawnery.agent.v1alpha1.Answer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
+	29,  // 20: spawnery.agent.v1alpha1.Answer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	108, // 21: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
+	108, // 22: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
+	1,   // 23: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
+	2,   // 24: spawnery.agent.v1alpha1.ServerReport.forwarding:type_name -> spawnery.agent.v1alpha1.ForwardingState
+	17,  // 25: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
+	108, // 26: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
+	17,  // 27: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
+	105, // 28: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	108, // 29: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
+	3,   // 30: spawnery.agent.v1alpha1.ServerReport.reachability:type_name -> spawnery.agent.v1alpha1.Reachability
+	16,  // 31: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	35,  // 32: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
+	37,  // 33: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
+	36,  // 34: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
+	98,  // 35: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
+	30,  // 36: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
+	29,  // 37: spawnery.agent.v1alpha1.ServerSettings.private_world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	17,  // 38: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
+	15,  // 39: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
+	71,  // 40: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
+	69,  // 41: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
+	58,  // 42: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
+	39,  // 43: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
+	43,  // 44: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
+	50,  // 45: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	57,  // 46: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	44,  // 47: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
+	47,  // 48: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
+	48,  // 49: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
+	17,  // 50: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 51: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	40,  // 52: spawnery.agent.v1alpha1.Newcomer.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	5,   // 53: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
+	46,  // 54: spawnery.agent.v1alpha1.NewcomerAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	17,  // 55: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 56: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	40,  // 57: spawnery.agent.v1alpha1.MakeWay.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	5,   // 58: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
+	46,  // 59: spawnery.agent.v1alpha1.MakeWayResult.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	6,   // 60: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
+	46,  // 61: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	46,  // 62: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	51,  // 63: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
+	52,  // 64: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	53,  // 65: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
+	54,  // 66: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
+	55,  // 67: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
+	56,  // 68: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
+	17,  // 69: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	17,  // 70: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	17,  // 71: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	17,  // 72: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	17,  // 73: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
+	0,   // 74: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	77,  // 75: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	17,  // 76: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
+	62,  // 77: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	62,  // 78: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	63,  // 79: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
+	63,  // 80: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
+	64,  // 81: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	64,  // 82: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	65,  // 83: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
+	67,  // 84: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
+	28,  // 85: spawnery.agent.v1alpha1.CloudAsk.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
+	59,  // 86: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	59,  // 87: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	7,   // 88: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	61,  // 89: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	29,  // 90: spawnery.agent.v1alpha1.JoinRules.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	7,   // 91: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	108, // 92: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
+	17,  // 93: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	66,  // 94: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
+	25,  // 95: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
+	0,   // 96: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	31,  // 97: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	77,  // 98: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	29,  // 99: spawnery.agent.v1alpha1.CloudAnswer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	61,  // 100: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	26,  // 101: spawnery.agent.v1alpha1.CloudAnswer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
+	0,   // 102: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	70,  // 103: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
+	108, // 104: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
+	77,  // 105: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	82,  // 106: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
+	83,  // 107: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
+	84,  // 108: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
+	108, // 109: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
+	76,  // 110: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
+	75,  // 111: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
+	74,  // 112: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
+	72,  // 113: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
+	77,  // 114: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	9,   // 115: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
+	8,   // 116: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
+	17,  // 117: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
+	78,  // 118: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
+	80,  // 119: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
+	81,  // 120: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
+	2,   // 121: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
+	16,  // 122: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	88,  // 123: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
+	98,  // 124: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
+	86,  // 125: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
+	68,  // 126: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
+	41,  // 127: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
+	42,  // 128: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
+	50,  // 129: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	57,  // 130: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	45,  // 131: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
+	60,  // 132: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
+	49,  // 133: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
+	73,  // 134: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
+	79,  // 135: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
+	17,  // 136: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
+	106, // 137: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	87,  // 138: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
+	10,  // 139: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
+	77,  // 140: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	11,  // 141: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
+	97,  // 142: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
+	96,  // 143: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
+	95,  // 144: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
+	93,  // 145: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
+	94,  // 146: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
+	92,  // 147: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
+	91,  // 148: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
+	89,  // 149: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
+	90,  // 150: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
+	103, // 151: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
+	100, // 152: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
+	99,  // 153: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
+	102, // 154: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
+	108, // 155: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
+	108, // 156: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
+	101, // 157: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
+	12,  // 158: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
+	13,  // 159: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
+	14,  // 160: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
+	107, // 161: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	108, // 162: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
+	18,  // 163: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	38,  // 164: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	34,  // 165: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	85,  // 166: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	165, // [165:167] is the sub-list for method output_type
+	163, // [163:165] is the sub-list for method input_type
+	163, // [163:163] is the sub-list for extension type_name
+	163, // [163:163] is the sub-list for extension extendee
+	0,   // [0:163] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }
@@ -9077,11 +9342,12 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*Ask_AddBoost)(nil),
 		(*Ask_ListBoosts)(nil),
 		(*Ask_EndBoost)(nil),
+		(*Ask_AssignWorld)(nil),
 		(*Ask_Retire)(nil),
 		(*Ask_Connect)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[15].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[17].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[17].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[19].OneofWrappers = []any{
 		(*ServerOrder_Welcome)(nil),
 		(*ServerOrder_Settings)(nil),
 		(*ServerOrder_Save)(nil),
@@ -9089,8 +9355,8 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ServerOrder_Network)(nil),
 		(*ServerOrder_Answer)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[18].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[21].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[20].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[23].OneofWrappers = []any{
 		(*ProxyMessage_Hello)(nil),
 		(*ProxyMessage_Report)(nil),
 		(*ProxyMessage_ConnectResult)(nil),
@@ -9103,7 +9369,7 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyMessage_PutHandover)(nil),
 		(*ProxyMessage_TakeHandover)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[33].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[35].OneofWrappers = []any{
 		(*Errand_ListPlayers)(nil),
 		(*Errand_FindPlayer)(nil),
 		(*Errand_SendPlayer)(nil),
@@ -9111,7 +9377,7 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*Errand_DisconnectPlayer)(nil),
 		(*Errand_PluginPayload)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[41].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[43].OneofWrappers = []any{
 		(*CloudAsk_ScaleGroup)(nil),
 		(*CloudAsk_StartServers)(nil),
 		(*CloudAsk_ResetGroup)(nil),
@@ -9120,16 +9386,17 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*CloudAsk_UnretireServer)(nil),
 		(*CloudAsk_MovePlayers)(nil),
 		(*CloudAsk_NamePlayers)(nil),
+		(*CloudAsk_AssignWorld)(nil),
 		(*CloudAsk_AddRule)(nil),
 		(*CloudAsk_RemoveRule)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[48].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[50].OneofWrappers = []any{
 		(*MovePlayers_Player)(nil),
 		(*MovePlayers_Server)(nil),
 		(*MovePlayers_Everybody)(nil),
 		(*MovePlayers_Party)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[68].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[70].OneofWrappers = []any{
 		(*ProxyOrder_Welcome)(nil),
 		(*ProxyOrder_Settings)(nil),
 		(*ProxyOrder_Directory)(nil),
@@ -9145,16 +9412,16 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyOrder_ResendRoster)(nil),
 		(*ProxyOrder_Queues)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[71].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[83].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[86].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[73].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[85].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[88].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_agent_v1alpha1_channel_proto_rawDesc), len(file_api_agent_v1alpha1_channel_proto_rawDesc)),
 			NumEnums:      15,
-			NumMessages:   91,
+			NumMessages:   93,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -120,6 +120,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.PermissionGroupApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PodMetadata"):
 		return &apiv1alpha1.PodMetadataApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("PrivateWorlds"):
+		return &apiv1alpha1.PrivateWorldsApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ProxyConfig"):
 		return &apiv1alpha1.ProxyConfigApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ProxyDrain"):
@@ -208,6 +210,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.VolumeMountApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Window"):
 		return &apiv1alpha1.WindowApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("WorldAssignment"):
+		return &apiv1alpha1.WorldAssignmentApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("WorldAssignmentSpec"):
+		return &apiv1alpha1.WorldAssignmentSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("WorldBackupStatus"):
 		return &apiv1alpha1.WorldBackupStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("WorldDrillStatus"):

@@ -1229,6 +1229,33 @@ spec:
                 - message: every port is given once with the same protocol
                   rule: self.all(one, self.exists_one(other, other.port == one.port
                     && other.protocol == one.protocol))
+              privateWorlds:
+                description: |-
+                  privateWorlds makes the group a pool of worlds, which WorldAssignments give to players. replicas
+                  limits their number. Without sleep, a world sleeps after 300 seconds. It applies only to a
+                  Persistent group.
+                properties:
+                  assignedBy:
+                    description: assignedBy names the ServerGroups whose plugins may
+                      assign worlds. If unset, no plugin may.
+                    items:
+                      maxLength: 40
+                      minLength: 1
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: set
+                  maxAwake:
+                    description: |-
+                      maxAwake is the number of worlds that may run at the same time. A player whose world would exceed
+                      it waits until another has stopped. Lowering it stops no world.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
+                required:
+                - maxAwake
+                type: object
               replicas:
                 description: |-
                   replicas is the number of servers. It is required for a Persistent group and not allowed for
@@ -3690,8 +3717,8 @@ spec:
                 type: integer
               worlds:
                 description: |-
-                  worlds has the state of each ordinal below spec.replicas, in order. It is unset unless spec.sleep
-                  or spec.stoppedOrdinals is set.
+                  worlds has the state of each ordinal below spec.replicas, in order. It is unset unless spec.sleep,
+                  spec.privateWorlds or spec.stoppedOrdinals is set.
                 items:
                   description: WorldStatus is the state of one ordinal of a Persistent
                     group.
@@ -3704,8 +3731,8 @@ spec:
                       type: string
                     delay:
                       description: |-
-                        delay says why a Waking world does not start yet: Backup, BackOff or Failed. It is unset if
-                        nothing delays the start. Later versions may add values.
+                        delay says why a Waking world does not start yet: Backup, BackOff, Failed or MaxAwake. It is
+                        unset if nothing delays the start. Later versions may add values.
                       maxLength: 64
                       minLength: 1
                       type: string
@@ -3716,6 +3743,12 @@ spec:
                         group has no spec.sleep.
                       format: date-time
                       type: string
+                    failures:
+                      description: failures counts the failed starts in a row of a
+                        private world, which has a back-off of its own.
+                      format: int32
+                      minimum: 1
+                      type: integer
                     lastStartSeconds:
                       description: |-
                         lastStartSeconds is how long the world's last start took, from the creation of its pod until it
@@ -3738,14 +3771,25 @@ spec:
                       minLength: 1
                       type: string
                     state:
-                      description: state is Awake, Waking, Stopping, Asleep or Stopped.
-                        Later versions may add values.
+                      description: state is Awake, Waking, Stopping, Asleep, Stopped
+                        or Unassigned. Later versions may add values.
                       maxLength: 64
                       minLength: 1
                       type: string
                     stoppedAt:
                       description: stoppedAt is set while the world has no Server.
                         The world has not run since that time.
+                      format: date-time
+                      type: string
+                    title:
+                      description: title is the title of a private world. It is unset
+                        while the world has no valid WorldAssignment.
+                      maxLength: 40
+                      minLength: 1
+                      type: string
+                    waitingSince:
+                      description: waitingSince is set while the delay is MaxAwake.
+                        The world that has waited longest starts next.
                       format: date-time
                       type: string
                   required:

@@ -457,6 +457,7 @@ spec:
           conditions describe the state of the group. The types are Accepted, Available, Progressing,
           StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
           ScalingLimited needs spec.scaling, and RoutesAllowed needs spec.routing.allowedGroups.
+          EntriesReady needs spec.upstream.entries.
           Reconciling and Stalled are present only while they are True.
         displayName: Conditions
         path: conditions
@@ -799,6 +800,14 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
+          privateWorlds makes the group a pool of worlds, which WorldAssignments give to players. replicas
+          limits their number. Without sleep, a world sleeps after 300 seconds. It applies only to a
+          Persistent group.
+        displayName: Private worlds (Persistent)
+        path: privateWorlds
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
           replicas is the number of servers. It is required for a Persistent group and not allowed for
           an Ephemeral group. Lowering it drains and deletes the servers with the highest ordinals,
           even if they have players. Their claims are kept.
@@ -1049,8 +1058,8 @@ spec:
         displayName: Up-to-date servers
         path: updatedReplicas
       - description: |-
-          worlds has the state of each ordinal below spec.replicas, in order. It is unset unless spec.sleep
-          or spec.stoppedOrdinals is set.
+          worlds has the state of each ordinal below spec.replicas, in order. It is unset unless spec.sleep,
+          spec.privateWorlds or spec.stoppedOrdinals is set.
         displayName: Worlds
         path: worlds
       version: v1alpha1
@@ -1228,6 +1237,36 @@ spec:
           before the first registration and is never cleared.
         displayName: Was registered
         path: wasRegistered
+      version: v1alpha1
+    - description: |-
+        WorldAssignment gives one world of a ServerGroup to a player or a party. Its name is that of the
+        world, such as islands-17, so an ordinal has at most one. It has no status. The group's condition
+        AssignmentsEnforced reports its problems. Deleting it stops the world and keeps its claim.
+      displayName: World assignment
+      kind: WorldAssignment
+      name: worldassignments.spawnery.cloud
+      resources:
+      - kind: ServerGroup
+        name: ""
+        version: v1alpha1
+      specDescriptors:
+      - description: groupRef names a ServerGroup that has spec.privateWorlds.
+        displayName: Group
+        path: groupRef
+      - description: ordinal is the number of the world. It must be below the group's
+          replicas.
+        displayName: Ordinal
+        path: ordinal
+      - description: |-
+          players lists who may join the world, by UUID or by name. Prefer UUIDs, because a name can pass to
+          another player. A player who is removed stays in the world until they leave it.
+        displayName: Players
+        path: players
+      - description: |-
+          title identifies the world within its group, on its claim and in its backups. Players and plugins
+          reach the world as GROUP/TITLE. It is immutable.
+        displayName: Title
+        path: title
       version: v1alpha1
   description: |
     ## About Minecraft networks

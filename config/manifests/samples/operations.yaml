@@ -54,3 +54,15 @@ spec:
     name: modded-forwarding
 status:
   players: 7
+---
+apiVersion: spawnery.cloud/v1alpha1
+kind: WorldAssignment
+metadata:
+  name: islands-17
+  namespace: minecraft
+spec:
+  groupRef:
+    name: islands
+  ordinal: 17
+  title: ada-and-ben
+  players: [Ada, Ben]

@@ -274,3 +274,12 @@ rules:
   - get
   - list
   - watch
+- apiGroups:
+  - spawnery.cloud
+  resources:
+  - worldassignments
+  verbs:
+  - create
+  - get
+  - list
+  - watch

@@ -80,6 +80,7 @@ type Tracker struct {
 	door        Door
 	doorMessage string
 	labels      map[string]string
+	members     Members
 	sample      Sample
 	countState  countState
 	online      playerSet
@@ -304,6 +305,8 @@ func (t *Tracker) checkLimits(now time.Time, request seatrequest.Request) *seatr
 	switch {
 	case request.Server != t.server:
 		return &seatrequest.Refusal{Reason: seatrequest.WrongServer, Message: fmt.Sprintf("this is %s, not %s", t.server, request.Server)}
+	case t.members != nil && !t.members.HasMember(request.Player.UUID.String(), request.Player.Name):
+		return &seatrequest.Refusal{Reason: seatrequest.NotMember, Message: "the world is private, and the player is not a member"}
 	case t.countState != countKnown || now.Sub(t.sample.At) > StaleAfter:
 		return &seatrequest.Refusal{Reason: seatrequest.UnknownCounts, Message: "the game's player count is unknown"}
 	case t.isCounted(request.Player):

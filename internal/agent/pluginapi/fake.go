@@ -41,6 +41,7 @@ type FakeAgent struct {
 	changed            chan struct{}
 	boosts             []Boost
 	published          Published
+	worlds             fakeWorlds
 	// online holds the players that a plugin has reported.
 	online []Player
 	// boostResponses holds the response to each boost request, by request ID.
@@ -52,7 +53,8 @@ type FakeAgent struct {
 func NewFakeAgent(server, group string, slots, playableSlots int, clk clock.PassiveClock, onChange func(Self)) *FakeAgent {
 	fake := &FakeAgent{
 		onChange: onChange, clock: clk, boostResponses: map[string]*agentv1alpha1.Answer{}, groupPlayableSlots: playableSlots, changed: make(chan struct{}),
-		self: Self{Server: server, Group: group, DisplayName: group, State: Ready, Players: new(int), Slots: slots},
+		worlds: fakeWorlds{},
+		self:   Self{Server: server, Group: group, DisplayName: group, State: Ready, Players: new(int), Slots: slots},
 	}
 	fake.applyOverrides()
 	return fake
@@ -143,6 +145,8 @@ func (f *FakeAgent) Ask(_ context.Context, request *agentv1alpha1.Ask) (*agentv1
 			f.boostResponses[response.GetId()] = response
 		}
 		return f.boostResponses[response.GetId()], nil
+	case *agentv1alpha1.Ask_AssignWorld:
+		f.worlds.assign(response, request.AssignWorld)
 	case *agentv1alpha1.Ask_EndBoost:
 		index := slices.IndexFunc(f.boosts, func(boost Boost) bool { return boost.Name == request.EndBoost.GetName() })
 		if index < 0 {
@@ -173,6 +177,9 @@ func (f *FakeAgent) connect(response *agentv1alpha1.Answer, request *agentv1alph
 	if len(f.online) > 0 && !slices.ContainsFunc(f.online, func(player Player) bool { return matchesPlayer(player, request.GetPlayer()) }) {
 		response.Verdict = agentv1alpha1.Verdict_VERDICT_NOT_FOUND
 		response.Detail = fmt.Sprintf("the player is not on %s: PUT %s listed %d other players", f.self.Server, PlayersPath, len(f.online))
+		return
+	}
+	if f.worlds[to] != nil {
 		return
 	}
 	switch to {

@@ -164,6 +164,7 @@ func TestOpenAPIMatchesStatuses(t *testing.T) {
 
 		"PUT " + PlayableSlotsPath: `{"playableSlots": 1}`, "PUT " + JoinsPath: `{"joins": "Open"}`, "PUT " + PlayersPath: `{"players": []}`,
 		"POST " + BoostsPath: `{"replicas": 1}`, "POST " + ConnectPath: `{"player": "Ada", "to": "arena"}`, "PUT " + AwakePath: `{"for": "1h"}`,
+		"POST " + WorldsPath: `{"group": "isle", "title": "ada", "players": ["Ada"]}`,
 	}
 	paths := readDocument(t).Paths
 	for _, route := range routes() {

@@ -39,6 +39,7 @@ const (
 	NetworkEventsPath = "/v1/network/events"
 	BoostsPath        = "/v1/boosts"
 	BoostPath         = "/v1/boosts/{name}"
+	WorldsPath        = "/v1/worlds"
 	RetirePath        = "/v1/retire"
 	ConnectPath       = "/v1/connect"
 )
@@ -75,6 +76,8 @@ type Self struct {
 	Group  string `json:"group"`
 	// DisplayName is the group's name as shown to players.
 	DisplayName string `json:"displayName"`
+	// Title is the title of a private world. It is unset on other servers.
+	Title string `json:"title,omitempty"`
 	// Ordinal is the server's number in a persistent group. It is unset in an ephemeral group.
 	Ordinal *int32      `json:"ordinal,omitempty"`
 	State   ServerState `json:"state"`
@@ -196,6 +199,7 @@ func routes() []route {
 		{http.MethodPost, BoostsPath, serveAddBoost},
 		{http.MethodGet, BoostsPath, serveBoosts},
 		{http.MethodDelete, BoostPath, serveEndBoost},
+		{http.MethodPost, WorldsPath, serveAssignWorld},
 		{http.MethodPost, RetirePath, serveRetire},
 		{http.MethodPost, ConnectPath, serveConnect},
 	}

@@ -28,6 +28,9 @@ const (
 )
 
 func (o *NetworkView) offlineWorlds(group *agentv1alpha1.DirectoryGroup) []OfflineWorld {
+	if group.GetPrivateWorlds() {
+		return nil
+	}
 	var worlds []OfflineWorld
 	for ordinal := range group.GetMaxServers() {
 		state := Asleep

@@ -35,6 +35,8 @@ type World struct {
 	// Ordinal is unset for a claim that no ordinal uses. Claim then identifies the world.
 	Ordinal *int32 `json:"ordinal,omitempty"`
 	Claim   string `json:"claim,omitempty"`
+	// Title tells a private world from the earlier ones of its ordinal.
+	Title string `json:"title,omitempty"`
 }
 
 // Spec describes one backup, restore or drill.

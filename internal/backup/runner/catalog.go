@@ -23,6 +23,7 @@ const (
 	receiptPrefix = "receipt:"
 	copyKey       = "copy"
 	claimUIDKey   = "claim-uid"
+	titleKey      = "title"
 	// imageChangeTag marks a copy that was made before another image started on the world.
 	imageChangeTag = "before-image-change"
 	// keepsKey on a receipt names a copy that stays until the owner removes it. It may repeat.
@@ -121,6 +122,7 @@ func tagsOf(spec job.Spec, copyID string) string {
 	if spec.World.Ordinal != nil {
 		add("ordinal", strconv.Itoa(int(*spec.World.Ordinal)))
 	}
+	add(titleKey, spec.World.Title)
 	add("claim", spec.World.Claim)
 	add(claimUIDKey, spec.ClaimUID)
 	add("backup", spec.Name)

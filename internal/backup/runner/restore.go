@@ -104,14 +104,25 @@ func (r *run) choose(all catalog) (snapshot, error) {
 		if len(matches) != 1 {
 			return snapshot{}, fail(job.SnapshotNotFound, "The ID %s matches %d snapshots of worlds. Correct source.snapshotID. %s", id, len(matches), all.overview())
 		}
+		if wanted, found := r.Spec.World.Title, matches[0].tag(titleKey); wanted != "" && found != "" && found != wanted {
+			return snapshot{}, fail(job.SnapshotNotFound, "The snapshot %s holds a private world with another title. Correct source.snapshotID or source.title.", matches[0])
+		}
 		if matches[0].isOwn() && matches[0].receipt == nil {
 			r.warn("The snapshot is not the result of a successful backup, and may be inconsistent.")
 		}
 		return matches[0], nil
 	}
+	return r.chooseNewest(all)
+}
+
+// chooseNewest selects the newest good copy of the world.
+func (r *run) chooseNewest(all catalog) (snapshot, error) {
 	host, before := hostOf(r.Spec.World), r.Spec.Before
 	// Kubernetes stores times in whole seconds, and before may be the time that a Backup shows.
 	matches := all.good(host).filter(func(s snapshot) bool { return before.IsZero() || !s.Time.Truncate(time.Second).After(before) })
+	if title := r.Spec.World.Title; title != "" {
+		matches, host = matches.filter(func(s snapshot) bool { return s.tag(titleKey) == title }), host+" with this title"
+	}
 	if len(matches) == 0 {
 		if !before.IsZero() {
 			host += " from " + before.UTC().Format(time.RFC3339) + " or earlier"

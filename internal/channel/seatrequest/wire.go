@@ -93,6 +93,8 @@ const (
 	DoorClosed Reason = "DoorClosed"
 	// LabelsDiffer means that the server lacks a label of the request.
 	LabelsDiffer Reason = "LabelsDiffer"
+	// NotMember means that the world is private, and the player is not one of its members.
+	NotMember Reason = "NotMember"
 	// NotReady means that the game does not accept players.
 	NotReady Reason = "NotReady"
 	// WrongServer means that the agent belongs to a different Server.

@@ -24,9 +24,9 @@ import (
 // backupOptions holds the flags of the backup command.
 type backupOptions struct {
 	follower
-	repository repositoryFlags
-	ordinal    ordinalFlag
-	claim      string
+	repository   repositoryFlags
+	ordinal      ordinalFlag
+	claim, title string
 }
 
 // NewCommand returns the backup command.
@@ -48,6 +48,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args) },
 	}
 	cmd.Flags().Var(&o.ordinal, "ordinal", "back up only this ordinal of GROUP, which may be stopped")
+	cmd.Flags().StringVar(&o.title, "title", "", "back up only the private world of GROUP that has this title")
 	cmd.Flags().StringVar(&o.claim, "claim", "", "back up the world on this claim, such as an orphan, instead of GROUP or SERVER")
 	o.repository.addTo(cmd)
 	o.AddFlags(cmd)
@@ -58,7 +59,7 @@ func (o *backupOptions) checkArguments(cmd *cobra.Command, args []string) error 
 	if o.claim == "" {
 		return cluster.Arguments("GROUP or SERVER")(cmd, args)
 	}
-	if len(args) > 0 || o.ordinal.value != nil {
+	if len(args) > 0 || o.ordinal.value != nil || o.title != "" {
 		return errors.New("--claim selects the world; leave out GROUP, SERVER and --ordinal")
 	}
 	return nil
@@ -103,7 +104,14 @@ func (o *backupOptions) plan(ctx context.Context, args []string) ([]v1alpha1.Bac
 	if spec.Repository, err = o.repository.resolve(name, group); err != nil {
 		return nil, err
 	}
-	return eachWorld(spec, group)
+	if o.title == "" {
+		return eachWorld(spec, group)
+	}
+	if spec.Ordinal != nil {
+		return nil, errors.New("--title selects the world; name its group, and leave out --ordinal")
+	}
+	spec.Ordinal, err = ordinalOfTitle(name, group, o.title)
+	return []v1alpha1.BackupSpec{spec}, err
 }
 
 // eachWorld returns a spec that selects a world, or else a copy of it for each ordinal below replicas.
@@ -114,10 +122,14 @@ func eachWorld(spec v1alpha1.BackupSpec, group *v1alpha1.ServerGroup) ([]v1alpha
 	if group == nil || ptr.Deref(group.Spec.Replicas, 0) == 0 {
 		return nil, fmt.Errorf("%s has no replicas; select a stopped world with --ordinal", spec.GroupRef.Name)
 	}
-	specs := make([]v1alpha1.BackupSpec, *group.Spec.Replicas)
-	for ordinal := range *group.Spec.Replicas {
-		specs[ordinal] = spec
-		specs[ordinal].Ordinal = &ordinal
+	var specs []v1alpha1.BackupSpec
+	for _, world := range cluster.WorldsOf(group) {
+		if spec.Ordinal = &world.Ordinal; !group.HasPrivateWorlds() || hasRun(world) {
+			specs = append(specs, spec)
+		}
+	}
+	if len(specs) == 0 {
+		return nil, fmt.Errorf("no world of %s has been visited; select a world without an assignment with --ordinal", group.Name)
 	}
 	return specs, nil
 }

@@ -29,7 +29,7 @@ type restoreOptions struct {
 	repository repositoryFlags
 
 	ordinal                      ordinalFlag
-	snapshot, before             string
+	snapshot, before, title      string
 	sourceNamespace, sourceGroup string
 	claim, size, storageClass    string
 }
@@ -54,6 +54,7 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.Var(&o.ordinal, "ordinal", "restore the newest snapshot of this ordinal of GROUP; with --snapshot, the ordinal that will use the claim")
+	flags.StringVar(&o.title, "title", "", "restore the private world of GROUP that has this title; the default is the title that the ordinal has now")
 	flags.StringVar(&o.snapshot, "snapshot", "", "restore the snapshot with this ID for GROUP")
 	flags.StringVar(&o.before, "before", "", `ignore snapshots after this local time, such as "2026-10-09 17:00", or younger than an age, such as 3h or 2d`)
 	flags.StringVar(&o.sourceNamespace, "source-namespace", "", "the namespace in which the snapshot was made; the default is the current one")
@@ -68,6 +69,9 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 
 func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection, name string) error {
 	ctx := cmd.Context()
+	if err := o.findTitle(ctx, connection, name); err != nil {
+		return err
+	}
 	spec, err := o.parse(time.Now())
 	if err != nil {
 		return err
@@ -91,6 +95,21 @@ func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection,
 		return err
 	}
 	return o.report(ctx, restore)
+}
+
+// findTitle sets the ordinal from --title, unless --ordinal is set.
+func (o *restoreOptions) findTitle(ctx context.Context, connection *cluster.Connection, name string) error {
+	if o.title == "" || o.ordinal.value != nil {
+		return nil
+	}
+	if err := o.connect(connection); err != nil {
+		return err
+	}
+	group, err := readGroup(ctx, o.Client, name)
+	if err == nil {
+		o.ordinal.value, err = ordinalOfTitle(name, group, o.title)
+	}
+	return err
 }
 
 var (
@@ -172,6 +191,7 @@ func (o *restoreOptions) resolve(ctx context.Context, name string, spec *v1alpha
 	if err != nil {
 		return err
 	}
+	spec.Source.Title = cmp.Or(o.title, titleOfOrdinal(group, o.ordinal.value))
 	if o.repository.secret != "" || spec.Repository.SecretRef.Name == "" {
 		if spec.Repository, err = o.repository.resolve(spec.GroupRef.Name, group); err != nil {
 			return err

@@ -21,7 +21,7 @@ type World struct {
 	Ordinal int32
 }
 
-// WorldsOf returns the worlds below a group's spec.replicas. An Ephemeral group has none.
+// WorldsOf returns the worlds below a group's spec.replicas, except unassigned ones. An Ephemeral group has none.
 func WorldsOf(group *v1alpha1.ServerGroup) []World {
 	if group.IsEphemeral() {
 		return nil
@@ -30,8 +30,21 @@ func WorldsOf(group *v1alpha1.ServerGroup) []World {
 	for i := range worlds {
 		worlds[i] = World{group, int32(i)}
 	}
-	return worlds
+	return slices.DeleteFunc(worlds, World.IsUnassigned)
 }
+
+// WorldTitled returns the private world of a group that has a title.
+func WorldTitled(group *v1alpha1.ServerGroup, title string) (World, error) {
+	for _, world := range WorldsOf(group) {
+		if world.Status().Title == title {
+			return world, nil
+		}
+	}
+	return World{}, fmt.Errorf("%s has no world with the title %q; kubectl get worldassignments lists the titles", group.Name, title)
+}
+
+// IsUnassigned reports whether the world is private and has no valid WorldAssignment.
+func (w World) IsUnassigned() bool { return w.Group.HasPrivateWorlds() && w.Status().Title == "" }
 
 // Name returns the name that the world's Server has while it runs.
 func (w World) Name() string { return podspec.PersistentServerName(w.Group.Name, w.Ordinal) }
@@ -74,6 +87,8 @@ func (e *NoServerError) Error() string {
 	switch name := e.World.Name(); {
 	case e.World.IsStopped():
 		return fmt.Sprintf("%s is stopped, so it has no server; to start it: kubectl spawnery start %[1]s", name)
+	case e.World.IsUnassigned():
+		return fmt.Sprintf("%s has no valid WorldAssignment, so it has no server; kubectl spawnery why %s shows the invalid ones", name, e.World.Group.Name)
 	case e.World.Status().State == v1alpha1.WorldAsleep:
 		return fmt.Sprintf("%s is asleep, so it has no server; to wake it: kubectl spawnery wake %[1]s", name)
 	default:

@@ -24,7 +24,7 @@ const (
 )
 
 // laterKinds are the kinds that a manager of version 0.2.0 or older does not need.
-var laterKinds = sets.New("Backup", "Restore", "JoinRule", "ExternalServer")
+var laterKinds = sets.New("Backup", "Restore", "JoinRule", "ExternalServer", "WorldAssignment")
 
 func knownCRDs() ([]*apiextensionsv1.CustomResourceDefinition, error) {
 	files, err := fs.Glob(crd.Bases, "bases/*.yaml")

@@ -62,7 +62,7 @@ var warnings = []string{
 	v1alpha1.ConditionCountsAgree, v1alpha1.ConditionDrainProgressing, v1alpha1.ConditionForwardingSecretCurrent, v1alpha1.ConditionConfigMapsCurrent,
 	v1alpha1.ConditionEntriesReady,
 	v1alpha1.ConditionLuckPermsConnected, v1alpha1.ConditionTicketKeyEnforced, v1alpha1.ConditionSleepReady, v1alpha1.ConditionBoostsScheduled, v1alpha1.ConditionFieldsIgnored,
-	v1alpha1.ConditionBackedUp, v1alpha1.ConditionRestorable, v1alpha1.ConditionRestartScheduled,
+	v1alpha1.ConditionBackedUp, v1alpha1.ConditionRestorable, v1alpha1.ConditionRestartScheduled, v1alpha1.ConditionAssignmentsEnforced,
 }
 
 // kindOrder puts causes before their effects.

@@ -25,7 +25,7 @@ func worldsOf(group *v1alpha1.ServerGroup) []World {
 	for i, status := range group.Status.Worlds {
 		worlds[i] = World{podspec.PersistentServerName(group.Name, ptr.Deref(status.Ordinal, 0)), status}
 	}
-	return worlds
+	return slices.DeleteFunc(worlds, func(world World) bool { return world.State == v1alpha1.WorldUnassigned })
 }
 
 // IsAtRest reports whether the world has no Server and needs none, and has not failed.
@@ -34,9 +34,10 @@ func (w *World) IsAtRest() bool {
 }
 
 var delays = map[v1alpha1.WakeDelay]string{
-	v1alpha1.WakeAfterBackup:  "waits for a backup",
-	v1alpha1.WakeAfterBackOff: "waits after a failed start",
-	v1alpha1.WakeFailed:       "cannot start",
+	v1alpha1.WakeAfterBackup:     "waits for a backup",
+	v1alpha1.WakeAfterBackOff:    "waits after a failed start",
+	v1alpha1.WakeAfterOtherWorld: "waits until another world has stopped",
+	v1alpha1.WakeFailed:          "cannot start",
 }
 
 // Describe returns the state of a world without a Server in a few words.
@@ -45,7 +46,7 @@ func (w *World) Describe() string {
 	if w.IsAtRest() && w.StoppedAt != nil {
 		since = "has not run since " + model.FormatTime(w.StoppedAt.Time)
 	}
-	return phrases(string(w.State), delays[w.Delay], when(w.FailedAt != nil && w.Delay == "", "its last server failed"), since)
+	return phrases(string(w.State), when(w.Title != "", "title "+w.Title), delays[w.Delay], when(w.FailedAt != nil && w.Delay == "", "its last server failed"), since)
 }
 
 // WorldsWithoutServer returns the worlds that Servers does not list.

@@ -61,7 +61,7 @@ func collect(ctx context.Context, c *cluster.Client, o *options) (*collection, e
 		pods, namespaces = append(pods, manager.Pods.Items...), append(namespaces, manager.Namespace)
 	}
 	for _, namespace := range facts.Namespaces {
-		for _, kind := range []string{"Network", "ProxyGroup", "ServerGroup", "Server", "ExternalServer", "ScaleBoost", "JoinRule", "Backup", "Restore"} {
+		for _, kind := range []string{"Network", "ProxyGroup", "ServerGroup", "Server", "ExternalServer", "ScaleBoost", "JoinRule", "WorldAssignment", "Backup", "Restore"} {
 			all.read(ctx, namespace.Name, v1alpha1.GroupVersion.WithKind(kind))
 		}
 		for _, kind := range []string{"Pod", "PersistentVolumeClaim", "Service"} {

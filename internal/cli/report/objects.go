@@ -30,7 +30,7 @@ var (
 		spec.type spec.forwarding spec.mode spec.podHash spec.retireReason spec.networkPolicy status.podName status.podUID kept.reason kept.servers
 		scaling.consolidation scaling.reason routing.allowedGroups update.strategy update.transfer joinPermission.node joinPermission.mode
 		schedules.name schedules.schedule schedules.timeZone boostSchedules.name boostSchedules.boostName
-		awake.schedule awake.timeZone deferUpdate.until worlds.state worlds.reason worlds.delay
+		awake.schedule awake.timeZone deferUpdate.until privateWorlds.assignedBy worlds.state worlds.reason worlds.delay
 		storage.size storage.storageClassName storage.accessModes existingClaims.name user.policy
 		backup.schedule backup.timeZone scheduledRestart.schedule scheduledRestart.timeZone repository.claimName
 		spec.claimName spec.size status.claimName status.snapshotID source.snapshotID source.group source.namespace
@@ -148,7 +148,7 @@ func (s *scrubber) redactObject(object map[string]any) {
 func hasPrivateNote(reason string) bool {
 	return slices.Contains([]string{
 		v1alpha1.EventBoostAdded, v1alpha1.EventBoostEnded, v1alpha1.EventPlayerSent, v1alpha1.EventAskRefused,
-		v1alpha1.EventJoinRuleAdded, v1alpha1.EventJoinRuleRemoved,
+		v1alpha1.EventJoinRuleAdded, v1alpha1.EventJoinRuleRemoved, v1alpha1.EventWorldAssigned,
 		"FailedPreStopHook", "FailedPostStartHook", "Unhealthy", "ProbeWarning",
 	}, reason)
 }

@@ -84,7 +84,7 @@ func ignoreAbsent(err error) error {
 // listNetworks returns Spawnery's objects and the pods of servers and proxies.
 func listNetworks(ctx context.Context, c client.Reader, namespaces []string) ([]object, error) {
 	var objects []object
-	for _, kind := range []string{"ServerGroup", "ProxyGroup", "Server", "ExternalServer", "ScaleBoost", "JoinRule", "Backup", "Restore", "Network"} {
+	for _, kind := range []string{"ServerGroup", "ProxyGroup", "Server", "ExternalServer", "ScaleBoost", "JoinRule", "WorldAssignment", "Backup", "Restore", "Network"} {
 		found, err := list(ctx, c, namespaces, v1alpha1.GroupVersion.WithKind(kind))
 		if err != nil {
 			return nil, err

@@ -79,7 +79,7 @@ func (r *removal) removeNetworks(ctx context.Context, s *survey, approved []obje
 		return err
 	}
 	// The proxies get their list of servers from the Network, so it outlives them.
-	if err := r.removeAll(ctx, ofKind(approved, "ScaleBoost", "JoinRule", "Network")); err != nil {
+	if err := r.removeAll(ctx, ofKind(approved, "ScaleBoost", "JoinRule", "WorldAssignment", "Network")); err != nil {
 		return err
 	}
 	return r.waitUntilGone(ctx, where(approved, func(o object) bool { return !isWorkload(o) }))

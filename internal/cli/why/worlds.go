@@ -32,9 +32,10 @@ var awakeCauses = map[v1alpha1.AwakeReason]string{
 }
 
 var delayCauses = map[v1alpha1.WakeDelay]string{
-	v1alpha1.WakeAfterBackup:  "a backup must end first",
-	v1alpha1.WakeAfterBackOff: "a start has failed, and the group waits before the next attempt",
-	v1alpha1.WakeFailed:       "no server can start until the cause is fixed",
+	v1alpha1.WakeAfterBackup:     "a backup must end first",
+	v1alpha1.WakeAfterBackOff:    "a start has failed, and the group waits before the next attempt",
+	v1alpha1.WakeAfterOtherWorld: "as many worlds run as spec.privateWorlds.maxAwake allows",
+	v1alpha1.WakeFailed:          "no server can start until the cause is fixed",
 }
 
 // describeWorld returns a world's state with its cause, to follow the word "is" or "are".
@@ -65,7 +66,7 @@ func describeWorld(world cluster.World) string {
 
 // explainWorlds names the worlds of a group, with one sentence for each state and cause.
 func (g groupExplainer) explainWorlds() {
-	if after := g.object.Spec.Sleep.AfterSeconds; after > 0 {
+	if after := g.object.SleepSeconds(); after > 0 {
 		g.reason("A world sleeps after %d s without players (spec.sleep.afterSeconds), and then needs no server.", after)
 	}
 	var states []string
@@ -139,6 +140,8 @@ func (e *explainer) worldNamed(name string) (cluster.World, bool) {
 func (e *explainer) explainAbsentWorld() {
 	world, found := e.worldNamed(e.Name)
 	if !found {
+		e.Summary = "no server"
+		e.reason("The world has no valid WorldAssignment. Its group's condition AssignmentsEnforced names the invalid ones.")
 		return
 	}
 	g := groupExplainer{e, world.Group, e.serverGroup(world.Group.Name)}
@@ -195,7 +198,7 @@ func (e *explainer) suggestForWorld(world cluster.World) {
 	case status.Reason == v1alpha1.AwakeProxiesOutdated, status.Reason == v1alpha1.AwakeInvalidSchedule:
 		e.suggest("Its group says what must change before it can sleep.", "spawnery why servergroup/"+world.Group.Name)
 	case status.Reason != "":
-		e.suggest(fmt.Sprintf("It sleeps after %d s without players. You can keep it awake.", world.Group.Spec.Sleep.AfterSeconds), "spawnery wake "+name)
+		e.suggest(fmt.Sprintf("It sleeps after %d s without players. You can keep it awake.", world.Group.SleepSeconds()), "spawnery wake "+name)
 	}
 }
 

@@ -39,6 +39,8 @@ func (r Request) Check(s Selection) error {
 		return checkExists(s.Worlds()[0])
 	case one && s.Worlds()[0].IsStopped():
 		return fmt.Errorf("%s is stopped, and nothing wakes a stopped world; to start it: kubectl spawnery start %[1]s", s.Name())
+	case one && s.Worlds()[0].IsUnassigned():
+		return &cluster.NoServerError{World: s.Worlds()[0]}
 	case !s.Group.Sleeps():
 		return fmt.Errorf("%s has no spec.sleep, so its worlds run all the time; if you have set it, check the CRDs with kubectl spawnery doctor", name)
 	case len(s.Wakeable()) == 0:

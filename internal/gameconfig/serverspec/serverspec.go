@@ -141,6 +141,8 @@ type Spec struct {
 	Group string `json:"group"`
 	// Ordinal is the server's number in a Persistent group. It is nil in an Ephemeral group.
 	Ordinal *int32 `json:"ordinal,omitempty"`
+	// Title is the title of a private world. The agent then admits only that world's members.
+	Title string `json:"title,omitempty"`
 	// Flavor selects the files that the prepare container writes.
 	Flavor Flavor `json:"flavor"`
 	// DataDir is the mount path of the data volume in the game, prepare and agent containers.

@@ -239,6 +239,9 @@ func (idx *index) classifyOrdinal(ordinal Ordinal, claim string) (State, string)
 		return InService, "Server " + idx.serverNames[ordinal]
 	case ordinal.Ordinal >= replicas(group):
 		return Orphaned, fmt.Sprintf("ServerGroup %s has replicas %d", ordinal.Group, replicas(group))
+	case staysWithoutServer(group, ordinal.Ordinal) && WorldStatus(group, ordinal.Ordinal).State == v1alpha1.WorldUnassigned:
+		// The assignment may only be waiting to be restored.
+		return InService, podspec.PersistentServerName(ordinal.Group, ordinal.Ordinal) + " has no valid WorldAssignment, and the claim keeps its ordinal from other players"
 	case staysWithoutServer(group, ordinal.Ordinal):
 		return InService, podspec.PersistentServerName(ordinal.Group, ordinal.Ordinal) + " sleeps or is stopped"
 	}

@@ -19,8 +19,8 @@ func MayRest(group *v1alpha1.ServerGroup, ordinal int32) bool {
 // Rests reports whether an ordinal is meant to have no Server now.
 func Rests(group *v1alpha1.ServerGroup, ordinal int32) bool {
 	state := WorldStatus(group, ordinal).State
-	return MayRest(group, ordinal) &&
-		(state == v1alpha1.WorldAsleep || state == v1alpha1.WorldStopping || slices.Contains(group.Spec.StoppedOrdinals, ordinal))
+	resting := []v1alpha1.WorldState{v1alpha1.WorldAsleep, v1alpha1.WorldStopping, v1alpha1.WorldUnassigned}
+	return MayRest(group, ordinal) && (slices.Contains(resting, state) || slices.Contains(group.Spec.StoppedOrdinals, ordinal))
 }
 
 // WorldStatus returns an ordinal's entry in status.worlds, or the zero value.

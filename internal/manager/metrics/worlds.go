@@ -16,8 +16,8 @@ import (
 
 var (
 	worldsMetric = perGroup(Gauge, "spawnery_servergroup_worlds",
-		"Worlds, by their state in status.worlds. Only groups with spec.sleep or spec.stoppedOrdinals have this and the next two metrics.",
-		enum("state", v1alpha1.WorldAwake, v1alpha1.WorldWaking, v1alpha1.WorldStopping, v1alpha1.WorldAsleep, v1alpha1.WorldStopped))
+		"Worlds, by their state in status.worlds. Only groups with spec.sleep, spec.privateWorlds or spec.stoppedOrdinals have this and the next two metrics.",
+		enum("state", v1alpha1.WorldAwake, v1alpha1.WorldWaking, v1alpha1.WorldStopping, v1alpha1.WorldAsleep, v1alpha1.WorldStopped, v1alpha1.WorldUnassigned))
 	wakesMetric       = perGroup(Counter, "spawnery_servergroup_wakes_total", "Times that a sleeping world has begun to wake.")
 	longestWakeMetric = perGroup(Gauge, "spawnery_servergroup_longest_wake_seconds",
 		"Longest time for which one of the group's worlds has been Waking now, or 0. A new leader starts it again.")
@@ -41,7 +41,7 @@ func (r *Recorder) RecordWorlds(group *v1alpha1.ServerGroup, next []v1alpha1.Wor
 				ordinal := ptr.Deref(next[i].Ordinal, 0)
 				past.wakes.add(ordinal, model.Earliest(known[ordinal], now))
 				before := claims.WorldStatus(group, ordinal).State
-				past.wakes.count += oneIf(known[ordinal].IsZero() && (before == v1alpha1.WorldAsleep || before == v1alpha1.WorldStopping))
+				past.wakes.count += oneIf(known[ordinal].IsZero() && (before == v1alpha1.WorldAsleep || before == v1alpha1.WorldStopping || before == v1alpha1.WorldUnassigned))
 			}
 		}
 	})

@@ -25,7 +25,7 @@ func DeferralOf(group *v1alpha1.ServerGroup) ordinals.Deferral {
 		Until:     spec.DeferUpdate.Until,
 		MaxDelay:  time.Duration(spec.DeferUpdate.MaxDelaySeconds) * time.Second,
 		Warning:   time.Duration(warningSeconds) * time.Second,
-		Sleeps:    spec.Sleep.AfterSeconds > 0,
+		Sleeps:    group.SleepSeconds() > 0,
 		Since:     model.FromAPITime(group.Status.UpdateDeferredSince),
 		Announced: ordinals.Announcement{Server: restarts.AnnouncedServer, Time: model.FromAPITime(restarts.AnnouncedTime)},
 	}

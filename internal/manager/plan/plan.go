@@ -279,9 +279,22 @@ func RequestedRetry(group *v1alpha1.ServerGroup) string {
 	return value
 }
 
+// countFailures returns the group's streak. A group with private worlds has none, because each world has its own.
 func countFailures(in Input) backoff.Streak {
+	if in.Group.HasPrivateWorlds() {
+		return backoff.Streak{}
+	}
+	history := historyOf(in)
+	var required []int
+	if !in.Group.IsEphemeral() {
+		history.ResetRule, required = resetRuleOf(in)
+	}
+	return backoff.CountFailures(history, required)
+}
+
+func historyOf(in Input) backoff.History {
 	status := &in.Group.Status
-	history := backoff.History{
+	return backoff.History{
 		Streak: backoff.Streak{
 			Failures:      int(ptr.Deref(status.ConsecutiveFailures, 0)),
 			LastFailureAt: model.FromAPITime(status.LastFailureAt),
@@ -293,9 +306,4 @@ func countFailures(in Input) backoff.Streak {
 		ResetRule:          backoff.AnyCurrentReady,
 		Servers:            in.Servers,
 	}
-	var required []int
-	if !in.Group.IsEphemeral() {
-		history.ResetRule, required = resetRuleOf(in)
-	}
-	return backoff.CountFailures(history, required)
 }

@@ -28,6 +28,8 @@ type Sleep struct {
 	OutdatedProxies []string
 	// UnknownProxies is the number of proxies that have not connected to this manager yet.
 	UnknownProxies int
+	// Titles has the title of each private world that has a valid assignment, by ordinal.
+	Titles map[int]string
 }
 
 // Worlds describes the worlds of a persistent group that sleep or are stopped.
@@ -40,6 +42,8 @@ type Worlds struct {
 	InvalidWindow, InvalidRequest string
 	// NextWindow is the time at which the next window opens.
 	NextWindow time.Time
+	// MostFailures is the longest failure streak of a private world.
+	MostFailures int
 }
 
 // readWorlds collects what decides whether each world runs.
@@ -52,9 +56,13 @@ func (p *Plan) readWorlds(in Input) ordinals.Worlds {
 	if !group.Sleeps() {
 		return worlds
 	}
-	worlds.After = time.Duration(group.Spec.Sleep.AfterSeconds) * time.Second
-	worlds.Awaited = ordinalsOf(group, in.Sleep.Awaited)
-	worlds.WindowEnd, worlds.Requests = p.Worlds.readWindows(in), p.Worlds.readRequests(in)
+	worlds.After = time.Duration(group.SleepSeconds()) * time.Second
+	worlds.Awaited, worlds.Requests = ordinalsOf(group, in.Sleep.Awaited), p.Worlds.readRequests(in)
+	if group.HasPrivateWorlds() {
+		p.readPool(in, &worlds)
+		return worlds
+	}
+	worlds.WindowEnd = p.Worlds.readWindows(in)
 	switch {
 	case p.Worlds.InvalidWindow != "":
 		worlds.AllAwake = v1alpha1.AwakeInvalidSchedule
@@ -122,6 +130,10 @@ func (p *Plan) addWorlds(in Input, worlds *ordinals.WorldPlan) {
 		return
 	}
 	p.Worlds.Sleeping = &asleep
+	if in.Group.HasPrivateWorlds() {
+		// The group serves the other players, whatever becomes of one world.
+		p.Floor = 0
+	}
 	if len(p.Create) > 0 {
 		p.CreateNote = "each world that must be awake needs a server"
 	}
@@ -183,6 +195,7 @@ func recordsOf(group *v1alpha1.ServerGroup) []ordinals.World {
 			Ordinal: ordinal, State: world.State, Reason: world.Reason, Delay: world.Delay,
 			AwakeUntil: model.FromAPITime(world.AwakeUntil), StoppedAt: model.FromAPITime(world.StoppedAt),
 			FailedAt: model.FromAPITime(world.FailedAt), LastStart: time.Duration(world.LastStartSeconds) * time.Second,
+			Title: world.Title, Failures: int(world.Failures), WaitingSince: model.FromAPITime(world.WaitingSince),
 		})
 	}
 	return records
@@ -193,5 +206,6 @@ func worldStatus(record *ordinals.World) v1alpha1.WorldStatus {
 		Ordinal: new(int32(record.Ordinal)), State: record.State, Reason: record.Reason, Delay: record.Delay,
 		AwakeUntil: model.ToAPITime(record.AwakeUntil), StoppedAt: model.ToAPITime(record.StoppedAt),
 		FailedAt: model.ToAPITime(record.FailedAt), LastStartSeconds: int32(record.LastStart / time.Second),
+		Title: record.Title, Failures: int32(record.Failures), WaitingSince: model.ToAPITime(record.WaitingSince),
 	}
 }

@@ -64,5 +64,15 @@ func BuildRestoredClaim(restore *v1alpha1.Restore, group *v1alpha1.ServerGroup) 
 	meta := unownedMeta(restore.Namespace, RestoredClaimName(restore), labels)
 	meta.Annotations = storage.Annotations
 	metav1.SetMetaDataAnnotation(&meta, v1alpha1.AnnotationRestoreUID, string(restore.UID))
-	return buildClaim(meta, storage)
+	return WithTitle(buildClaim(meta, storage), restore.Spec.Source.Title)
+}
+
+// WithTitle marks a new claim as that of the private world with the title. With an empty title, the claim
+// has none, even if the group's storage.annotations name one.
+func WithTitle(claim *corev1.PersistentVolumeClaim, title string) *corev1.PersistentVolumeClaim {
+	delete(claim.Annotations, v1alpha1.AnnotationWorldTitle)
+	if title != "" {
+		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, v1alpha1.AnnotationWorldTitle, title)
+	}
+	return claim
 }

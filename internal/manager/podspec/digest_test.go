@@ -100,6 +100,7 @@ func serverFieldChanges() map[string]fieldChange {
 		"replicas":                      runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Replicas = new(int32(7)) }),
 		"storage":                       runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Storage.Size = new(resource.MustParse("99Gi")) }),
 		"scheduledRestart":              runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.ScheduledRestart.Schedule = "@daily" }),
+		"privateWorlds":                 runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.PrivateWorlds.MaxAwake = 7 }),
 		"sleep":                         runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Sleep.AfterSeconds = 4321 }),
 		"stoppedOrdinals":               runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.StoppedOrdinals = []int32{0} }),
 		"deferUpdate":                   runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.DeferUpdate.Until = v1alpha1.UntilEmpty }),

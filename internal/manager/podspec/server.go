@@ -51,6 +51,8 @@ type Runtime struct {
 	Server *v1alpha1.Server
 	// ExistingClaim is the ordinal's entry of storage.existingClaims. It is zero if there is none.
 	ExistingClaim v1alpha1.ExistingClaim
+	// Title is the title of a private world, or empty.
+	Title string
 	// OperatorImage is the image that contains the agent.
 	OperatorImage string
 	// StopToken authorizes requests to the agent to stop the game. It is random and unique to the
@@ -95,6 +97,7 @@ func agentSpec(in Inputs, runtime Runtime) serverspec.Spec {
 		Server:       server.Name,
 		Group:        server.Spec.GroupRef.Name,
 		Ordinal:      server.Spec.Ordinal,
+		Title:        runtime.Title,
 		Flavor:       serverspec.Flavor(in.flavor),
 		DataDir:      in.dataDir,
 		DataVolume:   describeData(runtime),

@@ -100,6 +100,8 @@ func cloudTarget(request *agentv1alpha1.CloudAsk) string {
 		return body.ResetGroup.GetGroup()
 	case *agentv1alpha1.CloudAsk_StopBoosts:
 		return body.StopBoosts.GetGroup()
+	case *agentv1alpha1.CloudAsk_AssignWorld:
+		return body.AssignWorld.GetGroup()
 	case *agentv1alpha1.CloudAsk_RetireServer:
 		return "server/" + body.RetireServer.GetServer()
 	case *agentv1alpha1.CloudAsk_UnretireServer:

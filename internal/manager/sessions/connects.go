@@ -82,6 +82,8 @@ func (s *Store) executeConnect(ctx context.Context, pending *pendingConnect) *ag
 // player was moved. If the same server has already moved the player there, the request succeeds
 // without a move.
 func (s *Store) Connect(ctx context.Context, request Request) (*agentv1alpha1.Answer, *agentv1alpha1.Player) {
+	spec := request.Ask.GetConnect()
+	spec.To = s.resolveTitle(ctx, request.Pod.network(), spec.GetTo())
 	pending, response := s.planConnect(request)
 	if response != nil {
 		return response, nil
@@ -135,6 +137,8 @@ func (p *proxy) refuseConnect(from, to string) string {
 		return p.tooOldToMove()
 	case p.scope().excludes(to):
 		return fmt.Sprintf("the player joined through ProxyGroup %s, whose routing.allowedGroups do not include %s", p.pod.Group, to)
+	case p.lacksPrivateWorlds(p.scope().directory, to):
+		return p.tooOldForPrivateWorlds()
 	}
 	return ""
 }

@@ -86,6 +86,10 @@ func (s *Store) SetDirectory(network types.NamespacedName, wanted Directory) {
 	if ns, ok := s.index.namespaces[network.Namespace]; ok && after.view != before.view {
 		ns.notifyViewers(network)
 	}
+	if after.rules != before.rules {
+		close(s.rulesChanged)
+		s.rulesChanged = make(chan struct{})
+	}
 	if after.directory != before.directory || after.rules != before.rules {
 		for p := range s.index.connectedProxies(network) {
 			p.notify()

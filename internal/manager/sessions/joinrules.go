@@ -39,6 +39,9 @@ func (s *ProxySession) pickRules() *agentv1alpha1.ProxyOrder {
 	}
 	s.rules = wanted
 	rules := s.scope.filterRules(wanted, s.proxy.scope().directory)
+	if len(rules.GetPrivateWorlds()) > 0 && !s.proxy.supports(agentv1alpha1.CapabilityPrivateWorlds) {
+		rules = &agentv1alpha1.JoinRules{Rules: rules.GetRules()}
+	}
 	return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_JoinRules{JoinRules: rules}}
 }
 

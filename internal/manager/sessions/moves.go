@@ -20,6 +20,8 @@ const maxConcurrentMoves = 32
 // MovePlayers orders proxies to move players and waits for the results. It returns the response and
 // the players that were moved.
 func (s *Store) MovePlayers(ctx context.Context, request Request) (*agentv1alpha1.CloudAnswer, []*agentv1alpha1.Player) {
+	spec := request.Cloud.GetMovePlayers()
+	spec.To = s.resolveTitle(ctx, request.Proxy.network(), spec.GetTo())
 	moves, response := s.planMoves(request)
 	if response != nil {
 		return response, nil

@@ -249,9 +249,16 @@ func (s *ProxySession) pickDirectory(now time.Time) (*agentv1alpha1.Directory, t
 	if wanted == nil {
 		return nil, ResyncInterval
 	}
+	tooOld := !s.proxy.supports(agentv1alpha1.CapabilityPrivateWorlds)
+	if tooOld && changesPrivacy(s.directory.sent, wanted) {
+		s.directory = directoryCursor{}
+	}
 	before := s.directory.sent
 	order, wait := s.directory.advance(wanted, minDeltaInterval, now)
 	s.scope.filterDirectory(order, before)
+	if tooOld {
+		closePrivateWorlds(order)
+	}
 	if order.GetFull() && s.proxy.fullRevision == 0 {
 		s.proxy.fullRevision = wanted.revision
 		if s.proxy.hasDirectory() {

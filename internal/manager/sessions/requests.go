@@ -3,6 +3,7 @@
 package sessions
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -52,7 +53,8 @@ func (r Request) target() (types.NamespacedName, bool) {
 		name := cloudTarget(r.Cloud)
 		return types.NamespacedName{Namespace: r.Proxy.Pod.Namespace, Name: name}, name != ""
 	}
-	return types.NamespacedName{Namespace: r.Pod.Server.Namespace, Name: r.Pod.Group}, r.Ask.GetConnect() == nil
+	group := cmp.Or(r.Ask.GetAssignWorld().GetGroup(), r.Pod.Group)
+	return types.NamespacedName{Namespace: r.Pod.Server.Namespace, Name: group}, r.Ask.GetConnect() == nil
 }
 
 // requestQueue holds the requests that wait for a handler. Requests with the same target are
@@ -146,7 +148,8 @@ func (r *pluginRequests) limiterFor(request *agentv1alpha1.Ask) (*rate.Limiter, 
 		r.limiter = rate.NewLimiter(rate.Every(requestInterval), requestBurst)
 		r.connectLimiter = rate.NewLimiter(rate.Every(connectInterval), connectBurst)
 	}
-	if request.GetConnect() != nil {
+	// A plugin may ask for a player's world before each move there.
+	if request.GetConnect() != nil || request.GetAssignWorld() != nil {
 		return r.connectLimiter, connectInterval
 	}
 	return r.limiter, requestInterval

@@ -174,8 +174,8 @@ func exitOnly(server *agentv1alpha1.DirectoryServer) *agentv1alpha1.DirectorySer
 	return &agentv1alpha1.DirectoryServer{Name: server.GetName(), Group: server.GetGroup(), Door: door, DrainDeadline: server.GetDrainDeadline()}
 }
 
-// filterRules keeps the rules of the whole network, of allowed groups, and of the groups that the proxy
-// still has players on. Maintenance must move those players too.
+// filterRules keeps the rules and private worlds of the whole network, of allowed groups, and of the groups
+// that the proxy still has players on. Maintenance must move those players too.
 func (c scopeCursor) filterRules(rules *agentv1alpha1.JoinRules, dir *directory) *agentv1alpha1.JoinRules {
 	if len(c.groups) == 0 {
 		return rules
@@ -184,9 +184,10 @@ func (c scopeCursor) filterRules(rules *agentv1alpha1.JoinRules, dir *directory)
 	for server := range c.remaining {
 		groups = append(groups, dir.entry(server).GetGroup())
 	}
-	return &agentv1alpha1.JoinRules{Rules: keep(rules.GetRules(), func(rule *agentv1alpha1.JoinRule) bool {
-		return slices.Contains(groups, rule.GetGroup())
-	})}
+	return &agentv1alpha1.JoinRules{
+		Rules:         keep(rules.GetRules(), func(rule *agentv1alpha1.JoinRule) bool { return slices.Contains(groups, rule.GetGroup()) }),
+		PrivateWorlds: keep(rules.GetPrivateWorlds(), func(world *agentv1alpha1.PrivateWorld) bool { return slices.Contains(groups, world.GetGroup()) }),
+	}
 }
 
 // keep returns a new list with the items that match.

@@ -252,7 +252,10 @@ func TestServerOrdersAreSentInOrderAndResynced(t *testing.T) {
 	f.SetServerSettings("u", settings)
 	session := f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{})
 	welcome := &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: &agentv1alpha1.Welcome{
-		Version: "1.2.3", Capabilities: []string{"network", "labels", "boosts", "retire", "connect", "newcomers", "errands", "parties", "cloud", "tickets", "roster-deltas", "handovers", "sleep"},
+		Version: "1.2.3", Capabilities: []string{
+			"network", "labels", "boosts", "retire", "connect", "newcomers", "errands", "parties", "cloud", "tickets", "roster-deltas", "handovers",
+			"sleep", "private-worlds",
+		},
 		ReportIntervalSeconds: 5,
 	}}}
 	settingsOrder := &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Settings{Settings: settings}}

@@ -103,7 +103,7 @@ func (c *playerCommands) moveToFallback(caller Caller) Reply {
 		if group == currentGroup {
 			break
 		}
-		if view.HasGroup(group) && c.grants.MayJoin(caller.Identity(), group) {
+		if view.HasGroup(group) && !view.IsPrivate(group) && c.grants.MayJoin(caller.Identity(), group) {
 			groups = append(groups, group)
 		}
 	}
@@ -130,7 +130,7 @@ func (c *playerCommands) listDestinations(caller Caller) []protocol.Text {
 		lines[0] = messages.Text(messages.CommandServerHere, protocol.Plain(at))
 	}
 	for _, group := range view.Groups() {
-		servers := destinationLinks(view, group.GetName())
+		servers := destinationLinks(view, group.GetName(), caller.Identity())
 		if (len(servers) > 0 || view.Wakes(group.GetName(), caller.Server())) && c.grants.MayJoin(caller.Identity(), group.GetName()) {
 			lines = append(lines, formatGroupDestinations(view, group, servers))
 		}
@@ -139,8 +139,14 @@ func (c *playerCommands) listDestinations(caller Caller) []protocol.Text {
 }
 
 // destinationLinks returns the entries of /server for a group, with the joinable servers first.
-func destinationLinks(view *directory.View, group string) []protocol.Text {
+func destinationLinks(view *directory.View, group string, player permissions.Player) []protocol.Text {
 	var links []protocol.Text
+	if view.IsPrivate(group) {
+		for _, target := range ownWorlds(view, group, player) {
+			links = append(links, serverLink(target, messages.Text(messages.CommandServerJoin, protocol.Plain(target))))
+		}
+		return links
+	}
 	for _, s := range view.Servers(group) {
 		if directory.Joinable(s) {
 			links = append(links, serverLink(s.GetName(), listServer(s)))
@@ -197,6 +203,9 @@ func (c *playerCommands) destinations(include func(group string) bool) []string 
 			continue
 		}
 		names = append(names, group.GetName())
+		if group.GetPrivateWorlds() {
+			continue
+		}
 		for _, s := range view.Servers(group.GetName()) {
 			if directory.Joinable(s) {
 				names = append(names, s.GetName())

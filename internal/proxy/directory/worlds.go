@@ -62,7 +62,7 @@ func (v *View) World(name string) World {
 		return World{}
 	}
 	// A name such as survival-01 has an ordinal too.
-	if world := v.world(group, int32(ordinal)); world.Name == name {
+	if world := v.world(group, int32(ordinal)); world.Name == name && !v.isUnassigned(group, name) {
 		return world
 	}
 	return World{}
@@ -73,7 +73,7 @@ func (v *View) Worlds(name string) iter.Seq[World] {
 	return func(yield func(World) bool) {
 		group := v.Group(name)
 		for ordinal := range worldCount(group) {
-			if !yield(v.world(group, ordinal)) {
+			if world := v.world(group, ordinal); !v.isUnassigned(group, world.Name) && !yield(world) {
 				return
 			}
 		}
@@ -134,7 +134,7 @@ func (w World) LastStart() time.Duration {
 // or the zero value. It is the one that will be ready first. Among equals it is the world that the
 // player already awaits, or else the lowest ordinal, so that all proxies choose the same.
 func (v *View) WorldToWake(group, awaited string, skip []string) World {
-	if !v.Group(group).GetSleeps() {
+	if !v.Group(group).GetSleeps() || v.IsPrivate(group) {
 		return World{}
 	}
 	best, bestRank := World{}, neverWakes
@@ -201,8 +201,10 @@ func (v *View) MayHaveSeat(group string) bool {
 	})
 }
 
-// HasTarget reports whether name is a server, a group, or a world that sleeps or is stopped.
-func (v *View) HasTarget(name string) bool { return v.GroupOf(name) != "" || v.HasGroup(name) }
+// HasTarget reports whether name is a server, a group, a world that sleeps or is stopped, or GROUP/TITLE.
+func (v *View) HasTarget(name string) bool {
+	return v.GroupOf(v.Resolve(name)) != "" || v.HasGroup(name)
+}
 
 // GroupOf returns the group of a server, or of a world that sleeps or is stopped. Otherwise it returns "".
 func (v *View) GroupOf(name string) string {

@@ -45,6 +45,9 @@ func (f *Finder) Find(ctx context.Context, r Request) (*Place, error) {
 		return f.Rejoin(ctx, r)
 	}
 	view := f.store.View()
+	if !r.isAdmitted(view) {
+		return nil, &NoPlaceError{Reason: NotMember, Group: view.GroupOf(r.Server)}
+	}
 	r.strategy = strategyOf(view)
 	ranking := f.rank(view, r)
 	reason := reasonFor(ranking.Shortage)
@@ -81,7 +84,11 @@ func (f *Finder) Find(ctx context.Context, r Request) (*Place, error) {
 // servers, for two reasons: a retiring server still accepts such a player, and the directory may
 // still count the player's old seat. The error is a *NoPlaceError or comes from the agent.
 func (f *Finder) Rejoin(ctx context.Context, r Request) (*Place, error) {
-	server := f.store.View().Server(r.Server)
+	view := f.store.View()
+	server := view.Server(r.Server)
+	if !r.isAdmitted(view) {
+		return nil, &NoPlaceError{Reason: NotMember, Group: server.GetGroup()}
+	}
 	if !admitsPlayers(server) && server.GetPhase() != directory.PhaseRetiring {
 		return nil, &NoPlaceError{Reason: NoServers, Group: server.GetGroup()}
 	}
@@ -209,7 +216,7 @@ func (f *Finder) recordRefusal(server *agentv1alpha1.DirectoryServer, err error)
 		f.estimates.recordAgentCount(server.GetName(), int(server.GetPlayableSlots()))
 	case seatrequest.Full:
 		f.estimates.recordAgentCount(server.GetName(), int(server.GetSlots()))
-	case seatrequest.UnknownCounts, seatrequest.DoorClosed, seatrequest.NotReady, seatrequest.WrongServer,
+	case seatrequest.UnknownCounts, seatrequest.DoorClosed, seatrequest.NotMember, seatrequest.NotReady, seatrequest.WrongServer,
 		seatrequest.UnknownSeat, seatrequest.NotSigned, seatrequest.Malformed, seatrequest.LabelsDiffer:
 	}
 }

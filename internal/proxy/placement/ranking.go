@@ -21,7 +21,7 @@ func (f *Finder) rank(view *directory.View, r Request) routing.Ranking {
 	for _, name := range r.Groups {
 		group := routing.Group{Name: name, Privilege: r.privilege(name), Staying: int(view.Group(name).GetStayingServers())}
 		for _, server := range view.Servers(name) {
-			if admitsPlayers(server) && server.HasLabels(r.Labels) {
+			if admitsPlayers(server) && server.HasLabels(r.Labels) && !view.IsPrivate(name) {
 				group.Servers = append(group.Servers, f.toRoutingServer(server, r))
 			}
 		}

@@ -45,6 +45,11 @@ func (r Request) privilege(group string) routing.Privilege {
 	return r.Privilege(group)
 }
 
+// isAdmitted is false if the request names a private world of which the player is no member.
+func (r Request) isAdmitted(view *directory.View) bool {
+	return view.Admits(r.Server, r.Player.UUID.String(), r.Player.Name)
+}
+
 // way converts the request's join kind to the corresponding value of the seat protocol.
 func (r Request) way() seatrequest.Way {
 	if r.Kind == routing.ByChoice || r.HasTurn || r.Seat != "" {
@@ -90,6 +95,8 @@ const (
 	PinnedToZero
 	// Stopped means that the owner has stopped the worlds that the player could join.
 	Stopped
+	// NotMember means that the world is private, and the player is not one of its members.
+	NotMember
 )
 
 var reasonTexts = map[Reason]string{
@@ -98,6 +105,7 @@ var reasonTexts = map[Reason]string{
 	AgentsUnreachable: "no agent responded",
 	NotPermitted:      "the player may not join any group",
 	PinnedToZero:      "every group is pinned to 0",
+	NotMember:         "the world is private",
 	Stopped:           "every world is stopped",
 }
 

@@ -24,9 +24,29 @@ type groupRules struct {
 	identity permissions.Player
 }
 
-// joinable returns the groups that the player may join. A player is never held for other groups.
+// joinable returns the groups in which a server may be chosen for the player, who is never held for others.
 func (g *groupRules) joinable(groups []string) []string {
-	return g.deps.Grants.Joinable(g.identity, groups)
+	return slices.DeleteFunc(g.deps.Grants.Joinable(g.identity, groups), g.deps.Store.View().IsPrivate)
+}
+
+// isMember is false for a private world that does not have the player as a member.
+func (g *groupRules) isMember(world string) bool {
+	return g.deps.Store.View().Admits(world, g.identity.UUID, g.identity.Name)
+}
+
+// resolvePrivate returns the world that the player means by GROUP/TITLE, or by the name of a group with
+// private worlds. It returns any other target as it is, and a *SwitchError for a world of others.
+func (g *groupRules) resolvePrivate(view *directory.View, target string) (string, error) {
+	name := view.Resolve(target)
+	if view.IsPrivate(name) {
+		if name = view.OwnWorld(target, g.identity.UUID, g.identity.Name); name == "" {
+			return "", &SwitchError{Reason: messages.Text(messages.JoinNoWorld, g.groupName(target)), Cause: errDenied}
+		}
+	}
+	if !g.isMember(name) {
+		return "", &SwitchError{Reason: messages.Text(messages.JoinPrivate, protocol.Plain(target)), Cause: errDenied}
+	}
+	return name, nil
 }
 
 func (g *groupRules) mayJoin(group string) bool {

@@ -109,8 +109,11 @@ func (p *Player) requestSwitch(ctx context.Context, req moveRequest) error {
 
 // resolveTarget sets the placement of a request from its target, or returns a *SwitchError.
 func (p *Player) resolveTarget(req *moveRequest) error {
-	view, target := p.deps.Store.View(), req.target
+	view := p.deps.Store.View()
+	target, err := p.groups.resolvePrivate(view, req.target)
 	switch {
+	case err != nil:
+		return err
 	case view.GroupOf(target) != "":
 		if p.Location().Server == target {
 			return &SwitchError{Reason: messages.Text(messages.JoinHere, protocol.Plain(target))}

@@ -149,6 +149,8 @@ func (w *returnWait) end(world directory.World) *protocol.Text {
 		return new(messages.Text(messages.WakeFailed, name))
 	case world.Group.GetReturnSeconds() == 0:
 		return &w.Cancelled
+	case !w.c.groups.isMember(w.world):
+		return new(messages.Text(messages.JoinPrivate, name))
 	case w.c.groups.isDenied(w.group):
 		return new(w.c.groups.deniedText(w.group))
 	}

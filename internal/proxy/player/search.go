@@ -233,6 +233,8 @@ func refusalText(name protocol.Text, err error) protocol.Text {
 			return messages.Text(messages.JoinClosed, name)
 		case placement.Stopped:
 			return messages.Text(messages.JoinStopped, name)
+		case placement.NotMember:
+			return messages.Text(messages.JoinPrivate, name)
 		case placement.NoServers:
 			return messages.Text(messages.JoinNone)
 		case placement.AgentsUnreachable, placement.NotPermitted:

@@ -50,6 +50,8 @@ func (c *coordinator) wakeFallback(req moveRequest, world string) {
 func (w *wakeWait) continueForWorld(view *directory.View, noPlace *placement.NoPlaceError) wait.Outcome {
 	world := view.World(noPlace.World)
 	switch {
+	case noPlace.Reason == placement.NotMember:
+		return wait.Fail(refusalText(w.name(), noPlace))
 	case world.Name == "" && w.isRestarting(view):
 		world = view.World(w.world)
 	case world.Name == "":
@@ -70,7 +72,11 @@ func (w *wakeWait) continueForWorld(view *directory.View, noPlace *placement.NoP
 	} else {
 		w.Pause = 0
 	}
-	return wait.Outcome{State: wait.Waiting, Message: messages.Text(messages.WakeSlow, w.name()), Display: w.display(world)}
+	timeout := messages.WakeSlow
+	if world.Delay() == agentv1alpha1.WakeDelay_WAKE_DELAY_MAX_AWAKE {
+		timeout = messages.WakeStillCrowded
+	}
+	return wait.Outcome{State: wait.Waiting, Message: messages.Text(timeout, w.name()), Display: w.display(world)}
 }
 
 // isRestarting reports whether the world is about to start because its group no longer sleeps.
@@ -108,6 +114,8 @@ func startProgress(world directory.World, waited time.Duration) protocol.Text {
 		return messages.Text(messages.WakeBackup, name)
 	case agentv1alpha1.WakeDelay_WAKE_DELAY_BACK_OFF:
 		return messages.Text(messages.WakeBackOff, name)
+	case agentv1alpha1.WakeDelay_WAKE_DELAY_MAX_AWAKE:
+		return messages.Text(messages.WakeCrowded, name)
 	case agentv1alpha1.WakeDelay_WAKE_DELAY_FAILED:
 		return messages.Text(messages.WakeFailed, name)
 	case agentv1alpha1.WakeDelay_WAKE_DELAY_UNSPECIFIED:
@@ -136,7 +144,7 @@ func (w *wakeWait) describe(before *ticket.WorldWait) *ticket.WorldWait {
 // resumeWake continues the wait that a transferred player had on the previous proxy.
 func (c *coordinator) resumeWake(t *ticket.WorldWait) {
 	group := c.deps.Store.View().GroupOf(t.World)
-	if group == "" || !c.groups.mayJoin(group) {
+	if group == "" || !c.groups.mayJoin(group) || !c.groups.isMember(t.World) {
 		c.client.ChatInNextWorld(messages.Text(messages.WakeCancelled, protocol.Plain(t.World)))
 		return
 	}

@@ -98,6 +98,8 @@ func unusedGrants() []string {
 		"ClusterRole: create restores.spawnery.cloud",
 		"ClusterRole: delete restores.spawnery.cloud",
 		"ClusterRole: create joinrules.spawnery.cloud",
+		"ClusterRole: create worldassignments.spawnery.cloud",
+		"ClusterRole: get worldassignments.spawnery.cloud",
 		"ClusterRole: get backups/status.spawnery.cloud",
 		"ClusterRole: get restores/status.spawnery.cloud",
 		"ClusterRole: get externalservers/status.spawnery.cloud",

@@ -18,8 +18,8 @@ import (
 	scorecard "github.com/operator-framework/api/pkg/apis/scorecard/v1alpha3"
 )
 
-// noStatus is part of the only scorecard suggestion that the test accepts. A ScaleBoost and a
-// JoinRule have no status on purpose: the status of a group shows their effect, and an object that a
+// noStatus is part of the only scorecard suggestion that the test accepts. A ScaleBoost, a JoinRule
+// and a WorldAssignment have no status on purpose: the status of a group shows their effect, and an object that a
 // GitOps tool manages should never change.
 const noStatus = ".spawnery.cloud does not have status spec."
 
@@ -36,7 +36,7 @@ func TestBuiltInTestsPassAndSuggestNothingElse(t *testing.T) {
 			}
 			var want []string
 			if name == "olm-status-descriptors" {
-				want = []string{"joinrules", "scaleboosts"}
+				want = []string{"joinrules", "scaleboosts", "worldassignments"}
 			}
 			for i, suggestion := range got.Suggestions {
 				got.Suggestions[i], _, _ = strings.Cut(suggestion, noStatus)

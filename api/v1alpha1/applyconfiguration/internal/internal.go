@@ -943,6 +943,18 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.PortAccess
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.PrivateWorlds
+  map:
+    fields:
+    - name: assignedBy
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
+    - name: maxAwake
+      type:
+        scalar: numeric
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Protocol
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ProxyCommand
@@ -1209,6 +1221,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: numeric
     - name: snapshotID
+      type:
+        scalar: string
+    - name: title
       type:
         scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.RestoreSpec
@@ -1640,6 +1655,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - name
+    - name: privateWorlds
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.PrivateWorlds
     - name: replicas
       type:
         scalar: numeric
@@ -2172,6 +2190,39 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: timeZone
       type:
         scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldAssignment
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldAssignmentSpec
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldAssignmentSpec
+  map:
+    fields:
+    - name: groupRef
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.GroupReference
+    - name: ordinal
+      type:
+        scalar: numeric
+    - name: players
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
+    - name: title
+      type:
+        scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldBackupStatus
   map:
     fields:
@@ -2246,6 +2297,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: failedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: failures
+      type:
+        scalar: numeric
     - name: lastStartSeconds
       type:
         scalar: numeric
@@ -2259,6 +2313,12 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldState
     - name: stoppedAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: title
+      type:
+        scalar: string
+    - name: waitingSince
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: io.k8s.api.core.v1.Affinity

@@ -41,6 +41,8 @@ type Input struct {
 
 	// resting has the ordinals below Replicas that need no server, because their world sleeps or is stopped.
 	resting map[int]bool
+	// crowdedOut has the private worlds that wait for Pool.MaxAwake. They count as resting.
+	crowdedOut map[int]bool
 }
 
 // Plan lists the changes to a persistent group.

@@ -26,7 +26,8 @@ type world struct {
 }
 
 func newWorld(in *Input, ordinal, held int) world {
-	w := world{previous: in.Worlds.record(ordinal), held: held, servers: in.serversOf(ordinal), stopped: in.Worlds.Stopped[ordinal]}
+	w := world{previous: in.Worlds.record(ordinal), held: held, servers: in.serversOf(ordinal)}
+	w.stopped = in.Worlds.Stopped[ordinal] || in.Worlds.Pool.isUnassigned(ordinal)
 	if len(w.servers) == 1 {
 		w.server = &w.servers[0]
 	}
@@ -93,6 +94,7 @@ func (w *world) describe(in *Input) World {
 		// The status has whole seconds, and an earlier time would promise too much.
 		record.StoppedAt = cmp.Or(w.previous.StoppedAt, in.Now.Add(time.Second-1).Truncate(time.Second))
 	}
+	w.describePrivate(in, &record)
 	return record
 }
 
@@ -103,7 +105,7 @@ func (w *world) failedAt(in *Input) time.Time {
 	case s != nil && !s.FailedAt.IsZero():
 		return s.FailedAt
 	case s != nil && s.Phase == v1alpha1.ServerReady:
-	case in.Worlds.Failures > 0:
+	case in.backoffOf(w.previous.Ordinal).Failures > 0:
 		return w.previous.FailedAt
 	}
 	return time.Time{}
@@ -116,9 +118,11 @@ func (w *world) delay(in *Input) v1alpha1.WakeDelay {
 	case s != nil && s.Pod == model.PodAwaitsBackup:
 		return v1alpha1.WakeAfterBackup
 	case s != nil && s.Phase == v1alpha1.ServerFailed:
-		return cmp.Or(gateDelay(in.Gate), v1alpha1.WakeAfterBackOff)
+		return cmp.Or(gateDelay(in.backoffOf(s.Ordinal).Gate), v1alpha1.WakeAfterBackOff)
 	case w.held > 0:
 		return ""
+	case in.crowdedOut[w.previous.Ordinal]:
+		return v1alpha1.WakeAfterOtherWorld
 	case in.InvalidSpec != "":
 		return v1alpha1.WakeFailed
 	}

@@ -3,6 +3,7 @@
 package ordinals
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -30,15 +31,16 @@ func describeUnready(in *Input, held map[int]int) []string {
 
 // describeMissing describes an ordinal that has no Server.
 func describeMissing(in *Input, ordinal int, pendingCreate bool) string {
-	switch state := in.gateFor(ordinal).State(); {
+	gate, failedAt := in.gateFor(ordinal), cmp.Or(in.LastFailureAt, in.Worlds.record(ordinal).FailedAt)
+	switch state := gate.State(); {
 	case pendingCreate:
 		return fmt.Sprintf("ordinal %d is being created", ordinal)
 	case state == model.GateWaiting:
 		return fmt.Sprintf("ordinal %d is waiting because a start failed at %s; next attempt at %s",
-			ordinal, model.FormatTime(in.LastFailureAt), model.FormatTime(in.Gate.OpensAt()))
+			ordinal, model.FormatTime(failedAt), model.FormatTime(gate.OpensAt()))
 	case state == model.GateGivenUp:
 		return fmt.Sprintf("ordinal %d is waiting because too many starts have failed, the last at %s; its claim is kept; %s",
-			ordinal, model.FormatTime(in.LastFailureAt), howToRetry)
+			ordinal, model.FormatTime(failedAt), howToRetry)
 	case in.Channel == model.ChannelDegraded:
 		return fmt.Sprintf("ordinal %d is waiting until the agents are reachable again", ordinal)
 	case in.InvalidSpec != "":
@@ -73,7 +75,7 @@ func describeServer(in *Input, s *model.Server) string {
 func describeFailed(in *Input, s *model.Server) string {
 	kept := fmt.Sprintf("%s failed at %s and is kept until %s, or until you delete it",
 		s.Name, model.FormatTime(s.FailedAt), model.FormatTime(s.FailedAt.Add(in.Retention)))
-	if in.Gate.State() == model.GateGivenUp {
+	if in.backoffOf(s.Ordinal).Gate.State() == model.GateGivenUp {
 		return kept + "; its claim is kept, but it will not be recreated automatically; " + howToRetry
 	}
 	if in.Worlds.sleep() {

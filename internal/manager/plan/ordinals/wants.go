@@ -24,7 +24,7 @@ func wantOf(in *Input, record *World, s *model.Server) want {
 		return want{reason: v1alpha1.AwakePlayers}
 	case worlds.AllAwake != "":
 		return want{reason: worlds.AllAwake}
-	case record.LastStart == 0:
+	case record.LastStart == 0 && !worlds.Pool.active():
 		return want{reason: v1alpha1.AwakeFirstStart}
 	}
 	limited := []want{{v1alpha1.AwakeWindow, worlds.WindowEnd}, {v1alpha1.AwakeRequested, worlds.Requests[record.Ordinal]}}

@@ -38,6 +38,7 @@ type Worlds struct {
 	Failures int
 	// Records are the records in the group's status, by ordinal.
 	Records []World
+	Pool    Pool
 }
 
 func (w *Worlds) sleep() bool { return w.After > 0 }
@@ -57,6 +58,10 @@ type World struct {
 	Delay                           v1alpha1.WakeDelay
 	AwakeUntil, StoppedAt, FailedAt time.Time
 	LastStart                       time.Duration
+	// Only a private world has these fields.
+	Title        string
+	Failures     int
+	WaitingSince time.Time
 }
 
 // WorldPlan lists the steps that let worlds sleep, wake and stop. They apply to any number of worlds at
@@ -93,7 +98,7 @@ func (in *Input) gateFor(ordinal int) model.Gate {
 	if in.Worlds.sleep() && in.Worlds.record(ordinal).FailedAt.IsZero() {
 		return model.Gate{}
 	}
-	return in.Gate
+	return in.backoffOf(ordinal).Gate
 }
 
 // failedWakeBlocker explains why a sleeping world stops a rollout, or returns "". Its failed Server may be
@@ -113,6 +118,7 @@ func failedWakeBlocker(in *Input) string {
 func (p *Plan) decideWorlds(in *Input, held map[int]int, sync model.SyncState) {
 	if in.Worlds.sleep() || len(in.Worlds.Stopped) > 0 {
 		in.resting = make(map[int]bool, in.Replicas)
+		in.limitAwake(held)
 		p.Worlds.Records = make([]World, 0, in.Replicas)
 		for ordinal := range in.Replicas {
 			w := newWorld(in, ordinal, held[ordinal])
@@ -122,7 +128,7 @@ func (p *Plan) decideWorlds(in *Input, held map[int]int, sync model.SyncState) {
 			record := w.describe(in)
 			p.Worlds.Records = append(p.Worlds.Records, record)
 			p.recheckAt(in, record.AwakeUntil)
-			if w.rests() {
+			if w.rests() || in.crowdedOut[ordinal] {
 				in.resting[ordinal] = true
 			}
 		}
@@ -148,6 +154,8 @@ func (p *Plan) keepAwake(in *Input) {
 func (p *Plan) stepWorld(in *Input, w *world) {
 	switch s := w.server; {
 	case s.Deletion == model.DeletionRequested:
+	case in.Worlds.Pool.isUnassigned(s.Ordinal):
+		p.removeWorld(s, s.Name+" is stopped, because it has no valid WorldAssignment; its claim is kept")
 	case w.stopped:
 		p.removeWorld(s, s.Name+" is stopped, because spec.stoppedOrdinals lists it; its claim is kept")
 	case !in.Worlds.sleep():
@@ -203,20 +211,29 @@ func sleepBlocker(in *Input, s *model.Server) string {
 // replaceFailed deletes a failed server before its retention ends, if its world must run and may try
 // again, or if its spec has been replaced. Otherwise the server is kept for diagnosis.
 func (p *Plan) replaceFailed(in *Input, w *world) {
-	s := w.server
+	s, backoff := w.server, in.backoffOf(w.server.Ordinal)
 	var notBefore time.Time
-	if s.MissedStartup && s.Spec == model.SpecCurrent && in.Worlds.Failures > 0 {
+	if s.MissedStartup && s.Spec == model.SpecCurrent && backoff.Failures > 0 {
 		// A slow game gets the same time again, because a new pod would be just as slow.
 		notBefore = s.FailedAt.Add(s.FailedAt.Sub(cmp.Or(s.StartedAt, s.FailedAt)))
 	}
 	switch {
-	case !w.wanted && s.Spec == model.SpecCurrent, s.Claim == model.ClaimTerminating:
-	case in.Gate.State() != model.GateOpen || in.Now.Before(notBefore):
-		p.recheckAt(in, in.Gate.OpensAt(), notBefore)
-	case w.previous.FailedAt.Before(s.FailedAt):
-		// The status must count the failure before the Server is gone.
-		p.recheckAt(in, in.Now.Add(recordRecheck))
+	case s.Claim == model.ClaimTerminating:
+	case len(in.crowdedOut) > 0:
+		p.removeFailed(in, w, "another world can start")
+	case !w.wanted && s.Spec == model.SpecCurrent:
+	case backoff.Gate.State() != model.GateOpen || in.Now.Before(notBefore):
+		p.recheckAt(in, backoff.Gate.OpensAt(), notBefore)
 	default:
-		p.removeWorld(s, s.Name+" has failed, and is deleted so that its world can start again; its claim is kept")
+		p.removeFailed(in, w, "its world can start again")
+	}
+}
+
+// removeFailed deletes a failed server as soon as the status has counted its failure.
+func (p *Plan) removeFailed(in *Input, w *world, purpose string) {
+	if s := w.server; w.previous.FailedAt.Before(s.FailedAt) {
+		p.recheckAt(in, in.Now.Add(recordRecheck))
+	} else {
+		p.removeWorld(s, s.Name+" has failed, and is deleted so that "+purpose+"; its claim is kept")
 	}
 }

@@ -30,7 +30,7 @@ func Conditions() []Entry {
 	for _, part := range [][]Entry{
 		networkConditions(), health("Network"),
 		proxyGroupConditions(), startBlocked("ProxyGroup"), health("ProxyGroup"),
-		serverGroupConditions(), serverStartBlocked("ServerGroup"), schedules("ServerGroup"), sleep("ServerGroup"), health("ServerGroup"),
+		serverGroupConditions(), serverStartBlocked("ServerGroup"), schedules("ServerGroup"), sleep("ServerGroup"), assignments("ServerGroup"), health("ServerGroup"),
 		serverConditions(),
 		externalServerConditions(), health("ExternalServer"),
 		backupConditions(), health("Backup"), restoreConditions(), health("Restore"),
@@ -238,6 +238,8 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonPodNameTerminating, "A pod with the same name is still terminating. The message names it."),
 		isFalse(v1alpha1.ReasonPodNameConflict, "A pod with the same name exists and does not belong to this server. The message names it."),
 		isFalse(v1alpha1.ReasonClaimNotOurs, "The claim is not managed by the operator, or belongs to another group. The message names the labels that hand it over."),
+		isFalse(v1alpha1.ReasonClaimOfAnotherWorld, "The title on the claim is not that of the world's WorldAssignment, or the group has no `spec.privateWorlds`."),
+		isFalse(v1alpha1.ReasonWorldNotAssigned, "A private world has no WorldAssignment. It gets no claim and no pod."),
 		isFalse(v1alpha1.ReasonClaimTerminating, "The claim and its world are being deleted, so no new pod mounts it. The message explains why the "+
 			"deletion is waiting and what happens next."),
 		isFalse(v1alpha1.ReasonClaimNotFound, "The claim in `storage.existingClaims` does not exist. The operator waits for it and never creates it."),

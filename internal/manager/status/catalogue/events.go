@@ -29,6 +29,7 @@ func Events() []Event {
 		{servers, v1alpha1.EventWorldWaking, v1alpha1.EventActionCreate, "Worlds that were asleep or stopped must run again. The note names up to ten of them and gives the reason."},
 		{servers, v1alpha1.EventWorldAsleep, v1alpha1.EventActionDelete, "Worlds have fallen asleep. They have no Server and no pod, and keep their claims."},
 		{servers, v1alpha1.EventWorldStopped, v1alpha1.EventActionDelete, "Worlds in `stoppedOrdinals` have stopped. They keep their claims."},
+		{servers, v1alpha1.EventWorldAssigned, v1alpha1.EventActionCreate, "A WorldAssignment was created for a plugin or a `/cloud` command."},
 		{servers, v1alpha1.EventBackupCreated, v1alpha1.EventActionCreate, "A Backup was created, because `backup.schedule` was due or for `backup.beforeImageChange`."},
 		{servers, v1alpha1.EventDrillCreated, v1alpha1.EventActionCreate, "A Restore with `spec.drill` was created, because `backup.drillSchedule` was due."},
 		{servers, v1alpha1.EventBoostAdded, v1alpha1.EventActionBoost, "A ScaleBoost was created for a plugin, a `/cloud` command or a window of `scaling.schedules`."},

@@ -8,6 +8,7 @@ func fieldsIgnored(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionFieldsIgnored,
 		isTrue(v1alpha1.ReasonPersistentOnly, "An Ephemeral group sets fields that apply only to a Persistent group. The message names them. "+
 			"The condition blocks nothing, and is absent unless it is True."),
+		isTrue(v1alpha1.ReasonWorldsArePrivate, "A group with `privateWorlds` sets `sleep.awake`, which wakes none of them."),
 		isTrue(v1alpha1.ReasonOrdinalOutOfRange, "Entries of `stoppedOrdinals` are not below `replicas`, so they stop no world. The message names them."),
 	)
 }

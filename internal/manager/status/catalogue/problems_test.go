@@ -18,8 +18,8 @@ var warnsWhen = map[metav1.ConditionStatus][]string{
 	metav1.ConditionTrue: strings.Fields(`
 		BackingOff ChannelDegraded ClientAddressHidden Degraded FieldsIgnored ForwardingSecretRotating NodeDraining ScalingLimited StartBlocked`),
 	metav1.ConditionFalse: strings.Fields(`
-		Accepted BackedUp BoostsScheduled ConfigApplied ConfigMapsCurrent CountsAgree DrainProgressing ForwardingActive ForwardingSecretCurrent ForwardingSecretReady
-		EntriesReady JoinRulesEnforced LuckPermsConnected NamespacePrepared OnlineModeSettled Progressing Reachable Ready RestartScheduled
+		Accepted AssignmentsEnforced BackedUp BoostsScheduled ConfigApplied ConfigMapsCurrent CountsAgree DrainProgressing ForwardingActive
+		ForwardingSecretCurrent ForwardingSecretReady EntriesReady JoinRulesEnforced LuckPermsConnected NamespacePrepared OnlineModeSettled Progressing Reachable Ready RestartScheduled
 		Restorable RoutesAllowed SidecarsRunning SleepReady StorageResize Succeeded TicketKeyEnforced`),
 	never: {"Available", "Reconciling", "Stalled"},
 }

@@ -34,6 +34,7 @@ type Set struct {
 	lengths []int
 	// closure is the rule of type AllowlistOnly or Maintenance that ends last.
 	closure *agentv1alpha1.JoinRule
+	worlds  map[string]*agentv1alpha1.PrivateWorld
 }
 
 // subject is a type with a player in lower case, a group, or "" for the whole network.
@@ -45,6 +46,7 @@ type subject struct {
 // New indexes a list of rules. The caller must not modify the list afterwards.
 func New(list *agentv1alpha1.JoinRules) *Set {
 	s := &Set{source: list, longest: map[subject]*agentv1alpha1.JoinRule{}, ranges: map[netip.Prefix]*agentv1alpha1.JoinRule{}}
+	s.worlds = indexWorlds(list.GetPrivateWorlds())
 	for _, rule := range list.GetRules() {
 		if rule.GetType() == BanAddress {
 			s.addRanges(rule)

@@ -27,6 +27,8 @@ const (
 	CloudRetire = "spawnery.cloud.retire"
 	CloudSend   = "spawnery.cloud.send"
 	CloudEvents = "spawnery.cloud.events"
+	// CloudAssign allows a player to assign private worlds.
+	CloudAssign = "spawnery.cloud.assign"
 	// CloudBan, CloudBanIP, CloudAllowlist, CloudMaintenance and CloudQueue allow a player to change
 	// the JoinRules of that kind. CloudBanIP also shows the addresses of players.
 	CloudBan         = "spawnery.cloud.ban"

@@ -17,6 +17,9 @@ type RestoreSourceApplyConfiguration struct {
 	SnapshotID *string `json:"snapshotID,omitempty"`
 	// ordinal selects the newest snapshot of the world of this ordinal.
 	Ordinal *int32 `json:"ordinal,omitempty"`
+	// title is the title of a private world. No snapshot of another title is restored, and the new claim
+	// gets the title, so that the world's WorldAssignment can use it.
+	Title *string `json:"title,omitempty"`
 	// before ignores snapshots that are newer than this time.
 	Before *v1.Time `json:"before,omitempty"`
 	// group is the group in which the snapshot was made. Defaults to groupRef.name.
@@ -44,6 +47,14 @@ func (b *RestoreSourceApplyConfiguration) WithSnapshotID(value string) *RestoreS
 // If called multiple times, the Ordinal field is set to the value of the last call.
 func (b *RestoreSourceApplyConfiguration) WithOrdinal(value int32) *RestoreSourceApplyConfiguration {
 	b.Ordinal = &value
+	return b
+}
+
+// WithTitle sets the Title field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Title field is set to the value of the last call.
+func (b *RestoreSourceApplyConfiguration) WithTitle(value string) *RestoreSourceApplyConfiguration {
+	b.Title = &value
 	return b
 }
 

@@ -63,6 +63,10 @@ type ServerGroupSpecApplyConfiguration struct {
 	// sleep stops a world that has no players, and starts it again when a player joins. It applies
 	// only to a Persistent group. A change restarts no pods.
 	Sleep *SleepApplyConfiguration `json:"sleep,omitempty"`
+	// privateWorlds makes the group a pool of worlds, which WorldAssignments give to players. replicas
+	// limits their number. Without sleep, a world sleeps after 300 seconds. It applies only to a
+	// Persistent group.
+	PrivateWorlds *PrivateWorldsApplyConfiguration `json:"privateWorlds,omitempty"`
 	// stoppedOrdinals lists the worlds that must not run. Their servers are drained and deleted, their
 	// claims are kept, and no player can wake them. It applies only to a Persistent group.
 	StoppedOrdinals []int32 `json:"stoppedOrdinals,omitempty"`
@@ -273,6 +277,14 @@ func (b *ServerGroupSpecApplyConfiguration) WithScheduledRestart(value *Schedule
 // If called multiple times, the Sleep field is set to the value of the last call.
 func (b *ServerGroupSpecApplyConfiguration) WithSleep(value *SleepApplyConfiguration) *ServerGroupSpecApplyConfiguration {
 	b.Sleep = value
+	return b
+}
+
+// WithPrivateWorlds sets the PrivateWorlds field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PrivateWorlds field is set to the value of the last call.
+func (b *ServerGroupSpecApplyConfiguration) WithPrivateWorlds(value *PrivateWorldsApplyConfiguration) *ServerGroupSpecApplyConfiguration {
+	b.PrivateWorlds = value
 	return b
 }
 

@@ -62,8 +62,8 @@ type ServerGroupStatusApplyConfiguration struct {
 	// scheduledRestart is the state of the scheduled restarts. It is unset unless spec.scheduledRestart
 	// is set and valid.
 	ScheduledRestart *ScheduledRestartStatusApplyConfiguration `json:"scheduledRestart,omitempty"`
-	// worlds has the state of each ordinal below spec.replicas, in order. It is unset unless spec.sleep
-	// or spec.stoppedOrdinals is set.
+	// worlds has the state of each ordinal below spec.replicas, in order. It is unset unless spec.sleep,
+	// spec.privateWorlds or spec.stoppedOrdinals is set.
 	Worlds []WorldStatusApplyConfiguration `json:"worlds,omitempty"`
 	// boostSchedules has the state of each entry of spec.scaling.schedules.
 	BoostSchedules []BoostScheduleStatusApplyConfiguration `json:"boostSchedules,omitempty"`

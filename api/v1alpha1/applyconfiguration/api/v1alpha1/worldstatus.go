@@ -16,7 +16,9 @@ import (
 type WorldStatusApplyConfiguration struct {
 	// ordinal is the number of the world.
 	Ordinal *int32 `json:"ordinal,omitempty"`
-	// state is Awake, Waking, Stopping, Asleep or Stopped. Later versions may add values.
+	// title is the title of a private world. It is unset while the world has no valid WorldAssignment.
+	Title *string `json:"title,omitempty"`
+	// state is Awake, Waking, Stopping, Asleep, Stopped or Unassigned. Later versions may add values.
 	State *apiv1alpha1.WorldState `json:"state,omitempty"`
 	// reason says why an Awake or Waking world runs: Players, Window, Requested, Plugin, FirstStart,
 	// ProxiesOutdated, InvalidSchedule or Idle. It is unset if the group has no spec.sleep. Later
@@ -25,15 +27,19 @@ type WorldStatusApplyConfiguration struct {
 	// awakeUntil is the earliest time at which the world may sleep. It is unset if that time is
 	// unknown, for example while the world has players.
 	AwakeUntil *v1.Time `json:"awakeUntil,omitempty"`
-	// delay says why a Waking world does not start yet: Backup, BackOff or Failed. It is unset if
-	// nothing delays the start. Later versions may add values.
+	// delay says why a Waking world does not start yet: Backup, BackOff, Failed or MaxAwake. It is
+	// unset if nothing delays the start. Later versions may add values.
 	Delay *apiv1alpha1.WakeDelay `json:"delay,omitempty"`
+	// waitingSince is set while the delay is MaxAwake. The world that has waited longest starts next.
+	WaitingSince *v1.Time `json:"waitingSince,omitempty"`
 	// stoppedAt is set while the world has no Server. The world has not run since that time.
 	StoppedAt *v1.Time `json:"stoppedAt,omitempty"`
 	// failedAt is the time at which the world's last server failed. Only a world with this field waits
 	// for the group's back-off. It is unset once the world is Ready or the back-off is reset, and if the
 	// group has no spec.sleep.
 	FailedAt *v1.Time `json:"failedAt,omitempty"`
+	// failures counts the failed starts in a row of a private world, which has a back-off of its own.
+	Failures *int32 `json:"failures,omitempty"`
 	// lastStartSeconds is how long the world's last start took, from the creation of its pod until it
 	// was Ready. It is unset until a start has succeeded.
 	LastStartSeconds *int32 `json:"lastStartSeconds,omitempty"`
@@ -50,6 +56,14 @@ func WorldStatus() *WorldStatusApplyConfiguration {
 // If called multiple times, the Ordinal field is set to the value of the last call.
 func (b *WorldStatusApplyConfiguration) WithOrdinal(value int32) *WorldStatusApplyConfiguration {
 	b.Ordinal = &value
+	return b
+}
+
+// WithTitle sets the Title field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Title field is set to the value of the last call.
+func (b *WorldStatusApplyConfiguration) WithTitle(value string) *WorldStatusApplyConfiguration {
+	b.Title = &value
 	return b
 }
 
@@ -85,6 +99,14 @@ func (b *WorldStatusApplyConfiguration) WithDelay(value apiv1alpha1.WakeDelay) *
 	return b
 }
 
+// WithWaitingSince sets the WaitingSince field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the WaitingSince field is set to the value of the last call.
+func (b *WorldStatusApplyConfiguration) WithWaitingSince(value v1.Time) *WorldStatusApplyConfiguration {
+	b.WaitingSince = &value
+	return b
+}
+
 // WithStoppedAt sets the StoppedAt field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the StoppedAt field is set to the value of the last call.
@@ -98,6 +120,14 @@ func (b *WorldStatusApplyConfiguration) WithStoppedAt(value v1.Time) *WorldStatu
 // If called multiple times, the FailedAt field is set to the value of the last call.
 func (b *WorldStatusApplyConfiguration) WithFailedAt(value v1.Time) *WorldStatusApplyConfiguration {
 	b.FailedAt = &value
+	return b
+}
+
+// WithFailures sets the Failures field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Failures field is set to the value of the last call.
+func (b *WorldStatusApplyConfiguration) WithFailures(value int32) *WorldStatusApplyConfiguration {
+	b.Failures = &value
 	return b
 }
 

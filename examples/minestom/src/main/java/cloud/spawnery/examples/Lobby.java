@@ -36,6 +36,7 @@ public final class Lobby {
         });
         Maps.register(play, minigame, parties);
         MinecraftServer.getCommandManager().register(play);
+        MinecraftServer.getCommandManager().register(Island.command(Settings.text("ISLAND_GROUP", "islands")));
         server.start();
     }
 }

@@ -229,6 +229,29 @@ public interface ServerApi {
     CompletableFuture<List<Boost>> endBoost(String name);
 
     /**
+     * Gets the private world with a title. If the title is new, the players get a free world of the
+     * group. Otherwise nothing changes. The future fails if this server's group may not assign, if all
+     * worlds are taken, and with status 501 if the agent or the manager is too old.
+     *
+     * @param group name of a ServerGroup with privateWorlds
+     * @param title 1 to 40 lower case letters, digits, underscores and dashes
+     * @param players 1 to 32 members
+     * @return the world, which starts at its first visit
+     */
+    default CompletableFuture<PrivateWorld> assignWorld(String group, String title, Collection<UUID> players) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("assignWorld"));
+    }
+
+    /**
+     * Asks for the title of this server's world.
+     *
+     * @return empty unless the world is private
+     */
+    default CompletableFuture<Optional<String>> worldTitle() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("worldTitle"));
+    }
+
+    /**
      * Has this server take nobody new, and go once it is empty; its group makes
      * another where one is needed. Who is here stays. It cannot be taken back.
      * The future fails in a persistent group, and until the server has been ready

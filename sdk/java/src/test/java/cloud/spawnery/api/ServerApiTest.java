@@ -60,6 +60,15 @@ class ServerApiTest {
     }
 
     @Test
+    void aTitleGetsOneWorld() {
+        UUID ada = UUID.randomUUID();
+        PrivateWorld world = api.assignWorld("islands", ada.toString(), List.of(ada)).join();
+        assertEquals(new PrivateWorld(world.name(), "islands/" + ada, List.of(ada.toString()), true), world);
+        assertFalse(api.assignWorld("islands", ada.toString(), List.of(UUID.randomUUID())).join().created());
+        assertTrue(api.worldTitle().join().isEmpty());
+    }
+
+    @Test
     void theDoorClosesAndOpens() {
         assertEquals(Joins.CLOSED, api.joins(Joins.CLOSED).join().joins());
         assertEquals(Joins.OPEN, api.joins(Joins.OPEN).join().joins());

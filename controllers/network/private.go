@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package network
+
+import (
+	"context"
+
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+)
+
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=worldassignments,verbs=get;list;watch
+
+// observePrivateWorlds lists the worlds that have a valid assignment. The groups must have been observed.
+func (r *Reconciler) observePrivateWorlds(ctx context.Context, observed *observation) error {
+	for i := range observed.serverGroups {
+		group := &observed.serverGroups[i]
+		if !group.HasPrivateWorlds() {
+			continue
+		}
+		assignments, all, err := r.Assignments.ListWithClaims(ctx, r.Client, group)
+		if err != nil {
+			return err
+		}
+		for _, assignment := range claims.NewPool(group, assignments, all).Valid {
+			observed.privateWorlds = append(observed.privateWorlds, claims.WorldOf(assignment))
+		}
+	}
+	return nil
+}

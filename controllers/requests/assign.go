@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package requests
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=worldassignments,verbs=get;list;watch;create
+// +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=get;list;watch
+
+// worldRequest is a request for a private world, from a plugin or from staff.
+type worldRequest struct {
+	*agentv1alpha1.AssignWorld
+	network client.ObjectKey
+	// pluginGroup is the group of the plugin's server. staff is the player who ran the command. One is set.
+	pluginGroup, staff string
+	// sender is the related object of the request's events.
+	sender func(part string) *corev1.ObjectReference
+}
+
+func (h *Handler) assignForPlugin(ctx context.Context, sender serverInfo, ask *agentv1alpha1.AssignWorld) (*agentv1alpha1.Answer, error) {
+	return h.assign(ctx, worldRequest{
+		AssignWorld: ask, network: client.ObjectKey{Namespace: sender.group.Namespace, Name: sender.group.Spec.NetworkRef.Name},
+		pluginGroup: sender.group.Name, sender: func(part string) *corev1.ObjectReference { return serverRef(&sender.server, part) },
+	})
+}
+
+func (h *Handler) assignForStaff(ctx context.Context, sender staffRequest, ask *agentv1alpha1.AssignWorld) (*agentv1alpha1.CloudAnswer, error) {
+	response, err := h.assign(ctx, worldRequest{
+		AssignWorld: ask, network: client.ObjectKey{Namespace: sender.Proxy.Pod.Namespace, Name: sender.Proxy.Network},
+		staff: sender.displayName(), sender: sender.eventRef,
+	})
+	return &agentv1alpha1.CloudAnswer{Verdict: response.GetVerdict(), Detail: response.GetDetail(), World: response.GetWorld(), Created: response.GetCreated()}, err
+}
+
+// assign returns the world with the request's title, and assigns a free one if there is none. The requests
+// for one group run one at a time, and the API server is asked for the title, so a title gets one world.
+func (h *Handler) assign(ctx context.Context, request worldRequest) (*agentv1alpha1.Answer, error) {
+	if err := requestrules.CheckAssignment(request.GetGroup(), request.GetTitle(), request.GetPlayers()); err != nil {
+		return newResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, err.Error()), nil //nolint:nilerr // The sender gets the error.
+	}
+	group, err := observe.Get[v1alpha1.ServerGroup](ctx, h.Client, "group",
+		client.ObjectKey{Namespace: request.network.Namespace, Name: request.GetGroup()}, client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return nil, err
+	}
+	if group == nil || group.Spec.NetworkRef.Name != request.network.Name {
+		return newResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("there is no group %q in this network", request.GetGroup())), nil
+	}
+	if refusal := h.checkAssigner(group, request); refusal != "" {
+		return h.refuseWorld(ctx, group, request, refusal), nil
+	}
+	existing, err := h.Assignments.WithTitle(ctx, h.Live, group, request.GetTitle())
+	if err != nil {
+		return nil, err
+	}
+	cached, all, err := h.Assignments.ListWithClaims(ctx, h.Client, group)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(existing) > 0:
+		return h.describeExisting(ctx, group, request, claims.NewPool(group, existing, all)), nil
+	}
+	if i := slices.IndexFunc(all, func(claim corev1.PersistentVolumeClaim) bool {
+		return claims.TitleOf(&claim) == request.GetTitle() && podspec.GroupOfClaim(&claim) == group.Name
+	}); i >= 0 {
+		// The request does not show that its players are those of the lost assignment.
+		return h.refuseWorld(ctx, group, request, fmt.Sprintf("claim %s holds a world with this title and has no WorldAssignment; "+
+			"an administrator must write the assignment again or delete the claim", all[i].Name)), nil
+	}
+	return h.assignFree(ctx, group, request, claims.NewPool(group, cached, all).Free)
+}
+
+// checkAssigner says why the sender cannot get a world of the group, or returns "".
+func (h *Handler) checkAssigner(group *v1alpha1.ServerGroup, request worldRequest) string {
+	switch {
+	case !group.HasPrivateWorlds():
+		return "group " + group.Name + " has no private worlds; it must be Persistent and set spec.privateWorlds"
+	case request.pluginGroup != "" && !slices.Contains(group.Spec.PrivateWorlds.AssignedBy, request.pluginGroup):
+		return fmt.Sprintf("plugins of group %s may not assign worlds of %s; add it to spec.privateWorlds.assignedBy", request.pluginGroup, group.Name)
+	case !h.Assignments.Available():
+		return kube.AssignmentsUnavailable
+	}
+	return ""
+}
+
+// describeExisting responds with the world of a title. pool has only the assignments with that title.
+func (h *Handler) describeExisting(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, pool claims.Pool) *agentv1alpha1.Answer {
+	if len(pool.Valid) == 0 {
+		return h.refuseWorld(ctx, group, request, pool.Invalid[0].Message)
+	}
+	return &agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, World: claims.WorldOf(pool.Valid[0])}
+}
+
+// assignFree assigns the first ordinal that is free. The list comes from the cache, which may be stale and
+// lacks unlabelled claims. So the API server is asked for the claim, and refuses a second assignment.
+func (h *Handler) assignFree(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, free []int32) (*agentv1alpha1.Answer, error) {
+	for _, ordinal := range free {
+		assignment := request.build(ordinal)
+		claim, err := live.Claim(ctx, h.Live, group.Namespace, podspec.DataClaimName(assignment.Name))
+		if err == nil && claim == nil {
+			err = h.Client.Create(ctx, assignment, fieldOwner)
+		}
+		switch {
+		case claim != nil, apierrors.IsAlreadyExists(err):
+			continue
+		case err != nil:
+			return nil, fmt.Errorf("assign world %s: %w", assignment.Name, err)
+		}
+		worldAssignedEvent.RecordForPart(ctx, h.Events, group, request.sender("worlds{"+assignment.Name+"}"), request.who()+" assigned "+assignment.Name)
+		return &agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, World: claims.WorldOf(assignment), Created: true}, nil
+	}
+	return h.refuseWorld(ctx, group, request, fmt.Sprintf("all worlds of %s are taken; an administrator can raise its spec.replicas, "+
+		"or delete an assignment and its claim", group.Name)), nil
+}
+
+func (h *Handler) refuseWorld(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, reason string) *agentv1alpha1.Answer {
+	refusedEvent.RecordForPart(ctx, h.Events, group, request.sender("asks{a world}.refused"), request.who()+" requested a world: "+reason)
+	return newResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, reason)
+}
+
+func (r worldRequest) who() string {
+	if r.staff != "" {
+		return r.staff
+	}
+	return "a plugin of " + r.pluginGroup
+}
+
+// build returns a new assignment. It has no owner, so that it outlives its group as the claim does.
+func (r worldRequest) build(ordinal int32) *v1alpha1.WorldAssignment {
+	assignment := &v1alpha1.WorldAssignment{
+		ObjectMeta: metav1.ObjectMeta{Namespace: r.network.Namespace, Name: podspec.PersistentServerName(r.GetGroup(), ordinal), Labels: podspec.ManagedLabels()},
+		Spec: v1alpha1.WorldAssignmentSpec{
+			GroupRef: v1alpha1.GroupReference{Name: r.GetGroup()}, Ordinal: &ordinal, Title: r.GetTitle(),
+			Players: slices.Compact(slices.Sorted(slices.Values(r.GetPlayers()))),
+		},
+	}
+	if r.staff != "" {
+		metav1.SetMetaDataAnnotation(&assignment.ObjectMeta, v1alpha1.AnnotationRequestedBy, r.staff)
+	}
+	return assignment
+}

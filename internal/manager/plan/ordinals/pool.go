@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package ordinals
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+)
+
+// crowdedAfter replaces Worlds.After while a world waits for room, so that no player waits for empty worlds.
+const crowdedAfter = 5 * time.Second
+
+// Pool describes the private worlds of a group. The zero value means that its worlds are not private.
+type Pool struct {
+	// MaxAwake is the number of worlds that may have a Server or a pod.
+	MaxAwake int
+	// Titles has the title of each world that has a valid assignment, by ordinal. No other world runs.
+	Titles map[int]string
+	// Backoffs has the worlds whose last start has failed, by ordinal.
+	Backoffs map[int]Backoff
+}
+
+// Backoff is the failure streak of one private world.
+type Backoff struct {
+	Failures int
+	Gate     model.Gate
+}
+
+func (p *Pool) active() bool { return p.MaxAwake > 0 }
+
+func (p *Pool) isUnassigned(ordinal int) bool { return p.active() && p.Titles[ordinal] == "" }
+
+// backoffOf returns the streak that a failure of the world belongs to: its own, or else the group's.
+func (in *Input) backoffOf(ordinal int) Backoff {
+	if in.Worlds.Pool.active() {
+		return in.Worlds.Pool.Backoffs[ordinal]
+	}
+	return Backoff{in.Worlds.Failures, in.Gate}
+}
+
+// limitAwake finds the private worlds that could start now, and gives the free places to those that have
+// waited longest. The others wait. A failed server and a pod without a Server take a place too, because
+// they keep their volume attached.
+func (in *Input) limitAwake(held map[int]int) {
+	if !in.Worlds.Pool.active() {
+		return
+	}
+	free := in.Worlds.Pool.MaxAwake - len(in.Worlds.Pods)
+	for ordinal := range held {
+		if !in.Worlds.Pods[ordinal] {
+			free--
+		}
+	}
+	var starting []World
+	for ordinal := range in.Worlds.Pool.Titles {
+		if held[ordinal] > 0 || in.Worlds.Pods[ordinal] || in.gateFor(ordinal).State() != model.GateOpen {
+			continue
+		}
+		if w := newWorld(in, ordinal, 0); w.wanted {
+			starting = append(starting, w.previous)
+		}
+	}
+	slices.SortFunc(starting, func(a, b World) int {
+		return cmp.Or(model.FalseFirst(a.WaitingSince.IsZero(), b.WaitingSince.IsZero()), a.WaitingSince.Compare(b.WaitingSince), cmp.Compare(a.Ordinal, b.Ordinal))
+	})
+	in.crowdedOut = map[int]bool{}
+	for _, waiting := range starting[min(max(free, 0), len(starting)):] {
+		in.crowdedOut[waiting.Ordinal], in.Worlds.After = true, min(in.Worlds.After, crowdedAfter)
+	}
+}
+
+// describePrivate adds to a record what only a private world has.
+func (w *world) describePrivate(in *Input, record *World) {
+	pool := &in.Worlds.Pool
+	record.Title, record.Failures = pool.Titles[record.Ordinal], pool.Backoffs[record.Ordinal].Failures
+	if record.Delay == v1alpha1.WakeAfterOtherWorld {
+		record.WaitingSince = cmp.Or(w.previous.WaitingSince, in.Now.Truncate(time.Second))
+	}
+	if record.State == v1alpha1.WorldStopped && pool.isUnassigned(record.Ordinal) {
+		record.State, record.LastStart = v1alpha1.WorldUnassigned, 0
+	}
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package sessions
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"k8s.io/apimachinery/pkg/types"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+)
+
+// titleTimeout limits the wait for a world that was assigned a moment ago.
+const titleTimeout = 2 * time.Second
+
+// resolveTitle returns the name of the private world for a target of the form GROUP/TITLE. It returns any
+// other target as it is. A session sends the worlds before any later order, so the proxy knows the result.
+func (s *Store) resolveTitle(ctx context.Context, network types.NamespacedName, target string) string {
+	group, title, found := strings.Cut(target, "/")
+	if !found {
+		return target
+	}
+	timeout := s.clock.NewTimer(titleTimeout)
+	defer timeout.Stop()
+	for {
+		s.mu.RLock()
+		current, changed := s.networks[network], s.rulesChanged
+		s.mu.RUnlock()
+		for _, world := range current.rules.GetPrivateWorlds() {
+			if world.GetTitle() == title && world.GetGroup() == group {
+				return world.GetName()
+			}
+		}
+		if !current.directory.isPrivate(group) {
+			return target
+		}
+		select {
+		case <-changed:
+		case <-timeout.C():
+			return target
+		case <-ctx.Done():
+			return target
+		}
+	}
+}
+
+// isPrivate reports whether a name is that of a group with private worlds, or of one of its worlds.
+func (d *directory) isPrivate(name string) bool {
+	return d != nil && slices.ContainsFunc(d.groups, func(group *agentv1alpha1.DirectoryGroup) bool {
+		return group.GetPrivateWorlds() && (group.GetName() == name || hasWorld(group, name))
+	})
+}
+
+// lacksPrivateWorlds reports whether the proxy is too old to send a player to a target.
+func (p *proxy) lacksPrivateWorlds(dir *directory, target string) bool {
+	return !p.supports(agentv1alpha1.CapabilityPrivateWorlds) && dir.isPrivate(target)
+}
+
+func (p *proxy) tooOldForPrivateWorlds() string {
+	return fmt.Sprintf("proxy %s (version %s) is too old for private worlds; this will work after the proxy is replaced", p.pod.Pod.Name, p.version)
+}
+
+// closePrivateWorlds changes an order for a proxy that would send anybody to a private world. That proxy
+// sees a group that is scaled to zero, and servers that it can drain but cannot connect to.
+func closePrivateWorlds(order *agentv1alpha1.Directory) {
+	private := map[string]bool{}
+	groups := slices.Clone(order.GetGroups())
+	for i, group := range groups {
+		if group.GetPrivateWorlds() {
+			private[group.GetName()] = true
+			groups[i] = &agentv1alpha1.DirectoryGroup{Name: group.GetName(), DisplayName: group.GetDisplayName(), Type: group.GetType(), PrivateWorlds: true}
+		}
+	}
+	if len(private) == 0 {
+		return
+	}
+	order.Groups, order.Servers = groups, slices.Clone(order.GetServers())
+	for i, server := range order.GetServers() {
+		if private[server.GetGroup()] {
+			closed := proto.CloneOf(server)
+			closed.Address, closed.SeatAddress, closed.Phase = "", "", ""
+			if closed.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_MOVING {
+				closed.Door = agentv1alpha1.DoorState_DOOR_STATE_CLOSED
+			}
+			order.Servers[i] = closed
+		}
+	}
+}
+
+// changesPrivacy reports whether a group has become private or public between two directories. A delta
+// would then leave an old proxy with the wrong entries for the servers that have not changed.
+func changesPrivacy(before, after *directory) bool {
+	return before != nil && before != after && slices.ContainsFunc(after.groups, func(group *agentv1alpha1.DirectoryGroup) bool {
+		return group.GetPrivateWorlds() != before.isPrivate(group.GetName())
+	})
+}

@@ -1,0 +1,350 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package reconcilers
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"strconv"
+	"sync"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+func newAssignment(ordinal int32, title string, players ...string) *v1alpha1.WorldAssignment {
+	return &v1alpha1.WorldAssignment{
+		ObjectMeta: metav1.ObjectMeta{Namespace: f.namespace, Name: podspec.PersistentServerName("survival", ordinal)},
+		Spec:       v1alpha1.WorldAssignmentSpec{GroupRef: v1alpha1.GroupReference{Name: "survival"}, Ordinal: &ordinal, Title: title, Players: players},
+	}
+}
+
+func newPool(replicas, maxAwake int32) *v1alpha1.ServerGroup {
+	group := newPersistentGroup(replicas)
+	group.Spec.PrivateWorlds = v1alpha1.PrivateWorlds{MaxAwake: maxAwake, AssignedBy: []string{"hub"}}
+	return group
+}
+
+func createTitledClaim(ordinal int32, title string) {
+	GinkgoHelper()
+	f.create(podspec.WithTitle(podspec.BuildDataClaim(get[v1alpha1.ServerGroup]("survival"), ordinal), title))
+}
+
+func askForWorld(id, title string, players ...string) *agentv1alpha1.Ask {
+	return &agentv1alpha1.Ask{Id: id, Ask: &agentv1alpha1.Ask_AssignWorld{AssignWorld: &agentv1alpha1.AssignWorld{Group: "survival", Title: title, Players: players}}}
+}
+
+var _ = Describe("Private worlds", Label("servergroup", "persistent", "private"), func() {
+	const first, second, third = "survival-0", "survival-1", "survival-2"
+	var proxy string
+
+	reconcileGroup := func() {
+		GinkgoHelper()
+		f.reconcileUntilStable(serverGroupKind, "survival")
+	}
+	world := func(ordinal int) v1alpha1.WorldStatus { return f.get.groupStatus("survival").Worlds[ordinal] }
+	expectEnforced := func(prefix string) {
+		GinkgoHelper()
+		// Only a change of the reason is written at once.
+		f.clock.Step(5 * time.Second)
+		f.reconcileAndExpect(serverGroupKind, "survival", "AssignmentsEnforced", prefix)
+	}
+	await := func(worlds ...string) {
+		GinkgoHelper()
+		report := &agentv1alpha1.ProxyReport{}
+		for _, name := range worlds {
+			report.Waiting = append(report.Waiting, &agentv1alpha1.WaitingPlayers{Group: "survival", Server: name, Players: 1})
+		}
+		f.proxies.send(proxy, report)
+		reconcileGroup()
+	}
+	create := func(maxAwake int32, assignments ...client.Object) {
+		GinkgoHelper()
+		f.clock.SetTime(f.clock.Now().Truncate(time.Second))
+		f.createProxyGroup(1, exposeClusterIP())
+		proxy = f.get.proxyNames()[0]
+		f.proxies.connect(proxy, agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityPrivateWorlds)
+		f.create(assignments...)
+		f.createGroup(newPool(3, maxAwake))
+		reconcileGroup()
+	}
+	// members returns the players that the agent of a running world is told to admit.
+	members := func(name string) []string {
+		GinkgoHelper()
+		f.reconcileUntilStable(serverKind, name)
+		session := f.store.OpenServer(f.store.Server(get[corev1.Pod](name).UID).Pod, &agentv1alpha1.Hello{})
+		defer session.Close()
+		for {
+			order, err := session.Next(f.ctx)
+			Expect(err).NotTo(HaveOccurred())
+			if settings := order.GetSettings(); settings != nil {
+				Expect(settings.GetPrivateWorld()).NotTo(BeNil())
+				return settings.GetPrivateWorld().GetPlayers()
+			}
+		}
+	}
+	published := func() []*agentv1alpha1.PrivateWorld {
+		GinkgoHelper()
+		f.reconcileUntilStable(networkKind, "production")
+		f.proxies.connect(proxy, agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityPrivateWorlds)
+		for {
+			order, err := f.proxies.session(proxy).Next(f.ctx)
+			Expect(err).NotTo(HaveOccurred())
+			if rules := order.GetJoinRules(); rules != nil {
+				return rules.GetPrivateWorlds()
+			}
+		}
+	}
+
+	It("starts a world at its first visit, and never one that is unassigned", func() {
+		create(2, newAssignment(0, "ada", "Ada"))
+		expectEnforced("True AssignmentsValid: assigned worlds: 1, free: 2")
+		Expect(f.get.serverNames()).To(BeEmpty())
+		Expect(world(0)).To(And(HaveField("State", v1alpha1.WorldAsleep), HaveField("Title", "ada")))
+		Expect(published()).To(ConsistOf(And(HaveField("Name", first), HaveField("Players", ConsistOf("Ada")))))
+
+		await(first, second)
+		Expect(f.get.serverNames()).To(ConsistOf(first))
+		Expect(world(1).State).To(Equal(v1alpha1.WorldUnassigned))
+		f.startServer(first, 1)
+		Expect(f.get.claim().Annotations).To(HaveKeyWithValue(v1alpha1.AnnotationWorldTitle, "ada"))
+		Expect(fmt.Sprint(get[corev1.Pod](first).Spec.InitContainers)).To(ContainSubstring(`"title":"ada"`))
+		Expect(members(first)).To(ConsistOf("Ada"))
+
+		edit(first, func(a *v1alpha1.WorldAssignment) { a.Spec.Players = []string{"Ada", "Ben"} })
+		Expect(members(first)).To(ConsistOf("Ada", "Ben"))
+	})
+
+	It("keeps a running world from the players of an assignment that replaces its own", func() {
+		create(2, newAssignment(0, "ada", "Ada"))
+		await(first)
+		f.startServer(first, 1)
+		claim := f.get.claim().UID
+
+		f.delete(newAssignment(0, "ada"))
+		f.create(newAssignment(0, "eve", "Eve"))
+		Expect(members(first)).To(BeEmpty())
+		Expect(published()).To(BeEmpty())
+		expectEnforced("False ClaimOfAnotherWorld: WorldAssignment survival-0: claim survival-0-data holds a world with another title")
+		f.finishDrain(first)
+		await(first)
+		Expect(f.get.serverNames()).To(BeEmpty())
+
+		By("restoring the first assignment")
+		f.delete(newAssignment(0, "eve"))
+		f.create(newAssignment(0, "ada", "Ada"))
+		await(first)
+		f.startServer(first, 1)
+		Expect(members(first)).To(ConsistOf("Ada"))
+		Expect(f.get.claim().UID).To(Equal(claim))
+	})
+
+	It("creates no pod on the claim of another title, even if the cache is stale", func() {
+		create(2, newAssignment(0, "eve", "Eve"), newAssignment(1, "ben", "Ben"))
+		await(first, second)
+		f.cache.freeze(&corev1.PersistentVolumeClaim{}, &v1alpha1.WorldAssignment{})
+		createTitledClaim(0, "ada")
+		f.delete(newAssignment(1, "ben"))
+		f.reconcile(serverKind, first)
+		Expect(f.get.serverCondition(first, "Accepted")).To(HavePrefix("False ClaimOfAnotherWorld"))
+		f.reconcile(serverKind, second)
+		Expect(f.get.serverCondition(second, "Accepted")).To(HavePrefix("False WorldNotAssigned"))
+		Expect(f.get.pods(podspec.RoleServer)).To(BeEmpty())
+		Expect(f.isGone(&corev1.PersistentVolumeClaim{}, "survival-1-data")).To(BeTrue())
+	})
+
+	It("opens no private world to everybody when the group stops being a pool", func() {
+		create(2, newAssignment(0, "ada", "Ada"))
+		createTitledClaim(0, "ada")
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.PrivateWorlds = v1alpha1.PrivateWorlds{} })
+		expectEnforced("False NoPrivateWorlds")
+		f.reconcileAndExpect(serverKind, first, "Accepted", "False ClaimOfAnotherWorld: claim survival-0-data holds a private world")
+		Expect(f.get.pods(podspec.RoleServer)).To(BeEmpty())
+	})
+
+	It("reports what keeps an assignment from its world, and wakes nothing for an old proxy or a window", func() {
+		create(2, newAssignment(0, "ada", "Eve"), newAssignment(1, "ada", "Ada"), newAssignment(7, "far", "Ben"))
+		createTitledClaim(1, "ada")
+		expectEnforced("False DuplicateTitle: WorldAssignment survival-0: WorldAssignment survival-1 has the same title")
+		f.delete(newAssignment(0, "ada"))
+		expectEnforced("False OrdinalOutOfRange")
+		f.delete(newAssignment(7, "far"))
+		f.proxies.connect(proxy, agentv1alpha1.CapabilitySleep)
+		expectEnforced("False ProxiesOutdated")
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) {
+			spec.Sleep = v1alpha1.Sleep{AfterSeconds: 60, Awake: []v1alpha1.Window{{Schedule: "* * * * *", DurationSeconds: 3600}}}
+		})
+		Expect(f.get.groupCondition("survival", "FieldsIgnored")).To(HavePrefix("True WorldsArePrivate"))
+		Expect(f.get.serverNames()).To(BeEmpty())
+	})
+
+	It("lets worlds wait in order for maxAwake, and puts an empty one to sleep for them", func() {
+		create(1, newAssignment(0, "ada", "Ada"), newAssignment(1, "ben", "Ben"), newAssignment(2, "cat", "Cat"))
+		await(first)
+		f.startServer(first, 1)
+		await(third)
+		f.clock.Step(time.Second)
+		await(second, third)
+		Expect(f.get.serverNames()).To(ConsistOf(first))
+		Expect(world(1)).To(And(HaveField("State", v1alpha1.WorldWaking), HaveField("Delay", v1alpha1.WakeAfterOtherWorld)))
+		Expect(f.get.groupStatus("survival").Phase).To(Equal(v1alpha1.GroupReady))
+
+		for range 10 {
+			if !f.isGone(serverKind, first) && f.get.serverStatus(first).Phase != v1alpha1.ServerTerminating {
+				f.reportAndReconcile(first, 0)
+				await(second, third)
+				f.clock.Step(3 * time.Second)
+			}
+		}
+		Expect(f.get.retireReason(first)).To(Equal(v1alpha1.RetireSleep))
+		Expect(f.get.serverNames()).To(ConsistOf(first), "a world that saves still has its volume")
+		f.agents.confirmSave(first)
+		f.reconcile(serverKind, first)
+		f.removeServerPod(first)
+		await(second, third)
+		Expect(f.get.serverNames()).To(ConsistOf(third))
+	})
+
+	It("gives each world its own attempts, and takes the place of a failed one", func() {
+		create(1, newAssignment(0, "ada", "Ada"), newAssignment(1, "ben", "Ben"))
+		// fail awaits a world whose pod never runs, until it has failed that often.
+		fail := func(ordinal int, failures int32) {
+			GinkgoHelper()
+			for i := 0; world(ordinal).Failures < failures; i++ {
+				Expect(i).To(BeNumerically("<", 40), "%+v", world(ordinal))
+				f.clock.Step(6 * time.Minute)
+				await(podspec.PersistentServerName("survival", int32(ordinal)))
+				f.reconcileAll()
+			}
+		}
+		fail(0, 6)
+		Expect(world(0).Delay).To(Equal(v1alpha1.WakeFailed))
+		Expect(f.get.groupStatus("survival").Phase).To(Equal(v1alpha1.GroupReady))
+		Expect(f.get.groupCondition("survival", "SleepReady")).To(HavePrefix("False WakeFailed: the last server of survival-0 has failed"))
+		fail(1, 2)
+		Expect(world(1).Delay).NotTo(Equal(v1alpha1.WakeFailed))
+		Expect(world(0).Failures).To(BeEquivalentTo(6))
+
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.PrivateWorlds.MaxAwake = 2 })
+		Expect(world(0).Failures).To(BeZero())
+	})
+
+	It("puts the title into a backup and onto a restored claim", func() {
+		f.createNetwork()
+		group := newPool(1, 1)
+		group.Spec.Backup = v1alpha1.BackupPolicy{Repository: testRepository}
+		f.create(group, newAssignment(0, "ada", "Ada"))
+		createTitledClaim(0, "ada")
+		f.storage.bindClaim("1Gi")
+		reconcileGroup()
+		backup := createBackup("one")
+		Expect(backup.job().World.Title).To(Equal("ada"))
+		f.delete(get[corev1.Pod](backup.podName()))
+		f.delete(backup.object)
+		restore := createRestore("again", func(r *v1alpha1.Restore) { r.Spec.Source.Title = "ada" })
+		Expect(restore.job().World.Title).To(Equal("ada"))
+		Expect(get[corev1.PersistentVolumeClaim]("again").Annotations).To(HaveKeyWithValue(v1alpha1.AnnotationWorldTitle, "ada"))
+	})
+})
+
+var _ = Describe("A request for a private world", Label("requests", "private"), func() {
+	It("gets the world of its title, or else an ordinal that has no claim", func() {
+		hub := f.startRequester()
+		f.create(newPool(5, 1))
+		createTitledClaim(0, "lost")
+		By("a cache that shows neither a claim nor the new assignments")
+		f.cache.freeze(&v1alpha1.WorldAssignment{})
+		unlabelled := podspec.BuildDataClaim(get[v1alpha1.ServerGroup]("survival"), 1)
+		unlabelled.Labels = nil
+		f.create(unlabelled, newAssignment(2, "cat", "Cat"))
+
+		Expect(f.sendRequest(hub, askForWorld("1", "ada", "Ada", "Ada"))).To(And(HaveField("World.Name", "survival-3"), HaveField("Created", true)))
+		Expect(get[v1alpha1.WorldAssignment]("survival-3").OwnerReferences).To(BeEmpty())
+		Expect(f.takeEvents()).To(ContainSubstring("a plugin of hub assigned survival-3"))
+		Expect(f.sendRequest(hub, askForWorld("2", "ada", "Eve"))).To(And(
+			HaveField("World.Name", "survival-3"), HaveField("World.Players", ConsistOf("Ada")), HaveField("Created", false)))
+		Expect(f.sendRequest(hub, askForWorld("3", "lost", "Eve")).GetDetail()).To(HavePrefix("claim survival-0-data holds a world with this title"))
+		Expect(f.sendRequest(hub, askForWorld("4", "Ben", "Ben")).GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_MALFORMED))
+		Expect(f.sendRequest(hub, askForWorld("5", "ben", "Ben")).GetWorld().GetName()).To(Equal("survival-4"))
+		Expect(f.sendRequest(hub, askForWorld("6", "dan", "Dan")).GetDetail()).To(HavePrefix("all worlds of survival are taken"))
+
+		By("a command in the game")
+		staff := f.proxies.open("front-a", "proxy", &agentv1alpha1.Hello{})
+		Expect(staff.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CloudAsk{CloudAsk: &agentv1alpha1.CloudAsk{
+			Id: "1", By: &agentv1alpha1.Player{Name: "Mod"}, Ask: &agentv1alpha1.CloudAsk_AssignWorld{AssignWorld: askForWorld("", "dan", "Dan").GetAssignWorld()},
+		}}})).To(Succeed())
+		edit("survival", func(group *v1alpha1.ServerGroup) { group.Spec.Replicas = new(int32(6)) })
+		Expect(f.handler.HandleNext(f.ctx)).To(Succeed())
+		Expect(get[v1alpha1.WorldAssignment]("survival-5").Annotations).To(HaveKeyWithValue(v1alpha1.AnnotationRequestedBy, "Mod"))
+
+		edit("survival", func(group *v1alpha1.ServerGroup) { group.Spec.PrivateWorlds.AssignedBy = nil })
+		Expect(f.sendRequest(hub, askForWorld("7", "ada", "Ada")).GetDetail()).To(HavePrefix("plugins of group hub may not assign worlds of survival"))
+	})
+
+	// ASSIGNMENTS sets the number of worlds, in steps of 10.
+	It("gives each title one world and each ordinal one title, while requests and objects race", func() {
+		const round = 10
+		worlds, _ := strconv.Atoi(os.Getenv("ASSIGNMENTS"))
+		worlds = max(worlds, 2*round)
+		session := f.agents.session(f.startRequester())
+		f.create(newPool(int32(worlds), 1))
+		ctx, stop := context.WithCancel(f.ctx)
+		var running sync.WaitGroup
+		defer running.Wait()
+		defer stop()
+		// Only the requests are meant to race, and fakeCache has no lock.
+		f.handler.Client = f.Client
+		running.Go(func() { _ = f.handler.Start(ctx) })
+
+		given := map[string]string{}
+		for start := 0; start < worlds; start += round {
+			var owner sync.WaitGroup
+			title := fmt.Sprint("owner-", start)
+			owner.Go(func() {
+				defer GinkgoRecover()
+				for ordinal := start; f.Client.Create(ctx, newAssignment(int32(ordinal), title, "Owner")) != nil; ordinal++ {
+					Expect(ordinal).To(BeNumerically("<", start+round))
+				}
+			})
+			for i := range 2 * (round - 1) {
+				ask := askForWorld(fmt.Sprint(start, "-", i), fmt.Sprint("title-", start+i/2), fmt.Sprint("Player", i))
+				Expect(session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Ask{Ask: ask}})).To(Succeed())
+			}
+			for answers := 0; answers < 2*(round-1); {
+				order, err := session.Next(ctx)
+				Expect(err).NotTo(HaveOccurred())
+				if answer := order.GetAnswer(); answer != nil {
+					answers++
+					Expect(answer.GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_DONE), answer.GetDetail())
+					if answer.GetCreated() {
+						Expect(given).NotTo(HaveKey(answer.GetWorld().GetTitle()))
+						given[answer.GetWorld().GetTitle()] = answer.GetWorld().GetName()
+					}
+					Expect(given).To(HaveKeyWithValue(answer.GetWorld().GetTitle(), answer.GetWorld().GetName()))
+				}
+			}
+			owner.Wait()
+			f.clock.Step(4 * time.Second)
+			f.takeEvents()
+		}
+		var all v1alpha1.WorldAssignmentList
+		Expect(f.Client.List(ctx, &all, client.InNamespace(f.namespace))).To(Succeed())
+		stored := map[string]string{}
+		for i := range all.Items {
+			stored[all.Items[i].Spec.Title] = all.Items[i].Name
+		}
+		Expect(stored).To(HaveLen(worlds))
+		for title, name := range given {
+			Expect(stored[title]).To(Equal(name))
+		}
+	})
+})
