@@ -95,12 +95,24 @@ func addressAt(p *Proxy, port int) string {
 	return net.JoinHostPort(host, strconv.Itoa(port))
 }
 
+// listenAsPod opens the Service's main port on the next proxy's address. A random port could be that of an
+// entry. The address contains the port, so that no other test uses it.
+func (f *entryNetwork) listenAsPod() net.Listener {
+	f.t.Helper()
+	port := f.service.Addr().(*net.TCPAddr).Port
+	listener, err := net.Listen("tcp", fmt.Sprintf("127.%d.%d.%d:%d", port/256, port%256, len(f.proxies)+1, port))
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	return listener
+}
+
 // addProxy starts the proxy that gets all new connections.
 func (f *entryNetwork) addProxy() *Proxy {
 	f.t.Helper()
 	p := f.manager.startProxy(fmt.Sprint("edge-", len(f.proxies)), func(c *Config) {
 		c.Listener.Close()
-		c.Listener, c.UpstreamSecretFile = listenOn(f.t, fmt.Sprint("127.0.77.", len(f.proxies)+1)), f.secretFile
+		c.Listener, c.UpstreamSecretFile = f.listenAsPod(), f.secretFile
 		c.Channel.Timing.ReportSpacing = 10 * time.Millisecond
 	})
 	f.eventually("the proxy is ready", func() bool { return p.ready() == nil })
@@ -128,7 +140,8 @@ func (f *entryNetwork) sync() {
 			return !proto.Equal(view.Group("survival"), f.worlds) || len(view.All()) != len(f.network.servers) ||
 				slices.ContainsFunc(view.All(), func(s *agentv1alpha1.DirectoryServer) bool {
 					own := f.network.servers[s.GetName()]
-					return own == nil || s.GetDoor() != own.entry.GetDoor() || s.GetAddress() != own.entry.GetAddress()
+					return own == nil || s.GetDoor() != own.entry.GetDoor() || s.GetAddress() != own.entry.GetAddress() ||
+						!maps.Equal(s.GetLabels(), own.entry.GetLabels())
 				})
 		})
 	})
@@ -392,6 +405,9 @@ var entryScenarios = map[string]func(*entryNetwork){
 		f.expectOn(ada, "survival-0")
 		f.expectJoins(f.lobby, 0)
 	},
+	"a party":        movePartyThroughEntry,
+	"labels":         connectByLabelsThroughEntry,
+	"private worlds": joinPrivateWorldsThroughEntry,
 	"a kick": func(f *entryNetwork) {
 		ada := f.enter("Ada")
 		f.current().roster.Named("Ada").Disconnect(protocol.Plain("You are banned"))

@@ -29,6 +29,8 @@ type rpcManager struct {
 	endpoint  string
 	authority []byte
 	stop      context.CancelFunc
+	// rules are published with the directory. They are optional.
+	rules *agentv1alpha1.JoinRules
 }
 
 // Authenticate implements rpc.Authenticator. The token is the pod's name.
@@ -100,7 +102,7 @@ func (m *rpcManager) startProxy(name string, changes ...func(*Config)) *Proxy {
 func (m *rpcManager) publish() {
 	m.n.mu.Lock()
 	defer m.n.mu.Unlock()
-	directory := sessions.Directory{}
+	directory := sessions.Directory{Rules: m.rules}
 	groups := map[string]bool{}
 	if worlds := m.n.worlds; worlds != nil {
 		groups[worlds.GetName()], directory.Groups = true, append(directory.Groups, worlds)

@@ -72,6 +72,7 @@ func (c *coordinator) run(ctx context.Context) {
 	c.search = c.initialSearch()
 	c.resumeWaits()
 	c.entries.enterPrepared(ctx)
+	c.entries.enterOwnWorld()
 	c.reportDeniedGroups()
 	for c.runSearch(ctx) {
 		c.entries.correct(ctx)

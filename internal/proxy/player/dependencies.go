@@ -96,3 +96,21 @@ type Dependencies struct {
 }
 
 func (d *Dependencies) behindUpstream() bool { return d.Handovers != nil }
+
+// directoryLag limits the wait for a change that another proxy already knows.
+const directoryLag = 2 * time.Second
+
+// awaitDirectory waits until this proxy's directory shows such a change, or for directoryLag.
+func (d *Dependencies) awaitDirectory(ctx context.Context, hasChanged func(*directory.View) bool) {
+	timeout := d.Clock.NewTimer(directoryLag)
+	defer timeout.Stop()
+	for changed := d.Store.Changed(); !hasChanged(d.Store.View()); changed = d.Store.Changed() {
+		select {
+		case <-changed:
+		case <-timeout.C():
+			return
+		case <-ctx.Done():
+			return
+		}
+	}
+}

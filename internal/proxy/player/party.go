@@ -16,12 +16,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/player/wait"
 )
 
-const (
-	// maxPartySteps is the number of steps that can queue for a player who is still entering a world.
-	maxPartySteps = 4
-	// partyDirectoryLag limits the wait for a server that another proxy already knows.
-	partyDirectoryLag = 2 * time.Second
-)
+// maxPartySteps is the number of steps that can queue for a player who is still entering a world.
+const maxPartySteps = 4
 
 var errLeftParty = errors.New("the player has left their server")
 
@@ -149,7 +145,8 @@ func (m PartyMember) EndWait(message messages.Key) {
 // server. After an error, the player was not moved.
 func (m PartyMember) Move(ctx context.Context, seat string) error {
 	p, done := m.Player, make(chan error, 1)
-	m.awaitDirectory(ctx)
+	// Another proxy has chosen the server.
+	p.deps.awaitDirectory(ctx, func(view *directory.View) bool { return directory.Joinable(view.Server(m.To)) })
 	req := p.groups.moveToServer(m.To)
 	req.placement.Seat, req.skipsQueue, req.done = seat, true, done
 	if !m.submit(func(ctx context.Context) { m.move(ctx, req) }) {
@@ -163,21 +160,6 @@ func (m PartyMember) Move(ctx context.Context, seat string) error {
 		return err
 	case <-p.done:
 		return errSessionEnded
-	}
-}
-
-// awaitDirectory waits until this proxy knows that the server is open. Another proxy has chosen it.
-func (m PartyMember) awaitDirectory(ctx context.Context) {
-	store, timeout := m.Player.deps.Store, m.Player.deps.Clock.NewTimer(partyDirectoryLag)
-	defer timeout.Stop()
-	for changed := store.Changed(); !directory.Joinable(store.View().Server(m.To)); changed = store.Changed() {
-		select {
-		case <-changed:
-		case <-timeout.C():
-			return
-		case <-ctx.Done():
-			return
-		}
 	}
 }
 

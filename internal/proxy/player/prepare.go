@@ -4,17 +4,13 @@ package player
 
 import (
 	"context"
-	"time"
+	"errors"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player/relay"
 )
-
-// directoryLag limits the wait for a change that another proxy already knows.
-const directoryLag = 2 * time.Second
 
 // preparedSeat is what the newer session of a switch has before its login succeeds.
 type preparedSeat struct {
@@ -32,7 +28,7 @@ func (p *Player) IsSwitching() bool { return p.ticket != nil && p.ticket.Switch 
 func (p *Player) Prepare(ctx context.Context) *protocol.Text {
 	c, t := p.coordinator, p.ticket
 	if !t.Switch.Rejoins {
-		awaitDirectory(ctx, p.deps, t)
+		p.deps.awaitDirectory(ctx, c.entries.isCurrent)
 	}
 	place, err := p.deps.Finder.Rejoin(ctx, p.groups.moveToServer(t.Server).placement)
 	var conn *protocol.Conn
@@ -48,23 +44,12 @@ func (p *Player) Prepare(ctx context.Context) *protocol.Text {
 	return nil
 }
 
-// awaitDirectory waits until this proxy knows what the older session knew. Otherwise it could refuse a new
-// server, or return the player to the world that they are leaving.
-func awaitDirectory(ctx context.Context, deps *Dependencies, t *ticket.Ticket) {
-	isLate := func(view *directory.View) bool {
-		return !directory.Joinable(view.Server(t.Server)) || directory.Joinable(view.Server(t.Switch.Draining))
-	}
-	timeout := deps.Clock.NewTimer(directoryLag)
-	defer timeout.Stop()
-	for changed := deps.Store.Changed(); isLate(deps.Store.View()); changed = deps.Store.Changed() {
-		select {
-		case <-changed:
-		case <-timeout.C():
-			return
-		case <-ctx.Done():
-			return
-		}
-	}
+// isCurrent reports whether this proxy knows what the older session knew. Otherwise it could refuse a new
+// server or a new member of a private world, or return the player to the world that they are leaving.
+func (e *upstreamEntries) isCurrent(view *directory.View) bool {
+	t, identity := e.c.player.ticket, e.c.groups.identity
+	return directory.Joinable(view.Server(t.Server)) && view.Admits(t.Server, identity.UUID, identity.Name) &&
+		!directory.Joinable(view.Server(t.Switch.Draining))
 }
 
 // enterPrepared starts the first search on the prepared seat, if there is one.
@@ -83,6 +68,22 @@ func (e *upstreamEntries) enterPrepared(ctx context.Context) {
 	if err := c.switchTo(ctx, relay.NewServer(c.client, seat.place, seat.conn)); err != nil {
 		c.giveUp(ctx, err)
 	}
+}
+
+// enterOwnWorld leads a new login on the port of a group with private worlds to the player's own world,
+// as /server does. A player who has none reads why, and joins a fallback group.
+func (e *upstreamEntries) enterOwnWorld() {
+	c := e.c
+	req := moveRequest{target: c.groups.entryGroup()}
+	if c.player.ticket != nil || !c.deps.Store.View().IsPrivate(req.target) {
+		return
+	}
+	c.search.preferredGroups = nil
+	if refused, ok := errors.AsType[*SwitchError](c.player.resolveTarget(&req)); ok {
+		c.client.ChatInNextWorld(refused.Reason)
+		return
+	}
+	newWorldWait(c, req.placement.Server, req).begin()
 }
 
 func (e *upstreamEntries) releasePrepared() {

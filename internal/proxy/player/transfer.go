@@ -146,6 +146,10 @@ func (c *coordinator) buildTicket() ticket.Ticket {
 	if w := c.waking(); w != nil && t.Wake == nil {
 		t.PendingChat = append(t.PendingChat, w.Cancelled)
 	}
+	// The manager cancels the wait of a party when the session of a member ends.
+	if w, ok := c.waits.Get(wait.ForParty).(*partyWait); ok {
+		t.PendingChat = append(t.PendingChat, w.Cancelled)
+	}
 	return t
 }
 
