@@ -122,6 +122,7 @@ spec:
       containers:
       - name: velocity
         image: docker.io/itzg/mc-proxy:java25
+        stdin: true # for kubectl attach, which reaches Velocity's console
         env:
         - {name: TYPE, value: VELOCITY}
         - {name: MEMORY, value: 1g}
