@@ -209,7 +209,7 @@ func (f *entryNetwork) expect(bots map[*mctest.Bot]string) {
 		want[f.settings.GetUpstream().NameOf(group)]++
 	}
 	f.eventually(fmt.Sprint("Velocity's entries have the players ", want), func() bool {
-		settled, sessions := true, 0
+		settled := true
 		for b, server := range bots {
 			if b.Err() != nil {
 				f.t.Fatalf("%s was disconnected: %v; chat: %q", b.Name(), b.Err(), b.Lines())
@@ -219,15 +219,22 @@ func (f *entryNetwork) expect(bots map[*mctest.Bot]string) {
 		for name, port := range f.ports {
 			settled = settled && port.open.Load() == want[name]
 		}
-		for _, p := range f.proxies {
-			sessions += p.roster.Size()
-			for _, session := range p.roster.All() {
-				settled = settled && session.Server() != "" && session.Location().Destination == ""
-			}
-		}
-		return settled && sessions == len(bots) && f.counted() == len(bots) && f.service.open.Load() == 0
+		return settled && f.hasSettledSessions(len(bots)) && f.counted() == len(bots) && f.service.open.Load() == 0
 	})
 	f.expectNoViolations()
+}
+
+// hasSettledSessions reports whether the proxies have that many sessions, and all are on a server.
+func (f *entryNetwork) hasSettledSessions(want int) bool {
+	sessions := 0
+	for _, p := range f.proxies {
+		for _, session := range p.roster.All() {
+			if sessions++; session.Server() == "" || session.Location().Destination != "" {
+				return false
+			}
+		}
+	}
+	return sessions == want
 }
 
 func (f *entryNetwork) counted() int {

@@ -25,7 +25,7 @@ func readVelocityConfig(path string, stdin io.Reader) (*velocity.Config, error) 
 		if err != nil {
 			return nil, fmt.Errorf("--velocity-config: %w", err)
 		}
-		defer file.Close()
+		defer func() { _ = file.Close() }()
 		source = file
 	}
 	config, err := velocity.ReadConfig(source)

@@ -66,6 +66,11 @@ func (c *coordinator) logInToAny(ctx context.Context, req moveRequest, attempts 
 	for _, server := range req.avoid {
 		attempts.avoid(server)
 	}
+	return c.tryServers(ctx, req, attempts)
+}
+
+// tryServers makes the attempts of logInToAny. It returns errSwitching if Velocity takes the move over.
+func (c *coordinator) tryServers(ctx context.Context, req moveRequest, attempts *search) (*relay.Server, error) {
 	var lastErr error
 	for range moveAttempts {
 		now := c.deps.Clock.Now()

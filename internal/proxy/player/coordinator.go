@@ -85,6 +85,8 @@ func (c *coordinator) run(ctx context.Context) {
 
 // handleEvent blocks until something happens, and handles it. Do not keep a protocol.Text in its
 // stack frame or in that of run: it blocks for hours, and that would double every player's stack.
+//
+//nolint:gocyclo // One select must wait for every source of events.
 func (c *coordinator) handleEvent(ctx context.Context, moves <-chan moveRequest, transfers <-chan TransferRequest) {
 	lost := c.lost
 	if c.entries.pending() != nil {
