@@ -417,7 +417,13 @@ var entryScenarios = map[string]func(*entryNetwork){
 	"private worlds": joinPrivateWorldsThroughEntry,
 	"a kick": func(f *entryNetwork) {
 		ada := f.enter("Ada")
-		f.current().roster.Named("Ada").Disconnect(protocol.Plain("You are banned"))
+		// The proxies refuse her for three seconds. On a busy machine, Velocity may need longer for its list.
+		f.eventually("Ada stays out", func() bool {
+			if session := f.current().roster.Named("Ada"); session != nil && ada.Server() != "" {
+				session.Disconnect(protocol.Plain("You are banned"))
+			}
+			return ada.Err() != nil
+		})
 		if got := f.waitForDisconnect(ada); !strings.Contains(got, "You are banned") {
 			f.t.Errorf("disconnect reason = %q, want the ban", got)
 		}
