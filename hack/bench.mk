@@ -29,6 +29,13 @@ bench-sleep: kube-api-binaries ## Measure the manager with sleeping worlds (WORL
 	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(BIN)) $(BIN)/scale.test -test.run '^$$' -test.bench Sleep -test.benchtime 1x \
 		-worlds '$(or $(WORLDS),1000)' -groups '$(or $(GROUPS),1)' $(SCALE_FLAGS)
 
+.PHONY: bench-assignments
+bench-assignments: OUT ?= $(BIN)/assignments
+bench-assignments: kube-api-binaries ## Race requests for private worlds, and measure the manager (WORLDS=1000, WINDOW=20s).
+	@go test -c -vet=off -o $(BIN)/scale.test ./test/scale
+	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(BIN)) $(BIN)/scale.test -test.run '^$$' -test.bench Assignments -test.benchtime 1x \
+		-worlds '$(or $(WORLDS),1000)' $(SCALE_FLAGS)
+
 .PHONY: bench-scale-report
 bench-scale-report: ## Make one table and one plot from the earlier runs of bench-scale (OUT=bin/scale).
 	@go run ./test/scale/report $(SCALE_OUT)

@@ -54,6 +54,9 @@ func TestCounts(t *testing.T) {
 	t.Run("a proxy sends few bytes for a move", func(t *testing.T) { checkBytesPerMove(ctx, t, bed) })
 	t.Run("only the Lease is written while counts are constant and worlds sleep", func(t *testing.T) { checkNoWrites(ctx, t, bed) })
 	t.Run("a player wakes one world", func(t *testing.T) { must(t, worlds.wakeLast(ctx, &results.Phase{})) })
+	t.Run("racing requests give no title two worlds, and no claim to a newcomer", func(t *testing.T) {
+		must(t, (&pool{testbed: bed, replicas: 3 * roundSize}).run(ctx, func(step string, phase results.Phase) { t.Logf("%s: %v", step, phase.Writes) }))
+	})
 }
 
 func checkWritesPerServer(t *testing.T, ramp results.Phase) {

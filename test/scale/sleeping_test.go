@@ -29,7 +29,7 @@ import (
 const maxWorldsPerGroup = 1000
 
 var (
-	worldsFlag = flag.Int("worlds", 1000, "number of sleeping worlds (WORLDS)")
+	worldsFlag = flag.Int("worlds", 1000, "number of sleeping or private worlds (WORLDS)")
 	groupsFlag = flag.Int("groups", 1, "number of groups that share these worlds (GROUPS)")
 )
 

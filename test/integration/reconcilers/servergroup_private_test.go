@@ -3,11 +3,7 @@
 package reconcilers
 
 import (
-	"context"
 	"fmt"
-	"os"
-	"strconv"
-	"sync"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -77,11 +73,11 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 		f.createGroup(newPool(3, maxAwake))
 		reconcileGroup()
 	}
-	// members returns the players that the agent of a running world is told to admit.
-	members := func(name string) []string {
+	// members returns the players that the agent of the first world is told to admit.
+	members := func() []string {
 		GinkgoHelper()
-		f.reconcileUntilStable(serverKind, name)
-		session := f.store.OpenServer(f.store.Server(get[corev1.Pod](name).UID).Pod, &agentv1alpha1.Hello{})
+		f.reconcileUntilStable(serverKind, first)
+		session := f.store.OpenServer(f.store.Server(get[corev1.Pod](first).UID).Pod, &agentv1alpha1.Hello{})
 		defer session.Close()
 		for {
 			order, err := session.Next(f.ctx)
@@ -118,10 +114,10 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 		f.startServer(first, 1)
 		Expect(f.get.claim().Annotations).To(HaveKeyWithValue(v1alpha1.AnnotationWorldTitle, "ada"))
 		Expect(fmt.Sprint(get[corev1.Pod](first).Spec.InitContainers)).To(ContainSubstring(`"title":"ada"`))
-		Expect(members(first)).To(ConsistOf("Ada"))
+		Expect(members()).To(ConsistOf("Ada"))
 
 		edit(first, func(a *v1alpha1.WorldAssignment) { a.Spec.Players = []string{"Ada", "Ben"} })
-		Expect(members(first)).To(ConsistOf("Ada", "Ben"))
+		Expect(members()).To(ConsistOf("Ada", "Ben"))
 	})
 
 	It("keeps a running world from the players of an assignment that replaces its own", func() {
@@ -132,7 +128,7 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 
 		f.delete(newAssignment(0, "ada"))
 		f.create(newAssignment(0, "eve", "Eve"))
-		Expect(members(first)).To(BeEmpty())
+		Expect(members()).To(BeEmpty())
 		Expect(published()).To(BeEmpty())
 		expectEnforced("False ClaimOfAnotherWorld: WorldAssignment survival-0: claim survival-0-data holds a world with another title")
 		f.finishDrain(first)
@@ -144,7 +140,7 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 		f.create(newAssignment(0, "ada", "Ada"))
 		await(first)
 		f.startServer(first, 1)
-		Expect(members(first)).To(ConsistOf("Ada"))
+		Expect(members()).To(ConsistOf("Ada"))
 		Expect(f.get.claim().UID).To(Equal(claim))
 	})
 
@@ -288,63 +284,5 @@ var _ = Describe("A request for a private world", Label("requests", "private"), 
 
 		edit("survival", func(group *v1alpha1.ServerGroup) { group.Spec.PrivateWorlds.AssignedBy = nil })
 		Expect(f.sendRequest(hub, askForWorld("7", "ada", "Ada")).GetDetail()).To(HavePrefix("plugins of group hub may not assign worlds of survival"))
-	})
-
-	// ASSIGNMENTS sets the number of worlds, in steps of 10.
-	It("gives each title one world and each ordinal one title, while requests and objects race", func() {
-		const round = 10
-		worlds, _ := strconv.Atoi(os.Getenv("ASSIGNMENTS"))
-		worlds = max(worlds, 2*round)
-		session := f.agents.session(f.startRequester())
-		f.create(newPool(int32(worlds), 1))
-		ctx, stop := context.WithCancel(f.ctx)
-		var running sync.WaitGroup
-		defer running.Wait()
-		defer stop()
-		// Only the requests are meant to race, and fakeCache has no lock.
-		f.handler.Client = f.Client
-		running.Go(func() { _ = f.handler.Start(ctx) })
-
-		given := map[string]string{}
-		for start := 0; start < worlds; start += round {
-			var owner sync.WaitGroup
-			title := fmt.Sprint("owner-", start)
-			owner.Go(func() {
-				defer GinkgoRecover()
-				for ordinal := start; f.Client.Create(ctx, newAssignment(int32(ordinal), title, "Owner")) != nil; ordinal++ {
-					Expect(ordinal).To(BeNumerically("<", start+round))
-				}
-			})
-			for i := range 2 * (round - 1) {
-				ask := askForWorld(fmt.Sprint(start, "-", i), fmt.Sprint("title-", start+i/2), fmt.Sprint("Player", i))
-				Expect(session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Ask{Ask: ask}})).To(Succeed())
-			}
-			for answers := 0; answers < 2*(round-1); {
-				order, err := session.Next(ctx)
-				Expect(err).NotTo(HaveOccurred())
-				if answer := order.GetAnswer(); answer != nil {
-					answers++
-					Expect(answer.GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_DONE), answer.GetDetail())
-					if answer.GetCreated() {
-						Expect(given).NotTo(HaveKey(answer.GetWorld().GetTitle()))
-						given[answer.GetWorld().GetTitle()] = answer.GetWorld().GetName()
-					}
-					Expect(given).To(HaveKeyWithValue(answer.GetWorld().GetTitle(), answer.GetWorld().GetName()))
-				}
-			}
-			owner.Wait()
-			f.clock.Step(4 * time.Second)
-			f.takeEvents()
-		}
-		var all v1alpha1.WorldAssignmentList
-		Expect(f.Client.List(ctx, &all, client.InNamespace(f.namespace))).To(Succeed())
-		stored := map[string]string{}
-		for i := range all.Items {
-			stored[all.Items[i].Spec.Title] = all.Items[i].Name
-		}
-		Expect(stored).To(HaveLen(worlds))
-		for title, name := range given {
-			Expect(stored[title]).To(Equal(name))
-		}
 	})
 })

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
+	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
@@ -18,9 +19,10 @@ var agentCapabilities = []string{agentv1alpha1.CapabilityWatchers}
 
 // agent is the agent of a ready game that lists its players.
 type agent struct {
-	fleet   *Fleet
-	server  string
-	changed trigger
+	fleet    *Fleet
+	server   string
+	changed  trigger
+	requests *channel.Tracker[agentv1alpha1.ServerMessage, agentv1alpha1.Answer]
 
 	// admitted are the players who have a seat and are still connecting.
 	online, admitted []*agentv1alpha1.Player
@@ -33,7 +35,7 @@ type agent struct {
 func (f *Fleet) addAgent(server, group string) *agent {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	a := &agent{fleet: f, server: server, changed: newTrigger()}
+	a := &agent{fleet: f, server: server, changed: newTrigger(), requests: channel.NewTracker[agentv1alpha1.ServerMessage, agentv1alpha1.Answer](clock.RealClock{})}
 	if len(f.groups[group]) < ServersPerGroup {
 		f.groups[group], f.populated = append(f.groups[group], a), append(f.populated, a)
 		for range playersPerServer {
@@ -46,8 +48,7 @@ func (f *Fleet) addAgent(server, group string) *agent {
 func (a *agent) run(ctx context.Context, tokenFile string) {
 	// RunServer returns only when ctx ends.
 	_ = channel.RunServer(ctx, a.fleet.channelConfig(podspec.RoleServer, tokenFile, agentCapabilities), channel.ServerPeer{
-		Report: a.report, Changed: a.changed, OnConnection: countConnection(&a.fleet.connectedAgents),
-		OnOrder: func(context.Context, *agentv1alpha1.ServerOrder, func(*agentv1alpha1.ServerMessage)) {},
+		Report: a.report, Changed: a.changed, OnOrder: a.handleOrder, OnConnection: countConnection(&a.fleet.connectedAgents),
 	})
 }
 

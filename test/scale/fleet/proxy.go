@@ -17,6 +17,7 @@ import (
 var proxyCapabilities = []string{
 	agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
 	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityTicketKey, agentv1alpha1.CapabilitySleep,
+	agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityPrivateWorlds,
 }
 
 // proxy reports at the same moments as the real proxy does in internal/proxy/fleet.
@@ -28,6 +29,7 @@ type proxy struct {
 	roster            []*agentv1alpha1.RosterEntry
 	waiting           []*agentv1alpha1.WaitingPlayers
 	directoryRevision uint64
+	privateWorlds     []*agentv1alpha1.PrivateWorld
 }
 
 // nextProxy returns the proxy for a new pod. A surplus pod gets a proxy without players.
@@ -48,13 +50,17 @@ func (p *proxy) run(ctx context.Context, tokenFile string) {
 	})
 }
 
-// handleOrder confirms Welcome, settings and directories with a report. The manager sends no other
-// orders, because no player logs in or runs a command.
+// handleOrder confirms Welcome, settings and directories with a report, and keeps the private worlds. The
+// manager sends no other orders, because no player logs in or runs a command.
 func (p *proxy) handleOrder(_ context.Context, order *agentv1alpha1.ProxyOrder, _ func(*agentv1alpha1.ProxyMessage)) {
 	p.fleet.mu.Lock()
 	defer p.fleet.mu.Unlock()
 	if directory := order.GetDirectory(); directory != nil {
 		p.directoryRevision = directory.GetRevision()
+	}
+	if rules := order.GetJoinRules(); rules != nil {
+		p.privateWorlds = rules.GetPrivateWorlds()
+		return
 	}
 	p.changed.requestReport()
 }
