@@ -41,8 +41,10 @@ func testSamples(t *testing.T, env *testenv.Env) {
 		t.Errorf("samples are %v, want %v", files, want)
 	}
 	var kinds []string
-	others := []string{"sidecars/mc-backup.yaml", "backup/s3.yaml", "sleep/creative.yaml", "private/islands.yaml", "joinrules/ban.yaml",
-		"external/modded.yaml", "velocity/velocity.yaml"}
+	others := []string{
+		"sidecars/mc-backup.yaml", "backup/s3.yaml", "sleep/creative.yaml", "private/islands.yaml", "joinrules/ban.yaml",
+		"external/modded.yaml", "velocity/velocity.yaml",
+	}
 	for _, resource := range append(want[:len(want)-1], others...) {
 		for _, sample := range testenv.ReadManifests(t, filepath.Join(directory, resource)) {
 			if err := apply(t, env, sample); err != nil {

@@ -54,7 +54,7 @@ func (h *Handler) assignForStaff(ctx context.Context, sender staffRequest, ask *
 // for one group run one at a time, and the API server is asked for the title, so a title gets one world.
 func (h *Handler) assign(ctx context.Context, request worldRequest) (*agentv1alpha1.Answer, error) {
 	if err := requestrules.CheckAssignment(request.GetGroup(), request.GetTitle(), request.GetPlayers()); err != nil {
-		return newResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, err.Error()), nil //nolint:nilerr // The sender gets the error.
+		return newResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, err.Error()), nil
 	}
 	group, err := observe.Get[v1alpha1.ServerGroup](ctx, h.Client, "group",
 		client.ObjectKey{Namespace: request.network.Namespace, Name: request.GetGroup()}, client.UnsafeDisableDeepCopy)

@@ -760,7 +760,7 @@ components:
             type: string
         to:
           type: string
-          description: Name of a Server or a ServerGroup of the network.
+          description: Name of a Server or a ServerGroup of the network, or GROUP/TITLE of a private world, which takes no labels.
         labels:
           $ref: "#/components/schemas/Labels"
           description: Labels that the destination must have. If no such server has a seat, the response is 409 and the player does not wait.

@@ -4,9 +4,11 @@ package agent_test
 
 import (
 	"errors"
+	"net/http"
 	"testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
@@ -46,4 +48,19 @@ func TestPrivateWorldGrantsSeatsOnlyToItsMembers(t *testing.T) {
 	expect(byName, "")
 	expect(byUUID, "")
 	expect(testPlayer(3), seatrequest.NotMember)
+
+	party := seatrequest.PartyRequest{Server: p.spec.Server, Way: seatrequest.ByName, Players: []seatrequest.Player{byName, testPlayer(3)}}
+	_, err := client.ReserveParty(t.Context(), address, party)
+	if refusal, refused := errors.AsType[*seatrequest.Refusal](err); !refused || refusal.Reason != seatrequest.NotMember {
+		t.Errorf("seats for a party with a stranger: %v, want the refusal NotMember", err)
+	}
+}
+
+func TestOlderManagerIsNotAskedForAWorld(t *testing.T) {
+	p := newPod(t)
+	p.startManager().capabilities = []string{agentv1alpha1.CapabilityConnect}
+	p.startAgent()
+	p.waitForPluginResponse("GET", pluginapi.NetworkPath, http.StatusNotImplemented, "does not support")
+	p.expectPluginError(<-p.callPluginAPIAsync("POST", pluginapi.WorldsPath, `{"group": "islands", "title": "ada", "players": ["Ada"]}`),
+		http.StatusNotImplemented, "assigning a world requires an upgrade")
 }

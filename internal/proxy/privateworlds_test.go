@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -125,4 +127,27 @@ func TestFormerMemberDoesNotReturn(t *testing.T) {
 	f.makePrivate("Cat")
 	f.expectChat(f.ada, messagePrivate)
 	f.expectNamed()
+}
+
+func TestPartyNeedsEveryPlayerToBeAMember(t *testing.T) {
+	f := newPartyFixture(newPatientNetwork(t), func(g *agentv1alpha1.DirectoryGroup) {
+		g.Type, g.Sleeps, g.PrivateWorlds = string(v1alpha1.GroupPersistent), true, true
+	}, "Ada", "Ben", "Eve")
+	f.manager.setRules(&agentv1alpha1.JoinRules{PrivateWorlds: []*agentv1alpha1.PrivateWorld{
+		{Name: "arena-2", Group: "arena", Title: "ours", Players: []string{"Ada", "Ben"}},
+	}})
+	f.expectRefused(f.move(partyRequest("arena/ours", "Ada", "Eve")), "Eve: arena-2 "+messagePrivate)
+
+	result := make(chan *agentv1alpha1.Answer, 1)
+	f.running.Go(func() {
+		result <- f.manager.store.MoveParty(f.ctx, partyRequest("arena/ours", "Ada", "Ben"), func(*agentv1alpha1.Answer) {})
+	})
+	f.eventually("the world is awaited", func() bool { return slices.Equal(f.manager.store.AwaitedWorlds(arenaKey), []string{"arena-2"}) })
+	f.addArena("arena-2", 4)
+	f.expectMoved(<-result, "arena-2")
+
+	again := admin.Request{Verb: admin.SendPlayer, Player: "Ada", To: "arena/ours"}
+	if got := f.askAdmin(f.proxies[0], again); got.Error != "" {
+		t.Errorf("sending Ada where she is: %s", got.Error)
+	}
 }

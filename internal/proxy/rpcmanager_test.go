@@ -98,6 +98,14 @@ func (m *rpcManager) startProxy(name string, changes ...func(*Config)) *Proxy {
 	return p
 }
 
+// setRules publishes JoinRules and private worlds.
+func (m *rpcManager) setRules(rules *agentv1alpha1.JoinRules) {
+	m.n.mu.Lock()
+	m.rules = rules
+	m.n.mu.Unlock()
+	m.publish()
+}
+
 // publish sets the directory, as the Network controller would.
 func (m *rpcManager) publish() {
 	m.n.mu.Lock()

@@ -199,6 +199,9 @@ func (f *FakeAgent) connect(response *agentv1alpha1.Answer, request *agentv1alph
 // connectParty simulates moving a party. The caller holds the lock.
 func (f *FakeAgent) connectParty(response *agentv1alpha1.Answer, request *agentv1alpha1.Connect) {
 	players, result := request.GetParty().GetPlayers(), &agentv1alpha1.PartyResult{Server: otherServer}
+	if world := f.worlds[request.GetTo()]; world != nil {
+		result.Server = world.GetName()
+	}
 	if len(players) > otherSlots {
 		response.Verdict = agentv1alpha1.Verdict_VERDICT_REFUSED
 		response.Detail = fmt.Sprintf("the party has %d players, but %s has only %d playable seats", len(players), otherServer, otherSlots)

@@ -5,8 +5,6 @@ package requestrules
 import (
 	"fmt"
 	"regexp"
-
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // MaxMembers is the API's limit for the players of a WorldAssignment.
@@ -25,8 +23,8 @@ var (
 // CheckTitle returns an error if a text cannot be the title of a private world.
 func CheckTitle(title string) error {
 	if !validTitle.MatchString(title) {
-		return fmt.Errorf("the title is %q and has to be 1 to 40 lower case letters, digits, underscores and dashes, without a dash at the start",
-			shorten.Runes(title, maxQuoted))
+		return fmt.Errorf("the title is %.*q and has to be 1 to 40 lower case letters, digits, underscores and dashes, without a dash at the start",
+			maxQuoted, title)
 	}
 	return nil
 }
@@ -34,14 +32,14 @@ func CheckTitle(title string) error {
 // CheckAssignment returns an error if a request for a private world is malformed.
 func CheckAssignment(group, title string, players []string) error {
 	if !validGroup.MatchString(group) {
-		return fmt.Errorf("the group is %q and has to be the name of a ServerGroup", shorten.Runes(group, maxQuoted))
+		return fmt.Errorf("the group is %.*q and has to be the name of a ServerGroup", maxQuoted, group)
 	}
 	if len(players) < 1 || len(players) > MaxMembers {
 		return fmt.Errorf("a world has 1 to %d players, not %d", MaxMembers, len(players))
 	}
 	for _, player := range players {
 		if !validMember.MatchString(player) {
-			return fmt.Errorf("the player %q has to be a name or a UUID with hyphens", shorten.Runes(player, maxQuoted))
+			return fmt.Errorf("the player %.*q has to be a name or a UUID with hyphens", maxQuoted, player)
 		}
 	}
 	return CheckTitle(title)

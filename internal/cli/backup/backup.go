@@ -60,7 +60,7 @@ func (o *backupOptions) checkArguments(cmd *cobra.Command, args []string) error 
 		return cluster.Arguments("GROUP or SERVER")(cmd, args)
 	}
 	if len(args) > 0 || o.ordinal.value != nil || o.title != "" {
-		return errors.New("--claim selects the world; leave out GROUP, SERVER and --ordinal")
+		return errors.New("--claim selects the world; leave out GROUP, SERVER, --ordinal and --title")
 	}
 	return nil
 }

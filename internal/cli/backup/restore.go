@@ -99,8 +99,11 @@ func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection,
 
 // findTitle sets the ordinal from --title, unless --ordinal is set.
 func (o *restoreOptions) findTitle(ctx context.Context, connection *cluster.Connection, name string) error {
-	if o.title == "" || o.ordinal.value != nil {
+	if o.title == "" {
 		return nil
+	}
+	if err := checkTitle(o.title); err != nil || o.ordinal.value != nil {
+		return err
 	}
 	if err := o.connect(connection); err != nil {
 		return err

@@ -10,10 +10,17 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 )
 
+func checkTitle(title string) error {
+	if err := requestrules.CheckTitle(title); err != nil {
+		return fmt.Errorf("--title: %w", err)
+	}
+	return nil
+}
+
 // ordinalOfTitle returns the ordinal of the private world that --title names. group may be nil.
 func ordinalOfTitle(name string, group *v1alpha1.ServerGroup, title string) (*int32, error) {
-	if err := requestrules.CheckTitle(title); err != nil {
-		return nil, fmt.Errorf("--title: %w", err)
+	if err := checkTitle(title); err != nil {
+		return nil, err
 	}
 	if group == nil {
 		return nil, fmt.Errorf("ServerGroup %s does not exist, so the ordinal of --title is unknown; set --ordinal", name)

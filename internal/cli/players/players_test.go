@@ -125,3 +125,12 @@ func TestCompletionOffersOnlyNamesThatAreSafeInAShell(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
+
+func TestOutcomeSaysThatAPlayerWaitsForAWorld(t *testing.T) {
+	waiting := player{Player: admin.Player{Name: "Ada", Server: "hub-a", WaitingFor: "islands"}}
+	for _, to := range []string{"islands-7", "islands/ada"} {
+		if got, want := waiting.outcome(to), "Ada stays on hub-a until "+to+" is ready.\n"; got != want {
+			t.Errorf("outcome = %q, want %q", got, want)
+		}
+	}
+}

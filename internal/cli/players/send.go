@@ -11,9 +11,11 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
@@ -28,6 +30,7 @@ func NewSendCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "send PLAYER... SERVER|GROUP",
 		Short: "Move a player or a party to a server or a group",
 		Long: `Move a player to a Server, or to a server of a ServerGroup. PLAYER is a name or a UUID.
+GROUP/TITLE names a private world, which admits only its members.
 
 The rules of /cloud send apply: the player needs a free seat and the permission to join.
 A refused player stays on their server, and the command exits with code 1. If the group
@@ -78,6 +81,10 @@ A party that fits nowhere waits until the group has started a server. A party ha
 
 // findDestination returns the name that a proxy knows the argument by.
 func findDestination(ctx context.Context, c *cluster.Client, argument string) (string, error) {
+	if prefix, title, found := strings.Cut(argument, "/"); found && hasPrivateWorlds(ctx, c, prefix) {
+		// The proxies learn of a new title before the group's status shows it.
+		return argument, requestrules.CheckTitle(title)
+	}
 	target, err := c.Find(ctx, argument, cluster.Server, cluster.ServerGroup, cluster.ExternalServer)
 	if world, absent := cluster.AbsentWorld(err); absent && !world.IsStopped() {
 		return world.Name(), nil
@@ -91,6 +98,12 @@ func findDestination(ctx context.Context, c *cluster.Client, argument string) (s
 		}
 	}
 	return target.GetName(), nil
+}
+
+// hasPrivateWorlds tells GROUP/TITLE from KIND/NAME.
+func hasPrivateWorlds(ctx context.Context, c *cluster.Client, name string) bool {
+	group := &v1alpha1.ServerGroup{}
+	return c.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, group) == nil && group.HasPrivateWorlds()
 }
 
 // send finds a player's proxy and lets it move the player. It returns where the player is then.
@@ -122,6 +135,9 @@ func (p player) outcome(to string) string {
 		sentence = fmt.Sprintf("%s is %s.", p.Name, p.state())
 	case p.WaitingFor == to:
 		sentence = fmt.Sprintf("%s stays on %s until a server of %s is ready.", p.Name, p.Server, to)
+	case strings.HasPrefix(to, p.WaitingFor+"-"), strings.HasPrefix(to, p.WaitingFor+"/"):
+		// A proxy names only the group of the world that a player waits for.
+		sentence = fmt.Sprintf("%s stays on %s until %s is ready.", p.Name, p.Server, to)
 	}
 	return terminal.Clean(sentence) + "\n"
 }

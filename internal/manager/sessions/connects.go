@@ -4,6 +4,7 @@ package sessions
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -82,8 +83,7 @@ func (s *Store) executeConnect(ctx context.Context, pending *pendingConnect) *ag
 // player was moved. If the same server has already moved the player there, the request succeeds
 // without a move.
 func (s *Store) Connect(ctx context.Context, request Request) (*agentv1alpha1.Answer, *agentv1alpha1.Player) {
-	spec := request.Ask.GetConnect()
-	spec.To = s.resolveTitle(ctx, request.Pod.network(), spec.GetTo())
+	s.resolveDestination(ctx, request)
 	pending, response := s.planConnect(request)
 	if response != nil {
 		return response, nil
@@ -118,7 +118,7 @@ func (s *Store) planConnect(request Request) (*pendingConnect, *agentv1alpha1.An
 	if refusal := entry.proxy.refuseConnect(from, to); refusal != "" {
 		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_REFUSED, refusal)
 	}
-	if refusal := entry.proxy.refuseLabels(spec.GetLabels()); refusal != nil {
+	if refusal := cmp.Or(dir.refusePrivate(request), entry.proxy.refuseLabels(spec.GetLabels())); refusal != nil {
 		return nil, refusal
 	}
 	pending := newConnect(entry, &agentv1alpha1.ConnectOrder{Id: string(request.Pod.UID) + "/" + request.Ask.GetId(), To: to, Labels: spec.GetLabels()})

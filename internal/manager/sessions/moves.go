@@ -20,8 +20,7 @@ const maxConcurrentMoves = 32
 // MovePlayers orders proxies to move players and waits for the results. It returns the response and
 // the players that were moved.
 func (s *Store) MovePlayers(ctx context.Context, request Request) (*agentv1alpha1.CloudAnswer, []*agentv1alpha1.Player) {
-	spec := request.Cloud.GetMovePlayers()
-	spec.To = s.resolveTitle(ctx, request.Proxy.network(), spec.GetTo())
+	s.resolveDestination(ctx, request)
 	moves, response := s.planMoves(request)
 	if response != nil {
 		return response, nil
@@ -71,14 +70,16 @@ func (s *Store) planMoves(request Request) ([]*pendingConnect, *agentv1alpha1.Cl
 	}
 	var moves []*pendingConnect
 	var alreadyThere bool
-	var outdated *proxy
+	var tooOld string
 	for _, entry := range s.visiblePlayers(request.Proxy, spec) {
 		switch {
 		case dir.matchesTarget(entry.serverName(), spec.GetTo()):
 			alreadyThere = true
 		case entry.server == nil:
 		case !entry.proxy.supports(agentv1alpha1.CapabilityConnect):
-			outdated = entry.proxy
+			tooOld = entry.proxy.tooOldToMove()
+		case entry.proxy.lacksPrivateWorlds(dir, spec.GetTo()):
+			tooOld = entry.proxy.tooOldForPrivateWorlds()
 		default:
 			id := fmt.Sprintf("%s/%s/%d", request.Proxy.UID, request.Cloud.GetId(), len(moves))
 			moves = append(moves, newConnect(entry, &agentv1alpha1.ConnectOrder{Id: id, To: spec.GetTo(), SkipQueue: true}))
@@ -87,8 +88,8 @@ func (s *Store) planMoves(request Request) ([]*pendingConnect, *agentv1alpha1.Cl
 	switch {
 	case len(moves) > 0:
 		return moves, nil
-	case outdated != nil:
-		return nil, noMoveResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, outdated.tooOldToMove())
+	case tooOld != "":
+		return nil, noMoveResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, tooOld)
 	case alreadyThere:
 		return nil, noMoveResponse(agentv1alpha1.Verdict_VERDICT_DONE, "the selected players are already on "+spec.GetTo())
 	case spec.GetPlayer() != nil:

@@ -73,7 +73,7 @@ func (s *Store) beginParty(request Request) (*party, *agentv1alpha1.Answer) {
 	for _, player := range wanted.GetPlayers() {
 		entry, refusal := s.findMember(request, player)
 		if refusal == nil {
-			refusal = cmp.Or(s.parties.admit(p, entry), entry.proxy.refuseLabels(p.labels))
+			refusal = cmp.Or(dir.refusePrivate(request), s.parties.admit(p, entry), entry.proxy.refuseLabels(p.labels))
 		}
 		if refusal != nil {
 			return nil, refusal

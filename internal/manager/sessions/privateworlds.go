@@ -18,6 +18,15 @@ import (
 // titleTimeout limits the wait for a world that was assigned a moment ago.
 const titleTimeout = 2 * time.Second
 
+// resolveDestination replaces GROUP/TITLE in a request to move players with the name of that world.
+func (s *Store) resolveDestination(ctx context.Context, request Request) {
+	if move := request.Cloud.GetMovePlayers(); move != nil {
+		move.To = s.resolveTitle(ctx, request.network(), move.GetTo())
+	} else if connect := request.Ask.GetConnect(); connect != nil {
+		connect.To = s.resolveTitle(ctx, request.network(), connect.GetTo())
+	}
+}
+
 // resolveTitle returns the name of the private world for a target of the form GROUP/TITLE. It returns any
 // other target as it is. A session sends the worlds before any later order, so the proxy knows the result.
 func (s *Store) resolveTitle(ctx context.Context, network types.NamespacedName, target string) string {
@@ -54,6 +63,19 @@ func (d *directory) isPrivate(name string) bool {
 	return d != nil && slices.ContainsFunc(d.groups, func(group *agentv1alpha1.DirectoryGroup) bool {
 		return group.GetPrivateWorlds() && (group.GetName() == name || hasWorld(group, name))
 	})
+}
+
+// refusePrivate returns the response to a request whose destination is private and does not suit it, or
+// nil. The name of a group leads each player to their own world, which would split a party.
+func (d *directory) refusePrivate(request Request) *agentv1alpha1.Answer {
+	switch party, to := request.Party(); {
+	case !d.isPrivate(to):
+	case len(request.Ask.GetConnect().GetLabels()) > 0:
+		return newAnswer(agentv1alpha1.Verdict_VERDICT_MALFORMED, "labels cannot choose a private world; name it as GROUP/TITLE, and omit the labels")
+	case party != nil && slices.ContainsFunc(d.groups, func(group *agentv1alpha1.DirectoryGroup) bool { return group.GetName() == to }):
+		return newAnswer(agentv1alpha1.Verdict_VERDICT_MALFORMED, fmt.Sprintf("the worlds of %s are private; name the party's world as %[1]s/TITLE", to))
+	}
+	return nil
 }
 
 // lacksPrivateWorlds reports whether the proxy is too old to send a player to a target.

@@ -25,6 +25,11 @@ var (
 	publicIslands  = &agentv1alpha1.DirectoryGroup{Name: "islands", Type: "Persistent", MaxServers: 9, Sleeps: true}
 	privateIslands = &agentv1alpha1.DirectoryGroup{Name: "islands", Type: "Persistent", MaxServers: 9, Sleeps: true, PrivateWorlds: true}
 	adasIsland     = &agentv1alpha1.PrivateWorld{Name: "islands-7", Group: "islands", Title: "ada", Players: []string{"Ada"}}
+
+	supportsPrivateWorlds = &agentv1alpha1.Hello{Capabilities: []string{
+		agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityParties, agentv1alpha1.CapabilityLabels,
+		agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityPrivateWorlds,
+	}}
 )
 
 func TestOldProxyCannotReachPrivateWorlds(t *testing.T) {
@@ -47,11 +52,14 @@ func TestOldProxyCannotReachPrivateWorlds(t *testing.T) {
 	if !strings.Contains(response.GetDetail(), "is too old for private worlds") {
 		t.Errorf("response = %v, want a refusal that names the proxy's age", response)
 	}
+	if staff, _ := f.MovePlayers(f.Context(), moveRequest("islands/ada", onePlayer("Ada"))); staff.GetDetail() != response.GetDetail() {
+		t.Errorf("response to staff = %v, want the same refusal", staff)
+	}
 }
 
 func TestConnectWaitsForAWorldThatWasJustAssigned(t *testing.T) {
 	f := newFixture(t)
-	session := f.populate(&agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityPrivateWorlds}})
+	session := f.populate(supportsPrivateWorlds)
 	f.setIslands(privateIslands)
 	if got := f.proxyDirectory(session).GetServers()[0]; got.GetAddress() == "" {
 		t.Errorf("entry = %v, want an address for a new proxy", got)
@@ -60,5 +68,63 @@ func TestConnectWaitsForAWorldThatWasJustAssigned(t *testing.T) {
 	f.setIslands(privateIslands, adasIsland)
 	if order := f.connectOrder(session); order.GetTo() != "islands-7" {
 		t.Errorf("order = %v, want one to islands-7", order)
+	}
+}
+
+func TestRequestThatDoesNotSuitAPrivateWorldIsRefused(t *testing.T) {
+	ada := &agentv1alpha1.Player{Name: "Ada"}
+	withLabels := func(request Request) Request {
+		request.Ask.GetConnect().Labels = map[string]string{"map": "dojo"}
+		return request
+	}
+	for name, test := range map[string]struct {
+		request Request
+		hello   *agentv1alpha1.Hello
+		want    string
+	}{
+		"a title and labels":           {withLabels(connectRequest(ada, "islands/ada")), supportsPrivateWorlds, "omit the labels"},
+		"a party, a title and labels":  {withLabels(partyRequest("islands/ada", "Ada")), supportsPrivateWorlds, "omit the labels"},
+		"a party without a title":      {partyRequest("islands", "Ada"), supportsPrivateWorlds, "name the party's world as islands/TITLE"},
+		"a party on an old proxy":      {partyRequest("islands/ada", "Ada"), supportsParties, "is too old for private worlds"},
+		"a title in an ordinary group": {connectRequest(ada, "lobby/ada"), supportsPrivateWorlds, `there is no private world "lobby/ada"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t)
+			f.populate(test.hello)
+			f.setIslands(privateIslands, adasIsland)
+			var got *agentv1alpha1.Answer
+			if party, _ := test.request.Party(); party != nil {
+				got = f.MoveParty(f.Context(), test.request, nil)
+			} else {
+				got, _ = f.Connect(f.Context(), test.request)
+			}
+			if got.GetVerdict() == agentv1alpha1.Verdict_VERDICT_DONE || !strings.Contains(got.GetDetail(), test.want) {
+				t.Errorf("response = %v, want a refusal with %q", got, test.want)
+			}
+		})
+	}
+}
+
+func TestLimitedProxyReachesOnlyThePrivateWorldsOfItsGroups(t *testing.T) {
+	f := newFixture(t)
+	session := f.limitedProxy(supportsPrivateWorlds)
+	f.setIslands(privateIslands, adasIsland)
+	if orders := f.pendingOrders(session); strings.Contains(orders, "islands") {
+		t.Errorf("orders = %s, want nothing about islands", orders)
+	}
+	send := moveRequest("islands/ada", onePlayer("Cleo")).Cloud
+	if got := session.proxy.scope().refuseCloud(send); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_NOT_FOUND {
+		t.Errorf("response to staff = %v, want NOT_FOUND", got)
+	}
+	if got, _ := f.Connect(f.Context(), connectRequest(&agentv1alpha1.Player{Name: "Cleo"}, "islands/ada")); !strings.Contains(got.GetDetail(), "allowedGroups") {
+		t.Errorf("response to a plugin = %v, want a refusal that names allowedGroups", got)
+	}
+
+	f.SetAllowedGroups("q", []string{"lobby", "islands"})
+	if orders := f.pendingOrders(session); !strings.Contains(orders, adasIsland.GetName()) {
+		t.Errorf("orders = %s, want Ada's island", orders)
+	}
+	if got := session.proxy.scope().refuseCloud(send); got != nil {
+		t.Errorf("response to staff = %v, want the request to pass", got)
 	}
 }

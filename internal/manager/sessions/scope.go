@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -48,9 +49,10 @@ func (c scope) hasServer(name string) bool {
 }
 
 // excludes reports whether a name is not that of an allowed group, or of one of its servers or
-// worlds. It is true for an unknown name too, so that no response tells the two apart.
+// worlds. It is true for an unknown name too, so that no response tells the two apart. For
+// GROUP/TITLE, only the group counts, because the world may have been assigned a moment ago.
 func (c scope) excludes(name string) bool {
-	if c.hasGroup(name) || c.hasServer(name) {
+	if group, _, _ := strings.Cut(name, "/"); c.hasGroup(group) || c.hasServer(name) {
 		return false
 	}
 	return c.directory == nil || !slices.ContainsFunc(c.directory.groups, func(group *agentv1alpha1.DirectoryGroup) bool {
@@ -88,6 +90,7 @@ func (c scope) refuseCloud(request *agentv1alpha1.CloudAsk) *agentv1alpha1.Cloud
 	groups := []string{
 		request.GetScaleGroup().GetGroup(), request.GetStartServers().GetGroup(), request.GetResetGroup().GetGroup(),
 		request.GetStopBoosts().GetGroup(), request.GetAddRule().GetGroup(), request.GetRemoveRule().GetGroup(),
+		request.GetAssignWorld().GetGroup(),
 	}
 	servers := []string{request.GetRetireServer().GetServer(), request.GetUnretireServer().GetServer()}
 	outside := slices.Concat(
@@ -104,6 +107,9 @@ func (c scope) refuseCloud(request *agentv1alpha1.CloudAsk) *agentv1alpha1.Cloud
 }
 
 func unknownTarget(name string) string {
+	if strings.Contains(name, "/") {
+		return fmt.Sprintf("there is no private world %q in this network", name)
+	}
 	return fmt.Sprintf("there is no server and no group %q in this network", name)
 }
 

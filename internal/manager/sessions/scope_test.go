@@ -121,6 +121,7 @@ func TestLimitedProxyCannotChangeOtherGroups(t *testing.T) {
 		{Ask: &agentv1alpha1.CloudAsk_UnretireServer{UnretireServer: server}},
 		{Ask: &agentv1alpha1.CloudAsk_AddRule{AddRule: rule}},
 		{Ask: &agentv1alpha1.CloudAsk_RemoveRule{RemoveRule: rule}},
+		{Ask: &agentv1alpha1.CloudAsk_AssignWorld{AssignWorld: &agentv1alpha1.AssignWorld{Group: "duels"}}},
 		moveRequest("duels-a", wholeNetwork()).Cloud,
 		stopBoosts("", "missing"),
 	} {

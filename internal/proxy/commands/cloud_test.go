@@ -166,9 +166,10 @@ func TestInvalidArgumentsShowUsage(t *testing.T) {
 	for _, line := range []string{
 		"cloud scale", "cloud scale lobby", "cloud scale lobby many", "cloud scale lobby 3 for", "cloud scale lobby 3 for ever",
 		"cloud scale lobby 3 until 9", "cloud start lobby reset", "cloud start lobby 1 for 0d", "cloud stop", "cloud retire", "cloud unretire a b",
-		"cloud send Ben", "send Ben", "send a b c", "cloud info", "cloud events", "cloud events maybe",
+		"cloud send Ben", "send Ben", "send a b c", "cloud info", "cloud events", "cloud events maybe", "cloud assign islands ours",
 	} {
-		c := newTestConsole(t, "spawnery.cloud.read", "spawnery.cloud.scale", "spawnery.cloud.retire", "spawnery.cloud.send", "spawnery.cloud.events", "spawnery.command.send")
+		c := newTestConsole(t, "spawnery.cloud.read", "spawnery.cloud.scale", "spawnery.cloud.retire", "spawnery.cloud.send", "spawnery.cloud.events",
+			"spawnery.cloud.assign", "spawnery.command.send")
 		manager := &fakeManager{}
 		c.Manager = manager
 		if got := run(t, c, &fakeCaller{}, line); len(got) != 1 || !strings.HasPrefix(got[0], "Usage: /") || manager.request != nil {
@@ -184,6 +185,7 @@ func TestNoPermissionImpliesAnother(t *testing.T) {
 		"spawnery.cloud.retire": {"retire", "unretire"},
 		"spawnery.cloud.send":   {"send"},
 		"spawnery.cloud.events": {"events"},
+		"spawnery.cloud.assign": {"assign"},
 	}
 	for node := range lines {
 		c := newTestConsole(t, node)

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -45,9 +46,19 @@ var (
 	external   = template{"ExternalServer", "far", `{` + inNetwork + `,"address":"192.0.2.7:25565","maxPlayers":10,"forwarding":"None"}`}
 	boost      = template{"ScaleBoost", "more", `{"groupRef":{"name":"hub"},"replicas":1}`}
 	ban        = template{"JoinRule", "ban", `{` + inNetwork + `,"type":"Ban","players":["Ada"]}`}
+	assignment = template{"WorldAssignment", "world-0", `{"groupRef":{"name":"world"},"ordinal":0,"title":"ada","players":["Ada"]}`}
 	backup     = template{"Backup", "save", `{"groupRef":{"name":"world"},"ordinal":0,"repository":{"secretRef":{"name":"restic"}}}`}
 	restore    = template{"Restore", "load", `{"groupRef":{"name":"world"},"source":{"ordinal":0},"repository":{"secretRef":{"name":"restic"}}}`}
 )
+
+// numbered returns a template with a name of its own. That of an assignment must end in its ordinal.
+func (o template) numbered(number int) template {
+	if o.kind != assignment.kind {
+		return template{o.kind, fmt.Sprint(o.name, number), o.spec}
+	}
+	ordinal := number % objectsPerNamespace
+	return template{o.kind, fmt.Sprint("world-", ordinal), strings.Replace(o.spec, `"ordinal":0`, fmt.Sprint(`"ordinal":`, ordinal), 1)}
+}
 
 func (o template) in(namespace string) *unstructured.Unstructured {
 	var spec map[string]any

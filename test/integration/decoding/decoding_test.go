@@ -48,7 +48,7 @@ const (
 	labelGenerated = "generated"
 )
 
-var templates = []template{network, proxies, ephemeral, persistent, server, boost, ban, backup, restore, external}
+var templates = []template{network, proxies, ephemeral, persistent, server, boost, ban, backup, restore, external, assignment}
 
 func TestNoAcceptedObjectStopsTheManager(t *testing.T) {
 	c := startCluster(t)
@@ -118,8 +118,7 @@ func (c *cluster) testGeneratedObjects(t *testing.T) {
 		case i%objectsPerNamespace == 0:
 			namespace = c.Namespace(t)
 		}
-		from := templates[i%len(templates)]
-		from.name = fmt.Sprintf("%s%d", from.name, i)
+		from := templates[i%len(templates)].numbered(i)
 		// Each object has its own generator, so it does not depend on the order or on what was refused.
 		random, valid := generator{rand.New(rand.NewPCG(*seed, uint64(i)))}, from.in(namespace)
 		requests.Go(func() error { return c.createUnusual(t.Context(), random, valid, schemas[from.kind]) })

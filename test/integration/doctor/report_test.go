@@ -46,6 +46,8 @@ func plantCanaries(ctx context.Context) {
 	patch(ctx, ours("Network", "production"), `{"spec":{"permissions":[{"name":"staff","trustOfflineNames":true,"players":["CanaryStaff"],"permissions":["spawnery.*"]}]}}`)
 	add(ctx, `{apiVersion: spawnery.cloud/v1alpha1, kind: JoinRule, metadata: {name: canary-203-0-113-77, namespace: minecraft},
   spec: {networkRef: {name: production}, type: BanAddress, addresses: [`+playerAddress+`, "2001:db8:1::/48"], names: ["*CanaryName"]}}`)
+	add(ctx, `{apiVersion: spawnery.cloud/v1alpha1, kind: WorldAssignment, metadata: {name: world-0, namespace: minecraft},
+  spec: {groupRef: {name: world}, ordinal: 0, title: canary-title, players: [CanaryMember]}}`)
 	setStatus(ctx, ours("Network", "production"), condition("JoinRulesEnforced", "False", "InvalidRule", "not enforced (canary-203-0-113-77: spec.names has no effect)"))
 	setStatus(ctx, group, condition("StartBlocked", "True", "PrepareFailed", "container prepare of pod world-0 exited with code 1: canary-termination. Correct it"))
 
@@ -139,6 +141,7 @@ var _ = Describe("report", func() {
 			"left-out.txt":                               "--game-logs",
 			"minecraft/servergroups.yaml":                "(?s)name: DB_PASSWORD.*image: example.test/game:1.*maxPlayers: 4.*reason: PrepareFailed",
 			"minecraft/joinrules.yaml":                   `(?s)name: rule-\d+.*type: BanAddress`,
+			"minecraft/worldassignments.yaml":            "(?s)name: world-0.*ordinal: 0",
 			"minecraft/externalservers.yaml":             "(?s)maxPlayers: 40.*REDACTED does not resolve",
 			"minecraft/logs/modded-external/agent.log":   "player connected",
 			"minecraft/pods.yaml":                        "(?s)name: agent.*exitCode: 1.*reason: ErrImagePull",

@@ -126,6 +126,8 @@ var _ = Describe("uninstall", Ordered, ContinueOnFailure, orderUninstall, func()
   spec: {groupRef: {name: world}, ordinal: 0}}`)
 		apply(ctx, `{apiVersion: spawnery.cloud/v1alpha1, kind: JoinRule, metadata: {name: ban, namespace: minecraft},
   spec: {networkRef: {name: production}, type: Ban, players: [Griefer]}}`)
+		apply(ctx, `{apiVersion: spawnery.cloud/v1alpha1, kind: WorldAssignment, metadata: {name: world-0, namespace: minecraft},
+  spec: {groupRef: {name: world}, ordinal: 0, title: ada, players: [Ada]}}`)
 		addExternal(ctx, `{"players":0}`)
 		interruptAt := func(text string) {
 			GinkgoHelper()
@@ -139,7 +141,7 @@ var _ = Describe("uninstall", Ordered, ContinueOnFailure, orderUninstall, func()
 		}
 
 		interruptAt("Waiting for Server minecraft/world-0")
-		expectIntact(ctx, core("Pod", "world-0"), ours("Network", "production"), ours("JoinRule", "ban"), crd("servers"))
+		expectIntact(ctx, core("Pod", "world-0"), ours("Network", "production"), ours("JoinRule", "ban"), ours("WorldAssignment", "world-0"), crd("servers"))
 		expectGone(ctx, ours("Backup", "nightly"), ours("ExternalServer", "modded"))
 		manager := deployment(system)
 		Expect(exists(ctx, manager)).To(BeTrue())

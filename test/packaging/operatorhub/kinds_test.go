@@ -4,10 +4,10 @@ package operatorhub_test
 
 import "testing"
 
-func TestNineKindsAreOwnedAndNoneRequired(t *testing.T) {
+func TestTenKindsAreOwnedAndNoneRequired(t *testing.T) {
 	kinds := load(t).csv.Spec.CustomResourceDefinitions
-	if len(kinds.Owned) != 9 {
-		t.Errorf("%d kinds are owned, want 9", len(kinds.Owned))
+	if len(kinds.Owned) != 10 {
+		t.Errorf("%d kinds are owned, want 10", len(kinds.Owned))
 	}
 	if len(kinds.Required) > 0 {
 		t.Errorf("kinds of other operators are required: %v", kinds.Required)

@@ -4,6 +4,7 @@ package ordinals
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -16,7 +17,7 @@ const crowdedAfter = 5 * time.Second
 
 // Pool describes the private worlds of a group. The zero value means that its worlds are not private.
 type Pool struct {
-	// MaxAwake is the number of worlds that may have a Server or a pod.
+	// MaxAwake is the number of worlds that may run at once.
 	MaxAwake int
 	// Titles has the title of each world that has a valid assignment, by ordinal. No other world runs.
 	Titles map[int]string
@@ -43,18 +44,12 @@ func (in *Input) backoffOf(ordinal int) Backoff {
 }
 
 // limitAwake finds the private worlds that could start now, and gives the free places to those that have
-// waited longest. The others wait. A failed server and a pod without a Server take a place too, because
-// they keep their volume attached.
+// waited longest. The others wait.
 func (in *Input) limitAwake(held map[int]int) {
 	if !in.Worlds.Pool.active() {
 		return
 	}
-	free := in.Worlds.Pool.MaxAwake - len(in.Worlds.Pods)
-	for ordinal := range held {
-		if !in.Worlds.Pods[ordinal] {
-			free--
-		}
-	}
+	free := in.Worlds.Pool.MaxAwake - in.takenPlaces(held)
 	var starting []World
 	for ordinal := range in.Worlds.Pool.Titles {
 		if held[ordinal] > 0 || in.Worlds.Pods[ordinal] || in.gateFor(ordinal).State() != model.GateOpen {
@@ -71,6 +66,23 @@ func (in *Input) limitAwake(held map[int]int) {
 	for _, waiting := range starting[min(max(free, 0), len(starting)):] {
 		in.crowdedOut[waiting.Ordinal], in.Worlds.After = true, min(in.Worlds.After, crowdedAfter)
 	}
+}
+
+// takenPlaces counts the worlds that MaxAwake limits. A failed server and a pod without a Server count,
+// because they keep their volume attached. A server that waits for its claim or for a node that is down
+// does not count, because it has no deadline and would keep another world from starting for good.
+func (in *Input) takenPlaces(held map[int]int) int {
+	taken := make(map[int]bool, len(held))
+	maps.Copy(taken, in.Worlds.Pods)
+	for ordinal := range held {
+		taken[ordinal] = true
+	}
+	for i := range in.Servers {
+		if s := &in.Servers[i]; held[s.Ordinal] == 1 && (claimUnavailable(s) || s.Outage == model.OutageWaiting) {
+			delete(taken, s.Ordinal)
+		}
+	}
+	return len(taken)
 }
 
 // describePrivate adds to a record what only a private world has.

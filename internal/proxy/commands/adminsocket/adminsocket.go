@@ -159,7 +159,7 @@ func (s *Server) sendPlayer(ctx context.Context, request admin.Request) error {
 	if current == "" {
 		return errors.New("the player is not on a server yet; try again when they are")
 	}
-	if request.To == current || request.To == s.Store.View().Server(current).GetGroup() {
+	if view := s.Store.View(); view.Resolve(request.To) == current || request.To == view.Server(current).GetGroup() {
 		return nil
 	}
 	s.Log.Info("an administrator sends a player", "player", p.Profile().Name, "to", request.To)

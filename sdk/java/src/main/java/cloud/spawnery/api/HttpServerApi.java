@@ -182,12 +182,7 @@ final class HttpServerApi implements ServerApi {
     public CompletableFuture<PrivateWorld> assignWorld(String group, String title, Collection<UUID> players) {
         String members = players.stream().map(player -> Json.quoted(player.toString())).collect(Collectors.joining(", "));
         String body = "{\"group\": " + Json.quoted(group) + ", \"title\": " + Json.quoted(title) + ", \"players\": [" + members + "]}";
-        return ask("POST", "/v1/worlds", body, PrivateWorld::of).exceptionallyCompose(failure -> {
-            boolean noRoute = "POST /v1/worlds does not exist".equals(cause(failure).getMessage());
-            return CompletableFuture.failedFuture(noRoute
-                    ? new SpawneryException(501, "this server's agent is too old to assign worlds; restart its group")
-                    : cause(failure));
-        });
+        return explainOldAgent("private worlds", ask("POST", "/v1/worlds", body, PrivateWorld::of));
     }
 
     @Override

@@ -85,6 +85,7 @@ class LabelsTest {
             wantRefused(501, "too old for labels", old.setLabels(Map.of("map", "dojo")));
             wantRefused(501, "too old for labels", old.connect(UUID.randomUUID(), "arena", Map.of("map", "dojo")));
             wantRefused(501, "too old for readiness gates", old.addReadinessGate("map"));
+            wantRefused(501, "too old for private worlds", old.assignWorld("islands", "ada", List.of(UUID.randomUUID())));
         } finally {
             agent.stop(0);
         }

@@ -65,6 +65,7 @@ class ServerApiTest {
         PrivateWorld world = api.assignWorld("islands", ada.toString(), List.of(ada)).join();
         assertEquals(new PrivateWorld(world.name(), "islands/" + ada, List.of(ada.toString()), true), world);
         assertFalse(api.assignWorld("islands", ada.toString(), List.of(UUID.randomUUID())).join().created());
+        assertEquals(world.name(), api.connect(List.of(ada), world.target()).join().server().orElseThrow());
         assertTrue(api.worldTitle().join().isEmpty());
     }
 
