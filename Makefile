@@ -58,7 +58,7 @@ TEST_PARTS = compile \
 	--lane test-unit test-peers test-java
 REST_PARTS = tools \
 	--lane test-soak test-worlds test-compat test-install test-restic \
-	--lane olm-tools test-olm \
+	--lane olm-tools test-olm test-browser \
 	--lane idle:{lint,test-imports,lint-scripts,verify,test-new-kind,bundle-validate,scorecard-local,catalog,operatorhub,test-released,image-check}
 
 .PHONY: test
@@ -128,6 +128,22 @@ test-java: test-tools ## Build the Java API and test it against an agent.
 .PHONY: test-peers
 test-peers: test-tools ## Test against third-party clients and servers.
 	@hack/run-tests.sh peers
+
+.PHONY: test-browser
+test-browser: test-tools kube-api-programs ## Test the web console in Chromium.
+	@hack/run-tests.sh browser
+
+.PHONY: ui-screenshots
+ui-screenshots: kube-api-programs ## Save each page of the web console in bin/screenshots, and update the pictures of its guide.
+	@hack/browser.sh fonts-inter
+	@mkdir -p $(BIN)/screenshots
+	@go test -vet=off -count=1 ./test/browser -run Console/axe -screenshots $(abspath $(BIN))/screenshots
+	@for picture in docs/guides/web-console/*.png; do cp "$(BIN)/screenshots/$${picture##*/}" "$$picture"; done
+
+.PHONY: bench-ui
+bench-ui: kube-api-programs ## Measure the web console with 1,000 servers and 50,000 players.
+	@hack/browser.sh
+	@go test -vet=off ./test/browser -run '^$$' -bench Console -benchtime 20x
 
 .PHONY: simulate
 simulate: ## Simulate 100 weeks of a network, in a minute or two (make test simulates 25).

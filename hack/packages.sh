@@ -18,7 +18,7 @@ tested() {
 	go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}} {{join .Imports " "}} | {{join .Deps " "}} {{join .TestImports " "}} {{join .XTestImports " "}}{{end}}' ./...
 }
 elsewhere='^github.com/spawnery/spawnery-operator/(test/|hack/imports |internal/backup/runner )'
-needs_more='^github.com/spawnery/spawnery-operator/test/(packaging/e2eolm|packaging/olm|packaging/install|integration/worlds) '
+needs_more='^github.com/spawnery/spawnery-operator/test/(packaging/e2eolm|packaging/olm|packaging/install|integration/worlds|browser) '
 needs_api_server=' github.com/spawnery/spawnery-operator/internal/testing/testenv( |$)'
 concurrent='^[^|]* (sync|net|net/http|google.golang.org/grpc)( |\|)'
 clients=' (k8s.io/client-go|sigs.k8s.io/controller-runtime)[ /]'

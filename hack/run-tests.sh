@@ -7,7 +7,7 @@
 #   hack/run-tests.sh KIND...
 #
 # The kinds are unit, race, norace, imports, restic, env, worlds, soak, peers, javasdk,
-# scorecard, operatorhub, released, compat, newkind, install and olm.
+# browser, scorecard, operatorhub, released, compat, newkind, install and olm.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$PWD/${BIN:-bin}
@@ -40,7 +40,7 @@ need() {
 }
 
 case $kind in
-env | worlds | olm)
+env | worlds | olm | browser)
 	# API servers make much garbage and keep little.
 	export GOGC=300 KUBEBUILDER_ASSETS=$bin/kube
 	;;&
@@ -92,6 +92,11 @@ peers)
 	hack/minestom.sh "$bin/minestom/newest" -Dminestom.version=2026.08.28-26.2
 	export SPAWNERY_TEST_BIN=$bin
 	packages=(./test/peers/...)
+	;;
+browser)
+	need 'the tests of the web console' hack/browser.sh || exit 0
+	flags+=(-count=1)
+	packages=(./test/browser)
 	;;
 javasdk)
 	need 'the Java tests' hack/programs.sh jdk-17 mvn || exit 0

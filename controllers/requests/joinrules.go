@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/google/uuid"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -21,14 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/gitops"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
-)
-
-const (
-	maxRuleDays   = 36500
-	secondsPerDay = 24 * 60 * 60
 )
 
 // These events are recorded on the Network.
@@ -63,18 +55,13 @@ func (h *Handler) readRules(ctx context.Context, sender staffRequest, subject ru
 	for _, rule := range append(rest, live.Items...) {
 		switch {
 		case rule.Spec.NetworkRef.Name != found.network.Name || !rule.InEffect(h.Clock.Now()):
-		case subject.matches(&rule) && fromCommand(&rule):
+		case subject.matches(&rule) && joinrules.FromCommand(&rule):
 			found.own = append(found.own, rule)
 		default:
 			found.others = append(found.others, rule)
 		}
 	}
 	return found, nil
-}
-
-// fromCommand reports whether a command or an import created the rule, and no GitOps tool has taken it over.
-func fromCommand(rule *v1alpha1.JoinRule) bool {
-	return rule.Labels[podspec.LabelManagedBy] == podspec.ManagedBy && rule.Labels[joinrules.LabelSubject] != "" && !gitops.Tracks(rule)
 }
 
 // entries returns the subject's entry, and the other names and UUIDs that its own rules record.
@@ -84,16 +71,7 @@ func (n *networkRules) entries(subject ruleSubject) []string {
 	}
 	players := []string{subject.entry}
 	for i := range n.own {
-		players = appendNew(players, joinrules.Entries(&n.own[i].Spec)...)
-	}
-	return players
-}
-
-func appendNew(players []string, more ...string) []string {
-	for _, player := range more {
-		if !lists(players, player) {
-			players = append(players, player)
-		}
+		players = joinrules.AppendNew(players, joinrules.Entries(&n.own[i].Spec)...)
 	}
 	return players
 }
@@ -111,7 +89,7 @@ func (n *networkRules) newResponse(subject ruleSubject) *agentv1alpha1.CloudAnsw
 		if !subject.overlaps(rule) && !slices.ContainsFunc(subjects, func(s ruleSubject) bool { return s.matches(rule) }) {
 			continue
 		}
-		if entries := joinrules.Entries(&rule.Spec); fromCommand(rule) && len(entries) > 0 {
+		if entries := joinrules.Entries(&rule.Spec); joinrules.FromCommand(rule) && len(entries) > 0 {
 			response.Detail = fmt.Sprintf("JoinRule %s also applies; to delete it, run %s", rule.Name, ruleSubject{kind: subject.kind, entry: entries[0]}.undoCommand())
 		} else {
 			response.ByHand = append(response.ByHand, rule.Name)
@@ -158,28 +136,24 @@ func (h *Handler) addRule(ctx context.Context, sender staffRequest, change *agen
 // checkNewRule returns the subject of a valid request, and otherwise a response that says what is wrong.
 func (h *Handler) checkNewRule(ctx context.Context, sender staffRequest, change *agentv1alpha1.RuleChange) (ruleSubject, *agentv1alpha1.CloudAnswer, error) {
 	subject, err := parseSubject(change)
-	var problem string
+	if err == nil {
+		err = joinrules.CheckTerms(change.GetReason(), change.GetSeconds())
+	}
 	switch {
 	case err != nil:
-		problem = err.Error()
-	case utf8.RuneCountInString(change.GetReason()) > joinrules.MaxReasonLength:
-		problem = fmt.Sprintf("the reason may have at most %d characters", joinrules.MaxReasonLength)
-	case change.GetSeconds() < 0 || change.GetSeconds() > maxRuleDays*secondsPerDay:
-		problem = fmt.Sprintf("the duration must be between 1s and %dd; leave it out for a rule that never expires", maxRuleDays)
+		return subject, newCloudResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, err.Error()), nil
 	case subject.group != "":
 		notFound, err := h.findDestination(ctx, sender, subject.group)
 		return subject, notFound, err
-	default:
-		return subject, nil, nil
 	}
-	return subject, newCloudResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, problem), nil
+	return subject, nil, nil
 }
 
 // buildRule builds the rule for a request. It has no owner, so it outlives its Network.
 func (h *Handler) buildRule(sender staffRequest, subject ruleSubject, current *networkRules) *v1alpha1.JoinRule {
 	change, players := sender.Cloud.GetAddRule(), current.entries(subject)
 	if id, err := uuid.FromBytes(sender.Rule.Online.GetUuid()); err == nil && subject.kind == v1alpha1.JoinRuleBan {
-		players = appendNew(players, id.String())
+		players = joinrules.AppendNew(players, id.String())
 	}
 	rule := &v1alpha1.JoinRule{
 		ObjectMeta: metav1.ObjectMeta{
@@ -198,18 +172,11 @@ func (h *Handler) buildRule(sender staffRequest, subject ruleSubject, current *n
 // createRule creates a rule. It returns a refusal if the rule would replace a longer one, or if the
 // proxies would not receive it.
 func (h *Handler) createRule(ctx context.Context, subject ruleSubject, current *networkRules, rule *v1alpha1.JoinRule) (*agentv1alpha1.CloudAnswer, error) {
-	longest := rule
-	for i := range current.own {
-		if current.own[i].Outlasts(longest) {
-			longest = &current.own[i]
-		}
+	if longer := joinrules.Longer(current.own, rule); longer != nil {
+		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, describeLongerRule(subject, longer)), nil
 	}
-	if longest != rule {
-		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, describeLongerRule(subject, longest)), nil
-	}
-	if _, omitted := joinrules.Build(slices.Concat(current.others, []v1alpha1.JoinRule{*rule})); slices.Contains(omitted, rule.Name) {
-		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, fmt.Sprintf(
-			"the rules of network %s have reached the limit of %s; remove some bans or allowlist entries first", current.network.Name, joinrules.Limit)), nil
+	if full := joinrules.CheckLimit(current.others, rule); full != nil {
+		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, full.Error()), nil
 	}
 	// The name is derived from the request, so an existing rule is from an earlier attempt.
 	if err := h.Client.Create(ctx, rule, fieldOwner); err != nil && !apierrors.IsAlreadyExists(err) {

@@ -29,7 +29,7 @@ func parseSubject(change *agentv1alpha1.RuleChange) (ruleSubject, error) {
 	switch subject.kind {
 	case v1alpha1.JoinRuleBan, v1alpha1.JoinRuleAllow:
 		if subject.entry = change.GetPlayer(); !joinrules.IsPlayer(subject.entry) {
-			return subject, errors.New("give a player's name of up to 16 letters, digits and other ASCII characters, or a UUID with hyphens")
+			return subject, joinrules.ErrNotPlayer
 		}
 	case v1alpha1.JoinRuleBanAddress:
 		prefix, err := iprange.Parse(change.GetAddress())
@@ -52,7 +52,7 @@ func parseSubject(change *agentv1alpha1.RuleChange) (ruleSubject, error) {
 
 // matches reports whether a rule is about the subject.
 func (s ruleSubject) matches(rule *v1alpha1.JoinRule) bool {
-	return joinrules.Kind(&rule.Spec) == s.kind && rule.Spec.GroupRef.Name == s.group && (s.entry == "" || lists(joinrules.Entries(&rule.Spec), s.entry))
+	return joinrules.IsAbout(rule, s.kind, s.entry, s.group)
 }
 
 // overlaps reports whether a rule bans some of the subject's addresses.
@@ -65,10 +65,6 @@ func (s ruleSubject) overlaps(rule *v1alpha1.JoinRule) bool {
 		other, err := iprange.Parse(text)
 		return err == nil && other.Overlaps(own)
 	})
-}
-
-func lists(players []string, player string) bool {
-	return slices.ContainsFunc(players, func(listed string) bool { return strings.EqualFold(listed, player) })
 }
 
 // label returns the value of joinrules.LabelSubject.

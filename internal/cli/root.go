@@ -25,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/scaffold"
 	"github.com/spawnery/spawnery-operator/internal/cli/simulate"
 	"github.com/spawnery/spawnery-operator/internal/cli/status"
+	"github.com/spawnery/spawnery-operator/internal/cli/ui"
 	"github.com/spawnery/spawnery-operator/internal/cli/uninstall"
 	"github.com/spawnery/spawnery-operator/internal/cli/velocity"
 	"github.com/spawnery/spawnery-operator/internal/cli/version"
@@ -67,6 +68,7 @@ func NewCommand() *cobra.Command {
 	addGroup(root, "Look at a network:",
 		status.NewCommand(connection),
 		why.NewCommand(connection),
+		ui.NewCommand(connection),
 		orphans.NewCommand(connection),
 	)
 	addGroup(root, "Change a network:",
@@ -90,6 +92,9 @@ func NewCommand() *cobra.Command {
 	addGroup(root, "Work with players and servers:",
 		players.NewCommand(connection),
 		players.NewSendCommand(connection),
+		playerlists.NewBanCommand(connection),
+		playerlists.NewUnbanCommand(connection),
+		playerlists.NewMaintenanceCommand(connection),
 		console.NewExecCommand(connection),
 		console.NewCommand(connection),
 		logs.NewCommand(connection),

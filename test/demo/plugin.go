@@ -82,6 +82,10 @@ func (d *demo) printNextSteps(ctx context.Context) error {
 	d.line("")
 	d.block(strings.Join(append([]string{d.exportCommand(), statusCommand}, d.pluginCommands()...), "\n"))
 	d.line("")
+	d.line("To see the network in a browser, run this in the same shell, and open the address that it prints:")
+	d.line("")
+	d.block("kubectl spawnery ui -n minecraft")
+	d.line("")
 	d.line("A Minecraft 26.1 client on this machine can join " + d.players.Address + " (not verified with the official client).")
 	d.line("To remove the demo, run: " + down)
 	return nil

@@ -89,16 +89,8 @@ func arrange(list *v1alpha1.BackupList) {
 func (o *listOptions) table(backups []v1alpha1.Backup, now time.Time) string {
 	rows := [][]string{{"NAMESPACE", "NAME", "WORLD", "AGE", "PHASE", "SIZE", "SNAPSHOT", "CAUSE"}}
 	for i := range backups {
-		backup, status := &backups[i], &backups[i].Status
-		phase, size, id, cause := string(status.Phase), "", shortID(status.SnapshotID), explain(status.Conditions)
-		switch {
-		case isRemoved(backup):
-			phase, id = "Removed", ""
-		case status.Phase == v1alpha1.RunSucceeded:
-			size, cause = describeSize(status.SizeBytes), warningIn(cause)
-		}
-		age := duration.HumanDuration(now.Sub(ptr.Deref(status.SnapshotTime, backup.CreationTimestamp).Time))
-		rows = append(rows, []string{backup.Namespace, backup.Name, worldOf(&backup.Spec), age, phase, size, id, cause})
+		backup, s := &backups[i], summarizeBackup(&backups[i])
+		rows = append(rows, []string{backup.Namespace, s.Name, worldOf(&backup.Spec), duration.HumanDuration(now.Sub(s.Time)), s.Phase, s.Size, s.Snapshot, s.Cause})
 	}
 	if !o.allNamespaces {
 		for i := range rows {

@@ -4,6 +4,7 @@
 package cluster
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -26,7 +27,12 @@ const FieldOwner = "kubectl-spawnery"
 // Connection holds kubectl's usual flags, such as --context and --namespace.
 type Connection struct {
 	flags *genericclioptions.ConfigFlags
+	// fixed replaces the flags if it is set.
+	fixed *Client
 }
+
+// Through returns a Connection that always uses one client, even if the kubeconfig changes.
+func Through(c *Client) *Connection { return &Connection{fixed: c} }
 
 // NewConnection returns a Connection with kubectl's defaults.
 func NewConnection() *Connection {
@@ -52,6 +58,9 @@ type Client struct {
 
 // Connect returns a client. It sends no request yet.
 func (c *Connection) Connect() (*Client, error) {
+	if c.fixed != nil {
+		return c.fixed, nil
+	}
 	config, err := c.flags.ToRESTConfig()
 	if err != nil {
 		return nil, fmt.Errorf("finding the cluster: %w", err)
@@ -81,6 +90,12 @@ func (c *Connection) Connect() (*Client, error) {
 		return nil, fmt.Errorf("creating a client: %w", err)
 	}
 	return &Client{WithWatch: generic, Namespace: namespace, Kube: kube, Config: config}, nil
+}
+
+// Context returns the name of the kubeconfig's context that Connect uses, or "".
+func (c *Connection) Context() string {
+	raw, _ := c.flags.ToRawKubeConfigLoader().RawConfig()
+	return cmp.Or(*c.flags.Context, raw.CurrentContext)
 }
 
 // Run returns the RunE of a command that needs a client and has nothing to check before it connects.

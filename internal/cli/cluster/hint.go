@@ -3,6 +3,7 @@
 package cluster
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -61,6 +62,25 @@ func (h Hints) Command(namespace, arguments string) string {
 		h.namespace = " -n " + namespace
 	}
 	return terminal.Clean("kubectl "+arguments) + h.namespace + h.flags
+}
+
+// Line returns a command line of the plugin for arguments that may hold any text. It quotes them for a
+// POSIX shell, and puts the caller's flags before a "--".
+func (h Hints) Line(args []string) string {
+	line, flags := plugin, h.namespace+h.flags
+	for _, arg := range args {
+		if arg == "--" {
+			line, flags = line+flags, ""
+		}
+		line += " " + cmp.Or(terminal.Clean(quoteWord(arg)), "''")
+	}
+	return line + flags
+}
+
+// In returns the Hints with a namespace.
+func (h Hints) In(namespace string) Hints {
+	h.namespace = " -n " + terminal.Clean(quoteWord(namespace))
+	return h
 }
 
 // Hint returns a command line of the plugin for the cluster and the namespace of the running command.

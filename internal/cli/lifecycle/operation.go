@@ -52,13 +52,19 @@ func (o *operation) addYesFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "do not ask if players may be disconnected")
 }
 
+// RiskError ends a command that needs a confirmation, and has no terminal to ask for it.
+type RiskError struct{ Risk string }
+
+// Error names the risk, and the flag that accepts it.
+func (e *RiskError) Error() string { return e.Risk + " Nothing was changed; add --yes to go on anyway" }
+
 // confirm asks whether to go on despite a risk. An empty risk needs no confirmation.
 func (o *operation) confirm(ctx context.Context, risk string) error {
 	if risk == "" || o.yes {
 		return nil
 	}
 	if !terminal.IsTerminal(o.Cmd.InOrStdin()) {
-		return fmt.Errorf("%s Nothing was changed; add --yes to go on anyway", risk)
+		return &RiskError{risk}
 	}
 	o.Cmd.PrintErrf("%s\nGo on? [y/N] ", terminal.ColoursFor(o.Cmd.ErrOrStderr()).Yellow(terminal.Clean(risk)))
 	if answer := strings.ToLower(terminal.ReadAnswer(ctx, o.Cmd.InOrStdin())); answer == "y" || answer == "yes" {

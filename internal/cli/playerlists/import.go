@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package playerlists has the command import, which turns the bans and the whitelist of a Minecraft
-// server into JoinRules.
+// Package playerlists has the commands that write JoinRules: ban, unban, maintenance, and import, which
+// reads the bans and the whitelist of a Minecraft server.
 package playerlists
 
 import (

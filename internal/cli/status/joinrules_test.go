@@ -60,10 +60,5 @@ func TestJoinRulesAreOptional(t *testing.T) {
 		if _, err := overview.Read(t.Context(), withoutJoinRules{err: cause}, "mc"); (err == nil) != omitted {
 			t.Errorf("%v: Read returns %v", cause, err)
 		}
-		m := &mirror{watched: map[string]bool{}, failures: map[string]error{}}
-		m.record(overview.KindJoinRule, cause)
-		if _, err := m.state(); (err == nil) != omitted || m.watched[overview.KindJoinRule] != omitted {
-			t.Errorf("%v: the watch has the error %v, and watches %v", cause, err, m.watched)
-		}
 	}
 }

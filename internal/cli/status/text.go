@@ -41,39 +41,15 @@ func (p printer) problems(problems []overview.Problem) string {
 	if len(problems) == 0 {
 		return p.colours.Green("No problems.") + "\n"
 	}
-	alike := map[string]int{}
-	for i := range problems {
-		alike[likeness(&problems[i])]++
-	}
 	var text strings.Builder
-	for i := range problems {
-		problem := &problems[i]
-		count, first := alike[likeness(problem)]
-		if !first {
-			continue
-		}
-		delete(alike, likeness(problem))
+	for _, problem := range overview.Fold(problems) {
 		text.WriteString(problem.Title(p.colours))
-		if count > 1 {
-			fmt.Fprintf(&text, " (and %d more like it)", count-1)
+		if problem.More > 0 {
+			fmt.Fprintf(&text, " (and %d more like it)", problem.More)
 		}
 		fmt.Fprintf(&text, "\n  %s\n  Run: %s\n", terminal.Clean(problem.Message), terminal.Clean(problem.Command))
 	}
 	return text.String()
-}
-
-// likeness is equal for the servers of a group that have the same problem, for the JoinRules that miss
-// the same Network, and for all objects of a namespace that have no status.
-func likeness(problem *overview.Problem) string {
-	switch {
-	case problem.Reason == overview.ReasonNoStatus:
-		return problem.Namespace
-	case problem.Kind == overview.KindJoinRule:
-		return problem.Namespace + "/" + problem.Message
-	case problem.Kind == overview.KindServer:
-		return problem.Namespace + "/" + problem.Group + "/" + problem.Reason
-	}
-	return fmt.Sprint(*problem)
 }
 
 func (p printer) network(network *overview.Network) string {
@@ -133,27 +109,12 @@ func (p printer) line(name, description string) string {
 }
 
 func (p printer) server(server *overview.Server) string {
-	paint := [...]func(string) string{troubled: p.colours.Red, changing: p.colours.Yellow, healthy: p.colours.Green}[healthOf(server)]
-	return terminal.Clean(server.Name) + ": " + paint(terminal.Clean(server.Describe()))
+	return terminal.Clean(server.Name) + ": " + p.paint(server.Health(), server.Describe())
 }
 
-// health orders servers by how much attention they need.
-type health int
-
-const (
-	troubled health = iota
-	changing
-	healthy
-)
-
-func healthOf(server *overview.Server) health {
-	switch {
-	case server.Problem != "" || server.Phase == v1alpha1.ServerFailed:
-		return troubled
-	case server.Phase != v1alpha1.ServerReady || server.Uncounted || server.RetireReason != v1alpha1.RetireNone:
-		return changing
-	}
-	return healthy
+func (p printer) paint(health overview.Health, text string) string {
+	paints := [...]func(string) string{overview.Troubled: p.colours.Red, overview.Changing: p.colours.Yellow, overview.Healthy: p.colours.Green}
+	return paints[health](terminal.Clean(text))
 }
 
 // fold splits the servers into those to list and those to count. A large group lists no healthy server,
@@ -163,9 +124,9 @@ func (p printer) fold(servers []overview.Server) ([]overview.Server, []overview.
 		return servers, nil
 	}
 	sorted := slices.Clone(servers)
-	slices.SortStableFunc(sorted, func(a, b overview.Server) int { return int(healthOf(&a) - healthOf(&b)) })
+	slices.SortStableFunc(sorted, func(a, b overview.Server) int { return int(a.Health() - b.Health()) })
 	shown := 0
-	for shown < maxServers && healthOf(&sorted[shown]) != healthy {
+	for shown < maxServers && sorted[shown].Health() != overview.Healthy {
 		shown++
 	}
 	return sorted[:shown], sorted[shown:]

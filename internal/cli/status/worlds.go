@@ -8,7 +8,6 @@ import (
 	"github.com/dustin/go-humanize/english"
 	"github.com/xlab/treeprint"
 
-	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
@@ -23,13 +22,7 @@ func (p printer) addWorlds(branch treeprint.Tree, group *overview.ServerGroup) {
 		shown = shown[:min(len(shown), maxServers)]
 	}
 	for i := range shown {
-		world, paint := &shown[i], p.colours.Yellow
-		if world.IsAtRest() {
-			paint = p.colours.Green
-		} else if world.Delay == v1alpha1.WakeFailed {
-			paint = p.colours.Red
-		}
-		branch.AddNode(terminal.Clean(world.Name) + ": " + paint(terminal.Clean(world.Describe())))
+		branch.AddNode(terminal.Clean(shown[i].Name) + ": " + p.paint(shown[i].Health(), shown[i].Describe()))
 	}
 	if more := all - len(shown); more > 0 {
 		branch.AddNode(english.Plural(more, "world", "") + " without a server not listed (--all-servers lists them)")

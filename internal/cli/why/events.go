@@ -28,9 +28,9 @@ type event struct {
 	Message string      `json:"message"`
 }
 
-// readEvents returns the latest events of an object, oldest first. A Server also gets the events of its
+// ReadEvents returns the latest events of an object, oldest first. A Server also gets the events of its
 // group that name it, because they say why it was created, retired or deleted.
-func readEvents(ctx context.Context, reader client.Reader, object client.Object) ([]event, error) {
+func ReadEvents(ctx context.Context, reader client.Reader, object client.Object, limit int) ([]Event, error) {
 	found, err := listEvents(ctx, reader, object.GetNamespace(), string(object.GetUID()))
 	if _, isServer := object.(*v1alpha1.Server); isServer && err == nil {
 		if group := metav1.GetControllerOf(object); group != nil {
@@ -43,7 +43,7 @@ func readEvents(ctx context.Context, reader client.Reader, object client.Object)
 		return cmp.Or(lastSeen(&a).Compare(lastSeen(&b)), cmp.Compare(a.Name, b.Name))
 	})
 	events := []event{}
-	for i := max(0, len(found)-maxEvents); i < len(found); i++ {
+	for i := max(0, len(found)-limit); i < len(found); i++ {
 		events = append(events, event{metav1.NewTime(lastSeen(&found[i])), found[i].Type, found[i].Reason, found[i].Message})
 	}
 	return events, err

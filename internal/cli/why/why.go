@@ -76,7 +76,7 @@ func ask(ctx context.Context, client *cluster.Client, argument string, hints clu
 	if answer == nil {
 		return nil, fmt.Errorf("%s %s has just been deleted", kind, object.GetName())
 	}
-	answer.Events, err = readEvents(ctx, client, object)
+	answer.Events, err = ReadEvents(ctx, client, object, maxEvents)
 	if err != nil {
 		answer.Omitted = append(answer.Omitted, describeEventsError(err))
 	}

@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package ui
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/dustin/go-humanize/english"
+	"github.com/spf13/cobra"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/backup"
+	"github.com/spawnery/spawnery-operator/internal/cli/boost"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	gameconsole "github.com/spawnery/spawnery-operator/internal/cli/console"
+	"github.com/spawnery/spawnery-operator/internal/cli/lifecycle"
+	"github.com/spawnery/spawnery-operator/internal/cli/playerlists"
+	"github.com/spawnery/spawnery-operator/internal/cli/players"
+)
+
+// These kinds of targets are not arguments that cluster.Find takes.
+const (
+	kindNetwork cluster.Kind = "Network"
+	kindPlayer  cluster.Kind = "Player"
+)
+
+// target is what an action applies to.
+type target struct {
+	Kind cluster.Kind
+	Name string
+}
+
+func (t target) qualified() string { return strings.ToLower(string(t.Kind)) + "/" + t.Name }
+
+// action is a form for one of the plugin's commands. The command checks the values.
+type action struct {
+	Label, Help string
+	// Steps explains an action that takes several.
+	Steps []string
+	// Disrupts is true if the action can move or disconnect players.
+	Disrupts bool
+
+	command func(*cluster.Connection) *cobra.Command
+	// words are the arguments before the target, starting with the name of the command.
+	words string
+	// Fields become the arguments after the target.
+	Fields []field
+	needs  []permission
+	// effect says what happens to the target's players. It is empty if nothing does.
+	effect string
+	// previews is true if the command has --dry-run.
+	previews bool
+}
+
+// field is an input of a form. A name that starts with "--" is a flag, which is left out if it is empty.
+type field struct {
+	Name, Label, Default, Hint string
+	// Type is that of the HTML input, or "destination" for the name of a group or a server.
+	Type string
+}
+
+// Required reports whether the field is an argument.
+func (f field) Required() bool { return !strings.HasPrefix(f.Name, "--") }
+
+var (
+	lasting = field{Name: "--for", Label: "For how long", Default: "1h", Hint: "Such as 90m, 3h or 2d."}
+	terms   = []field{
+		{Name: "--for", Label: "For how long", Hint: "Such as 90m, 3h or 7d. Leave it empty for no end."},
+		{Name: "--reason", Label: "Reason", Hint: "Refused players see it."},
+	}
+	ofNetwork = field{Name: "--network", Type: "hidden"}
+
+	mayBoost      = []permission{may("create", "scaleboosts")}
+	mayEditGroups = []permission{may("patch", "servergroups")}
+	mayAddRules   = []permission{may("create", "joinrules")}
+	mayEndRules   = []permission{may("delete", "joinrules")}
+	mayRestore    = []permission{may("create", "restores")}
+	mayAskPods    = []permission{mayExec, mayListPods}
+)
+
+const movedAway = "They are moved to the fallback groups."
+
+var actions = map[string]action{
+	"boost": {
+		Label: "Boost", Help: "Adds servers to the group for a while.", command: boost.NewBoostCommand, words: "boost", needs: mayBoost, previews: true,
+		Fields: []field{{Name: "servers", Label: "Servers to add", Default: "1", Type: "number"}, lasting},
+	},
+	"pin": {
+		Label: "Pin", Help: "Holds the group at an exact size for a while.", command: boost.NewPinCommand, words: "pin", needs: mayBoost, previews: true,
+		Fields: []field{{Name: "servers", Label: "Servers", Default: "1", Type: "number"}, lasting},
+		effect: "They keep playing, but servers above that size take no new players.",
+	},
+	"unboost": {
+		Label: "End", Help: "Ends the boost or pin. The group then scales as usual.",
+		command: boost.NewUnboostCommand, words: "unboost", needs: []permission{may("delete", "scaleboosts")},
+	},
+	"retire": {
+		Label: "Retire", Help: "Closes the server to new players, and stops it when it is empty.",
+		command: lifecycle.NewRetireCommand, words: "retire", needs: []permission{may("patch", "servers")}, effect: "They stay until they leave.",
+	},
+	"unretire": {
+		Label: "Unretire", Help: "Lets the server accept players again.",
+		command: lifecycle.NewUnretireCommand, words: "unretire", needs: []permission{may("patch", "servers")},
+	},
+	"restart-server": {
+		Label: "Restart", Help: "Drains the server and stops it. Its group replaces it.", Disrupts: true,
+		command: lifecycle.NewRestartCommand, words: "restart", needs: []permission{may("delete", "servers")}, effect: movedAway,
+	},
+	"restart-group": {
+		Label: "Restart", Help: "Replaces all servers of the group with its normal rollout.", Disrupts: true,
+		command: lifecycle.NewRestartCommand, words: "restart", needs: mayEditGroups, effect: "Their servers are replaced.",
+	},
+	"restart-proxies": {
+		Label: "Restart", Help: "Replaces all proxies of the group with its normal rollout.", Disrupts: true,
+		command: lifecycle.NewRestartCommand, words: "restart", needs: []permission{may("patch", "proxygroups"), mayListPods}, effect: "Their proxies are replaced.",
+	},
+	"wake": {
+		Label: "Wake", Help: "Starts what is asleep, and keeps it awake for a while.",
+		command: lifecycle.NewWakeCommand, words: "wake", needs: mayEditGroups, Fields: []field{lasting},
+	},
+	"stop": {
+		Label: "Stop", Help: "Saves the world and stops it. Its claim is kept, and no player can wake it.", Disrupts: true,
+		command: lifecycle.NewStopCommand, words: "stop", needs: mayEditGroups, effect: movedAway,
+	},
+	"start": {Label: "Start", Help: "Lets the stopped world run again.", command: lifecycle.NewStartCommand, words: "start", needs: mayEditGroups},
+	"backup": {
+		Label: "Back up", Help: "Copies a snapshot to the group's repository. Players stay connected.",
+		command: backup.NewCommand, words: "backup", needs: []permission{may("create", "backups")},
+	},
+	"drill": {
+		Label: "Drill", Help: "Tests that the newest snapshot can be restored. It changes nothing.",
+		command: backup.NewDrillCommand, words: "drill", needs: mayRestore,
+	},
+	"restore": {
+		Label: "Restore", Help: "A restore never overwrites a world. It has three steps, and this is the first.",
+		command: backup.NewRestoreCommand, words: "restore", needs: mayRestore,
+		Steps: []string{
+			"The snapshot is copied to a new claim, and its files are verified. The world keeps running.",
+			"You give the new claim to the world, in the group's storage.existingClaims. The world's page then shows the exact change.",
+			"The world's players are moved away, and it restarts on the new claim. The old claim is kept, so you can go back.",
+		},
+	},
+	"send": {
+		Label: "Send", Help: "Moves the player to a server, or to any server of a group.", command: players.NewSendCommand, words: "send", needs: mayAskPods,
+		Fields: []field{{Name: "to", Label: "To", Hint: "A group or a server.", Type: "destination"}}, effect: "The player is moved if a seat is free.",
+	},
+	"ban": {
+		Label: "Ban", Help: "Refuses the player's logins on the whole network.", Disrupts: true, command: playerlists.NewBanCommand, words: "ban", needs: mayAddRules,
+		Fields: append([]field{{Name: "--uuid", Type: "hidden"}, ofNetwork}, terms...), effect: "If online, the player is disconnected at once.",
+	},
+	"unban": {
+		Label: "Unban", Help: "Lets the player join again.", command: playerlists.NewUnbanCommand, words: "unban", needs: mayEndRules, Fields: []field{ofNetwork},
+	},
+	"close-network": {
+		Label: "Maintenance", Help: "Closes the network to players without the bypass permission.", Disrupts: true,
+		command: playerlists.NewMaintenanceCommand, words: "maintenance on", needs: mayAddRules, Fields: append([]field{ofNetwork}, terms...),
+		effect: "They are warned and then disconnected, unless they have that permission.",
+	},
+	"close-group": {
+		Label: "Maintenance", Help: "Closes the group to players without the bypass permission.", Disrupts: true,
+		command: playerlists.NewMaintenanceCommand, words: "maintenance on", needs: mayAddRules, Fields: terms,
+		effect: "They are moved to a fallback group, unless they have that permission.",
+	},
+	"open": {
+		Label: "End maintenance", Help: "Lets all players join again.",
+		command: playerlists.NewMaintenanceCommand, words: "maintenance off", needs: mayEndRules, Fields: []field{ofNetwork},
+	},
+	"exec": {
+		Label: "Run", command: gameconsole.NewExecCommand, words: "exec", needs: mayAskPods, Fields: []field{{Name: "command", Label: "Command"}},
+	},
+}
+
+// request is an action with the values of its form.
+type request struct {
+	action
+	Target target
+	Form   url.Values
+}
+
+func parseRequest(form url.Values) (request, bool) {
+	a, ok := actions[form.Get("do")]
+	return request{a, target{cluster.Kind(form.Get("kind")), form.Get("name")}, form}, ok
+}
+
+// Value returns what the form holds for a field.
+func (r request) Value(f field) string {
+	if r.Form.Has(f.Name) {
+		return strings.TrimSpace(r.Form.Get(f.Name))
+	}
+	return f.Default
+}
+
+// arguments returns the command line. No value of the form can become a flag of its own.
+func (r request) arguments(s *snapshot, flags ...string) []string {
+	var values []string
+	if r.Target.Kind == kindPlayer || r.Target.Kind == kindBackup {
+		values = append(values, r.Target.Name)
+	} else if r.Target.Kind != kindNetwork {
+		values = append(values, s.argument(r.Target))
+	}
+	for _, f := range r.Fields {
+		if value := r.Value(f); f.Required() {
+			values = append(values, value)
+		} else if value != "" {
+			flags = append(flags, f.Name+"="+value)
+		}
+	}
+	if r.Form.Has("yes") {
+		flags = append(flags, "--yes")
+	}
+	if slices.ContainsFunc(values, func(value string) bool { return strings.HasPrefix(value, "-") }) {
+		return slices.Concat(strings.Fields(r.words), flags, []string{"--"}, values)
+	}
+	return slices.Concat(strings.Fields(r.words), values, flags)
+}
+
+// affected says how many players the action affects, and how. It is empty if it leaves players alone.
+func (r request) affected(s *snapshot) string {
+	count := s.playersOf(r.Target)
+	switch {
+	case r.effect == "":
+		return ""
+	case r.Target.Kind == kindPlayer:
+		return "This affects 1 player. " + r.effect
+	case count == nil || s.failure != nil:
+		return "This affects an unknown number of players. " + r.effect
+	case *count == 0:
+		return "No player is affected now."
+	}
+	return fmt.Sprintf("This affects %s. %s", english.Plural(int(*count), "player", ""), r.effect)
+}
+
+// button opens the form of an action.
+type button struct {
+	access
+	Label, Target string
+	// Query selects the action and its target.
+	Query string
+}
+
+// button takes more values for the form, as pairs of a name and a value.
+func (c *console) button(do string, t target, more ...string) button {
+	a, query := actions[do], url.Values{"do": {do}, "kind": {string(t.Kind)}, "name": {t.Name}}
+	for pair := range slices.Chunk(more, 2) {
+		query.Set(pair[0], pair[1])
+	}
+	return button{access: c.check(t.objectOf(a.needs[0]), a.needs...), Label: a.Label, Target: t.Name, Query: query.Encode()}
+}
+
+// objectOf returns the target's name if a role can limit the permission to it, and otherwise "".
+func (t target) objectOf(p permission) string {
+	if p.verb != "create" && p.resource == strings.ToLower(string(t.Kind))+"s" {
+		return t.Name
+	}
+	return ""
+}

@@ -1,0 +1,267 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The server renders every page. This script keeps a page current, and runs its dialogs.
+// It parses only HTML from the server's templates. All other text goes into text nodes.
+
+const maxLines = 2000
+const typingPause = 200
+const stopped = 'The console does not answer. If it has ended, run kubectl spawnery ui again and open the new address.'
+
+const byId = id => document.getElementById(id)
+const dialog = byId('dialog')
+const policy = window.trustedTypes?.createPolicy('console', { createHTML: html => html })
+const parse = html => new DOMParser().parseFromString(policy?.createHTML(html) ?? html, 'text/html').body.firstElementChild
+
+// Updating a page
+
+const keyOf = node => node.getAttribute?.('id') ?? node.getAttribute?.('data-key')
+
+// morph makes a node equal to another. It keeps what it can, and with that the focus, the
+// selection, what the user has typed, and open details.
+function morph (node, wanted) {
+  if (node.isEqualNode(wanted)) return
+  if (node.nodeType !== Node.ELEMENT_NODE) {
+    node.nodeValue = wanted.nodeValue
+    return
+  }
+  for (const name of node.getAttributeNames()) {
+    if (name !== 'open' && !wanted.hasAttribute(name)) node.removeAttribute(name)
+  }
+  for (const { name, value } of wanted.attributes) {
+    if (node.getAttribute(name) !== value) node.setAttribute(name, value)
+  }
+  if (!node.hasAttribute('data-keep')) morphChildren(node, [...wanted.childNodes])
+}
+
+function morphChildren (parent, children) {
+  const keys = new Set(children.map(keyOf))
+  const keyed = new Map()
+  for (const old of [...parent.children].filter(keyOf)) {
+    if (keys.has(keyOf(old))) keyed.set(keyOf(old), old)
+    else old.remove()
+  }
+  let next = parent.firstChild
+  const dropNext = () => {
+    const old = next
+    next = next.nextSibling
+    old.remove()
+  }
+  for (const child of children) {
+    let old = keyed.get(keyOf(child))
+    keyed.delete(keyOf(child))
+    // Moving an element would lose its focus, so what stands in its way goes instead.
+    while (old && next !== old && !keyOf(next)) dropNext()
+    if (!keyOf(child) && next && !keyOf(next)) old = next
+    if (old?.nodeName !== child.nodeName) {
+      parent.insertBefore(child, next)
+      continue
+    }
+    if (old === next) next = next.nextSibling
+    else parent.insertBefore(old, next)
+    morph(old, child)
+  }
+  while (next) dropNext()
+}
+
+let updates, log
+
+// connect follows the page's address. A hidden tab does not, because a browser allows only six
+// connections to the console.
+function connect () {
+  updates?.close()
+  followLog()
+  if (document.hidden) return
+  updates = new EventSource(location.pathname + location.search)
+  updates.onerror = () => { byId('offline').textContent = stopped }
+  updates.onmessage = event => {
+    const app = parse(JSON.parse(event.data))
+    document.title = app.dataset.title
+    document.body.dataset.live = ''
+    byId('offline').textContent = ''
+    morph(byId('app'), app)
+    followLog()
+  }
+}
+
+// Logs and output
+
+const pending = new Map()
+
+// write adds text to a screen, once for each frame. It scrolls along unless the user has scrolled up.
+function write (screen, text, className = '') {
+  if (!pending.has(screen)) {
+    pending.set(screen, [])
+    requestAnimationFrame(() => {
+      const atEnd = screen.scrollHeight - screen.scrollTop - screen.clientHeight < 30
+      screen.append(...pending.get(screen).slice(-maxLines))
+      pending.delete(screen)
+      while (screen.childElementCount > maxLines) screen.firstChild.remove()
+      if (atEnd) screen.scrollTop = screen.scrollHeight
+    })
+  }
+  pending.get(screen).push(Object.assign(document.createElement('span'), { textContent: text, className }))
+}
+
+function followLog () {
+  const screen = document.hidden ? null : byId('log')
+  if (log?.screen === screen) return
+  log?.source?.close()
+  log = { screen, source: screen && new EventSource(screen.dataset.source) }
+  if (!screen) return
+  // Each connection starts with the last lines again. Until they arrive, the old ones stay.
+  let fresh, failure
+  log.source.onopen = () => { fresh = true }
+  log.source.onmessage = event => {
+    const { text, end } = JSON.parse(event.data)
+    if (end) {
+      if (text !== failure) write(screen, text + '\n', 'failed')
+      failure = text
+      return
+    }
+    if (fresh) screen.replaceChildren()
+    fresh = failure = false
+    write(screen, text)
+  }
+}
+
+// Actions
+
+async function post (path, form, signal) {
+  const response = await fetch(path, { method: 'POST', body: new URLSearchParams(form), signal })
+  if (!response.ok) throw new Error(await response.text())
+  return response
+}
+
+// run runs an action and writes its output. It returns the last message, which says how it ended.
+async function run (form, screen, signal) {
+  try {
+    // The signal ends only the reading, so that the request always arrives.
+    const reader = (await post('run', form)).body.pipeThrough(new TextDecoderStream(), { signal }).getReader()
+    for (let rest = '', chunk; !(chunk = await reader.read()).done;) {
+      const lines = (rest + chunk.value).split('\n')
+      rest = lines.pop()
+      for (const line of lines.filter(line => line.startsWith('data: '))) {
+        const message = JSON.parse(line.slice('data: '.length))
+        if (message.end) return message
+        write(screen, message.text)
+      }
+    }
+  } catch (error) {
+    return { end: 'failed', text: `The connection to the console broke, so the result is unknown: ${error.message}` }
+  }
+  return { end: 'failed', text: 'The console has ended, so the result is unknown.' }
+}
+
+// shown ends the requests of a dialog when it closes. The action itself goes on.
+let shown
+
+async function openDialog (query) {
+  shown?.abort()
+  const { signal } = shown = new AbortController()
+  try {
+    dialog.replaceChildren(parse(await (await post('dialog', query, signal)).text()))
+  } catch {
+    if (!signal.aborted) byId('offline').textContent = stopped
+    return
+  }
+  dialog.showModal()
+  // Without a field, the focus is on Cancel, so that a second Enter confirms nothing.
+  const first = dialog.querySelector('input:not([type=hidden])') ?? byId('close')
+  first.focus()
+  first.select?.()
+}
+
+let previews = 0
+
+async function preview (form) {
+  const number = ++previews
+  const html = await post('dialog', new FormData(form), shown.signal).then(response => response.text(), () => '')
+  if (html && number === previews && form.isConnected) morph(form.querySelector('#preview'), parse(html).querySelector('#preview'))
+}
+
+async function submit (form) {
+  const [output, result, close, button] = ['output', 'result', 'close', 'confirm'].map(byId)
+  const fields = form.querySelector('fieldset')
+  const values = new FormData(form)
+  const say = (text, tone) => Object.assign(result, { textContent: text, className: `notice ${tone}` })
+  // A late preview would count this action twice.
+  clearTimeout(typing)
+  previews++
+  output.replaceChildren()
+  close.textContent = 'Close'
+  close.focus()
+  fields.disabled = button.disabled = true
+  say('Working. You can close this dialog, and the action goes on.', 'rest')
+  const { end, text } = await run(values, output, shown.signal)
+  if (end === 'done') {
+    say('Done.', 'good')
+    button.remove()
+    return
+  }
+  fields.disabled = button.disabled = false
+  say(text, 'bad')
+  if (end === 'risk') {
+    fields.append(Object.assign(document.createElement('input'), { type: 'hidden', name: 'yes' }))
+    Object.assign(button, { textContent: 'Go on anyway', className: 'danger' })
+    close.textContent = 'Cancel'
+    preview(form)
+  }
+}
+
+const commands = []
+let recalled = 0
+
+async function runCommand (form) {
+  const values = new FormData(form)
+  recalled = commands.push(values.get('command'))
+  form.elements.command.value = ''
+  write(byId('answers'), `> ${values.get('command')}\n`, 'typed')
+  const { end, text } = await run(values, byId('answers'))
+  if (end !== 'done') write(byId('answers'), text + '\n', 'failed')
+}
+
+// Events
+
+function search (text) {
+  const query = new URLSearchParams(location.search)
+  for (const pager of ['page', 'bans', 'allowed']) query.delete(pager)
+  query.set('q', text)
+  history.replaceState(null, '', `?${query}`)
+  connect()
+}
+
+let typing
+
+document.addEventListener('input', ({ target }) => {
+  clearTimeout(typing)
+  if (target.id === 'search') typing = setTimeout(search, typingPause, target.value)
+  else if (dialog.contains(target)) typing = setTimeout(preview, typingPause, target.form)
+})
+
+document.addEventListener('click', async ({ target }) => {
+  const button = target.closest('button')
+  if (button?.hasAttribute('data-action')) openDialog(button.dataset.action)
+  if (button?.hasAttribute('data-close')) dialog.close()
+  if (button?.hasAttribute('data-copy')) {
+    await navigator.clipboard.writeText(button.previousElementSibling.textContent)
+    button.textContent = 'Copied'
+  }
+})
+
+document.addEventListener('submit', event => {
+  event.preventDefault()
+  if (dialog.contains(event.target)) submit(event.target)
+  else runCommand(event.target)
+})
+
+document.addEventListener('keydown', event => {
+  const step = { ArrowUp: -1, ArrowDown: 1 }[event.key]
+  if (!step || event.target.name !== 'command') return
+  event.preventDefault()
+  recalled = Math.min(Math.max(recalled + step, 0), commands.length)
+  event.target.value = commands[recalled] ?? ''
+})
+
+dialog.addEventListener('close', () => { if (!dialog.open) shown.abort() })
+document.addEventListener('visibilitychange', connect)
+connect()

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package ui
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/lifecycle"
+	"github.com/spawnery/spawnery-operator/internal/cli/logs"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+)
+
+// lingerTime is how long a command goes on after its page has gone. Closing a dialog must not cut a
+// write short, or keep a command from withdrawing a request that no manager has handled.
+const lingerTime = time.Minute
+
+// execute runs one of the plugin's commands in this process, with the console's client.
+func (c *console) execute(ctx context.Context, command func(*cluster.Connection) *cobra.Command, args []string, out io.Writer) error {
+	root := &cobra.Command{Use: "kubectl-spawnery", SilenceErrors: true, SilenceUsage: true}
+	root.AddCommand(command(cluster.Through(c.api)))
+	root.SetArgs(args)
+	root.SetIn(strings.NewReader(""))
+	root.SetOut(out)
+	root.SetErr(out)
+	return root.ExecuteContext(ctx)
+}
+
+// explain makes an error or an output fit to show, with commands that can be pasted.
+func (c *console) explain(text string) string { return c.hints.Complete(terminal.CleanLines(text)) }
+
+// dialog is the data of an action's form.
+type dialog struct {
+	request
+	Affected, Command string
+	// Outcome or Refusal is the result of a dry run.
+	Outcome, Refusal string
+	Destinations     []string
+}
+
+// serveDialog returns the form of an action. It changes nothing, but it is a POST because of the dry run.
+func (c *console) serveDialog(w http.ResponseWriter, r *http.Request, wanted request) {
+	s, _ := c.current()
+	d := dialog{request: wanted, Affected: wanted.affected(s), Command: c.hints.Line(wanted.arguments(s))}
+	for _, network := range s.view.Networks {
+		for _, group := range network.ServerGroups {
+			d.Destinations = append(d.Destinations, group.Name)
+		}
+	}
+	if wanted.previews && s.failure == nil {
+		var out strings.Builder
+		if err := c.execute(r.Context(), wanted.command, wanted.arguments(s, "--dry-run"), &out); err != nil {
+			d.Refusal = c.explain(err.Error())
+		}
+		// The last line only says that this was a dry run.
+		text := strings.TrimSpace(out.String())
+		d.Outcome = c.explain(text[:max(0, strings.LastIndex(text, "\n"))])
+	}
+	respond(w, "dialog", d)
+}
+
+// message is a part of a command's output. The last one has End.
+type message struct {
+	Text string `json:"text"`
+	// End is "done", "failed", or "risk" if the command wants a confirmation.
+	End string `json:"end,omitempty"`
+}
+
+// serveRun runs an action, and streams its output.
+func (c *console) serveRun(w http.ResponseWriter, r *http.Request, wanted request) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(r.Context()))
+	defer cancel()
+	go func() {
+		<-r.Context().Done()
+		select {
+		case <-ctx.Done():
+		case <-c.ended:
+		case <-time.After(lingerTime):
+		}
+		cancel()
+	}()
+	s, _ := c.current()
+	events, edit := newEventStream(w), c.explain
+	if wanted.words == "exec" {
+		// A game's answer holds no command to complete.
+		edit = terminal.CleanLines
+	}
+	err := c.execute(ctx, wanted.command, wanted.arguments(s), output(func(text string) { events.send(message{Text: edit(text)}) }))
+	if risk, asks := errors.AsType[*lifecycle.RiskError](err); asks {
+		events.send(message{terminal.Clean(risk.Risk), "risk"})
+	} else if err != nil {
+		events.send(message{c.explain(err.Error()), "failed"})
+	} else {
+		events.send(message{End: "done"})
+	}
+}
+
+// serveLog streams the log of a server until the page goes away.
+func (c *console) serveLog(w http.ResponseWriter, r *http.Request) {
+	events := newEventStream(w)
+	args := []string{"logs", "--follow", "--tail=200", target{cluster.Server, r.FormValue("name")}.qualified()}
+	if err := c.execute(r.Context(), logs.NewCommand, args, output(func(text string) { events.send(message{Text: text}) })); err != nil {
+		events.send(message{c.explain(err.Error()), "failed"})
+	}
+}
+
+// output receives what a command prints. It never fails, so that a closed page does not fail a command.
+type output func(text string)
+
+func (o output) Write(text []byte) (int, error) {
+	if len(text) > 0 {
+		o(string(text))
+	}
+	return len(text), nil
+}
+
+// withRequest parses the form of an action.
+func withRequest(serve func(http.ResponseWriter, *http.Request, request)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		err := r.ParseForm()
+		wanted, known := parseRequest(r.PostForm)
+		if err != nil || !known {
+			http.Error(w, "The form is too large, or names no action.", http.StatusBadRequest)
+			return
+		}
+		serve(w, r, wanted)
+	}
+}

@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package ui
+
+import (
+	"cmp"
+	"fmt"
+	"html/template"
+	"maps"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/dustin/go-humanize"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+)
+
+var functions = template.FuncMap{
+	// clean is for text from players and owners. Templates escape markup, but not a change of direction.
+	"clean":  terminal.CleanLines,
+	"prose":  prose,
+	"link":   link,
+	"number": number,
+	"time":   localTime,
+	"clock":  func(t time.Time) string { return t.Local().Format(time.TimeOnly) },
+	"phase":  func(phase any) pill { return phasePill(fmt.Sprint(phase)) },
+}
+
+func localTime(t time.Time) string { return t.Local().Format("2 Jan 2006, 15:04") }
+
+// utcTime matches a time as model.FormatTime writes it.
+var utcTime = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`)
+
+// prose cleans a sentence of the plugin or the manager, and writes its times as the rest of the page does.
+func prose(sentence string) string {
+	return utcTime.ReplaceAllStringFunc(terminal.CleanLines(sentence), func(text string) string {
+		if t, err := time.Parse(time.RFC3339, text); err == nil {
+			return localTime(t)
+		}
+		return text
+	})
+}
+
+// link returns the relative address of an object's page.
+func link(path, name string) string { return path + "?name=" + url.QueryEscape(name) }
+
+// number formats a count, which is unknown if it is nil.
+func number(count any) string {
+	switch n := count.(type) {
+	case int:
+		return humanize.Comma(int64(n))
+	case *int32:
+		if n != nil {
+			return humanize.Comma(int64(*n))
+		}
+	}
+	return "?"
+}
+
+// pill is a state in a word. Its tone is a CSS class, and never the only sign of the state.
+type pill struct{ Text, Tone string }
+
+var tones = [...]string{overview.Troubled: "bad", overview.Changing: "busy", overview.Healthy: "good"}
+
+// phasePill is for the phases that have no overview.Health: those of groups, runs and claims.
+func phasePill(phase string) pill {
+	tone := map[string]string{
+		"Ready": "good", "Succeeded": "good", "Bound": "good", "Passed": "good", "Degraded": "bad", "Failed": "bad", "Lost": "bad", "Removed": "rest",
+	}[phase]
+	return pill{cmp.Or(phase, "Pending"), cmp.Or(tone, "busy")}
+}
+
+// bar shows how many seats are taken. It is empty while a number is unknown.
+type bar struct{ Used, Total *int32 }
+
+// Percent returns the width of the taken part.
+func (b bar) Percent() int {
+	used, total := int(ptr.Deref(b.Used, 0)), int(ptr.Deref(b.Total, 0))
+	if total <= 0 {
+		return 0
+	}
+	// Rounding up keeps a single player visible.
+	return min(100, (100*used+total-1)/total)
+}
+
+// seatsOf returns the taken and the free seats of a group.
+func seatsOf(group *overview.ServerGroup) bar {
+	if group.Players == nil || group.FreeSeats == nil {
+		return bar{Used: group.Players}
+	}
+	return bar{group.Players, new(*group.Players + *group.FreeSeats)}
+}
+
+// tile is a group, a server or a world in a list.
+type tile struct {
+	Name, Link string
+	State      pill
+	// Notes is the rest of what status says about it.
+	Notes string
+	// Seats is nil for something that does not run.
+	Seats  *bar
+	health overview.Health
+}
+
+// without returns a description without its first phrase, which a pill shows.
+func without(description, first string) string {
+	return strings.TrimPrefix(strings.TrimPrefix(description, first), ", ")
+}
+
+func serverTile(server overview.Server) tile {
+	t := tile{Name: server.Name, Link: link("server", server.Name), health: server.Health()}
+	t.State = pill{string(server.Phase), tones[t.health]}
+	if server.Ordinal != nil {
+		t.Link = link("world", server.Name)
+	}
+	if server.Players != nil || server.Uncounted {
+		t.Seats = &bar{server.Players, server.Slots}
+	}
+	server.Players, server.Uncounted = nil, false
+	t.Notes = without(server.Describe(), t.State.Text)
+	return t
+}
+
+func worldTile(world overview.World) tile {
+	t := tile{Name: world.Name, Link: link("world", world.Name), health: world.Health()}
+	t.State = pill{string(world.State), tones[t.health]}
+	if world.IsAtRest() {
+		// Worlds that run come first. The world's page has the time.
+		t.State.Tone, t.health, world.StoppedAt = "rest", overview.Healthy+1, nil
+	}
+	t.Notes = without(world.Describe(), t.State.Text)
+	return t
+}
+
+// membersOf returns the servers and the worlds of a group, starting with those that need attention.
+func membersOf(group *overview.ServerGroup) []tile {
+	tiles := make([]tile, 0, len(group.Servers))
+	for i := range group.Servers {
+		tiles = append(tiles, serverTile(group.Servers[i]))
+	}
+	for _, world := range group.WorldsWithoutServer() {
+		tiles = append(tiles, worldTile(world))
+	}
+	slices.SortStableFunc(tiles, func(a, b tile) int { return cmp.Compare(a.health, b.health) })
+	return tiles
+}
+
+func groupTile(group *overview.ServerGroup) tile {
+	return tile{
+		Name: group.Name, Link: link("group", group.Name), State: phasePill(string(group.Phase)),
+		Notes: without(group.Describe(), string(group.Phase)), Seats: new(seatsOf(group)),
+	}
+}
+
+// proxiesTile measures the players against the limit that the server list shows.
+func proxiesTile(group *overview.ProxyGroup, object *v1alpha1.ProxyGroup) tile {
+	return tile{
+		Name: group.Name, Link: link("proxies", group.Name), State: phasePill(string(group.Phase)),
+		Notes: without(group.Describe(), string(group.Phase)), Seats: &bar{group.Players, &object.Spec.Config.PlayerLimit},
+	}
+}
+
+// externalTile has no link, because a server outside the cluster has no page.
+func externalTile(external overview.ExternalServer) tile {
+	t := tile{Name: external.Name, State: pill{"not ready", "bad"}, Seats: &bar{external.Players, &external.Slots}}
+	if external.Ready {
+		t.State = pill{"Ready", "good"}
+	}
+	external.Players = nil
+	t.Notes = "outside the cluster, " + without(external.Describe(), t.State.Text)
+	return t
+}
+
+// pageSize is the number of rows that a list shows at once.
+const pageSize = 60
+
+// paged is one page of the items that match a search.
+type paged[T any] struct {
+	Items []T
+	// First and Last count from 1. Total is the number of matches.
+	First, Last, Total int
+	// Previous and Next are links, or empty.
+	Previous, Next string
+}
+
+// paginate searches the texts of the items for the query's q, and cuts out the page that the named
+// parameter selects.
+func paginate[T any](items []T, texts func(*T) []string, query url.Values, parameter string) paged[T] {
+	search := strings.ToLower(strings.TrimSpace(query.Get("q")))
+	var matches []int
+	for i := range items {
+		if search == "" || slices.ContainsFunc(texts(&items[i]), func(text string) bool { return strings.Contains(strings.ToLower(text), search) }) {
+			matches = append(matches, i)
+		}
+	}
+	index, _ := strconv.Atoi(query.Get(parameter))
+	last := max(0, len(matches)-1) / pageSize
+	index = min(max(index, 0), last)
+	p := paged[T]{First: index*pageSize + 1, Last: min((index+1)*pageSize, len(matches)), Total: len(matches)}
+	for _, i := range matches[p.First-1 : p.Last] {
+		p.Items = append(p.Items, items[i])
+	}
+	linkTo := func(index int) string {
+		other := url.Values{}
+		maps.Copy(other, query)
+		other.Set(parameter, strconv.Itoa(index))
+		return "?" + other.Encode()
+	}
+	if index > 0 {
+		p.Previous = linkTo(index - 1)
+	}
+	if index < last {
+		p.Next = linkTo(index + 1)
+	}
+	return p
+}
+
+// toolbar holds the actions of a page.
+type toolbar []button
+
+// Denied returns the labels of the disabled buttons, by the permission that they lack.
+func (t toolbar) Denied() map[string]string {
+	denied := map[string]string{}
+	for _, b := range t {
+		if b.Missing != "" && !strings.Contains(denied[b.Missing], b.Label) {
+			denied[b.Missing] = strings.TrimPrefix(denied[b.Missing]+", "+b.Label, ", ")
+		}
+	}
+	return denied
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package browser
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/coder/websocket"
+	"k8s.io/client-go/rest"
+
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
+)
+
+// gateway stands between the console and the API server. It can go away, and it answers in place of
+// the kubelet, which the API server of a test lacks.
+type gateway struct {
+	*httptest.Server
+	api http.Handler
+
+	mu   sync.Mutex
+	down bool
+	// paths holds the path of each request.
+	paths []string
+	// players holds the players of each proxy.
+	players map[string][]admin.Player
+	log     []string
+}
+
+func startGateway(t testing.TB, config *rest.Config) *gateway {
+	t.Helper()
+	transport, err := rest.TransportFor(config)
+	must(t, err)
+	host, err := url.Parse(config.Host)
+	must(t, err)
+	g := &gateway{players: map[string][]admin.Player{}, api: &httputil.ReverseProxy{
+		Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(host) }, Transport: transport, FlushInterval: -1,
+		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) },
+	}}
+	g.Server = httptest.NewServer(g)
+	t.Cleanup(func() {
+		g.setDown(true)
+		g.Close()
+	})
+	return g
+}
+
+func (g *gateway) change(edit func()) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	edit()
+}
+
+func (g *gateway) setDown(down bool) {
+	g.change(func() { g.down = down })
+	if down {
+		g.CloseClientConnections()
+	}
+}
+
+func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	var down bool
+	g.change(func() { down, g.paths = g.down, append(g.paths, r.URL.Path) })
+	switch {
+	case down:
+		http.Error(w, "the API server is away", http.StatusServiceUnavailable)
+	case strings.HasSuffix(r.URL.Path, "/exec"):
+		g.exec(w, r)
+	case strings.HasSuffix(r.URL.Path, "/log"):
+		g.serveLog(w, r)
+	default:
+		g.api.ServeHTTP(w, r)
+	}
+}
+
+// exec answers as a proxy or an agent. The first byte of a message is its stream: 1 is stdout, and 3
+// the result (k8s.io/apimachinery v0.37.2, pkg/util/remotecommand/constants.go).
+func (g *gateway) exec(w http.ResponseWriter, r *http.Request) {
+	command, parts := r.URL.Query()["command"], strings.Split(r.URL.Path, "/")
+	last := command[len(command)-1]
+	response := admin.Response{Answer: "The game ran: " + last}
+	var request admin.Request
+	if text, isProxy := strings.CutPrefix(last, "--"+admin.ProxyFlag+"="); isProxy && json.Unmarshal([]byte(text), &request) == nil {
+		g.change(func() { response = askProxy(g.players[parts[len(parts)-2]], request) })
+	}
+	connection, err := websocket.Accept(w, r, &websocket.AcceptOptions{Subprotocols: []string{"v5.channel.k8s.io"}})
+	if err != nil {
+		return
+	}
+	encoded, _ := json.Marshal(response)
+	_ = connection.Write(r.Context(), websocket.MessageBinary, append([]byte{1}, encoded...))
+	_ = connection.Write(r.Context(), websocket.MessageBinary, []byte("\x03"+`{"status":"Success"}`))
+	_ = connection.Close(websocket.StatusNormalClosure, "")
+}
+
+func askProxy(players []admin.Player, request admin.Request) admin.Response {
+	var response admin.Response
+	for i := range players {
+		if player := &players[i]; request.Player == "" || request.Player == player.Name || request.Player == player.UUID {
+			if request.Verb == admin.SendPlayer {
+				player.Server = request.To
+			}
+			response.Players = append(response.Players, *player)
+		}
+	}
+	return response
+}
+
+// serveLog writes each line with a time of its own, so that the plugin can skip those that it has.
+func (g *gateway) serveLog(w http.ResponseWriter, r *http.Request) {
+	for sent := 0; r.Context().Err() == nil; time.Sleep(50 * time.Millisecond) {
+		g.change(func() {
+			for ; sent < len(g.log); sent++ {
+				_, _ = fmt.Fprintln(w, time.Unix(int64(1e9+sent), 0).UTC().Format(time.RFC3339), g.log[sent])
+			}
+		})
+		if r.URL.Query().Get("follow") != "true" {
+			return
+		}
+		_ = http.NewResponseController(w).Flush()
+	}
+}

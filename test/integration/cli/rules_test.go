@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package cli
+
+import (
+	"context"
+	"strings"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
+)
+
+var _ = Describe("ban, unban and maintenance", func() {
+	const id = "00000000-0000-0000-0000-000000000001"
+	var n actionNetwork
+	BeforeEach(func(ctx SpecContext) {
+		n = newActionNetwork(ctx, env.Namespace(GinkgoTB()))
+		Expect(env.Client.Create(ctx, &v1alpha1.Network{ObjectMeta: n.meta("production"), Spec: v1alpha1.NetworkSpec{OnlineMode: new(true)}})).To(Succeed())
+	})
+	rules := func(ctx context.Context) []v1alpha1.JoinRule {
+		var list v1alpha1.JoinRuleList
+		Expect(env.Client.List(ctx, &list, client.InNamespace(n.namespace))).To(Succeed())
+		return list.Items
+	}
+
+	It("replaces a ban only with a longer one, and lifts it by its UUID", func(ctx SpecContext) {
+		Expect(n.as(ctx, "admin", "ban", "Mallory", "--for=2h", "--uuid", id)).To(ContainSubstring("To undo: kubectl spawnery unban Mallory"))
+		Expect(n.refusal(ctx, "admin", "ban", "mallory", "--for=1h")).To(ContainSubstring("so nothing was changed"))
+		Expect(n.as(ctx, "admin", "ban", "Mallory", "--reason=Griefing")).To(ContainSubstring("lasts until it is ended"))
+		stored := rules(ctx)
+		Expect(stored).To(ConsistOf(HaveField("Spec", v1alpha1.JoinRuleSpec{
+			NetworkRef: v1alpha1.NetworkReference{Name: "production"}, Type: v1alpha1.JoinRuleBan, Players: []string{"Mallory", id}, Reason: "Griefing",
+		})))
+		Expect(joinrules.FromCommand(&stored[0])).To(BeTrue(), "/cloud unban must be able to lift it")
+		Expect(n.as(ctx, "admin", "unban", id)).To(ContainSubstring("has ended"))
+		Expect(rules(ctx)).To(BeEmpty())
+		Expect(n.as(ctx, "admin", "unban", "Mallory")).To(Equal("There is no ban of Mallory.\n"))
+	})
+
+	It("keeps a rule from a manifest, and says that the ban goes on", func(ctx SpecContext) {
+		Expect(env.Client.Create(ctx, &v1alpha1.JoinRule{ObjectMeta: n.meta("griefers"), Spec: joinrules.NewSpec("production", v1alpha1.JoinRuleBan, []string{id})})).To(Succeed())
+		Expect(n.as(ctx, "admin", "ban", "Mallory", "--uuid", id)).Error().NotTo(HaveOccurred())
+		Expect(n.refusal(ctx, "admin", "unban", "Mallory")).To(ContainSubstring("goes on because of JoinRule griefers"))
+		Expect(rules(ctx)).To(ConsistOf(HaveField("Name", "griefers")))
+	})
+
+	It("closes a group and the network apart from each other", func(ctx SpecContext) {
+		Expect(n.as(ctx, "admin", "maintenance", "on", "survival", "--for=2h")).To(ContainSubstring("maintenance off survival"))
+		Expect(n.as(ctx, "admin", "maintenance", "on")).To(ContainSubstring("The maintenance of network production lasts"))
+		Expect(n.as(ctx, "admin", "maintenance", "off")).To(ContainSubstring("has ended"))
+		Expect(rules(ctx)).To(ConsistOf(HaveField("Spec.GroupRef.Name", "survival")))
+	})
+
+	It("explains a refusal, and creates nothing", func(ctx SpecContext) {
+		for line, want := range map[string]string{
+			"ban a_name_that_is_too_long":                  "give a player's name",
+			"ban Eve --for=soon":                           `--for is "soon"`,
+			"ban Eve --for=40000d":                         "between 1s and 36500d",
+			"ban Eve --uuid=7":                             `--uuid is "7"`,
+			"ban Eve --network=staging":                    "set --network to a Network",
+			"ban Eve --reason=" + strings.Repeat("x", 257): "at most 256 characters",
+			"maintenance":                                  "on or off is missing",
+			"maintenance hub":                              "use on, or use off",
+			"maintenance off --for=1h":                     "without --for",
+			"maintenance on lobby":                         `no ServerGroup named "lobby"`,
+		} {
+			Expect(n.refusal(ctx, "admin", strings.Fields(line)...)).To(ContainSubstring(want))
+		}
+		Expect(n.refusal(ctx, "viewer", "ban", "Eve")).To(ContainSubstring("the ClusterRole spawnery-admin has this permission"))
+		Expect(rules(ctx)).To(BeEmpty())
+	})
+})
