@@ -133,13 +133,6 @@ test-peers: test-tools ## Test against third-party clients and servers.
 test-browser: test-tools kube-api-programs ## Test the web console in Chromium.
 	@hack/run-tests.sh browser
 
-.PHONY: ui-screenshots
-ui-screenshots: kube-api-programs ## Save each page of the web console in bin/screenshots, and update the pictures of its guide.
-	@hack/browser.sh fonts-inter
-	@mkdir -p $(BIN)/screenshots
-	@go test -vet=off -count=1 ./test/browser -run Console/axe -screenshots $(abspath $(BIN))/screenshots
-	@for picture in docs/guides/web-console/*.png; do cp "$(BIN)/screenshots/$${picture##*/}" "$$picture"; done
-
 .PHONY: bench-ui
 bench-ui: kube-api-programs ## Measure the web console with 1,000 servers and 50,000 players.
 	@hack/browser.sh

@@ -5,6 +5,8 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-hack/debian-packages.sh chromium "$@"
+# Ubuntu has no such package, but its machines may have the program, as GitHub's do.
+command -v chromium >/dev/null || set -- chromium "$@"
+if (($#)); then hack/debian-packages.sh "$@"; fi
 hack/programs.sh node
 npm ci --prefix test/browser --no-audit --no-fund --loglevel=error >/dev/null </dev/null

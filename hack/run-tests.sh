@@ -95,7 +95,7 @@ peers)
 	;;
 browser)
 	need 'the tests of the web console' hack/browser.sh || exit 0
-	flags+=(-count=1)
+	flags+=(-count=1 -run TestConsole)
 	packages=(./test/browser)
 	;;
 javasdk)

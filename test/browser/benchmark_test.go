@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"regexp"
 	"strconv"
 	"testing"
@@ -33,13 +32,8 @@ func BenchmarkConsole(b *testing.B) {
 	players := humanize.Comma(int64(n.crowd(g)))
 	p := startChromium(b).newTab(b)
 
-	program := exec.CommandContext(b.Context(), plugin, args...)
-	printed, err := program.StdoutPipe()
-	must(b, err)
 	start := time.Now()
-	must(b, program.Start())
-	b.Cleanup(func() { _ = program.Wait() })
-	url := readURL(b, printed)
+	url, pid := startProgram(b, plugin, args...)
 	p.navigate(url)
 	p.see(".figures", players)
 	appeared := time.Since(start)
@@ -61,7 +55,7 @@ func BenchmarkConsole(b *testing.B) {
 		p.fill("#search", name)
 		p.see("#online", name)
 	}
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", program.Process.Pid))
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	must(b, err)
 	peak, err := strconv.ParseFloat(string(regexp.MustCompile(`VmHWM:\s*(\d+) kB`).FindSubmatch(status)[1]), 64)
 	must(b, err)

@@ -257,6 +257,15 @@ func (p *tab) key(name string) {
 	p.call("Input.dispatchKeyEvent", params{"type": "keyUp", "key": name, "windowsVirtualKeyCode": code}, nil)
 }
 
+// confirm confirms the open dialog, waits for a text in it, and closes it.
+func (p *tab) confirm(label, text string) {
+	p.t.Helper()
+	p.press("dialog[open]", label)
+	p.see("#output, #result", text)
+	p.key("Escape")
+	p.waitFor("!document.querySelector('dialog').open")
+}
+
 // screenshot writes a picture of the whole page, or of the window if a dialog is open.
 func (p *tab) screenshot(s screen, path string) {
 	p.t.Helper()

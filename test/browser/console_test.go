@@ -4,21 +4,16 @@
 package browser
 
 import (
-	"flag"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/go-logr/logr"
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -26,8 +21,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
-
-var screenshots = flag.String("screenshots", "", "write a picture of each page into this folder")
 
 // scene is what one test works with.
 type scene struct {
@@ -46,6 +39,7 @@ func TestConsole(t *testing.T) {
 		{"a boost by keyboard creates the ScaleBoost, and the page follows", boostByKeyboard},
 		{"an action counts its players and asks first", actionsAsk},
 		{"the actions change worlds, players and rules", actionsWork},
+		{"pages show labels, titles and the players of one server", showsDetails},
 		{"a viewer cannot act", viewerCannotAct},
 		{"markup is shown as text", markupStaysText},
 		{"another origin and a request without the token are refused", strangersAreRefused},
@@ -66,21 +60,13 @@ func (s scene) get(name string, object client.Object) error {
 	return s.env.Client.Get(s.t.Context(), client.ObjectKey{Namespace: s.namespace, Name: name}, object)
 }
 
-// confirm confirms the open dialog, waits for a text in it, and closes it.
-func (s scene) confirm(label, text string) {
-	s.t.Helper()
-	s.press("dialog[open]", label)
-	s.see("#output, #result", text)
-	s.key("Escape")
-	s.waitFor("!document.querySelector('dialog').open")
-}
-
 const postBoost = `fetch(%q, {method: 'POST', mode: %q, body: new URLSearchParams('do=boost&kind=ServerGroup&name=hub')}).then(r => r.text(), e => e.message)`
 
 func boostByKeyboard(s scene) {
 	hub := s.populate()
 	s.open(s.startConsole("admin").url + "group?name=hub")
-	s.waitFor("document.querySelector('#heading button:enabled')")
+	// Tab skips a button until its permission is known.
+	s.waitFor("document.querySelector('#heading button:first-child:enabled')")
 	for _, key := range []string{"Tab", "Enter", "Tab", "Enter"} {
 		s.key(key)
 	}
@@ -175,6 +161,29 @@ func actionsWork(s scene) {
 	})
 }
 
+func showsDetails(s scene) {
+	s.populate()
+	c := s.startConsole("admin")
+	s.open(c.url)
+	s.see("[data-key=bedwars-7hcv]", "map=castle")
+	s.see("[data-key=islands-0]", "title reef")
+	s.see("[data-key=islands-1]", "title lagoon")
+	s.see("[data-key='external/creative']", "outside the cluster")
+	s.waitFor("!document.querySelector('[data-key=islands-2]')")
+	for page, heading := range map[string]string{"world?name=islands-0": "title reef", "server?name=bedwars-d5rt": "map=desert", "world?name=islands-2": "Not found"} {
+		s.open(c.url + page)
+		s.see("#heading, #missing", heading)
+	}
+	for search, want := range map[string]string{"bedwars&q=map%3Dcastle": "bedwars-7hcv", "islands&q=lagoon": "islands-1"} {
+		s.open(c.url + "group?name=" + search)
+		s.waitFor("[...document.querySelectorAll('#members a')].map(a => a.textContent).join() === %q", want)
+	}
+	s.open(c.url + "players?server=survival-0")
+	s.waitFor("[...document.querySelectorAll('#online tbody th')].map(th => th.textContent).join() === 'Alan,Grace'")
+	s.open(c.url + "players?server=survival-")
+	s.see("#online", "Nobody is on this server.")
+}
+
 func viewerCannotAct(s scene) {
 	s.populate()
 	c := s.startConsole("viewer")
@@ -221,7 +230,9 @@ func markupStaysText(s scene) {
 	s.see("#bans", markup)
 	inert()
 
+	s.setStatus("Server", "hub-b8wn", fmt.Sprintf("labels: {map: %q}", name))
 	s.open(c.url + "server?name=hub-b8wn")
+	s.see("#heading", name)
 	for _, line := range []string{"an old line", markup} {
 		c.change(func() { c.log = append(c.log, "\x1b[31m"+line) })
 		s.see("#log", line)
@@ -297,18 +308,11 @@ func recovers(s scene) {
 }
 
 func everyPage(s scene) {
-	axe, err := os.ReadFile(testenv.Path(s.t, "test/browser/node_modules/axe-core/axe.min.js"))
-	if err != nil {
-		s.t.Fatalf("%v; make test-browser installs it", err)
-	}
-	s.namespace = "minecraft"
-	must(s.t, s.env.Client.Create(s.t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.namespace}}))
-	must(s.t, s.env.Client.Create(s.t.Context(), &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "default"}}))
 	hub := s.populate()
-	s.setStatus("ServerGroup", "hub", size(2, 28, 50))
-	c, viewer := s.startConsoleAndWait("admin"), s.startConsoleAndWait("viewer")
+	s.addEvent(hub, v1alpha1.EventServerCreated, "Created hub-m2kd, because 14 seats are free and 20 are wanted.")
+	s.create("ScaleBoost", "hub-friday", "groupRef: {name: hub}, replicas: 1, expiresAt: "+ago(-3*time.Hour), "")
+	c, viewer := s.startConsole("admin"), s.startConsole("viewer")
 	c.change(func() { c.log = gameLog })
-	s.playEvening(hub)
 	for _, page := range []struct{ name, url, button, text string }{
 		{"overview", c.url, "", "outside the cluster, address 192.0.2.7"},
 		{"group", c.url + "group?name=hub", "", "Created hub-m2kd"},
@@ -327,52 +331,7 @@ func everyPage(s scene) {
 			s.press("main", page.button)
 		}
 		s.see("body", page.text)
-		s.eval(string(axe), nil)
-		for _, screen := range screens {
-			s.look(screen)
-			s.audit(page.name + ", " + screen.name)
-			if *screenshots != "" {
-				s.screenshot(screen, filepath.Join(*screenshots, page.name+"-"+screen.name+".png"))
-			}
-		}
-	}
-}
-
-// startConsoleAndWait returns once the console has read its kubeconfig and the network.
-func (s scene) startConsoleAndWait(role string) console {
-	c := s.startConsole(role)
-	s.open(c.url)
-	s.see("main", "production")
-	return c
-}
-
-// audit runs axe, and checks that nothing is wider than the screen.
-func (s scene) audit(page string) {
-	var violations []string
-	s.eval(`axe.run({preload: false, resultTypes: ['violations']}).then(result => [
-		...result.violations.flatMap(v => v.nodes.map(node => v.id + ': ' + node.html + ': ' + node.failureSummary)),
-		...document.documentElement.scrollWidth > innerWidth ? ['the page scrolls sideways'] : []])`, &violations)
-	for _, violation := range violations {
-		s.t.Errorf("%s: %s", page, violation)
-	}
-}
-
-// playEvening fills the group hub. For screenshots it takes a minute, so that the chart has a past.
-func (s scene) playEvening(hub client.Object) {
-	servers, floor := 2, "floor 2"
-	for step, players := range []int{31, 34, 33, 39, 44, 47, 55, 61, 60, 68, 74, 79, 86, 91, 97, 95, 104, 112, 116, 121, 118} {
-		switch step {
-		case 12:
-			servers++
-			s.addEvent(hub, v1alpha1.EventServerCreated, "Created hub-m2kd, because 14 seats are free and 20 are wanted.")
-		case 16:
-			floor = "floor 3"
-			s.create("ScaleBoost", "hub-friday", "groupRef: {name: hub}, replicas: 1, expiresAt: "+ago(-3*time.Hour), "")
-		}
-		s.setStatus("ServerGroup", "hub", strings.Replace(size(servers, players, 50), "floor 2", floor, 1))
-		if *screenshots != "" {
-			time.Sleep(3 * time.Second)
-		}
+		s.inspect(page.name)
 	}
 }
 

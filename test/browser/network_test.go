@@ -7,6 +7,8 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
+	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -126,11 +128,12 @@ func (n network) populate() client.Object {
 	n.addServer("hub-m2kd", "", ready(27, 50))
 	n.addPod("hub-b8wn", podspec.ContainerServer, map[string]string{podspec.LabelManagedBy: podspec.ManagedBy, podspec.LabelServer: "hub-b8wn"})
 	n.addGroup("bedwars", 16, size(3, 37, 16)+", updatedReplicas: 2, conditions: ["+condition("Progressing", "True", "RollingOut", "old servers: 1, new and ready: 2")+"]")
-	n.addServer("bedwars-7hcv", "", ready(16, 16)+", joinsOpen: false")
-	n.addServer("bedwars-d5rt", "", ready(12, 16))
+	n.addServer("bedwars-7hcv", "", ready(16, 16)+", joinsOpen: false, labels: {map: castle, state: running}")
+	n.addServer("bedwars-d5rt", "", ready(12, 16)+", labels: {map: desert}")
 	n.addServer("bedwars-q9xs", "retireReason: Changeover, ", "phase: Retiring, players: 9, slots: 16")
 	n.addServer("bedwars-w3jp", "", "phase: Failed, conditions: ["+condition("Ready", "False", "StartupTimeout", "The game did not accept players within 300 seconds.")+"]")
 	n.addWorlds()
+	n.addPrivateWorlds()
 	n.create("ExternalServer", "creative", inProduction+`address: "192.0.2.7:25565", maxPlayers: 20, forwardingSecretRef: {name: creative}`,
 		"observedGeneration: 1, players: 0, conditions: ["+condition("Ready", "True", "Ready", "")+"]")
 	n.create("JoinRule", "griefers", inProduction+"type: Ban, players: [Mallory, Trudy], reason: Griefing the spawn", "")
@@ -155,6 +158,13 @@ func (n network) addWorlds() {
 			strings.Repeat(snapshot, 8), ago(time.Duration(2+24*day)*time.Hour), (1900-day*70)<<20))
 	}
 	n.create("Restore", "survival-0-drill", "groupRef: {name: survival}, source: {ordinal: 0}, drill: true", `phase: Succeeded, snapshotID: "`+strings.Repeat("4f1c9a2e", 8)+`", sizeBytes: 1992294400`)
+}
+
+func (n network) addPrivateWorlds() {
+	n.create("ServerGroup", "islands", inProduction+"type: Persistent, image: example.org/paper:1, maxPlayers: 8, replicas: 3, storage: {size: 1Gi}, privateWorlds: {maxAwake: 2}",
+		"observedGeneration: 1, phase: Ready, replicas: 1, readyReplicas: 1, onlinePlayers: 0, freeSlots: 8, conditions: ["+accepted+"], "+
+			"worlds: [{ordinal: 0, title: reef, state: Awake, reason: Idle}, {ordinal: 1, title: lagoon, state: Asleep}, {ordinal: 2, state: Unassigned}]")
+	n.addServer("islands-0", "ordinal: 0, ", ready(0, 8))
 }
 
 // console is a running kubectl spawnery ui.
@@ -197,6 +207,17 @@ func (n network) startConsole(role string) console {
 	go func() { out.CloseWithError(cli.Run(ctx, args, genericiooptions.IOStreams{Out: out, ErrOut: out})) }()
 	n.t.Cleanup(stop)
 	return console{g, readURL(n.t, printed), stop}
+}
+
+// startProgram runs the plugin as a process. It returns the console's address and the ID of the process.
+func startProgram(t testing.TB, plugin string, args ...string) (string, int) {
+	program := exec.CommandContext(t.Context(), plugin, args...)
+	program.Stderr = os.Stderr
+	printed, err := program.StdoutPipe()
+	must(t, err)
+	must(t, program.Start())
+	t.Cleanup(func() { _ = program.Wait() })
+	return readURL(t, printed), program.Process.Pid
 }
 
 func readURL(t testing.TB, printed io.Reader) string {

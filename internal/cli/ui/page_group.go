@@ -110,7 +110,7 @@ func (c *console) groupPage(s *snapshot, query url.Values) page {
 	for i := range group.Boosts {
 		data.Boosts = append(data.Boosts, boostRow{&group.Boosts[i], c.button("unboost", target{cluster.ScaleBoost, group.Boosts[i].Name})})
 	}
-	data.Members = paginate(membersOf(group), func(t *tile) []string { return []string{t.Name, t.State.Text, t.Notes} }, query, "page")
+	data.Members = paginate(membersOf(group), (*tile).texts, query, "page")
 	return page{Title: name, Template: "group", Link: data.Link, Data: data}
 }
 

@@ -26,9 +26,11 @@ type playersData struct {
 	// Failure says why the list is empty or incomplete.
 	Failure string
 	Search  string
-	Page    paged[players.Player]
-	Rows    []playerRow
-	Queues  []*queue
+	// Server limits the list to the players on one server.
+	Server string
+	Page   paged[players.Player]
+	Rows   []playerRow
+	Queues []*queue
 }
 
 type playerRow struct {
@@ -46,7 +48,7 @@ type queue struct {
 }
 
 func (c *console) playersPage(s *snapshot, query url.Values) page {
-	data := playersData{Access: c.check("", mayAskPods...), Search: query.Get("q")}
+	data := playersData{Access: c.check("", mayAskPods...), Search: query.Get("q"), Server: query.Get("server")}
 	var online answer[[]players.Player]
 	if data.Access.Granted() {
 		online = c.online.get(struct{}{}, func(ctx context.Context) ([]players.Player, error) { return players.Online(ctx, c.api) })
@@ -54,7 +56,13 @@ func (c *console) playersPage(s *snapshot, query url.Values) page {
 	if data.Known = online.Known; online.Err != nil {
 		data.Failure = c.explain(online.Err.Error())
 	}
-	data.Page = paginate(online.Value, func(p *players.Player) []string {
+	listed := online.Value
+	if data.Server == "" {
+		data.Queues = queuesOf(online.Value, s.rules())
+	} else {
+		listed = playersOnServer(online.Value, data.Server)
+	}
+	data.Page = paginate(listed, func(p *players.Player) []string {
 		return []string{p.Name, p.UUID, p.Server, p.Group, p.WaitingFor, p.Proxy}
 	}, query, "page")
 	network := s.networkFlag(s.acceptedNetwork())
@@ -62,8 +70,17 @@ func (c *console) playersPage(s *snapshot, query url.Values) page {
 		t := target{kindPlayer, p.Name}
 		data.Rows = append(data.Rows, playerRow{p, toolbar{c.button("send", t), c.button("ban", t, append([]string{"--uuid", p.UUID}, network...)...)}})
 	}
-	data.Queues = queuesOf(online.Value, s.rules())
 	return page{Title: "Players", Template: "players", Link: "players", Data: data}
+}
+
+func playersOnServer(online []players.Player, server string) []players.Player {
+	var found []players.Player
+	for i := range online {
+		if online[i].Server == server {
+			found = append(found, online[i])
+		}
+	}
+	return found
 }
 
 func queuesOf(online []players.Player, rules []*v1alpha1.JoinRule) []*queue {

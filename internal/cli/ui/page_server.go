@@ -43,7 +43,7 @@ func (c *console) serverData(s *snapshot, name string) (serverData, bool) {
 	case object != nil:
 		data.tile, data.Kind, data.Parent = serverTile(*data.Server), "Server", object.Spec.GroupRef.Name
 		c.explainObject(s, &data.subject, cluster.Server, object)
-	case isWorld && world.Exists():
+	case isWorld && world.Exists() && !world.IsUnassigned():
 		status := world.Status()
 		status.State = cmp.Or(status.State, "Pending")
 		data.tile, data.Parent = worldTile(overview.World{Name: name, WorldStatus: status}), world.Group.Name
@@ -55,6 +55,7 @@ func (c *console) serverData(s *snapshot, name string) (serverData, bool) {
 	switch {
 	case isWorld:
 		data.Kind, data.Tab, data.Actions = "World", "server", c.worldActions(world)
+		data.Title = world.Status().Title
 	case data.Server.RetireReason == v1alpha1.RetireNone:
 		data.Actions = toolbar{c.button("retire", t)}
 	default:

@@ -61,6 +61,15 @@ func (p *polled[K, V]) get(key K, request func(context.Context) (V, error)) answ
 	return entry.answer
 }
 
+// expire makes the next get of a key repeat its request.
+func (p *polled[K, V]) expire(key K) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if entry := p.entries[key]; entry != nil {
+		entry.ended = time.Now().Add(-p.interval)
+	}
+}
+
 func (p *polled[K, V]) refresh(entry *poll[V], request func(context.Context) (V, error)) {
 	ctx, cancel := context.WithTimeout(p.ctx, pollTimeout)
 	defer cancel()

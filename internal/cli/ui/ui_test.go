@@ -215,5 +215,9 @@ func TestPagesShareOneRequest(t *testing.T) {
 		if old, fresh := get(), get(); old.Value != 1 || fresh.Value != 2 {
 			t.Errorf("after an hour, got %v and %v", old, fresh)
 		}
+		p.expire("key")
+		if old, fresh := get(), get(); old.Value != 2 || fresh.Value != 3 {
+			t.Errorf("after expire, got %v and %v", old, fresh)
+		}
 	})
 }

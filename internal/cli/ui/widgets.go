@@ -102,11 +102,23 @@ func seatsOf(group *overview.ServerGroup) bar {
 type tile struct {
 	Name, Link string
 	State      pill
+	// Title is that of a private world, and Labels are those that a server has published.
+	Title  string
+	Labels map[string]string
 	// Notes is the rest of what status says about it.
 	Notes string
 	// Seats is nil for something that does not run.
 	Seats  *bar
 	health overview.Health
+}
+
+// texts returns what a search looks at.
+func (t *tile) texts() []string {
+	texts := []string{t.Name, t.Title, t.State.Text, t.Notes}
+	for key, value := range t.Labels {
+		texts = append(texts, key+"="+value)
+	}
+	return texts
 }
 
 // without returns a description without its first phrase, which a pill shows.
@@ -115,7 +127,7 @@ func without(description, first string) string {
 }
 
 func serverTile(server overview.Server) tile {
-	t := tile{Name: server.Name, Link: link("server", server.Name), health: server.Health()}
+	t := tile{Name: server.Name, Link: link("server", server.Name), Labels: server.Labels, health: server.Health()}
 	t.State = pill{string(server.Phase), tones[t.health]}
 	if server.Ordinal != nil {
 		t.Link = link("world", server.Name)
@@ -123,18 +135,19 @@ func serverTile(server overview.Server) tile {
 	if server.Players != nil || server.Uncounted {
 		t.Seats = &bar{server.Players, server.Slots}
 	}
-	server.Players, server.Uncounted = nil, false
+	server.Players, server.Uncounted, server.Labels = nil, false, nil
 	t.Notes = without(server.Describe(), t.State.Text)
 	return t
 }
 
 func worldTile(world overview.World) tile {
-	t := tile{Name: world.Name, Link: link("world", world.Name), health: world.Health()}
+	t := tile{Name: world.Name, Link: link("world", world.Name), Title: world.Title, health: world.Health()}
 	t.State = pill{string(world.State), tones[t.health]}
 	if world.IsAtRest() {
 		// Worlds that run come first. The world's page has the time.
 		t.State.Tone, t.health, world.StoppedAt = "rest", overview.Healthy+1, nil
 	}
+	world.Title = ""
 	t.Notes = without(world.Describe(), t.State.Text)
 	return t
 }
@@ -142,8 +155,14 @@ func worldTile(world overview.World) tile {
 // membersOf returns the servers and the worlds of a group, starting with those that need attention.
 func membersOf(group *overview.ServerGroup) []tile {
 	tiles := make([]tile, 0, len(group.Servers))
+	titles := map[string]string{}
+	for i := range group.Worlds {
+		titles[group.Worlds[i].Name] = group.Worlds[i].Title
+	}
 	for i := range group.Servers {
-		tiles = append(tiles, serverTile(group.Servers[i]))
+		t := serverTile(group.Servers[i])
+		t.Title = titles[t.Name]
+		tiles = append(tiles, t)
 	}
 	for _, world := range group.WorldsWithoutServer() {
 		tiles = append(tiles, worldTile(world))
@@ -161,10 +180,14 @@ func groupTile(group *overview.ServerGroup) tile {
 
 // proxiesTile measures the players against the limit that the server list shows.
 func proxiesTile(group *overview.ProxyGroup, object *v1alpha1.ProxyGroup) tile {
-	return tile{
+	t := tile{
 		Name: group.Name, Link: link("proxies", group.Name), State: phasePill(string(group.Phase)),
 		Notes: without(group.Describe(), string(group.Phase)), Seats: &bar{group.Players, &object.Spec.Config.PlayerLimit},
 	}
+	if group.Scaling != nil {
+		t.Notes += "; scaling: " + group.Scaling.Describe()
+	}
+	return t
 }
 
 // externalTile has no link, because a server outside the cluster has no page.
