@@ -293,12 +293,14 @@ func recovers(s scene) {
 	c := s.startConsole("viewer")
 	s.open(c.url)
 	s.see("main", "No network here")
+	s.inspect("no-network")
 	s.addNetwork()
 	s.addGroup("hub", 50, size(2, 11, 50))
 	s.see("main", "11 players")
 	c.setDown(true)
 	s.see("#failure", "The connection to the API server is lost")
 	s.see("main", "11 players")
+	s.inspect("api-server-away")
 	s.setStatus("ServerGroup", "hub", size(2, 12, 50))
 	c.setDown(false)
 	s.see("main", "12 players")
@@ -319,7 +321,7 @@ func everyPage(s scene) {
 		{"world", c.url + "world?name=survival-0", "", "Bound"},
 		{"server", c.url + "server?name=hub-b8wn", "", "joined the game"},
 		{"players", c.url + "players", "", "Margaret"},
-		{"rules", c.url + "rules", "", "Mallory"},
+		{"rules", c.url + "rules", "", "comes from a manifest"},
 		{"proxies", c.url + "proxies?name=edge", "", "No recent events"},
 		{"rollout-as-viewer", viewer.url + "group?name=bedwars", "", "create scaleboosts"},
 		{"pin", c.url + "group?name=hub", "Pin", "is pinned to"},

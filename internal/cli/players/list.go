@@ -102,7 +102,7 @@ func (l *list) keep(scope client.Object) {
 		case *v1alpha1.ServerGroup:
 			return p.Group != scope.Name && p.WaitingFor != scope.Name
 		case *v1alpha1.Server:
-			return p.Server != scope.Name && p.ConnectingTo != scope.Name && p.WaitingFor != scope.Name
+			return !p.Uses(scope.Name)
 		}
 		return false
 	})
@@ -142,6 +142,11 @@ func (l *list) table() string {
 		}
 	}
 	return terminal.Table(rows)
+}
+
+// Uses reports whether the player is on a server, connects to it or waits for it.
+func (p player) Uses(server string) bool {
+	return p.Server == server || p.ConnectingTo == server || p.WaitingFor == server
 }
 
 func (p player) state() string {

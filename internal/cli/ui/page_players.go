@@ -76,7 +76,7 @@ func (c *console) playersPage(s *snapshot, query url.Values) page {
 func playersOnServer(online []players.Player, server string) []players.Player {
 	var found []players.Player
 	for i := range online {
-		if online[i].Server == server {
+		if online[i].Uses(server) {
 			found = append(found, online[i])
 		}
 	}
@@ -114,6 +114,8 @@ type rulesData struct {
 	Bans, Allowed paged[ruleRow]
 	// Lifting holds one button for the note on a missing permission.
 	Lifting toolbar
+	// Fixed is true if a listed ban has no button.
+	Fixed bool
 }
 
 type ruleRow struct {
@@ -154,6 +156,8 @@ func (c *console) rulesPage(s *snapshot, query url.Values) page {
 		if row := &data.Bans.Items[i]; joinrules.FromCommand(row.Rule) && row.Rule.Spec.Type != v1alpha1.JoinRuleBanAddress {
 			row.Lift = new(c.button("unban", target{kindPlayer, row.Entries[0]}, s.networkFlag(row.Rule.Spec.NetworkRef.Name)...))
 			data.Lifting = toolbar{*row.Lift}
+		} else {
+			data.Fixed = true
 		}
 	}
 	return page{Title: "Bans and allowlist", Template: "rules", Link: "rules", Data: data}
