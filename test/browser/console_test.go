@@ -100,7 +100,11 @@ func boostByKeyboard(s scene) {
 func actionsAsk(s scene) {
 	s.populate()
 	s.open(s.startConsole("admin").url + "server?name=hub-b8wn")
-	s.press("#heading", "Restart")
+	s.press("#heading", "Retire")
+	s.see("dialog[open]", "They stay until they leave.")
+	// The next dialog opens even if the last one has not reported its end yet.
+	s.eval("document.querySelector('dialog').close(), document.querySelector('#heading [data-key=Restart]').click()", nil)
+	s.see("#preview", "They are moved to the fallback groups.")
 	s.see("#preview", "This affects 41 players.")
 	s.press("dialog", "Restart")
 	// The command itself has counted the seats.

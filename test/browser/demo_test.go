@@ -13,6 +13,9 @@ import (
 
 var demoBin = flag.String("demo", "", "the folder bin of a running demo, for TestDemoTour")
 
+// joinPause gives the chart a past.
+const joinPause = 6 * time.Second
+
 // tour is a user of the console on the demo's cluster. Nothing is simulated but the players.
 type tour struct {
 	*tab
@@ -80,10 +83,11 @@ func (u tour) fillLobbies() {
 			u.finish()
 		}
 		must(u.t, u.players.JoinBots(u.t.Context(), patience, name))
-		// The pause gives the chart a past.
-		time.Sleep(3 * time.Second)
+		time.Sleep(joinPause)
 	}
 	u.see("#heading", "4/4 servers ready, 13 players")
+	u.eval("document.activeElement.blur()", nil)
+	time.Sleep(2 * joinPause)
 	u.inspect("group")
 }
 

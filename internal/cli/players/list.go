@@ -79,7 +79,11 @@ func (p proxies) list(ctx context.Context, request admin.Request) list {
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, len(p.names), func(i int) {
 		answers[i], errs[i] = p.run.AskProxy(ctx, p.names[i], request)
 	})
-	result := list{Players: []player{}}
+	count := 0
+	for _, answer := range answers {
+		count += len(answer)
+	}
+	result := list{Players: make([]player, 0, count)}
 	for i, name := range p.names {
 		if errs[i] != nil {
 			result.Unreachable = append(result.Unreachable, failure{Proxy: name, Error: terminal.Clean(errs[i].Error())})

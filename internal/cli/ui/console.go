@@ -5,6 +5,7 @@ package ui
 import (
 	"context"
 	"maps"
+	"runtime/debug"
 	"sync"
 	"time"
 
@@ -28,6 +29,10 @@ const (
 	kindBackup  = "Backup"
 	kindRestore = "Restore"
 )
+
+// saveMemory makes the garbage collector run twice as often, because the console stays open for hours
+// beside other programs. It is called after the first lists, which should be fast.
+var saveMemory = sync.OnceFunc(func() { debug.SetGCPercent(50) })
 
 // console holds what all pages share.
 type console struct {
@@ -99,6 +104,7 @@ func (c *console) follow(ctx context.Context) {
 		c.mu.Unlock()
 		c.notify()
 		if next.started {
+			saveMemory()
 			time.Sleep(mergeInterval)
 		}
 		select {

@@ -157,13 +157,16 @@ let shown
 
 async function openDialog (query) {
   shown?.abort()
-  const { signal } = shown = new AbortController()
+  const requests = shown = new AbortController()
+  const { signal } = requests
   try {
     dialog.replaceChildren(parse(await (await post('dialog', query, signal)).text()))
   } catch {
     if (!signal.aborted) byId('offline').textContent = stopped
     return
   }
+  // The event comes late. By then, the user may have asked for the next dialog.
+  dialog.onclose = () => { if (!dialog.open) requests.abort() }
   dialog.showModal()
   // Without a field, the focus is on Cancel, so that a second Enter confirms nothing.
   const first = dialog.querySelector('input:not([type=hidden])') ?? byId('close')
@@ -262,6 +265,5 @@ document.addEventListener('keydown', event => {
   event.target.value = commands[recalled] ?? ''
 })
 
-dialog.addEventListener('close', () => { if (!dialog.open) shown.abort() })
 document.addEventListener('visibilitychange', connect)
 connect()
