@@ -91,6 +91,10 @@ func resolve(document, node any, enclosing []string) any {
 		for key, value := range node {
 			resolved[key] = resolve(document, value, enclosing)
 		}
+		// OpenAPI 3.1 writes a nullable type as a list. The schema of a CRD has a field for that.
+		if types, ok := node["type"].([]any); ok && len(types) == 2 && types[1] == "null" {
+			resolved["type"], resolved["nullable"] = types[0], true
+		}
 		return resolved
 	}
 	return node
