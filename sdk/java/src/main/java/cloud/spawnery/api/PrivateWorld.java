@@ -18,7 +18,9 @@ import java.util.Map;
 public record PrivateWorld(String name, String target, List<String> players, boolean created) {
     static PrivateWorld of(String json) {
         Map<String, Object> all = Json.object(json);
-        List<String> players = all.get("players") instanceof List<?> list ? list.stream().map(String::valueOf).toList() : List.of();
+        List<String> players = all.get("players") instanceof List<?> list
+                ? list.stream().map(String::valueOf).toList()
+                : List.of();
         return new PrivateWorld(text(all, "name"), text(all, "target"), players, Boolean.TRUE.equals(all.get("created")));
     }
 }

@@ -36,7 +36,8 @@ class PartyTest {
     void aWaitingPartyHasNoServer() {
         UUID id = UUID.randomUUID();
         assertEquals(
-                new PartyMove(Optional.empty(), Duration.ofSeconds(30), List.of(new PartyMove.Member(id, PartyMove.Result.WAITING, ""))),
+                new PartyMove(Optional.empty(), Duration.ofSeconds(30),
+                        List.of(new PartyMove.Member(id, PartyMove.Result.WAITING, ""))),
                 PartyMove.of("{\"waitSeconds\": 30, \"members\": [{\"player\": \"" + id + "\", \"result\": \"Waiting\"}]}"));
     }
 
