@@ -14,9 +14,10 @@ import (
 	"github.com/spawnery/spawnery-operator/test/scale/results"
 )
 
+const shortSize fleet.Size = 20
+
 const (
-	shortSize   fleet.Size = 20
-	shortWorlds            = 10
+	shortWorlds = 10
 
 	// maxWritesPerServer limits the successful writes of the ramp. It leaves room for a busy machine,
 	// on which a Server's status shows more steps of its start.

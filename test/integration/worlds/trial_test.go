@@ -210,15 +210,24 @@ func (t *trial) takeStep(i, count int) {
 		deleteCRDs(t)
 	case middle && t.seed%trialsPerUninstall == 0:
 		uninstall(t)
-	case first && t.seed%trialsPerRun == 1:
-		t.waitForGroup(time.Second)
-		backUp(t)
-	case first && t.seed%trialsPerRun == 2:
-		backUpStoppedWorld(t)
-	case first && t.seed%trialsPerRun == 4:
-		sleepAndWake(t)
+	case first:
+		t.takeFirstStep()
 	case last && t.seed%trialsPerRun == 3:
 		restoreWorld(t)
+	default:
+		t.takeRandomStep()
+	}
+}
+
+func (t *trial) takeFirstStep() {
+	switch t.seed % trialsPerRun {
+	case 1:
+		t.waitForGroup(time.Second)
+		backUp(t)
+	case 2:
+		backUpStoppedWorld(t)
+	case 4:
+		sleepAndWake(t)
 	default:
 		t.takeRandomStep()
 	}
