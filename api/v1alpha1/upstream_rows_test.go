@@ -30,6 +30,24 @@ func upstreamRows() map[string]admissionRow {
 			reject: `spec: {upstream: {entries: [{name: lobby, group: hub, port: 25565}]}}`,
 			want:   "spec.upstream.entries[0].port: Invalid value: 25565: the proxies use the ports 25565 and 8080 themselves: choose another port, such as 25601",
 		},
+		"an entry's port needs no privilege": {
+			base:   "upstream proxygroup",
+			accept: `spec: {upstream: {entries: [{name: lobby, group: hub, port: 1024}]}}`,
+			reject: `spec: {upstream: {entries: [{name: lobby, group: hub, port: 1023}]}}`,
+			want:   "spec.upstream.entries[0].port: Invalid value: 1023: spec.upstream.entries[0].port in body should be greater than or equal to 1024",
+		},
+		"an entry's port is a TCP port": {
+			base:   "upstream proxygroup",
+			accept: `spec: {upstream: {entries: [{name: lobby, group: hub, port: 65535}]}}`,
+			reject: `spec: {upstream: {entries: [{name: lobby, group: hub, port: 65536}]}}`,
+			want:   aboveMaximum("upstream.entries[0].port", 65535),
+		},
+		"an entry's name is in lower case": {
+			base:   "upstream proxygroup",
+			accept: `spec: {upstream: {entries: [{name: lobby_1, group: hub, port: 25601}]}}`,
+			reject: `spec: {upstream: {entries: [{name: Lobby, group: hub, port: 25601}]}}`,
+			want:   `spec.upstream.entries[0].name: Invalid value: "Lobby": spec.upstream.entries[0].name in body should match '^[a-z0-9][a-z0-9_-]*$'`,
+		},
 		"an entry cannot take a name of the failover": {
 			base:   "upstream proxygroup",
 			accept: `spec: {upstream: {entries: [{name: network-a, group: hub, port: 25601}]}}`,

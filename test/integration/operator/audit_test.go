@@ -99,7 +99,6 @@ func unusedGrants() []string {
 		"ClusterRole: delete restores.spawnery.cloud",
 		"ClusterRole: create joinrules.spawnery.cloud",
 		"ClusterRole: create worldassignments.spawnery.cloud",
-		"ClusterRole: get worldassignments.spawnery.cloud",
 		"ClusterRole: get backups/status.spawnery.cloud",
 		"ClusterRole: get restores/status.spawnery.cloud",
 		"ClusterRole: get externalservers/status.spawnery.cloud",
