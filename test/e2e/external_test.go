@@ -25,7 +25,7 @@ import (
 
 const modded, moddedServer = "modded", "modded-external"
 
-var _ = Describe("Minestom outside the cluster", Label("proxy", slowLabel), orderMinigame, func() {
+var _ = Describe("Minestom outside the cluster", Label("proxy"), orderMinigame, func() {
 	It("gives its last seat to one of two proxies, stops, comes back and outlives its ExternalServer", func(ctx SpecContext) {
 		startScenario(ctx)
 		DeferCleanup(patchProxyGroup, edge, `{"spec":{"replicas":1}}`)

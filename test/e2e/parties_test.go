@@ -24,7 +24,7 @@ const (
 	partyArena     = "arena"
 )
 
-var _ = Describe("Parties on Minestom", Label(slowLabel), func() {
+var _ = Describe("Parties on Minestom", Label("agent"), orderMinigame, func() {
 	var players *framework.Players
 	var network *framework.Cluster
 	var lobby string
@@ -58,7 +58,7 @@ var _ = Describe("Parties on Minestom", Label(slowLabel), func() {
 		players.Leave()
 	})
 
-	It("race with single players through two proxies, and none is split", func(ctx SpecContext) {
+	It("race with single players through two proxies, and none is split", Label(slowLabel), func(ctx SpecContext) {
 		const partyCount, singles, playable = 50, 100, 80
 		kubectl(ctx, "patch", "servergroup", partyArena, "-n", partyNamespace, "--type=merge", "-p", `{"spec":{"playableSlots":80}}`)
 		// 273 players need more than the 240 seats of the first three servers.

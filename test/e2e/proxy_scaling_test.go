@@ -12,7 +12,7 @@ import (
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
-var _ = Describe("Proxies that scale", Label(slowLabel), func() {
+var _ = Describe("Proxies that scale", Label("proxy"), orderProxies, func() {
 	It("go from 1 to 3 and back to 1 without a disconnect", func(ctx SpecContext) {
 		const namespace = "proxy-scaling"
 		players, _ := createSecondNetwork(ctx, namespace, 1)
