@@ -59,7 +59,7 @@ TEST_PARTS = compile \
 REST_PARTS = tools \
 	--lane test-soak test-worlds test-compat test-install test-restic \
 	--lane olm-tools test-olm test-browser \
-	--lane idle:{lint,test-imports,lint-scripts,verify,test-new-kind,bundle-validate,scorecard-local,catalog,operatorhub,test-released,image-check}
+	--lane idle:{lint,test-imports,lint-scripts,verify,site,test-new-kind,bundle-validate,scorecard-local,catalog,operatorhub,test-released,image-check}
 
 .PHONY: test
 test: ## Run the unit, race, API server, peer and Java tests. It needs no root.
@@ -176,6 +176,14 @@ manifests: tools ## Generate CRDs, roles and Grafana dashboards.
 .PHONY: docs
 docs: tools ## Generate the reference in docs/reference.
 	@hack/generate.sh docs
+
+.PHONY: site
+site: ## Build the documentation site in bin/site. A broken link or an unlisted page fails it.
+	@BIN=$(BIN) hack/site.sh build
+
+.PHONY: site-serve
+site-serve: ## Serve the documentation site on loopback, and follow your edits.
+	@BIN=$(BIN) hack/site.sh serve
 
 .PHONY: new-kind
 new-kind: tools protoc olm-tools ## Add a kind with its controller, CRD and sample (KIND=Arena).

@@ -5,6 +5,7 @@ package operator
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -40,13 +41,15 @@ func readProjectFile(path string) string {
 	return string(content)
 }
 
-// codeBlocks returns the fenced code blocks of a Markdown text. It removes the fence's indentation
-// from each line.
+var diagram = regexp.MustCompile("(?ms)^```mermaid$.*?^```$")
+
+// codeBlocks returns the fenced code blocks of a Markdown text, without its diagrams. It removes the
+// fence's indentation from each line.
 func codeBlocks(markdown string) []string {
 	var blocks []string
 	var indent string
 	inside := false
-	for line := range strings.Lines(markdown) {
+	for line := range strings.Lines(diagram.ReplaceAllString(markdown, "")) {
 		before, _, fence := strings.Cut(line, "```")
 		switch {
 		case fence && strings.TrimSpace(before) == "":
@@ -133,7 +136,7 @@ func (p *page) expectAllUsedInOrder() {
 }
 
 var _ = Describe("The page reader", Label("docs"), func() {
-	const markdown = "```sh\nlist\n```\n\n1. Then:\n\n   ```\n   scale \\\n     up\n   ```\n\n```\nlist\n```\n"
+	const markdown = "```mermaid\nflowchart\n```\n\n```sh\nlist\n```\n\n1. Then:\n\n   ```\n   scale \\\n     up\n   ```\n\n```\nlist\n```\n"
 
 	It("finds a code block by a unique part of its text", func() {
 		page := &page{blocks: codeBlocks(markdown)}
