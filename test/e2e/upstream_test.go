@@ -5,11 +5,14 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"net"
 	"slices"
+	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
@@ -41,6 +44,9 @@ var _ = Describe("Proxies behind Velocity", Label("upstream"), orderTransfers, f
 		By("draining the player's server")
 		kubectl(ctx, "delete", "server", second, "-n", upstreamNamespace, "--wait=false")
 		waitUntilMoved(ctx, players, second, name)
+
+		By("adding an entry, which replaces no proxy")
+		expectSwitchToNewEntry(ctx, players.Address)
 
 		By("refusing a wrong secret")
 		Expect(tryVelocityLogin(ctx, players.Address, "another secret")).To(MatchError(ContainSubstring("spec.upstream.secretRef")))
@@ -87,6 +93,25 @@ func createUpstreamNetwork(ctx context.Context) (*framework.Players, []string) {
 	players, lobbies := createSecondNetwork(ctx, upstreamNamespace, 2)
 	players.Velocity = &mctest.Velocity{Secret: upstreamSecret, PlayerAddress: "203.0.113.7", Entries: 2}
 	return players, lobbies
+}
+
+// expectSwitchToNewEntry gives the lobbies a port. A player who joins on the main port must then be moved to it.
+func expectSwitchToNewEntry(ctx context.Context, address string) {
+	GinkgoHelper()
+	kubectl(ctx, "patch", "proxygroup", edge, "-n", upstreamNamespace, "--type=merge", "-p",
+		`{"spec":{"upstream":{"entries":[{"name":"lobby","group":"hub","port":25601}]}}}`)
+	host, _, _ := net.SplitHostPort(address)
+	entry := net.JoinHostPort(host, "25601")
+	Eventually(ctx, func() error {
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		return errorOf(ping.Ping(ctx, entry, framework.MinestomVersion.Protocol))
+	}).Should(Succeed(), "the entry's port must lead to a proxy")
+	players := newPlayers(address)
+	players.Velocity = &mctest.Velocity{Secret: upstreamSecret, PlayerAddress: "203.0.113.9", Entries: 2, Servers: map[string]string{"lobby": entry}}
+	joinBots(ctx, players, "Ada")
+	Eventually(ctx, players.Bot("Ada").Entry).Should(Equal("lobby"))
+	Expect(players.WaitUntilPlaying(ctx, timeout, "Ada")).To(Succeed())
 }
 
 // tryVelocityLogin returns the reason why a login with that secret is refused, or nil.

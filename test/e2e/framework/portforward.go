@@ -13,7 +13,7 @@ import (
 // PortForward runs kubectl port-forward to a pod's loopback port until ctx ends. It returns the local
 // address.
 func (c *Cluster) PortForward(ctx context.Context, pod string, port int) (string, error) {
-	forward := c.command(ctx, "port-forward", "-n", Namespace, "pod/"+pod, fmt.Sprintf(":%d", port))
+	forward := c.command(ctx, "port-forward", "-n", c.namespace, "pod/"+pod, fmt.Sprintf(":%d", port))
 	output, err := forward.StdoutPipe()
 	if err != nil {
 		return "", fmt.Errorf("forwarding a port of %s: %w", pod, err)
