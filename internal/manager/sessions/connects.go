@@ -143,10 +143,12 @@ func (p *proxy) refuseConnect(from, to string) string {
 	return ""
 }
 
-// tooOldToMove returns the message for a proxy that is too old for connect orders.
-func (p *proxy) tooOldToMove() string {
-	return fmt.Sprintf("proxy %s (version %s) is too old to move players on request; this will work after the proxy is replaced", p.pod.Pod.Name, p.version)
+// tooOld returns the message for a proxy that lacks a feature. purpose continues "too old".
+func (p *proxy) tooOld(purpose string) string {
+	return fmt.Sprintf("proxy %s (version %s) is too old %s; this will work after the proxy is replaced", p.pod.Pod.Name, p.version, purpose)
 }
+
+func (p *proxy) tooOldToMove() string { return p.tooOld("to move players on request") }
 
 // recentMoveRetention is how long a server's move order is remembered.
 const recentMoveRetention = time.Minute

@@ -3,7 +3,6 @@
 package sessions
 
 import (
-	"fmt"
 	"maps"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -24,8 +23,7 @@ func (p *proxy) refuseLabels(labels map[string]string) *agentv1alpha1.Answer {
 		return newAnswer(agentv1alpha1.Verdict_VERDICT_MALFORMED, err.Error())
 	}
 	if len(labels) > 0 && !p.supports(agentv1alpha1.CapabilityLabels) {
-		return newAnswer(agentv1alpha1.Verdict_VERDICT_REFUSED, fmt.Sprintf(
-			"proxy %s (version %s) is too old to choose a server by labels; this will work after the proxy is replaced", p.pod.Pod.Name, p.version))
+		return newAnswer(agentv1alpha1.Verdict_VERDICT_REFUSED, p.tooOld("to choose a server by labels"))
 	}
 	return nil
 }

@@ -120,7 +120,7 @@ func (all *parties) admit(p *party, entry *rosterEntry) *agentv1alpha1.Answer {
 	case other != nil:
 		refusal = "the player is in a party that is already on its way to " + other.to
 	case !entry.proxy.supports(agentv1alpha1.CapabilityParties):
-		refusal = fmt.Sprintf("proxy %s (version %s) is too old for parties; this will work after the proxy is replaced", entry.proxy.pod.Pod.Name, entry.proxy.version)
+		refusal = entry.proxy.tooOld("for parties")
 	case entry.serverName() != p.to:
 		refusal = entry.proxy.refuseConnect(entry.serverName(), p.to)
 	}

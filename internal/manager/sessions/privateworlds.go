@@ -83,9 +83,7 @@ func (p *proxy) lacksPrivateWorlds(dir *directory, target string) bool {
 	return !p.supports(agentv1alpha1.CapabilityPrivateWorlds) && dir.isPrivate(target)
 }
 
-func (p *proxy) tooOldForPrivateWorlds() string {
-	return fmt.Sprintf("proxy %s (version %s) is too old for private worlds; this will work after the proxy is replaced", p.pod.Pod.Name, p.version)
-}
+func (p *proxy) tooOldForPrivateWorlds() string { return p.tooOld("for private worlds") }
 
 // closePrivateWorlds changes an order for a proxy that would send anybody to a private world. That proxy
 // sees a group that is scaled to zero, and servers that it can drain but cannot connect to.
