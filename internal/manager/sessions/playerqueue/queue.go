@@ -2,6 +2,10 @@
 
 // Package playerqueue orders the players who wait for a seat in one group, and decides who may ask for a
 // seat. It uses no clock, and is not safe for concurrent use.
+//
+// A change costs one entry in a proxy's report, and up to 1 kB from the manager for the first 100
+// positions. All positions of 10,000 players take less than 100 kB every ten seconds, for all proxies
+// together.
 package playerqueue
 
 import (
