@@ -2,6 +2,7 @@
 
 // Package podexec finds Spawnery's pods and runs Spawnery's own programs in them. It uses pods/exec
 // with the caller's permissions, so neither the manager nor a network port takes part.
+// Game commands go through "agent rcon", because the game's management protocol cannot run commands.
 package podexec
 
 import (

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package adminsocket serves the kubectl plugin on a Unix socket, and is the client of that socket.
+// The plugin starts that client with pods/exec, as "/proxy --admin=REQUEST". It prints JSON and exits.
 package adminsocket
 
 import (
