@@ -12,7 +12,7 @@ func isSafe(refusal string) bool {
 	return strings.HasSuffix(refusal, ": "+reworded) || slices.Contains(safeChanges, refusal)
 }
 
-// safeChanges are the reviewed refusals. docs/getting-started/install-olm-v1.md lists the upgrades
+// safeChanges are the reviewed refusals. docs/getting-started/install-olm.md lists the upgrades
 // that they affect.
 var safeChanges = []string{
 	// These rules apply only if a field is set that 0.1.0 does not have.
