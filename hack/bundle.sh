@@ -32,8 +32,9 @@ if [[ $older ]]; then
 	sed -i "s|^  version: 0\.0\.0$|  replaces: spawnery-operator.v$(tail -1 <<<"$older")\n&|" $base
 fi
 
-# operator-sdk gives up on a kind without a status, and a ScaleBoost has none:
-# it reads a copy in which there is an empty one.
+# operator-sdk fails on a kind without a status, and three kinds have none by design.
+# It therefore reads a copy of the types in which they have an empty status. The
+# scorecard reports the missing status, and a test allows that finding and no other.
 cp api/v1alpha1/*.go "$api/"
 rm -f "$api"/*_test.go
 sed -i 's|^\tSpec ScaleBoostSpec .*|&\n\tStatus noStatus `json:"status,omitzero"`|; $a type noStatus struct{}' "$api/scaleboost_types.go"
