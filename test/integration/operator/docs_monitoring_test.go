@@ -33,14 +33,14 @@ var _ = Describe(alertsPage, Label("docs"), func() {
 
 		By("recovering")
 		failures := func() string { return c.gaugeSeries("spawnery_servergroup_consecutive_failures") }
-		const deleteServer, retry, noOrphans = "delete server", "spawnery.cloud/retry", "no orphans in namespace minecraft\n"
-		c.shell.run(page.block(deleteServer))
+		const why, retry, noOrphans = "spawnery why", "spawnery.cloud/retry", "no orphans in namespace minecraft\n"
+		c.shell.run(runbookCommand("delete server"))
 		Eventually(func() v1alpha1.ServerPhase { return c.server("survival-1").Status.Phase }).Should(Equal(v1alpha1.ServerReady))
 		Eventually(failures).Should(HaveSuffix(" 0"), "every required ordinal is Ready")
 		crashGame(c, "survival-1")
 		Eventually(failures).Should(HaveSuffix(" 1"))
-		Expect(c.shell.run(page.block("spawnery why"))).To(ContainSubstring("survival-1"))
-		Expect(c.shell.run(page.blockAfter(deleteServer, listOrphans))).To(Equal(noOrphans))
+		Expect(c.shell.run(page.block(why))).To(ContainSubstring("survival-1"))
+		Expect(c.shell.run(page.blockAfter(why, listOrphans))).To(Equal(noOrphans))
 		c.shell.run(page.block(retry))
 		Eventually(failures).Should(HaveSuffix(" 0"), "a retry resets the count")
 		Expect(c.shell.run(page.blockAfter(retry, listOrphans))).To(Equal(noOrphans))
@@ -56,16 +56,22 @@ var _ = Describe(alertsPage, Label("docs"), func() {
 	})
 })
 
-// diagnoseFailedServer runs the page's commands that show why survival-1 failed.
+// runbookCommand returns a command of the runbook that the alert links to, adapted to survival-1.
+func runbookCommand(name string) string {
+	GinkgoHelper()
+	return strings.ReplaceAll(runbookSection(failedStartsSection).block(name), "survival-0", "survival-1")
+}
+
+// diagnoseFailedServer runs the commands of the page and the runbook that show why survival-1 failed.
 func diagnoseFailedServer(c *cluster, page *page) {
 	GinkgoHelper()
-	Expect(c.shell.run(page.block("consecutiveFailures"))).To(MatchRegexp(`^1 \d{4}-\d\d-\d\dT`))
+	Expect(c.shell.run(runbookCommand(showFailures))).To(MatchRegexp(`^1 \d{4}-\d\d-\d\dT`))
 	Expect(parseTable(c.shell.run(page.block("get servers ")))).To(
 		ContainElement(SatisfyAll(hasCells(row{"NAME": "survival-1", "PHASE": "Failed"})...)))
-	Expect(c.shell.run(page.block("get server survival-1"))).To(MatchRegexp(`(?m)^Ready=False GameExited: `))
-	Expect(c.shell.run(page.block("describe pod/"))).To(
-		And(ContainSubstring("survival-1-data"), MatchRegexp(`Status:\s+Failed`)))
-	expectKnownFlags(c, page.block("kubectl logs survival-1"))
+	Expect(c.shell.run(runbookCommand("describe pvc"))).To(And(HavePrefix("GameExited: "), ContainSubstring("survival-1-data")))
+	describePod, showLogs, _ := strings.Cut(runbookCommand("kubectl logs"), "\n")
+	Expect(c.shell.run(describePod)).To(MatchRegexp(`Status:\s+Failed`))
+	expectKnownFlags(c, showLogs)
 }
 
 // diagnoseOperator runs the page's commands for the manager, the ceiling, drains, JoinRules and certificates.

@@ -20,9 +20,14 @@ import (
 )
 
 const (
-	storagePage  = "docs/concepts/storage.md"
-	deadNodePage = "docs/operations/dead-node.md"
-	stalledPage  = "docs/operations/stalled-world.md"
+	storagePage = "docs/concepts/storage.md"
+	stalledPage = "docs/operations/stalled-world.md"
+)
+
+// These are the headings of the two procedures on stalledPage.
+const (
+	failedStartsSection = "Failed starts"
+	deadNodeSection     = "A dead node"
 )
 
 // Each constant is a substring of exactly one code block on a page. page.block finds the block by
@@ -38,7 +43,7 @@ const (
 	forceDeletePod = "delete pod"
 )
 
-// The specs run the commands of storagePage and deadNodePage, and check what those pages promise.
+// The specs run the commands of storagePage and deadNodeSection, and check what those promise.
 // Each spec continues from the state that the previous one left.
 var _ = Describe("Persistent storage, as the manual describes it,", Ordered, orderLong, Label("docs", "storage"), func() {
 	var c *cluster
@@ -142,7 +147,7 @@ var _ = Describe("Persistent storage, as the manual describes it,", Ordered, ord
 		outages := recordOutages(c)
 		c.kubelet.holdPending.Store(true)
 		c.shell.run(`kubectl patch servergroup survival -n minecraft --type merge -p '{"spec":{"image":"` + image + `"}}'`)
-		Eventually(func() string { return runStorageCommand(c, showAvailable) }).Should(
+		Eventually(func() string { return runFailedStartsCommand(c, showAvailable) }).Should(
 			HavePrefix("MinimumReplicasUnready: ready servers: 2, minimum: 3; survival-2 has been starting since "))
 		Eventually(outages).Should(HaveLen(2))
 		Consistently(outages).Should(Equal([]string{"", "survival-2"}))
@@ -162,25 +167,23 @@ var _ = Describe("Persistent storage, as the manual describes it,", Ordered, ord
 	// this, the spec deletes the pod itself, and holdTerminating stops the fake kubelet from
 	// removing it.
 	It("waits for a pod on a dead node until the user force-deletes it", func() {
-		guide := c.page(deadNodePage)
+		guide := runbookSection(deadNodeSection)
 		before := c.server("survival-0").UID
 		c.kubelet.holdTerminating.Store(true)
 		c.shell.run("kubectl delete pod survival-0 -n minecraft --grace-period=1 --wait=false")
 		c.advanceClock(29 * time.Second) // The manager's own timer covers the rest of the wait.
 		Eventually(func(g Gomega) {
 			g.Expect(c.server("survival-0").UID).NotTo(Or(Equal(before), BeEmpty()))
-			g.Expect(runStorageCommand(c, showAccepted)).To(HavePrefix(`PodNameTerminating: pod survival-0 is still terminating on node "` + nodeName + `".`))
+			g.Expect(c.shell.run(guide.block(showAccepted))).To(HavePrefix(`PodNameTerminating: pod survival-0 is still terminating on node "` + nodeName + `".`))
 		}).Should(Succeed(), "the operator stops waiting for the pod 30 seconds after its grace period")
-		Expect(c.shell.run(guide.block(showAccepted))).To(Equal(runStorageCommand(c, showAccepted)))
 		c.advanceClock(6 * time.Second) // The manager checks the pod every five seconds.
 		Consistently(func(g Gomega) {
 			state := c.shell.run(`kubectl get server survival-0 -n minecraft -o jsonpath='{.status.phase}{.status.startedAt}{.status.failedAt}'`)
 			g.Expect(state).To(Equal("Pending"), "the server has not failed, and its startup deadline has not started")
-			g.Expect(runStorageCommand(c, showFailures)).To(HavePrefix("0 "))
+			g.Expect(runFailedStartsCommand(c, showFailures)).To(HavePrefix("0 "))
 		}).WithPolling(resyncInterval).Should(Succeed())
 		Expect(c.shell.run(guide.block("get volumeattachments"))).To(ContainSubstring(nodeName))
-		Expect(runStorageCommand(c, showAccepted)).To(ContainSubstring(strings.TrimSpace(c.page(storagePage).block(forceDeletePod))), "the message contains the page's command")
-		Expect(strings.TrimSpace(guide.block(forceDeletePod))).To(Equal(strings.TrimSpace(c.page(storagePage).block(forceDeletePod))))
+		Expect(c.shell.run(guide.block(showAccepted))).To(ContainSubstring(strings.TrimSpace(guide.block(forceDeletePod))), "the message contains the page's command")
 		_, _ = c.shell.tryRun(guide.block(forceDeletePod)) // The error is ignored. kubectl warns about the forced deletion, as the page does.
 		c.kubelet.holdTerminating.Store(false)
 		Expect(c.shell.run(guide.block("kubectl wait"))).To(ContainSubstring("condition met"))
@@ -230,11 +233,12 @@ var _ = Describe(stalledPage, Label("docs", "storage"), func() {
 		Expect(survivalCondition(c, "BackingOff")).To(HavePrefix("False GaveUp"))
 
 		By("diagnosing the failure")
-		guide := c.page(stalledPage)
+		guide := runbookSection(failedStartsSection)
 		Expect(c.shell.run(guide.block(showFailures))).To(Equal("6 " + failures[5].Format(time.RFC3339) + "\n"))
-		Expect(c.shell.run(guide.block(showAvailable))).To(HavePrefix("ready servers: 0, minimum: 1; survival-0 failed at " + failures[5].Format(time.RFC3339)))
+		Expect(c.shell.run(guide.block(showAvailable))).To(HavePrefix("MinimumReplicasUnready: ready servers: 0, minimum: 1; survival-0 failed at " + failures[5].Format(time.RFC3339)))
 		Expect(c.shell.run(guide.block("describe pvc"))).To(And(HavePrefix("StartupTimeout: The server did not become Ready within 5m0s"),
 			ContainSubstring("survival-0-data")))
+		expectKnownFlags(c, guide.block("kubectl logs"))
 		claim := c.claim("survival-0-data")
 		c.advanceClock(3600 * time.Second)
 		Eventually(c.servers).Should(BeEmpty(), "the failed server is deleted after its retention time")
@@ -250,7 +254,7 @@ var _ = Describe(stalledPage, Label("docs", "storage"), func() {
 		Expect(c.shell.run(guide.block("kubectl wait"))).To(ContainSubstring("condition met"))
 		guide.expectAllUsedInOrder()
 		Expect(c.claim("survival-0-data").UID).To(Equal(claim.UID))
-		Expect(runStorageCommand(c, showFailures)).To(Equal("0 " + failures[5].Format(time.RFC3339)))
+		Expect(runFailedStartsCommand(c, showFailures)).To(Equal("0 " + failures[5].Format(time.RFC3339)))
 	})
 })
 
@@ -258,6 +262,22 @@ var _ = Describe(stalledPage, Label("docs", "storage"), func() {
 func runStorageCommand(c *cluster, command string) string {
 	GinkgoHelper()
 	return c.shell.run(c.page(storagePage).block(command))
+}
+
+// runbookSection returns the code blocks below one heading of stalledPage.
+func runbookSection(heading string) *page {
+	GinkgoHelper()
+	_, text, found := strings.Cut(readProjectFile(stalledPage), "\n## "+heading+"\n")
+	Expect(found).To(BeTrue(), "%s has no section %q", stalledPage, heading)
+	text, _, _ = strings.Cut(text, "\n## ")
+	return &page{path: stalledPage, blocks: codeBlocks(text)}
+}
+
+// runFailedStartsCommand runs the command of failedStartsSection that contains the given text. It
+// returns the output without the last line break.
+func runFailedStartsCommand(c *cluster, command string) string {
+	GinkgoHelper()
+	return strings.TrimSuffix(c.shell.run(runbookSection(failedStartsSection).block(command)), "\n")
 }
 
 // survivalManifest returns a Persistent group that omits every field that has a default.
@@ -332,7 +352,7 @@ func failStartup(c *cluster, attempt int) time.Time {
 	c.advanceClock(300 * time.Second)
 	var failedAt time.Time
 	Eventually(func(g Gomega) {
-		count, last, _ := strings.Cut(runStorageCommand(c, showFailures), " ")
+		count, last, _ := strings.Cut(runFailedStartsCommand(c, showFailures), " ")
 		g.Expect(count).To(Equal(strconv.Itoa(attempt)))
 		var err error
 		failedAt, err = time.Parse(time.RFC3339, last)
