@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +17,11 @@ import (
 )
 
 const root = "../.."
+
+// upgradeWithoutCheck lists the releases from which users must upgrade with the check turned off.
+// No schema can pass from them and still accept what 12d35fd accepts: OLM v1 allows no change of a
+// pattern, and their pattern of a Network's permissions[].players rejects Floodgate's names.
+var upgradeWithoutCheck = []string{"0.1.0", "615ca04", "0.2.0"}
 
 func TestOLMRefusesOnlyReviewedChanges(t *testing.T) {
 	baselines, err := os.ReadDir(filepath.Join(root, "hack/release/baselines"))
@@ -34,7 +40,9 @@ func TestOLMRefusesOnlyReviewedChanges(t *testing.T) {
 			for _, refusal := range refusals(t, before, current[name]) {
 				refused++
 				used[refusal] = true
-				if !isSafe(refusal) {
+				if !slices.Contains(upgradeWithoutCheck, release) {
+					t.Errorf("from %s, OLM v1 refuses this change. Put the validation into a new field or into the manager:\n%s", release, refusal)
+				} else if !isSafe(refusal) {
 					t.Errorf("from %s, OLM v1 refuses this change. Undo it, or review it and add it to safe_test.go:\n%s", release, refusal)
 				}
 			}
@@ -44,6 +52,32 @@ func TestOLMRefusesOnlyReviewedChanges(t *testing.T) {
 	for _, change := range safeChanges {
 		if !used[change] {
 			t.Errorf("OLM v1 no longer refuses this change. Remove it from safe_test.go:\n%s", change)
+		}
+	}
+}
+
+// If this test fails after an update of crdify, upgradeWithoutCheck may no longer be needed.
+func TestOLMRefusesEveryWayToAllowFloodgateNames(t *testing.T) {
+	const networks, floodgateName = "networks.spawnery.cloud", ".Ada"
+	player := func(network *crd) *schema {
+		spec := network.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"]
+		return spec.Properties["permissions"].Items.Schema.Properties["players"].Items.Schema
+	}
+	wider := player(bundleCRDs(t, releasedBundle(t, "12d35fd"))[networks]).Pattern
+	if !regexp.MustCompile(wider).MatchString(floodgateName) {
+		t.Fatalf("12d35fd rejects %s", floodgateName)
+	}
+	for _, release := range upgradeWithoutCheck {
+		before := bundleCRDs(t, releasedBundle(t, release))[networks]
+		if regexp.MustCompile(player(before).Pattern).MatchString(floodgateName) {
+			t.Errorf("%s accepts %s", release, floodgateName)
+		}
+		for want, pattern := range map[string]string{"pattern changed": wider, "pattern removed": ""} {
+			after := before.DeepCopy()
+			player(after).Pattern = pattern
+			if got := strings.Join(refusals(t, before, after), "\n"); !strings.Contains(got, want) {
+				t.Errorf("from %s: got %q, want %q", release, got, want)
+			}
 		}
 	}
 }
