@@ -51,6 +51,9 @@ type network struct {
 	sizes map[string]groupSize
 	// worlds replaces the directory entry of its group. It is optional.
 	worlds *agentv1alpha1.DirectoryGroup
+	// clock is the clock of the proxies and of an rpcManager's store.
+	clock        clock.WithTicker
+	drainTimeout time.Duration
 
 	mu       sync.Mutex
 	revision uint64
@@ -91,7 +94,7 @@ func newSerialNetwork(t testing.TB) *network {
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	t.Cleanup(cancel)
 	return &network{
-		t: t, ctx: ctx, servers: map[string]*server{},
+		t: t, ctx: ctx, servers: map[string]*server{}, clock: clock.RealClock{}, drainTimeout: 20 * time.Second,
 		settings: &agentv1alpha1.ProxySettings{
 			Network: "production", FallbackGroups: []string{"lobby"}, HoldSeconds: 30,
 			Motd: "A §agreen§r network", PlayerLimit: 500,
@@ -239,7 +242,7 @@ func (n *network) config() Config {
 		Channel: channel.Config{Directory: n.t.TempDir(), TokenFile: "none", Clock: clock.RealClock{}},
 		Secrets: [][]byte{[]byte(secret)}, SessionServer: "http://127.0.0.1:1",
 		Sessions: login.SessionLimits{Burst: 1000, PerSecond: 1000, RetryFor: time.Second},
-		Limits:   guard.DefaultLimits(), DrainTimeout: 20 * time.Second, Clock: clock.RealClock{},
+		Limits:   guard.DefaultLimits(), DrainTimeout: n.drainTimeout, Clock: n.clock,
 		loginClaimTimeout: time.Hour,
 	}
 }

@@ -58,7 +58,7 @@ func (n *network) startRPCManager() *rpcManager {
 	certSource := httptest.NewTLSServer(nil)
 	n.t.Cleanup(certSource.Close)
 	m := &rpcManager{
-		n: n, store: sessions.New(sessions.Config{Version: "test", Clock: clock.RealClock{}}),
+		n: n, store: sessions.New(sessions.Config{Version: "test", Clock: n.clock}),
 		authority: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certSource.Certificate().Raw}),
 	}
 	server := rpc.New(rpc.Config{

@@ -9,12 +9,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/go-logr/logr"
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 	"k8s.io/apimachinery/pkg/types"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
@@ -45,6 +47,14 @@ func behindVelocity(n *network) *upstreamNetwork {
 	u := &upstreamNetwork{network: n, manager: n.startRPCManager(), service: n.newLoadBalancer(nil), secretFile: filepath.Join(n.t.TempDir(), "secret")}
 	u.writeFile(u.secretFile, upstreamSecret+"\n")
 	return u
+}
+
+// behindVelocityWithStoppedClock is behindVelocity for a test that needs a handover to outlast all of
+// Velocity's failovers. A final handover expires after seconds, which a busy machine can take.
+func behindVelocityWithStoppedClock(n *network) *upstreamNetwork {
+	n.t.Helper()
+	n.clock, n.drainTimeout = clocktesting.NewFakeClock(time.Now()), 0
+	return behindVelocity(n)
 }
 
 func (u *upstreamNetwork) writeFile(name, content string) {
@@ -340,7 +350,7 @@ func TestUpstreamKickEndsWithItsReason(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			u := behindVelocity(newNetwork(t))
+			u := behindVelocityWithStoppedClock(newNetwork(t))
 			u.addServer("lobby-a", serverOptions{})
 			p := u.startNextProxy()
 			b := u.forward("Ada")
@@ -357,7 +367,7 @@ func TestUpstreamKickEndsWithItsReason(t *testing.T) {
 
 // Two instances of Velocity must not take the player from each other forever.
 func TestUpstreamLoginElsewhereEndsOlderSession(t *testing.T) {
-	u := behindVelocity(newNetwork(t))
+	u := behindVelocityWithStoppedClock(newNetwork(t))
 	u.addServer("lobby-a", serverOptions{})
 	u.startNextProxy()
 	older := u.forward("Ada")
