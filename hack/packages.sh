@@ -40,7 +40,9 @@ changed() {
 
 case $1 in
 unit)
-	tested | { grep -vE "$needs_api_server|$elsewhere" || true; } | cut -d' ' -f1 | grep -vxFf <(race)
+	# The longest starts first. It mostly waits, and would leave the cores idle at the end.
+	go list ./internal/proxy
+	tested | { grep -vE "$needs_api_server|$elsewhere|^[^ ]*/internal/proxy " || true; } | cut -d' ' -f1 | grep -vxFf <(race)
 	# Those of its tests that need a cluster skip themselves.
 	go list ./test/cluster
 	go list ./test/proxybench

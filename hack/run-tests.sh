@@ -51,8 +51,12 @@ unit | race | norace | env)
 	# The tests of a package mostly wait, so run more packages than cores.
 	flags+=(-p 4)
 	;;&
+unit | race)
+	# These tests make much garbage and keep little.
+	export GOGC=400
+	;;&
 unit)
-	if need 'the tests of backups' hack/programs.sh restic; then packages+=("$backups"); fi
+	if need 'the tests of backups' hack/programs.sh restic; then packages=("$backups" "${packages[@]}"); fi
 	;;
 race)
 	if need 'the race detector; its tests run without it' hack/debian-packages.sh gcc libc6-dev=gcc; then

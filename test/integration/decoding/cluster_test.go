@@ -82,12 +82,8 @@ func startCluster(t *testing.T) *cluster {
 	t.Helper()
 	logf.SetLogger(logr.Discard())
 	g := NewWithT(t)
-	c := &cluster{binary: filepath.Join(t.TempDir(), "manager")}
-	build := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", c.binary, ".")
-	build.Dir, build.Stderr = testenv.Path(t), os.Stderr
-	g.Expect(build.Start()).To(Succeed())
+	c := &cluster{binary: testenv.Build(t, "manager", ".")}
 	c.Env = testenv.StartAuditing(t, "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]", testenv.Path(t, "config/crd/bases"))
-	g.Expect(build.Wait()).To(Succeed(), "building the manager")
 	c.kubeconfig = testenv.Kubeconfig(t, c.Config)
 	var err error
 	c.log, err = os.Create(filepath.Join(t.TempDir(), "manager.log"))
