@@ -16,6 +16,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
@@ -203,6 +204,9 @@ func TestEveryKindOfJoinWaitsBehindTheQueue(t *testing.T) {
 	order[1].ClearLines()
 	f.runCommand(order[1], "server survival")
 	f.expectChat(order[1], "at position 2 of 4.")
+	if listed := f.askAdmin(f.b, admin.Request{Verb: admin.ListPlayers, Player: "bot0"}).Players; len(listed) != 1 || listed[0].QueuePosition != 2 {
+		t.Errorf("the plugin gets %+v, want position 2", listed)
+	}
 	for _, bot := range order {
 		f.expectAdmitted(bot)
 	}

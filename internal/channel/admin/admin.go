@@ -69,6 +69,9 @@ type Player struct {
 	ConnectingTo string `json:"connectingTo,omitempty"`
 	// WaitingFor is the group in which the player waits for a seat.
 	WaitingFor string `json:"waitingFor,omitempty"`
+	// QueuePosition is the player's place in the queue of WaitingFor. It starts at 1, and is 0 if the
+	// group has no queue or the place is not known yet.
+	QueuePosition int `json:"queuePosition,omitempty"`
 	// Spectator is set if the player takes no playable seat.
 	Spectator bool `json:"spectator,omitempty"`
 	// Stuck is set if the player must leave Server, but no other server has a free seat.

@@ -159,6 +159,8 @@ func (p player) state() string {
 		return "connecting to " + p.ConnectingTo
 	case p.Stuck:
 		return "must leave, but no seat is free"
+	case p.QueuePosition > 0:
+		return fmt.Sprintf("waiting for %s at position %d", p.WaitingFor, p.QueuePosition)
 	case p.WaitingFor != "":
 		return "waiting for " + p.WaitingFor
 	case p.Server == "":

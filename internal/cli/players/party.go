@@ -21,7 +21,7 @@ type sentParty struct {
 	list
 
 	to string
-	// err is set if nobody was moved.
+	// err is set if no player was moved.
 	err error
 }
 

@@ -36,7 +36,7 @@ The rules of /cloud send apply: the player needs a free seat and the permission 
 A refused player stays on their server, and the command exits with code 1. If the group
 or the world sleeps, the player keeps playing and is moved when a server is ready.
 
-Several players are a party: all get playable seats on one server, or nobody is moved.
+Several players are a party: all get playable seats on one server, or none is moved.
 A party that fits nowhere waits until the group has started a server. A party has at most
 32 players, does not pass a queue, and needs the manager.`,
 		Example: `  # Move Ada to one server.

@@ -142,6 +142,9 @@ func (s *Server) listPlayers(request admin.Request) []admin.Player {
 			Server: at.Server, Group: view.Server(at.Server).GetGroup(),
 			ConnectingTo: at.Destination, WaitingFor: cmp.Or(at.AwaitedGroup(), at.PartyGroup), Spectator: at.Spectator, Stuck: at.Stuck,
 		}
+		if at.Queue != nil {
+			list[i].QueuePosition = at.Queue.Status().Position
+		}
 		if request.Addresses {
 			list[i].Address = p.Address().String()
 		}
