@@ -13,6 +13,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
@@ -45,15 +46,12 @@ func (r *Reconciler) Reconcile(ctx context.Context, backup *v1alpha1.Backup) (ct
 	if run := backuprun.OfBackup(backup); run.Over() {
 		return r.DeletePod(ctx, run)
 	}
-	switch err := r.recordUID(ctx, backup); {
+	observed, err := r.recordAndObserve(ctx, backup)
+	switch {
 	case apierrors.IsConflict(err):
 		return ctrl.Result{RequeueAfter: result.StaleCacheDelay}, nil
 	case err != nil:
 		return ctrl.Result{}, client.IgnoreNotFound(err)
-	}
-	observed, err := r.observe(ctx, r.Client, backup)
-	if err != nil {
-		return ctrl.Result{}, err
 	}
 	decision := decide(observed)
 	lock := r.Lock(observed.Observation, decision)
@@ -70,14 +68,30 @@ func (r *Reconciler) Reconcile(ctx context.Context, backup *v1alpha1.Backup) (ct
 	return r.Report(ctx, observed.Observation, observed.Claim, backuprun.Outcome{Decision: observed.LimitWait(decision), Err: err})
 }
 
-// recordUID sets AnnotationOriginalUID on a new Backup.
-func (r *Reconciler) recordUID(ctx context.Context, backup *v1alpha1.Backup) error {
-	if backup.Annotations[v1alpha1.AnnotationOriginalUID] != "" {
+// recordAndObserve observes a Backup from the cache, and sets its annotations. The title tells the
+// Backups of a private world from those of an earlier world with the same ordinal.
+func (r *Reconciler) recordAndObserve(ctx context.Context, backup *v1alpha1.Backup) (*observation, error) {
+	if err := r.annotateOnce(ctx, backup, v1alpha1.AnnotationOriginalUID, string(backup.UID)); err != nil {
+		return nil, err
+	}
+	observed, err := r.observe(ctx, r.Client, backup)
+	if err != nil || observed.claim == nil || claims.TitleOf(observed.claim) == "" || backup.Annotations[v1alpha1.AnnotationWorldTitle] != "" {
+		return observed, err
+	}
+	if err := r.annotateOnce(ctx, backup, v1alpha1.AnnotationWorldTitle, claims.TitleOf(observed.claim)); err != nil {
+		return nil, err
+	}
+	return r.observe(ctx, r.Client, backup)
+}
+
+// annotateOnce sets an annotation that a Backup does not have yet.
+func (r *Reconciler) annotateOnce(ctx context.Context, backup *v1alpha1.Backup, key, value string) error {
+	if backup.Annotations[key] != "" {
 		return nil
 	}
 	patch := client.MergeFromWithOptions(backup.DeepCopy(), client.MergeFromWithOptimisticLock{})
-	metav1.SetMetaDataAnnotation(&backup.ObjectMeta, v1alpha1.AnnotationOriginalUID, string(backup.UID))
-	return kube.Wrap(r.Client.Patch(ctx, backup, patch, backuprun.OfBackup(backup).FieldOwner()), "record the UID")
+	metav1.SetMetaDataAnnotation(&backup.ObjectMeta, key, value)
+	return kube.Wrap(r.Client.Patch(ctx, backup, patch, backuprun.OfBackup(backup).FieldOwner()), "set the annotation %s", key)
 }
 
 // start creates the pod. Without a server, no agent can make the files hold still, so no other pod

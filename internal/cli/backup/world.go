@@ -27,25 +27,33 @@ type History struct {
 	Backups, Drills, Restores []Summary
 }
 
-// HistoryOf returns the runs of a world. A Restore of a snapshot counts while a Backup of the world names it.
+// HistoryOf returns the runs of a world. A Restore of a snapshot counts while a Backup of the world
+// names it. The runs of another private world that had the same ordinal are left out.
 func HistoryOf(world cluster.World, backups []v1alpha1.Backup, restores []v1alpha1.Restore, hints cluster.Hints) History {
 	var history History
-	snapshots := map[string]bool{}
+	// isOwn says for each snapshot of the ordinal whether it is of this world.
+	isOwn := map[string]bool{}
 	for i := range backups {
-		if backup := &backups[i]; backup.Spec.GroupRef.Name == world.Group.Name && ptr.Equal(backup.Spec.Ordinal, &world.Ordinal) {
+		backup := &backups[i]
+		if backup.Spec.GroupRef.Name != world.Group.Name || !ptr.Equal(backup.Spec.Ordinal, &world.Ordinal) {
+			continue
+		}
+		own := fitsTitle(world, backup.Annotations[v1alpha1.AnnotationWorldTitle])
+		if backup.Status.SnapshotID != "" {
+			isOwn[shortID(backup.Status.SnapshotID)] = own
+		}
+		if own {
 			history.Backups = append(history.Backups, summarizeBackup(backup))
-			snapshots[shortID(backup.Status.SnapshotID)] = backup.Status.SnapshotID != ""
 		}
 	}
 	for i := range restores {
-		spec := &restores[i].Spec
-		switch {
-		case spec.GroupRef.Name != world.Group.Name || (!ptr.Equal(spec.Source.Ordinal, &world.Ordinal) && !snapshots[shortID(spec.Source.SnapshotID)]):
-		case ptr.Deref(spec.Drill, false):
-			history.Drills = append(history.Drills, summarizeRestore(&restores[i]))
+		switch restore := &restores[i]; {
+		case !isRestoreOf(world, restore, isOwn):
+		case ptr.Deref(restore.Spec.Drill, false):
+			history.Drills = append(history.Drills, summarizeRestore(restore))
 		default:
-			summary := summarizeRestore(&restores[i])
-			summary.NextStep = nextStepOf(&restores[i], world, hints)
+			summary := summarizeRestore(restore)
+			summary.NextStep = nextStepOf(restore, world, hints)
 			history.Restores = append(history.Restores, summary)
 		}
 	}
@@ -53,6 +61,22 @@ func HistoryOf(world cluster.World, backups []v1alpha1.Backup, restores []v1alph
 		slices.SortFunc(runs, func(a, b Summary) int { return cmp.Or(b.Time.Compare(a.Time), cmp.Compare(a.Name, b.Name)) })
 	}
 	return history
+}
+
+// fitsTitle is true for a run without a title, because a world may have become private later.
+func fitsTitle(world cluster.World, title string) bool {
+	return title == "" || title == world.Status().Title
+}
+
+func isRestoreOf(world cluster.World, restore *v1alpha1.Restore, isOwn map[string]bool) bool {
+	source := &restore.Spec.Source
+	if restore.Spec.GroupRef.Name != world.Group.Name || !fitsTitle(world, source.Title) {
+		return false
+	}
+	if own, known := isOwn[shortID(cmp.Or(restore.Status.SnapshotID, source.SnapshotID))]; known {
+		return own
+	}
+	return ptr.Equal(source.Ordinal, &world.Ordinal)
 }
 
 func summarizeBackup(backup *v1alpha1.Backup) Summary {
