@@ -86,7 +86,7 @@ func (n *networkRules) newResponse(subject ruleSubject) *agentv1alpha1.CloudAnsw
 	response := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
 	for i := range n.others {
 		rule := &n.others[i]
-		if !subject.overlaps(rule) && !slices.ContainsFunc(subjects, func(s ruleSubject) bool { return s.matches(rule) }) {
+		if !joinrules.Overlaps(rule, subject.kind, subject.entry) && !slices.ContainsFunc(subjects, func(s ruleSubject) bool { return s.matches(rule) }) {
 			continue
 		}
 		if entries := joinrules.Entries(&rule.Spec); joinrules.FromCommand(rule) && len(entries) > 0 {

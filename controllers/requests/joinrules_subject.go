@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -55,18 +54,6 @@ func (s ruleSubject) matches(rule *v1alpha1.JoinRule) bool {
 	return joinrules.IsAbout(rule, s.kind, s.entry, s.group)
 }
 
-// overlaps reports whether a rule bans some of the subject's addresses.
-func (s ruleSubject) overlaps(rule *v1alpha1.JoinRule) bool {
-	if s.kind != v1alpha1.JoinRuleBanAddress || rule.Spec.Type != s.kind {
-		return false
-	}
-	own, _ := iprange.Parse(s.entry)
-	return slices.ContainsFunc(rule.Spec.Addresses, func(text string) bool {
-		other, err := iprange.Parse(text)
-		return err == nil && other.Overlaps(own)
-	})
-}
-
 // label returns the value of joinrules.LabelSubject.
 func (s ruleSubject) label() string {
 	return joinrules.SubjectDigest(s.kind, s.entry, s.group)
@@ -80,11 +67,7 @@ func (s ruleSubject) ruleName(sender staffRequest) string {
 
 // undoCommand returns the command that deletes the subject's rules.
 func (s ruleSubject) undoCommand() string {
-	command := map[v1alpha1.JoinRuleType]string{
-		v1alpha1.JoinRuleBan: "unban", v1alpha1.JoinRuleAllow: "allowlist remove", v1alpha1.JoinRuleAllowlistOnly: "allowlist off",
-		v1alpha1.JoinRuleMaintenance: "maintenance off", v1alpha1.JoinRuleQueue: "queue off", v1alpha1.JoinRuleBanAddress: "unban-ip",
-	}[s.kind]
-	return strings.TrimSpace("/cloud " + command + " " + s.entry + s.group)
+	return strings.TrimSpace("/cloud " + joinrules.UndoWords(s.kind) + " " + s.entry + s.group)
 }
 
 // String describes the subject in events and logs. It leaves out an address, which is personal data.

@@ -57,7 +57,11 @@ func NewCommand() *cobra.Command {
 	}
 	root.SuggestionsMinimumDistance = 2
 	connection.AddFlags(root)
+	addCommands(root, connection)
+	return root
+}
 
+func addCommands(root *cobra.Command, connection *cluster.Connection) {
 	addGroup(root, "Set up:",
 		scaffold.NewCommand(),
 		playerlists.NewCommand(connection),
@@ -94,6 +98,9 @@ func NewCommand() *cobra.Command {
 		players.NewSendCommand(connection),
 		playerlists.NewBanCommand(connection),
 		playerlists.NewUnbanCommand(connection),
+		playerlists.NewBanAddressCommand(connection),
+		playerlists.NewUnbanAddressCommand(connection),
+		playerlists.NewAllowlistCommand(connection),
 		playerlists.NewMaintenanceCommand(connection),
 		console.NewExecCommand(connection),
 		console.NewCommand(connection),
@@ -104,7 +111,6 @@ func NewCommand() *cobra.Command {
 		report.NewCommand(connection),
 		version.NewCommand(connection),
 	)
-	return root
 }
 
 // addGroup adds commands that the help lists under one title.

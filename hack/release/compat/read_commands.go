@@ -16,7 +16,7 @@ var subcommands = map[string][]string{
 	"agent": {"install", "template", "prepare", "run", "serve", "rcon"},
 	"kubectl-spawnery": {
 		"init", "import", "simulate", "status", "why", "orphans", "boost", "pin", "unboost", "retire", "unretire", "drain", "restart",
-		"ui", "ban", "unban", "maintenance",
+		"ui", "ban", "unban", "ban-ip", "unban-ip", "allowlist", "maintenance",
 		"players", "send", "exec", "console", "logs", "backup", "backups", "drill", "restore", "doctor", "report", "uninstall", "version",
 	},
 }

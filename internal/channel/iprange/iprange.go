@@ -38,14 +38,17 @@ func Parse(text string) (netip.Prefix, error) {
 	if prefix.Addr().Is4In6() {
 		prefix = netip.PrefixFrom(prefix.Addr().Unmap(), max(prefix.Bits()-mappedBits, 0))
 	}
-	if WiderThan(prefix, minBits4, minBits6) {
+	if widerThan(prefix, minBits4, minBits6) {
 		return netip.Prefix{}, ErrTooWide
 	}
 	return prefix.Masked(), nil
 }
 
-// WiderThan reports whether a range has fewer bits than the number for its family.
-func WiderThan(prefix netip.Prefix, bits4, bits6 int) bool {
+// NeedsManifest reports whether a range is too wide for a command: wider than /16, or /32 for IPv6.
+func NeedsManifest(prefix netip.Prefix) bool { return widerThan(prefix, 16, 32) }
+
+// widerThan reports whether a range has fewer bits than the number for its family.
+func widerThan(prefix netip.Prefix, bits4, bits6 int) bool {
 	if prefix.Addr().Is4() {
 		return prefix.Bits() < bits4
 	}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package playerlists has the commands that write JoinRules: ban, unban, maintenance, and import, which
-// reads the bans and the whitelist of a Minecraft server.
+// Package playerlists has the commands that write JoinRules: those for bans, the allowlist and maintenance,
+// and import, which reads the bans and the whitelist of a Minecraft server.
 package playerlists
 
 import (
@@ -180,7 +180,7 @@ func (o *options) apply(cmd *cobra.Command, c *cluster.Client, lists *converter)
 		text += "Skipped " + english.Plural(covered, "entry", "") + " that another rule covers for at least as long.\n"
 	}
 	if hasKind(lists.rules, v1alpha1.JoinRuleAllow) && !hasKind(existing, v1alpha1.JoinRuleAllowlistOnly) {
-		text += "The allowlist is off, so everybody can join. Run /cloud allowlist on in the game, or apply a JoinRule of the type AllowlistOnly.\n"
+		text += "The allowlist is off, so any player can join. To switch it on: " + cluster.Hint(cmd, "allowlist", "on") + "\n"
 	}
 	_, err = io.WriteString(cmd.OutOrStdout(), text+"To check that the proxies enforce the rules: "+cluster.Hint(cmd, "status")+"\n")
 	return err

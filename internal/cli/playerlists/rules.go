@@ -24,13 +24,14 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// ruleChange adds or removes the rule about a player, a group or a network, as /cloud does.
+// ruleChange adds or removes the rule about a player, an address, a group or a network, as /cloud does.
 type ruleChange struct {
 	options
 	duration, reason, uuid string
 
-	kind          v1alpha1.JoinRuleType
-	player, group string
+	kind v1alpha1.JoinRuleType
+	// entry is a name, a UUID, or an address or range in its standard form.
+	entry, group string
 
 	cmd *cobra.Command
 	api *cluster.Client
@@ -73,8 +74,8 @@ func NewMaintenanceCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "maintenance on|off [GROUP] [--for DURATION] [--reason TEXT]",
 		Short: "Close the network or a group for maintenance, or open it again",
 		Long: "Creates or deletes a JoinRule of the type Maintenance. Players without the bypass permission\n" +
-			"are disconnected after a warning, or with GROUP moved to a fallback group. A rule from a\n" +
-			"manifest is kept. The command then names it, and fails.",
+			"are disconnected after a warning, or with GROUP moved to a fallback group. GROUP can also\n" +
+			"be an ExternalServer. A rule from a manifest is kept. The command then names it, and fails.",
 		Example: "  kubectl spawnery maintenance on survival --for 2h --reason 'We are upgrading the world.'\n" +
 			"  kubectl spawnery maintenance off survival",
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -83,7 +84,7 @@ func NewMaintenanceCommand(connection *cluster.Connection) *cobra.Command {
 			}
 			return cluster.Arguments("on or off", "GROUP")(cmd, args)
 		},
-		ValidArgsFunction: connection.CompleteNames(1, cluster.ServerGroup),
+		ValidArgsFunction: connection.CompleteNames(1, cluster.ServerGroup, cluster.ExternalServer),
 	}))
 }
 
@@ -102,11 +103,18 @@ func (r *ruleChange) addTerms(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-func (r *ruleChange) ban(ctx context.Context, args []string) error {
-	if r.player = args[0]; !joinrules.IsPlayer(r.player) {
-		return fmt.Errorf("PLAYER is %q; %w", r.player, joinrules.ErrNotPlayer)
+func (r *ruleChange) setPlayer(player string) error {
+	if r.entry = player; !joinrules.IsPlayer(player) {
+		return fmt.Errorf("PLAYER is %q; %w", player, joinrules.ErrNotPlayer)
 	}
-	players := []string{r.player}
+	return nil
+}
+
+func (r *ruleChange) ban(ctx context.Context, args []string) error {
+	if err := r.setPlayer(args[0]); err != nil {
+		return err
+	}
+	players := []string{r.entry}
 	if r.uuid != "" {
 		id, err := uuid.Parse(r.uuid)
 		if err != nil {
@@ -114,15 +122,15 @@ func (r *ruleChange) ban(ctx context.Context, args []string) error {
 		}
 		players = joinrules.AppendNew(players, id.String())
 	}
-	if _, err := iprange.Parse(r.player); err == nil {
-		r.cmd.PrintErrln("Warning: this bans a player of that name, and no address. A JoinRule of the type BanAddress bans an address.")
+	if _, err := iprange.Parse(r.entry); err == nil {
+		r.cmd.PrintErrln("Warning: this bans a player of that name, and no address. The command ban-ip bans an address.")
 	}
 	return r.add(ctx, players)
 }
 
 func (r *ruleChange) unban(ctx context.Context, args []string) error {
-	if r.player = args[0]; !joinrules.IsPlayer(r.player) {
-		return fmt.Errorf("PLAYER is %q; %w", r.player, joinrules.ErrNotPlayer)
+	if err := r.setPlayer(args[0]); err != nil {
+		return err
 	}
 	return r.remove(ctx)
 }
@@ -131,38 +139,42 @@ func (r *ruleChange) maintain(ctx context.Context, args []string) error {
 	r.group = strings.Join(args[1:], "")
 	switch {
 	case args[0] == "off" && r.duration+r.reason == "":
-		// A rule can outlive its group, so the group is not read.
+		// A rule can outlive its group, so the group is not read. The argument may start with a kind.
+		r.group = r.group[strings.LastIndex(r.group, "/")+1:]
 		return r.remove(ctx)
 	case args[0] != "on":
 		return fmt.Errorf("the first argument is %q; use on, or use off without --for and --reason", args[0])
 	case r.group != "":
-		group, err := r.api.Find(ctx, r.group, cluster.ServerGroup)
+		group, err := r.api.Find(ctx, r.group, cluster.ServerGroup, cluster.ExternalServer)
 		if err != nil {
 			return err
 		}
-		r.group, r.network = group.GetName(), cmp.Or(r.network, group.(*v1alpha1.ServerGroup).Spec.NetworkRef.Name)
+		r.group, r.network = group.GetName(), cmp.Or(r.network, networkOf(group))
 	}
 	return r.add(ctx, nil)
 }
 
-func (r *ruleChange) subject() string {
-	if r.kind == v1alpha1.JoinRuleBan {
-		return "ban of " + r.player
+func networkOf(group client.Object) string {
+	if external, ok := group.(*v1alpha1.ExternalServer); ok {
+		return external.Spec.NetworkRef.Name
 	}
-	return "maintenance of " + cmp.Or(r.group, "network "+r.network)
+	return group.(*v1alpha1.ServerGroup).Spec.NetworkRef.Name
+}
+
+func (r *ruleChange) subject() string {
+	return map[v1alpha1.JoinRuleType]string{
+		v1alpha1.JoinRuleBan: "ban of " + r.entry, v1alpha1.JoinRuleBanAddress: "ban of " + r.entry,
+		v1alpha1.JoinRuleAllow: "allowlist entry of " + r.entry, v1alpha1.JoinRuleAllowlistOnly: "allowlist of network " + r.network,
+		v1alpha1.JoinRuleMaintenance: "maintenance of " + cmp.Or(r.group, "network "+r.network),
+	}[r.kind]
 }
 
 func (r *ruleChange) undo() string {
-	args := []string{"maintenance", "off", r.group}
-	switch {
-	case strings.HasPrefix(r.player, "-"):
-		args = []string{"unban", "--", r.player}
-	case r.player != "":
-		args = []string{"unban", r.player}
-	case r.group == "":
-		args = args[:2]
+	args := strings.Fields(joinrules.UndoWords(r.kind))
+	if strings.HasPrefix(r.entry, "-") {
+		args = append(args, "--")
 	}
-	return cluster.HintsOf(r.cmd.Flags()).Line(args)
+	return cluster.HintsOf(r.cmd.Flags()).Line(append(args, strings.Fields(r.entry+r.group)...))
 }
 
 func (r *ruleChange) say(format string, args ...any) {
@@ -177,7 +189,7 @@ func (r *ruleChange) read(ctx context.Context) error {
 	}
 	rules, err := listInEffect(ctx, r.api, r.network, time.Now())
 	for i := range rules {
-		if joinrules.IsAbout(&rules[i], r.kind, r.player, r.group) && joinrules.FromCommand(&rules[i]) {
+		if joinrules.IsAbout(&rules[i], r.kind, r.entry, r.group) && joinrules.FromCommand(&rules[i]) {
 			r.own = append(r.own, rules[i])
 		} else {
 			r.others = append(r.others, rules[i])
@@ -197,6 +209,9 @@ func (r *ruleChange) add(ctx context.Context, players []string) error {
 	}
 	if err := r.read(ctx); err != nil {
 		return err
+	}
+	if r.kind == v1alpha1.JoinRuleAllowlistOnly && !hasKind(r.others, v1alpha1.JoinRuleAllow) {
+		return fmt.Errorf("the allowlist is empty, so no player could join; first run: %s", cluster.Hint(r.cmd, "allowlist", "add", "PLAYER"))
 	}
 	rule := r.build(players, length)
 	if longer := joinrules.Longer(r.own, rule); longer != nil {
@@ -220,7 +235,7 @@ func (r *ruleChange) build(players []string, length time.Duration) *v1alpha1.Joi
 	rule := &v1alpha1.JoinRule{Spec: joinrules.NewSpec(r.network, r.kind, players)}
 	// The name leaves out the player, because logs and bug reports contain the names of objects.
 	rule.Namespace, rule.Name = r.api.Namespace, strings.ToLower(string(r.kind))+"-"+podspec.ShortDigest(uuid.NewString())
-	rule.Labels = joinrules.Labels(r.network, joinrules.SubjectDigest(r.kind, r.player, r.group))
+	rule.Labels = joinrules.Labels(r.network, joinrules.SubjectDigest(r.kind, r.entry, r.group))
 	rule.Spec.GroupRef.Name, rule.Spec.Reason = r.group, r.reason
 	if length > 0 {
 		rule.Spec.ExpiresAt = new(metav1.NewTime(time.Now().Add(length)))
@@ -253,7 +268,7 @@ func (r *ruleChange) remove(ctx context.Context) error {
 	if err := r.deleteOwn(ctx); err != nil {
 		return err
 	}
-	entries := []string{r.player}
+	entries := []string{r.entry}
 	for i := range r.own {
 		r.say("Deleted JoinRule %s.", r.own[i].Name)
 		entries = joinrules.AppendNew(entries, joinrules.Entries(&r.own[i].Spec)...)
@@ -261,7 +276,7 @@ func (r *ruleChange) remove(ctx context.Context) error {
 	var kept []string
 	for i := range r.others {
 		for _, entry := range entries {
-			if joinrules.IsAbout(&r.others[i], r.kind, entry, r.group) {
+			if joinrules.IsAbout(&r.others[i], r.kind, entry, r.group) || joinrules.Overlaps(&r.others[i], r.kind, entry) {
 				kept = joinrules.AppendNew(kept, r.others[i].Name)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/gitops"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -44,6 +45,18 @@ func FromCommand(rule *v1alpha1.JoinRule) bool {
 // IsAbout reports whether a rule has the kind and the group, and lists the entry unless that is empty.
 func IsAbout(rule *v1alpha1.JoinRule, kind v1alpha1.JoinRuleType, entry, group string) bool {
 	return Kind(&rule.Spec) == kind && rule.Spec.GroupRef.Name == group && (entry == "" || lists(Entries(&rule.Spec), entry))
+}
+
+// Overlaps reports whether the kind is BanAddress, and a rule bans some of the entry's addresses.
+func Overlaps(rule *v1alpha1.JoinRule, kind v1alpha1.JoinRuleType, entry string) bool {
+	if kind != v1alpha1.JoinRuleBanAddress || rule.Spec.Type != kind {
+		return false
+	}
+	own, _ := iprange.Parse(entry)
+	return slices.ContainsFunc(rule.Spec.Addresses, func(text string) bool {
+		other, err := iprange.Parse(text)
+		return err == nil && other.Overlaps(own)
+	})
 }
 
 // AppendNew appends the players that are not listed yet, in any letter case.
@@ -81,4 +94,12 @@ func CheckLimit(others []v1alpha1.JoinRule, rule *v1alpha1.JoinRule) error {
 		return fmt.Errorf("the rules of network %s have reached the limit of %s; remove some bans or allowlist entries first", rule.Spec.NetworkRef.Name, Limit)
 	}
 	return nil
+}
+
+// UndoWords returns the start of the command that deletes a rule of a kind.
+func UndoWords(kind v1alpha1.JoinRuleType) string {
+	return map[v1alpha1.JoinRuleType]string{
+		v1alpha1.JoinRuleBan: "unban", v1alpha1.JoinRuleAllow: "allowlist remove", v1alpha1.JoinRuleAllowlistOnly: "allowlist off",
+		v1alpha1.JoinRuleMaintenance: "maintenance off", v1alpha1.JoinRuleQueue: "queue off", v1alpha1.JoinRuleBanAddress: "unban-ip",
+	}[kind]
 }

@@ -19,8 +19,6 @@ const (
 	usageBanIP   = "/cloud ban-ip <address, range or online player> [duration, such as 90m, 7d or forever] [reason]"
 	usageUnbanIP = "/cloud unban-ip <address or range>"
 
-	// A range from the game has at least these prefix lengths. A manifest can ban a wider one.
-	minBits4, minBits6 = 16, 32
 	// householdBits is the range that is banned for a player with IPv6, whose address changes within it.
 	householdBits = 64
 )
@@ -65,7 +63,7 @@ func (c *ruleCommands) banRange(caller Caller, change *agentv1alpha1.RuleChange,
 	change.Address = iprange.Format(prefix)
 	shown := protocol.Plain(change.GetAddress())
 	switch {
-	case iprange.WiderThan(prefix, minBits4, minBits6):
+	case iprange.NeedsManifest(prefix):
 		return refuse(messages.CommandBanIPWide, shown)
 	case iprange.IsInternal(prefix) || forwardsPlayers(c.store.Settings(), prefix):
 		return refuse(messages.CommandBanIPShared, shown)

@@ -14,7 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 )
 
-var _ = Describe("ban, unban and maintenance", func() {
+var _ = Describe("the commands for JoinRules", func() {
 	const id = "00000000-0000-0000-0000-000000000001"
 	var n actionNetwork
 	BeforeEach(func(ctx SpecContext) {
@@ -53,6 +53,24 @@ var _ = Describe("ban, unban and maintenance", func() {
 		Expect(n.as(ctx, "admin", "maintenance", "on")).To(ContainSubstring("The maintenance of network production lasts"))
 		Expect(n.as(ctx, "admin", "maintenance", "off")).To(ContainSubstring("has ended"))
 		Expect(rules(ctx)).To(ConsistOf(HaveField("Spec.GroupRef.Name", "survival")))
+		Expect(n.as(ctx, "admin", "maintenance", "off", "servergroup/survival")).To(ContainSubstring("has ended"))
+	})
+
+	It("bans a range in its standard form, and names the rule that still covers an address", func(ctx SpecContext) {
+		Expect(n.as(ctx, "admin", "ban-ip", "203.0.113.7/24")).To(ContainSubstring("To undo: kubectl spawnery unban-ip 203.0.113.0/24"))
+		Expect(rules(ctx)).To(ConsistOf(HaveField("Spec.Addresses", ConsistOf("203.0.113.0/24"))))
+		Expect(n.refusal(ctx, "admin", "unban-ip", "203.0.113.7")).To(ContainSubstring("goes on because of JoinRule banaddress-"))
+		Expect(n.as(ctx, "admin", "unban-ip", "203.0.113.9/24")).To(ContainSubstring("has ended"))
+		Expect(rules(ctx)).To(BeEmpty())
+	})
+
+	It("edits and switches the allowlist", func(ctx SpecContext) {
+		Expect(n.as(ctx, "admin", "allowlist", "add", "max-m")).To(ContainSubstring("To undo: kubectl spawnery allowlist remove max-m"))
+		Expect(n.as(ctx, "admin", "allowlist", "on")).To(ContainSubstring("To undo: kubectl spawnery allowlist off"))
+		Expect(rules(ctx)).To(ConsistOf(HaveField("Spec.Type", v1alpha1.JoinRuleAllowName), HaveField("Spec.Type", v1alpha1.JoinRuleAllowlistOnly)))
+		Expect(n.as(ctx, "admin", "allowlist", "off")).To(ContainSubstring("has ended"))
+		Expect(n.as(ctx, "admin", "allowlist", "remove", "MAX-M")).To(ContainSubstring("has ended"))
+		Expect(rules(ctx)).To(BeEmpty())
 	})
 
 	It("explains a refusal, and creates nothing", func(ctx SpecContext) {
@@ -63,10 +81,17 @@ var _ = Describe("ban, unban and maintenance", func() {
 			"ban Eve --uuid=7":                             `--uuid is "7"`,
 			"ban Eve --network=staging":                    "set --network to a Network",
 			"ban Eve --reason=" + strings.Repeat("x", 257): "at most 256 characters",
+			"ban-ip Eve":                                   "is not an address",
+			"ban-ip 203.0.0.0/12":                          "wider than /16",
+			"ban-ip 10.0.0.1":                              "is not public",
+			"allowlist on":                                 "the allowlist is empty",
+			"allowlist add":                                "PLAYER is missing",
+			"allowlist show":                               "use on, off, add or remove",
+			"allowlist off --for=1h":                       "only for on and add",
 			"maintenance":                                  "on or off is missing",
 			"maintenance hub":                              "use on, or use off",
 			"maintenance off --for=1h":                     "without --for",
-			"maintenance on lobby":                         `no ServerGroup named "lobby"`,
+			"maintenance on lobby":                         `no ServerGroup or ExternalServer named "lobby"`,
 		} {
 			Expect(n.refusal(ctx, "admin", strings.Fields(line)...)).To(ContainSubstring(want))
 		}

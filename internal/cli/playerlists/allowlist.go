@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package playerlists
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+)
+
+// NewAllowlistCommand returns the allowlist command.
+func NewAllowlistCommand(connection *cluster.Connection) *cobra.Command {
+	r := &ruleChange{}
+	return r.addTerms(r.bind(connection, r.changeAllowlist, &cobra.Command{
+		Use:   "allowlist on|off|add PLAYER|remove PLAYER [--for DURATION] [--reason TEXT]",
+		Short: "Switch the allowlist, or add or remove a player",
+		Long: "Creates or deletes a JoinRule of the type AllowlistOnly or Allow. While the allowlist is on,\n" +
+			"other players are disconnected after a warning. An empty allowlist cannot be switched on. A rule\n" +
+			"from a manifest is kept. The command then names it, and fails.",
+		Example: "  kubectl spawnery allowlist add Ada\n  kubectl spawnery allowlist on --reason 'The beta is closed.'",
+		Args: func(cmd *cobra.Command, args []string) error {
+			const first = "on, off, add or remove"
+			if len(args) > 0 && (args[0] == "add" || args[0] == "remove") {
+				return cluster.Arguments(first, "PLAYER")(cmd, args)
+			}
+			return cluster.Arguments(first)(cmd, args)
+		},
+	}))
+}
+
+func (r *ruleChange) changeAllowlist(ctx context.Context, args []string) error {
+	r.kind = v1alpha1.JoinRuleAllowlistOnly
+	if len(args) > 1 {
+		r.kind = v1alpha1.JoinRuleAllow
+		if err := r.setPlayer(args[1]); err != nil {
+			return err
+		}
+	}
+	switch args[0] {
+	case "on", "add":
+		return r.add(ctx, args[1:])
+	case "off", "remove":
+		if r.duration+r.reason != "" {
+			return errors.New("--for and --reason are only for on and add; leave them out")
+		}
+		return r.remove(ctx)
+	}
+	return fmt.Errorf("the first argument is %q; use on, off, add or remove", args[0])
+}
