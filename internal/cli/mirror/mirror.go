@@ -46,8 +46,8 @@ type Mirror struct {
 	stores  map[string]cache.Store
 
 	mu sync.Mutex
-	// watched holds the kinds whose watch has started at least once.
-	watched map[string]bool
+	// listed holds the kinds whose store has been filled, and watched those whose watch has started, at least once.
+	listed, watched map[string]bool
 	// failures and omitted hold the last error of each kind that has no watch now.
 	failures, omitted map[string]error
 }
@@ -56,13 +56,13 @@ type Mirror struct {
 func Start(ctx context.Context, api client.WithWatch, kinds Kinds) *Mirror {
 	m := &Mirror{
 		kinds: kinds, changed: make(chan struct{}, 1), stores: map[string]cache.Store{},
-		watched: map[string]bool{}, failures: map[string]error{}, omitted: map[string]error{},
+		listed: map[string]bool{}, watched: map[string]bool{}, failures: map[string]error{}, omitted: map[string]error{},
 	}
 	for kind := range kinds.Lists {
 		m.stores[kind] = cache.NewStore(cache.MetaNamespaceKeyFunc, cache.WithTransformer(dropManagedFields))
 	}
 	for kind, store := range m.stores {
-		reflector := cache.NewReflectorWithOptions(m.source(api, kind), nil, notifyingStore{store, m.notify}, cache.ReflectorOptions{Backoff: new(backoff)})
+		reflector := cache.NewReflectorWithOptions(m.source(api, kind), nil, notifyingStore{store, m, kind}, cache.ReflectorOptions{Backoff: new(backoff)})
 		go reflector.RunWithContext(ctx)
 	}
 	return m
@@ -79,7 +79,9 @@ func (m *Mirror) source(api client.WithWatch, kind string) listThenWatch {
 				}
 			}
 			list := newList()
-			err := api.List(ctx, list, &client.ListOptions{Namespace: m.kinds.Namespace, Raw: &options})
+			// While its cache of a kind starts, the API server answers only a list with a limit, and makes
+			// others wait a second (k8s.io/apiserver v0.37.2, pkg/storage/cacher/delegator.go).
+			err := api.List(ctx, list, &client.ListOptions{Namespace: m.kinds.Namespace, Limit: options.Limit, Continue: options.Continue, Raw: &options})
 			if err != nil {
 				m.record(kind, err)
 			}
@@ -120,7 +122,7 @@ func (m *Mirror) record(kind string, err error) {
 		delete(m.omitted, kind)
 		return
 	}
-	m.watched[kind], m.omitted[kind] = true, err
+	m.listed[kind], m.watched[kind], m.omitted[kind] = true, true, err
 	delete(m.failures, kind)
 }
 
@@ -133,6 +135,13 @@ func (m *Mirror) State() (bool, error) {
 		return started, nil
 	}
 	return started, m.failures[slices.Min(slices.Collect(maps.Keys(m.failures)))]
+}
+
+// Listed reports whether Fill is complete. That can be a second before the last watch starts.
+func (m *Mirror) Listed() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return len(m.listed) == len(m.stores)
 }
 
 // Omitted returns the error because of which a kind is left out, or nil.
@@ -163,23 +172,35 @@ type listThenWatch struct{ *cache.ListWatch }
 
 func (listThenWatch) IsWatchListSemanticsUnSupported() bool { return true }
 
-// notifyingStore calls notify after each change. Replace needs no call, because a watch starts after it.
+// notifyingStore reports each change to its Mirror.
 type notifyingStore struct {
 	cache.Store
-	notify func()
+	mirror *Mirror
+	kind   string
+}
+
+func (s notifyingStore) Replace(objects []any, resourceVersion string) error {
+	if err := s.Store.Replace(objects, resourceVersion); err != nil {
+		return err
+	}
+	defer s.mirror.notify()
+	s.mirror.mu.Lock()
+	defer s.mirror.mu.Unlock()
+	s.mirror.listed[s.kind] = true
+	return nil
 }
 
 func (s notifyingStore) Add(object any) error {
-	defer s.notify()
+	defer s.mirror.notify()
 	return s.Store.Add(object)
 }
 
 func (s notifyingStore) Update(object any) error {
-	defer s.notify()
+	defer s.mirror.notify()
 	return s.Store.Update(object)
 }
 
 func (s notifyingStore) Delete(object any) error {
-	defer s.notify()
+	defer s.mirror.notify()
 	return s.Store.Delete(object)
 }
