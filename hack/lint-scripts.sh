@@ -3,7 +3,7 @@
 #
 # Checks shell with ShellCheck, JavaScript with ESLint and Java with Checkstyle.
 # It takes every such file of the project that hack/unchecked-scripts.txt does
-# not list. Java's own builds add -Xlint:all -Werror.
+# not list, except copies of libraries. Java's own builds add -Xlint:all -Werror.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$(realpath -m "${BIN:-bin}")
@@ -21,7 +21,7 @@ check() {
 	shift 2
 	while IFS= read -r file; do
 		if [[ -f $file ]]; then files+=("$file"); fi
-	done < <(git ls-files -co --exclude-standard | grep -E "$pattern" | grep -vxFf hack/unchecked-scripts.txt)
+	done < <(git ls-files -co --exclude-standard -- ':!*/third_party/*' | grep -E "$pattern" | grep -vxFf hack/unchecked-scripts.txt)
 	echo "$name: ${#files[@]} files"
 	"$@" "${files[@]}" || failed=1
 }

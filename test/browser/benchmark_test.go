@@ -58,7 +58,7 @@ func BenchmarkConsole(b *testing.B) {
 	for count := 0; b.Loop(); count++ {
 		start = time.Now()
 		n.setStatus("Server", "group0-s000", fmt.Sprint("players: ", count%50))
-		p.waitFor("document.querySelector('[data-key=group0-s000] .bar b').textContent === '%d'", count%50)
+		p.waitFor("document.querySelector('#tile-group0-s000 .bar b').textContent === '%d'", count%50)
 		slowest = max(slowest, time.Since(start))
 	}
 

@@ -257,6 +257,16 @@ func (p *tab) key(name string) {
 	p.call("Input.dispatchKeyEvent", params{"type": "keyUp", "key": name, "windowsVirtualKeyCode": code}, nil)
 }
 
+// readChart points at a time of the chart until its tip shows a text. The time is an expression of the
+// chart's data. It is computed again each time, because the chart moves on.
+func (p *tab) readChart(at, text string) {
+	p.t.Helper()
+	p.waitFor(`((chart, plot, box = plot.getBoundingClientRect()) => {
+		plot.dispatchEvent(new MouseEvent('mousemove', {clientX: box.x + box.width * (%s - chart.from) / (chart.to - chart.from), clientY: box.y + 9}))
+		return document.querySelector('.tip:not([hidden])').innerText.includes(%q)
+	})(JSON.parse(document.querySelector('#chart').dataset.chart), document.querySelector('#plot .u-over'))`, at, text)
+}
+
 // confirm confirms the open dialog, waits for a text in it, and closes it.
 func (p *tab) confirm(label, text string) {
 	p.t.Helper()

@@ -39,6 +39,8 @@ func TestConsole(t *testing.T) {
 		{"a boost by keyboard creates the ScaleBoost, and the page follows", boostByKeyboard},
 		{"an action counts its players and asks first", actionsAsk},
 		{"the actions change worlds, players and rules", actionsWork},
+		{"the allowlist and the bans of addresses can be edited", rulesCanBeEdited},
+		{"an update keeps the focus, typed text and open details", updatesKeepState},
 		{"pages show labels, titles and the players of one server", showsDetails},
 		{"a viewer cannot act", viewerCannotAct},
 		{"markup is shown as text", markupStaysText},
@@ -89,7 +91,8 @@ func boostByKeyboard(s scene) {
 	s.addServer("hub-new1", "", ready(7, 50))
 	s.addEvent(hub, v1alpha1.EventServerCreated, "Created hub-new1.")
 	s.see("#members", "hub-new1")
-	s.waitFor("document.querySelector('#chart .band') && document.querySelector('#chart .mark').textContent.includes('hub-new1')")
+	s.readChart("chart.events[0].from", "Created hub-new1.")
+	s.readChart("chart.to - 1", "Players: 118, seats: 150, ready servers: 3\nBoost or pin: +2")
 	// The updates have kept the focus where the dialog returned it.
 	s.waitFor("document.activeElement.textContent === 'Boost hub'")
 	s.press("#plans", "End")
@@ -103,7 +106,7 @@ func actionsAsk(s scene) {
 	s.press("#heading", "Retire")
 	s.see("dialog[open]", "They stay until they leave.")
 	// The next dialog opens even if the last one has not reported its end yet.
-	s.eval("document.querySelector('dialog').close(), document.querySelector('#heading [data-key=Restart]').click()", nil)
+	s.eval("document.querySelector('dialog').close(), document.querySelector('#do-restart-server-hub-b8wn').click()", nil)
 	s.see("#preview", "They are moved to the fallback groups.")
 	s.see("#preview", "This affects 41 players.")
 	s.press("dialog", "Restart")
@@ -126,6 +129,8 @@ func actionsWork(s scene) {
 		{"group?name=hub", "#heading", "End maintenance", "End", "The maintenance of hub has ended.", ""},
 		{"", "main", "Maintenance", "Start", "The maintenance of network production lasts", "Under maintenance"},
 		{"", "main", "End maintenance", "End", "The maintenance of network production has ended.", ""},
+		{"external?name=creative", "#heading", "Maintenance", "Start", "The maintenance of creative lasts", "under maintenance"},
+		{"server?name=creative", "#heading", "End maintenance", "End", "The maintenance of creative has ended.", "External server"},
 		{"world?name=survival-1", "#heading", "Wake", "Wake", "Keeping survival-1 awake", ""},
 		{"world?name=survival-0", "#heading", "Back up", "Back up", "Created Backup", "survival-0-manual-"},
 		{"world?name=survival-0", "#heading", "Drill", "Drill", "Created drill", "survival-0-drill-"},
@@ -151,7 +156,7 @@ func actionsWork(s scene) {
 	}
 
 	s.open(c.url + "players")
-	s.see("#queues", "2 waiting")
+	s.see("#queues", "3 waiting")
 	s.fill("#search", "GRA")
 	s.see("#heading", "1 found")
 	s.press("#online", "Send Grace")
@@ -165,15 +170,55 @@ func actionsWork(s scene) {
 	})
 }
 
+func rulesCanBeEdited(s scene) {
+	s.populate()
+	s.open(s.startConsole("admin").url + "rules")
+	for _, step := range []struct{ scope, button, name, preview, confirm, output, after string }{
+		{"#bans", "Ban an address", "10.0.0.1", "an unknown number of players", "Ban", "is not public", ""},
+		{"#bans", "Ban an address", "203.0.113.7/24", "ban-ip 203.0.113.7/24", "Ban", "Done.", "203.0.113.0/24"},
+		{"#bans", "Unban 203.0.113.0/24", "", "unban-ip 203.0.113.0/24", "Unban", "has ended", ""},
+		{"#allowlist", "Add a player", "Ken", "allowlist add Ken", "Add", "Done.", "Ken"},
+		{"#allowlist", "Switch on", "", "This affects 176 players.", "Switch on", "Done.", "Only these players"},
+		{"#allowlist", "Remove Ken", "", "This affects 1 player.", "Remove", "has ended", ""},
+		{"#allowlist", "Switch off", "", "allowlist off", "Switch off", "has ended", "All players"},
+	} {
+		s.press(step.scope, step.button)
+		if step.name != "" {
+			s.fill("dialog[open] [name=name]", step.name)
+		}
+		s.see("dialog[open] #preview", step.preview)
+		s.confirm(step.confirm, step.output)
+		s.see(step.scope, step.after)
+	}
+}
+
+func updatesKeepState(s scene) {
+	s.populate()
+	c := s.startConsole("admin")
+	s.open(c.url + "group?name=hub")
+	s.eval("document.querySelector('#samples').open = true, document.querySelector('#tile-hub-m2kd a').focus()", nil)
+	s.addServer("hub-aaaa", "", ready(1, 50))
+	s.setStatus("ServerGroup", "hub", size(4, 119, 50))
+	s.see("#members", "hub-aaaa")
+	s.see("#samples", "119")
+	s.waitFor("document.activeElement.textContent === 'hub-m2kd' && document.querySelectorAll('#plot canvas').length === 2")
+
+	s.open(c.url + "server?name=hub-b8wn")
+	s.fill("[name=command]:enabled", "say hello")
+	s.setStatus("Server", "hub-b8wn", "players: 43")
+	s.see("#heading", "43 / 50")
+	s.waitFor("document.activeElement.value === 'say hello'")
+}
+
 func showsDetails(s scene) {
 	s.populate()
 	c := s.startConsole("admin")
 	s.open(c.url)
-	s.see("[data-key=bedwars-7hcv]", "map=castle")
-	s.see("[data-key=islands-0]", "title reef")
-	s.see("[data-key=islands-1]", "title lagoon")
-	s.see("[data-key='external/creative']", "outside the cluster")
-	s.waitFor("!document.querySelector('[data-key=islands-2]')")
+	s.see("#tile-bedwars-7hcv", "map=castle")
+	s.see("#tile-islands-0", "title reef")
+	s.see("#tile-islands-1", "title lagoon")
+	s.see("#external-creative", "outside the cluster")
+	s.waitFor("!document.querySelector('#tile-islands-2')")
 	for page, heading := range map[string]string{"world?name=islands-0": "title reef", "server?name=bedwars-d5rt": "map=desert", "world?name=islands-2": "Not found"} {
 		s.open(c.url + page)
 		s.see("#heading, #missing", heading)
@@ -184,8 +229,13 @@ func showsDetails(s scene) {
 	}
 	s.open(c.url + "players?server=survival-0")
 	s.waitFor("[...document.querySelectorAll('#online tbody th')].map(th => th.textContent).join() === 'Alan,Grace'")
+	s.open(c.url + "players")
+	s.waitFor("[...document.querySelectorAll('#queues .tag')].map(tag => tag.textContent).join() === '1. Margaret,2. Edsger,Ada'")
+	s.open(c.url + "players?queue=bedwars")
+	s.waitFor("[...document.querySelectorAll('#online tbody th')].map(th => th.textContent).join() === 'Margaret,Edsger,Ada'")
+	s.see("#online", "waiting for bedwars at position 2")
 	s.open(c.url + "players?server=survival-")
-	s.see("#online", "Nobody is on this server.")
+	s.see("#online", "No player is on this server.")
 }
 
 func viewerCannotAct(s scene) {
@@ -194,7 +244,7 @@ func viewerCannotAct(s scene) {
 	for page, permission := range map[string]string{
 		"": "create joinrules.spawnery.cloud", "group?name=hub": "create scaleboosts.spawnery.cloud", "proxies?name=edge": "patch proxygroups.spawnery.cloud",
 		"world?name=survival-0": "create restores.spawnery.cloud", "server?name=hub-b8wn": "get pods/log", "players": "create pods/exec",
-		"rules": "create joinrules.spawnery.cloud",
+		"rules": "create joinrules.spawnery.cloud", "external?name=creative": "create joinrules.spawnery.cloud",
 	} {
 		s.open(c.url + page)
 		s.see("main", permission)
@@ -249,6 +299,7 @@ func markupStaysText(s scene) {
 	s.addEvent(hub, "Marked", markup)
 	s.open(c.url + "group?name=hub&q=" + url.QueryEscape(markup))
 	s.see("#events", markup)
+	s.readChart("chart.events[0].from", markup)
 	inert()
 	s.open(c.url + "group?name=" + url.QueryEscape(markup))
 	s.see("#missing", markup)
@@ -327,6 +378,7 @@ func everyPage(s scene) {
 		{"players", c.url + "players", "", "Margaret"},
 		{"rules", c.url + "rules", "", "comes from a manifest"},
 		{"proxies", c.url + "proxies?name=edge", "", "No recent events"},
+		{"external", c.url + "external?name=creative", "", "No recent events"},
 		{"rollout-as-viewer", viewer.url + "group?name=bedwars", "", "create scaleboosts"},
 		{"pin", c.url + "group?name=hub", "Pin", "is pinned to"},
 		{"restore", c.url + "world?name=survival-0", "Restore", "three steps"},

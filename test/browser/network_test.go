@@ -199,7 +199,7 @@ func (n network) startConsole(role string) console {
 		server := []string{"hub-b8wn", "survival-0", "bedwars-d5rt"}[i%3]
 		g.players["edge-x7k2"] = append(g.players["edge-x7k2"], admin.Player{
 			Name: name, UUID: fmt.Sprintf("00000000-0000-0000-0000-%012d", i), Server: server, Group: server[:strings.LastIndex(server, "-")],
-			WaitingFor: map[int]string{3: "bedwars", 6: "bedwars"}[i],
+			WaitingFor: map[int]string{0: "bedwars", 3: "bedwars", 6: "bedwars"}[i], QueuePosition: map[int]int{3: 2, 6: 1}[i],
 		})
 	}
 	ctx, stop := context.WithCancel(n.t.Context())

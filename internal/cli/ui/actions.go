@@ -18,13 +18,21 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/lifecycle"
 	"github.com/spawnery/spawnery-operator/internal/cli/playerlists"
 	"github.com/spawnery/spawnery-operator/internal/cli/players"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
 
 // These kinds of targets are not arguments that cluster.Find takes.
 const (
 	kindNetwork cluster.Kind = "Network"
 	kindPlayer  cluster.Kind = "Player"
+	kindAddress cluster.Kind = "Address"
 )
+
+// questions holds the input for the name of a target that a page does not know.
+var questions = map[cluster.Kind]*field{
+	kindPlayer:  {Label: "Player", Hint: "A name or a UUID."},
+	kindAddress: {Label: "Address", Hint: "Such as 203.0.113.7 or 2001:db8:1::/48."},
+}
 
 // target is what an action applies to.
 type target struct {
@@ -37,6 +45,8 @@ func (t target) qualified() string { return strings.ToLower(string(t.Kind)) + "/
 // action is a form for one of the plugin's commands. The command checks the values.
 type action struct {
 	Label, Help string
+	// title heads the dialog if the label and the target's name would not make sense.
+	title string
 	// Steps explains an action that takes several.
 	Steps []string
 	// Disrupts is true if the action can move or disconnect players.
@@ -80,7 +90,10 @@ var (
 	mayAskPods    = []permission{mayExec, mayListPods}
 )
 
-const movedAway = "They are moved to the fallback groups."
+const (
+	movedAway            = "They are moved to the fallback groups."
+	movedUnlessPermitted = "They are moved to a fallback group, unless they have that permission."
+)
 
 var actions = map[string]action{
 	"boost": {
@@ -153,6 +166,33 @@ var actions = map[string]action{
 	"unban": {
 		Label: "Unban", Help: "Lets the player join again.", command: playerlists.NewUnbanCommand, words: "unban", needs: mayEndRules, Fields: []field{ofNetwork},
 	},
+	"ban-ip": {
+		Label: "Ban", Help: "Refuses all logins from an IP address or a range.", Disrupts: true,
+		command: playerlists.NewBanAddressCommand, words: "ban-ip", needs: mayAddRules, Fields: append([]field{ofNetwork}, terms...),
+		effect: "All players from that address are disconnected at once.",
+	},
+	"unban-ip": {
+		Label: "Unban", Help: "Lets players join from the address again.",
+		command: playerlists.NewUnbanAddressCommand, words: "unban-ip", needs: mayEndRules, Fields: []field{ofNetwork},
+	},
+	"allow": {
+		Label: "Add", title: "Add a player", Help: "Adds the player to the allowlist.",
+		command: playerlists.NewAllowlistCommand, words: "allowlist add", needs: mayAddRules, Fields: []field{ofNetwork, terms[0]},
+	},
+	"disallow": {
+		Label: "Remove", Help: "Removes the player from the allowlist.", Disrupts: true,
+		command: playerlists.NewAllowlistCommand, words: "allowlist remove", needs: mayEndRules, Fields: []field{ofNetwork},
+		effect: "While the allowlist is on, the player is warned and then disconnected.",
+	},
+	"allowlist-on": {
+		Label: "Switch on", title: "Switch the allowlist on", Help: "Lets only the players on the allowlist join.", Disrupts: true,
+		command: playerlists.NewAllowlistCommand, words: "allowlist on", needs: mayAddRules, Fields: append([]field{ofNetwork}, terms...),
+		effect: "They are warned and then disconnected, unless they are on the allowlist.",
+	},
+	"allowlist-off": {
+		Label: "Switch off", title: "Switch the allowlist off", Help: "Lets all players join who are not banned. The entries of the allowlist are kept.",
+		command: playerlists.NewAllowlistCommand, words: "allowlist off", needs: mayEndRules, Fields: []field{ofNetwork},
+	},
 	"close-network": {
 		Label: "Maintenance", Help: "Closes the network to players without the bypass permission.", Disrupts: true,
 		command: playerlists.NewMaintenanceCommand, words: "maintenance on", needs: mayAddRules, Fields: append([]field{ofNetwork}, terms...),
@@ -160,8 +200,11 @@ var actions = map[string]action{
 	},
 	"close-group": {
 		Label: "Maintenance", Help: "Closes the group to players without the bypass permission.", Disrupts: true,
-		command: playerlists.NewMaintenanceCommand, words: "maintenance on", needs: mayAddRules, Fields: terms,
-		effect: "They are moved to a fallback group, unless they have that permission.",
+		command: playerlists.NewMaintenanceCommand, words: "maintenance on", needs: mayAddRules, Fields: terms, effect: movedUnlessPermitted,
+	},
+	"close-external": {
+		Label: "Maintenance", Help: "Closes the server to players without the bypass permission.", Disrupts: true,
+		command: playerlists.NewMaintenanceCommand, words: "maintenance on", needs: mayAddRules, Fields: terms, effect: movedUnlessPermitted,
 	},
 	"open": {
 		Label: "End maintenance", Help: "Lets all players join again.",
@@ -184,6 +227,22 @@ func parseRequest(form url.Values) (request, bool) {
 	return request{a, target{cluster.Kind(form.Get("kind")), form.Get("name")}, form}, ok
 }
 
+// Question returns the input for the target's name, or nil if the name is known.
+func (r request) Question() *field {
+	if r.Target.Name != "" {
+		return nil
+	}
+	return questions[r.Target.Kind]
+}
+
+// Heading returns the title of the dialog.
+func (r request) Heading() string {
+	if r.title != "" {
+		return r.title
+	}
+	return strings.TrimSpace(r.Label + " " + terminal.Clean(r.Target.Name))
+}
+
 // Value returns what the form holds for a field.
 func (r request) Value(f field) string {
 	if r.Form.Has(f.Name) {
@@ -195,7 +254,7 @@ func (r request) Value(f field) string {
 // arguments returns the command line. No value of the form can become a flag of its own.
 func (r request) arguments(s *snapshot, flags ...string) []string {
 	var values []string
-	if r.Target.Kind == kindPlayer || r.Target.Kind == kindBackup {
+	if r.Target.Kind == kindPlayer || r.Target.Kind == kindAddress || r.Target.Kind == kindBackup {
 		values = append(values, r.Target.Name)
 	} else if r.Target.Kind != kindNetwork {
 		values = append(values, s.argument(r.Target))
@@ -235,7 +294,8 @@ func (r request) affected(s *snapshot) string {
 // button opens the form of an action.
 type button struct {
 	access
-	Label, Target string
+	// ID keeps the focus on the button during updates, and never lets it become another one.
+	ID, Label, Target string
 	// Query selects the action and its target.
 	Query string
 }
@@ -246,7 +306,7 @@ func (c *console) button(do string, t target, more ...string) button {
 	for pair := range slices.Chunk(more, 2) {
 		query.Set(pair[0], pair[1])
 	}
-	return button{access: c.check(t.objectOf(a.needs[0]), a.needs...), Label: a.Label, Target: t.Name, Query: query.Encode()}
+	return button{access: c.check(t.objectOf(a.needs[0]), a.needs...), ID: "do-" + do + "-" + t.Name, Label: a.Label, Target: t.Name, Query: query.Encode()}
 }
 
 // objectOf returns the target's name if a role can limit the permission to it, and otherwise "".

@@ -3,118 +3,100 @@
 package ui
 
 import (
-	"fmt"
-	"math"
-	"strings"
+	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/why"
 )
 
-// minWindow is the time that a chart shows at least.
-const minWindow = time.Minute
+const (
+	// minWindow is the time that a chart shows at least.
+	minWindow = time.Minute
+	// listedSamples is the number of samples in the table that stands in for a chart.
+	listedSamples = 20
+)
 
-// chart is a group's past in two panels that share a time axis. Each coordinate is a percentage, so
-// that the SVG takes any width while its text keeps its size.
+// chart is a group's past. assets/chart.js draws it. Its times are Unix seconds.
 type chart struct {
-	Players, Ready panel
-	Times          []tick
-	Boosts         []band
-	Events         []tick
+	From float64 `json:"from"`
+	To   float64 `json:"to"`
+	// Offset is that of the time zone in seconds. The browser may be in another one than the rest of the page.
+	Offset int `json:"offset"`
 	// Unit is what Ready counts.
-	Unit string
+	Unit    string  `json:"unit"`
+	Samples []point `json:"samples"`
+	Boosts  []mark  `json:"boosts"`
+	Events  []mark  `json:"events"`
+
 	// Since is the time of the first sample.
-	Since time.Time
-
-	from, to time.Time
+	Since time.Time `json:"-"`
 }
 
-// panel holds SVG paths. Only the panel of the players has a Limit, which is the seats.
-type panel struct {
-	Line, Area, Limit string
-	Ticks             []tick
+// point holds counts that apply until the next point. A count is nil if it is unknown.
+type point struct {
+	At      float64 `json:"at"`
+	Players *int32  `json:"players"`
+	Seats   *int32  `json:"seats"`
+	Ready   *int32  `json:"ready"`
+
+	Time time.Time `json:"-"`
 }
 
-type tick struct {
-	At    float64
-	Label string
+// mark is a boost, or an event, which ends when it starts.
+type mark struct {
+	From  float64 `json:"from"`
+	To    float64 `json:"to"`
+	Label string  `json:"label"`
 }
 
-type band struct {
-	From, Width float64
-	Label       string
+func seconds(t time.Time) float64 { return float64(t.UnixMilli()) / 1000 }
+
+func ifKnown(count int32) *int32 {
+	if count == unknown {
+		return nil
+	}
+	return &count
 }
 
 func newChart(samples []sample, boosts []span, events []why.Event, now time.Time) chart {
-	c := chart{Unit: "servers", Since: now, from: now, to: now}
+	c := chart{Unit: "servers", Since: now, Samples: []point{}, Boosts: []mark{}, Events: []mark{}}
 	if len(samples) > 0 {
 		c.Since = samples[0].at
 	}
-	c.from = now.Add(-min(max(now.Sub(c.Since), minWindow), maxAge))
-	var seats, ready int32
+	from := now.Add(-min(max(now.Sub(c.Since), minWindow), maxAge))
+	c.From, c.To = seconds(from), seconds(now)
+	_, c.Offset = now.Zone()
 	for _, s := range samples {
-		seats, ready = max(seats, s.seats, s.players), max(ready, s.ready)
+		c.Samples = append(c.Samples, point{seconds(s.at), ifKnown(s.players), ifKnown(s.seats), ifKnown(s.ready), s.at})
 	}
-	seats, c.Players.Ticks = scale(seats)
-	ready, c.Ready.Ticks = scale(ready)
-	c.Players.Line, c.Players.Area = c.steps(samples, seats, func(s sample) int32 { return s.players })
-	c.Players.Limit, _ = c.steps(samples, seats, func(s sample) int32 { return s.seats })
-	c.Ready.Line, c.Ready.Area = c.steps(samples, ready, func(s sample) int32 { return s.ready })
 	for _, boost := range boosts {
-		if boost.to.After(c.from) {
-			c.Boosts = append(c.Boosts, band{c.x(boost.from), round(c.x(boost.to) - c.x(boost.from)), boost.label})
+		if boost.to.After(from) {
+			c.Boosts = append(c.Boosts, mark{max(seconds(boost.from), c.From), seconds(boost.to), boost.label})
 		}
 	}
 	for _, event := range events {
-		if !event.Time.Time.Before(c.from) {
-			c.Events = append(c.Events, tick{c.x(event.Time.Time), event.Time.Local().Format(time.TimeOnly) + " " + event.Reason + ": " + event.Message})
+		if at := seconds(event.Time.Time); at >= c.From {
+			c.Events = append(c.Events, mark{at, at, prose(event.Reason + ": " + event.Message)})
 		}
-	}
-	for i := range 3 {
-		at := c.from.Add(c.to.Sub(c.from) * time.Duration(i) / 2)
-		c.Times = append(c.Times, tick{c.x(at), at.Local().Format(time.TimeOnly)})
 	}
 	return c
 }
 
-func round(percent float64) float64 { return math.Round(percent*100) / 100 }
-
-func (c *chart) x(at time.Time) float64 {
-	return round(min(max(100*float64(at.Sub(c.from))/float64(c.to.Sub(c.from)), 0), 100))
+// JSON returns the chart for an attribute, which the template escapes.
+func (c chart) JSON() (string, error) {
+	encoded, err := json.Marshal(c)
+	return string(encoded), err
 }
 
-// scale returns a round number above the highest value, and the ticks up to it.
-func scale(highest int32) (int32, []tick) {
-	for unit := int64(1); ; unit *= 10 {
-		for _, factor := range []int64{1, 2, 3, 4, 5, 6, 8} {
-			if half := unit * factor; 2*half > int64(highest) {
-				return int32(min(2*half, math.MaxInt32)), []tick{{100, "0"}, {50, number(int(half))}, {0, number(int(2 * half))}}
-			}
-		}
-	}
+// HasSeats is false for proxies.
+func (c chart) HasSeats() bool {
+	return slices.ContainsFunc(c.Samples, func(p point) bool { return p.Seats != nil })
 }
 
-// steps returns the path of one count, and that of the area below it. An unknown count leaves a gap.
-func (c *chart) steps(samples []sample, top int32, count func(sample) int32) (string, string) {
-	var line, area strings.Builder
-	for i, s := range samples {
-		if count(s) == unknown {
-			continue
-		}
-		from, to, y := c.x(s.at), 100.0, round(100-100*float64(count(s))/float64(top))
-		step := fmt.Sprintf("V%g", y)
-		if i+1 < len(samples) {
-			to = c.x(samples[i+1].at)
-		}
-		if i == 0 || count(samples[i-1]) == unknown {
-			fmt.Fprintf(&line, "M%g %g", from, y)
-			fmt.Fprintf(&area, "M%g 100", from)
-		}
-		fmt.Fprintf(&line, "%sH%g", step, to)
-		fmt.Fprintf(&area, "%sH%g", step, to)
-		if i+1 == len(samples) || count(samples[i+1]) == unknown {
-			area.WriteString("V100Z")
-		}
-	}
-	return line.String(), area.String()
+// Latest returns the rows of the table, the newest first.
+func (c chart) Latest() []point {
+	rows := slices.Clone(c.Samples[max(0, len(c.Samples)-listedSamples):])
+	slices.Reverse(rows)
+	return rows
 }

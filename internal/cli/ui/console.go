@@ -4,7 +4,6 @@ package ui
 
 import (
 	"context"
-	"maps"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -43,8 +42,11 @@ type console struct {
 	// ended is closed when the command ends.
 	ended <-chan struct{}
 
-	mirror  *mirror.Mirror
-	history *history
+	mirror *mirror.Mirror
+	// runs starts its watches when the first page of a world needs them.
+	runs      func() *mirror.Mirror
+	history   *history
+	heartbeat heartbeat
 
 	// These have no watch, or one that would cost too much. They are read only while a page shows them.
 	allowed *polled[permission, bool]
@@ -68,30 +70,42 @@ func (r *runs) lists() map[string]client.ObjectList {
 	return map[string]client.ObjectList{kindBackup: &r.backups, kindRestore: &r.restores}
 }
 
-// canOmit treats the runs like JoinRules, which an older operator or an older role also lacks.
-func canOmit(kind string, err error) bool {
-	if kind == kindBackup || kind == kindRestore {
-		kind = overview.KindJoinRule
-	}
-	return overview.CanOmit(kind, err)
-}
+// canOmitRuns treats the runs like JoinRules, which an older operator or an older role also lacks.
+func canOmitRuns(_ string, err error) bool { return overview.CanOmit(overview.KindJoinRule, err) }
 
 // startConsole starts the watches. They run until ctx ends.
 func startConsole(ctx context.Context, api *cluster.Client, hints cluster.Hints, kubeContext string) *console {
-	lists := new(overview.Objects).Lists()
-	maps.Copy(lists, new(runs).lists())
 	c := &console{
 		api: api, hints: hints, kubeContext: kubeContext, ended: ctx.Done(), latest: &snapshot{}, updated: make(chan struct{}),
-		mirror:  mirror.Start(ctx, api, mirror.Kinds{Namespace: api.Namespace, Lists: lists, CanOmit: canOmit}),
+		mirror:  mirror.Start(ctx, api, mirror.Kinds{Namespace: api.Namespace, Lists: new(overview.Objects).Lists(), CanOmit: overview.CanOmit}),
 		history: newHistory(),
 	}
+	c.runs = sync.OnceValue(func() *mirror.Mirror { return c.followRuns(ctx) })
 	c.allowed = newPolled[permission, bool](ctx, 30*time.Second, c.notify)
+	c.allowed.keepsValue = true
 	c.events = newPolled[types.UID, []why.Event](ctx, 3*time.Second, c.notify)
 	c.claims = newPolled[string, claim](ctx, 10*time.Second, c.notify)
 	c.online = newPolled[struct{}, []players.Player](ctx, 5*time.Second, c.notify)
 	c.reviewPermissions()
+	go c.heartbeat.run(ctx, func(ctx context.Context) { api.Kube.Discovery().RESTClient().Get().AbsPath("/version").Do(ctx) })
 	go c.follow(ctx)
 	return c
+}
+
+func (c *console) followRuns(ctx context.Context) *mirror.Mirror {
+	copied := mirror.Start(ctx, c.api, mirror.Kinds{Namespace: c.api.Namespace, Lists: new(runs).lists(), CanOmit: canOmitRuns})
+	go func() {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-copied.Changed():
+			}
+			c.notify()
+			time.Sleep(mergeInterval)
+		}
+	}()
+	return copied
 }
 
 // follow takes a snapshot after each change.

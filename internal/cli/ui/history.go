@@ -83,6 +83,13 @@ func (h *history) record(s *snapshot) {
 		for _, group := range network.ProxyGroups {
 			add(target{cluster.ProxyGroup, group.Name}, counts{known(group.Players), unknown, known(group.ReadyReplicas)})
 		}
+		for _, external := range network.ExternalServers {
+			now := counts{known(external.Players), external.Slots, 0}
+			if external.Ready {
+				now.ready = 1
+			}
+			add(target{cluster.ExternalServer, external.Name}, now)
+		}
 		for _, group := range network.ServerGroups {
 			past := add(target{cluster.ServerGroup, group.Name}, counts{known(group.Players), known(seatsOf(group).Total), known(group.ReadyReplicas)})
 			past.addBoosts(s, group.Boosts)

@@ -69,6 +69,8 @@ type groupData struct {
 	subject
 	Chart   chart
 	Rollout *rollout
+	// External is true for an ExternalServer, which players use like a group of one server.
+	External bool
 
 	// The rest is only for a ServerGroup.
 	Group   *overview.ServerGroup
@@ -97,7 +99,7 @@ func (c *console) groupPage(s *snapshot, query url.Values) page {
 	name := query.Get("name")
 	object := named(s.objects.ServerGroups.Items, name)
 	if object == nil {
-		return missing("ServerGroup", name)
+		return c.externalOr(s, query, missing("ServerGroup", name))
 	}
 	group := s.group(name)
 	data := groupData{subject: subject{tile: groupTile(group), Kind: string(group.Type) + " group"}, Group: group, Search: query.Get("q"), Now: s.now}
@@ -148,5 +150,27 @@ func (c *console) proxiesPage(s *snapshot, query url.Values) page {
 	if group.RollingOut {
 		data.Rollout = rolloutOf(object.Status.Conditions, nil)
 	}
+	return page{Title: name, Template: "group", Link: data.Link, Data: data}
+}
+
+func (c *console) externalPage(s *snapshot, query url.Values) page {
+	return c.externalOr(s, query, missing("ExternalServer", query.Get("name")))
+}
+
+// externalOr returns the page of an ExternalServer if one has the name. Proxies report it as a player's
+// server and group, so those links lead here too.
+func (c *console) externalOr(s *snapshot, query url.Values, otherwise page) page {
+	name := query.Get("name")
+	object := named(s.objects.Externals.Items, name)
+	if object == nil {
+		return otherwise
+	}
+	external, t := s.external(name), target{cluster.ExternalServer, name}
+	data := groupData{subject: subject{tile: externalTile(*external), Kind: "External server", Actions: toolbar{c.button("close-external", t)}}, External: true}
+	if external.Maintenance {
+		data.Actions = toolbar{c.button("open", t, s.networkFlag(object.Spec.NetworkRef.Name)...)}
+	}
+	samples, _ := c.history.of(t)
+	data.Chart = newChart(samples, nil, c.explainObject(s, &data.subject, cluster.ExternalServer, object), s.now)
 	return page{Title: name, Template: "group", Link: data.Link, Data: data}
 }

@@ -46,7 +46,7 @@ type problem struct {
 }
 
 func problemsOf(all []overview.Problem) []problem {
-	paths := map[string]string{overview.KindServerGroup: "group", overview.KindProxyGroup: "proxies", overview.KindServer: "server"}
+	paths := map[string]string{overview.KindServerGroup: "group", overview.KindProxyGroup: "proxies", overview.KindServer: "server", overview.KindExternalServer: "external"}
 	var problems []problem
 	for _, folded := range overview.Fold(all) {
 		p := problem{FoldedProblem: folded}

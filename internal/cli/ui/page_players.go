@@ -6,15 +6,12 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"math"
 	"net/url"
 	"slices"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/cli/overview"
 	"github.com/spawnery/spawnery-operator/internal/cli/players"
-	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 )
 
 // listedWaiting is the number of names that a queue shows.
@@ -26,11 +23,11 @@ type playersData struct {
 	// Failure says why the list is empty or incomplete.
 	Failure string
 	Search  string
-	// Server limits the list to the players on one server.
-	Server string
-	Page   paged[players.Player]
-	Rows   []playerRow
-	Queues []*queue
+	// Server limits the list to the players on one server, and Queue to those who wait for a group.
+	Server, Queue string
+	Page          paged[players.Player]
+	Rows          []playerRow
+	Queues        []*queue
 }
 
 type playerRow struct {
@@ -38,17 +35,20 @@ type playerRow struct {
 	Actions toolbar
 }
 
-// queue holds the players who wait for a group. A proxy does not report their order.
+// queue holds the players who wait for a group.
 type queue struct {
 	Group string
 	// Ordered is true if a JoinRule of the type Queue applies.
 	Ordered bool
-	Waiting int
-	Names   []string
+	// Waiting is in the order of the queue. Players without a position come last.
+	Waiting []players.Player
 }
 
+// Head returns the players that the list of all queues names.
+func (q *queue) Head() []players.Player { return q.Waiting[:min(len(q.Waiting), listedWaiting)] }
+
 func (c *console) playersPage(s *snapshot, query url.Values) page {
-	data := playersData{Access: c.check("", mayAskPods...), Search: query.Get("q"), Server: query.Get("server")}
+	data := playersData{Access: c.check("", mayAskPods...), Search: query.Get("q"), Server: query.Get("server"), Queue: query.Get("queue")}
 	var online answer[[]players.Player]
 	if data.Access.Granted() {
 		online = c.online.get(struct{}{}, func(ctx context.Context) ([]players.Player, error) { return players.Online(ctx, c.api) })
@@ -57,10 +57,13 @@ func (c *console) playersPage(s *snapshot, query url.Values) page {
 		data.Failure = c.explain(online.Err.Error())
 	}
 	listed := online.Value
-	if data.Server == "" {
-		data.Queues = queuesOf(online.Value, s.rules())
-	} else {
+	switch {
+	case data.Queue != "":
+		listed = cmp.Or(queuesOf(online.Value, nil)[data.Queue], &queue{}).Waiting
+	case data.Server != "":
 		listed = playersOnServer(online.Value, data.Server)
+	default:
+		data.Queues = slices.SortedFunc(maps.Values(queuesOf(online.Value, s.rules())), func(a, b *queue) int { return cmp.Compare(a.Group, b.Group) })
 	}
 	data.Page = paginate(listed, func(p *players.Player) []string {
 		return []string{p.Name, p.UUID, p.Server, p.Group, p.WaitingFor, p.Proxy}
@@ -83,7 +86,8 @@ func playersOnServer(online []players.Player, server string) []players.Player {
 	return found
 }
 
-func queuesOf(online []players.Player, rules []*v1alpha1.JoinRule) []*queue {
+// queuesOf returns the queues by their groups.
+func queuesOf(online []players.Player, rules []*v1alpha1.JoinRule) map[string]*queue {
 	queues := map[string]*queue{}
 	for _, rule := range rules {
 		if rule.Spec.Type == v1alpha1.JoinRuleQueue {
@@ -98,80 +102,12 @@ func queuesOf(online []players.Player, rules []*v1alpha1.JoinRule) []*queue {
 		if queues[group] == nil {
 			queues[group] = &queue{Group: group}
 		}
-		if queues[group].Waiting++; queues[group].Waiting <= listedWaiting {
-			queues[group].Names = append(queues[group].Names, online[i].Name)
-		}
+		queues[group].Waiting = append(queues[group].Waiting, online[i])
 	}
-	return slices.SortedFunc(maps.Values(queues), func(a, b *queue) int { return cmp.Compare(a.Group, b.Group) })
-}
-
-type rulesData struct {
-	// Omitted says why the rules cannot be listed.
-	Omitted       string
-	Search        string
-	Actions       toolbar
-	AllowlistOnly bool
-	Bans, Allowed paged[ruleRow]
-	// Lifting holds one button for the note on a missing permission.
-	Lifting toolbar
-	// Fixed is true if a listed ban has no button.
-	Fixed bool
-}
-
-type ruleRow struct {
-	Rule    *v1alpha1.JoinRule
-	Entries []string
-	// Lift is nil for a rule that no command may delete.
-	Lift *button
-}
-
-// Until returns nil for a rule that does not expire.
-func (r ruleRow) Until() *metav1.Time { return r.Rule.Spec.ExpiresAt }
-
-func (c *console) rulesPage(s *snapshot, query url.Values) page {
-	data := rulesData{Search: query.Get("q")}
-	data.Actions = toolbar{c.button("ban", target{Kind: kindPlayer}, s.networkFlag(s.acceptedNetwork())...)}
-	data.Actions[0].Label = "Ban a player"
-	if err := c.mirror.Omitted(overview.KindJoinRule); err != nil {
-		data.Omitted = c.explain(err.Error())
+	for _, q := range queues {
+		slices.SortStableFunc(q.Waiting, func(a, b players.Player) int {
+			return cmp.Compare(cmp.Or(a.QueuePosition, math.MaxInt), cmp.Or(b.QueuePosition, math.MaxInt))
+		})
 	}
-	rules := s.rules()
-	slices.SortFunc(rules, func(a, b *v1alpha1.JoinRule) int {
-		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
-	})
-	rows := map[v1alpha1.JoinRuleType][]ruleRow{}
-	for _, rule := range rules {
-		kind := joinrules.Kind(&rule.Spec)
-		if kind == v1alpha1.JoinRuleBanAddress {
-			kind = v1alpha1.JoinRuleBan
-		}
-		rows[kind] = append(rows[kind], rowsOf(rule)...)
-		data.AllowlistOnly = data.AllowlistOnly || kind == v1alpha1.JoinRuleAllowlistOnly
-	}
-	texts := func(row *ruleRow) []string {
-		return append([]string{row.Rule.Name, row.Rule.Spec.Reason}, row.Entries...)
-	}
-	data.Bans, data.Allowed = paginate(rows[v1alpha1.JoinRuleBan], texts, query, "bans"), paginate(rows[v1alpha1.JoinRuleAllow], texts, query, "allowed")
-	for i := range data.Bans.Items {
-		if row := &data.Bans.Items[i]; joinrules.FromCommand(row.Rule) && row.Rule.Spec.Type != v1alpha1.JoinRuleBanAddress {
-			row.Lift = new(c.button("unban", target{kindPlayer, row.Entries[0]}, s.networkFlag(row.Rule.Spec.NetworkRef.Name)...))
-			data.Lifting = toolbar{*row.Lift}
-		} else {
-			data.Fixed = true
-		}
-	}
-	return page{Title: "Bans and allowlist", Template: "rules", Link: "rules", Data: data}
-}
-
-// rowsOf returns a row for each player of a rule. A rule from a command lists the names and the UUID of one player.
-func rowsOf(rule *v1alpha1.JoinRule) []ruleRow {
-	entries, size := joinrules.Entries(&rule.Spec), 1
-	if joinrules.FromCommand(rule) {
-		size = max(1, len(entries))
-	}
-	var rows []ruleRow
-	for chunk := range slices.Chunk(entries, size) {
-		rows = append(rows, ruleRow{Rule: rule, Entries: chunk})
-	}
-	return rows
+	return queues
 }

@@ -95,7 +95,7 @@ func (c *console) serverPage(s *snapshot, query url.Values) page {
 	name := query.Get("name")
 	data, found := c.serverData(s, name)
 	if !found {
-		return missing("Server", name)
+		return c.externalOr(s, query, missing("Server", name))
 	}
 	data.LogAccess, data.ConsoleAccess = c.check(name, mayReadLogs, mayListPods), c.check(name, mayAskPods...)
 	data.Command = c.hints.Line([]string{"console", name})
@@ -109,6 +109,8 @@ type worldData struct {
 	ClaimAccess access
 
 	HasRepository bool
+	// RunsKnown is false until the runs have been listed.
+	RunsKnown bool
 	// Omitted says why the runs cannot be listed.
 	Omitted          string
 	Backups          paged[backupRow]
@@ -141,7 +143,8 @@ func (c *console) worldPage(s *snapshot, query url.Values) page {
 		data.Claim = c.readClaim(data.ClaimName)
 	}
 	c.addRuns(&data, world, query)
-	if group := s.group(world.Group.Name); group.Drills != nil {
+	// The status keeps the drill of an ordinal, which may be that of an earlier private world.
+	if group := s.group(world.Group.Name); group.Drills != nil && (data.Title == "" || len(data.Drills) > 0) {
 		if i := slices.IndexFunc(group.Drills.Worlds, func(d overview.Drill) bool { return d.World == name }); i >= 0 {
 			data.LastDrill = group.Drills.Worlds[i].Describe(s.now)
 		}
@@ -166,7 +169,13 @@ func (c *console) readClaim(name string) answer[claim] {
 
 func (c *console) addRuns(data *worldData, world cluster.World, query url.Values) {
 	var all runs
-	if err := cmp.Or(c.mirror.Omitted(kindBackup), c.mirror.Omitted(kindRestore), c.mirror.Fill(all.lists())); err != nil {
+	copied := c.runs()
+	_, failure := copied.State()
+	if data.RunsKnown = copied.Listed(); data.RunsKnown {
+		// The page keeps the last known runs, and its frame reports the failure.
+		failure = nil
+	}
+	if err := cmp.Or(failure, copied.Omitted(kindBackup), copied.Omitted(kindRestore), copied.Fill(all.lists())); err != nil {
 		data.Omitted = c.explain(err.Error())
 	}
 	past := backup.HistoryOf(world, all.backups.Items, all.restores.Items, c.hints)

@@ -61,7 +61,8 @@ func (c *console) check(name string, permissions ...permission) access {
 	return result
 }
 
-// review asks the API server. A failed review counts as a yes, so that it hides nothing.
+// review asks the API server. A failed review keeps the last answer. Without one it counts as a yes,
+// so that it hides nothing.
 func (c *console) review(p permission) answer[bool] {
 	return c.allowed.get(p, func(ctx context.Context) (bool, error) {
 		resource, subresource, _ := strings.Cut(p.resource, "/")

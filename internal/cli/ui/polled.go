@@ -29,6 +29,8 @@ type polled[K comparable, V any] struct {
 	ctx      context.Context
 	interval time.Duration
 	notify   func()
+	// keepsValue makes a failed request leave the last value.
+	keepsValue bool
 
 	mu      sync.Mutex
 	entries map[K]*poll[V]
@@ -75,6 +77,9 @@ func (p *polled[K, V]) refresh(entry *poll[V], request func(context.Context) (V,
 	defer cancel()
 	value, err := request(ctx)
 	p.mu.Lock()
+	if err != nil && p.keepsValue && entry.answer.Known {
+		value = entry.answer.Value
+	}
 	*entry = poll[V]{answer: answer[V]{value, err, true}, ended: time.Now()}
 	p.mu.Unlock()
 	p.notify()

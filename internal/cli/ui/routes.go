@@ -48,7 +48,7 @@ func (c *console) routes() http.Handler {
 	mux := http.NewServeMux()
 	for path, build := range map[string]pageBuilder{
 		"{$}": c.overviewPage, "group": c.groupPage, "proxies": c.proxiesPage, "world": c.worldPage, "server": c.serverPage,
-		"players": c.playersPage, "rules": c.rulesPage,
+		"external": c.externalPage, "players": c.playersPage, "rules": c.rulesPage,
 		"": func(*snapshot, url.Values) page { return missing("", "") },
 	} {
 		mux.HandleFunc("GET /"+path, func(w http.ResponseWriter, r *http.Request) { c.servePage(w, r, build) })

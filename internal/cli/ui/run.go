@@ -53,6 +53,9 @@ func (c *console) serveDialog(w http.ResponseWriter, r *http.Request, wanted req
 		for _, group := range network.ServerGroups {
 			d.Destinations = append(d.Destinations, group.Name)
 		}
+		for _, external := range network.ExternalServers {
+			d.Destinations = append(d.Destinations, external.Name)
+		}
 	}
 	if wanted.previews && s.failure == nil {
 		var out strings.Builder

@@ -3,6 +3,7 @@
 package ui
 
 import (
+	"cmp"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -16,7 +17,8 @@ import (
 // snapshot is the namespace at one time. It is never modified.
 type snapshot struct {
 	now time.Time
-	// started is false until every kind has been listed. failure is set while a watch is down.
+	// started is false until every kind has been listed. failure is set while a watch is down, or the API
+	// server is silent.
 	started bool
 	failure error
 
@@ -25,8 +27,9 @@ type snapshot struct {
 }
 
 func (c *console) takeSnapshot(now time.Time) *snapshot {
-	s := &snapshot{now: now}
-	if s.started, s.failure = c.mirror.State(); !s.started {
+	_, failure := c.mirror.State()
+	s := &snapshot{now: now, started: c.mirror.Listed(), failure: cmp.Or(failure, c.heartbeat.failure())}
+	if !s.started {
 		return s
 	}
 	if err := c.mirror.Fill(s.objects.Lists()); err != nil {
@@ -72,6 +75,15 @@ func (s *snapshot) proxyGroup(name string) *overview.ProxyGroup {
 	return nil
 }
 
+func (s *snapshot) external(name string) *overview.ExternalServer {
+	for _, network := range s.view.Networks {
+		if external := network.External(name); external != nil {
+			return external
+		}
+	}
+	return nil
+}
+
 // server returns the overview of a Server, or nil.
 func (s *snapshot) server(name string) *overview.Server {
 	object := named(s.objects.Servers.Items, name)
@@ -105,6 +117,9 @@ func (s *snapshot) playersOf(t target) *int32 {
 	if proxies := s.proxyGroup(t.Name); t.Kind == cluster.ProxyGroup && proxies != nil {
 		return proxies.Players
 	}
+	if external := s.external(t.Name); t.Kind == cluster.ExternalServer && external != nil {
+		return external.Players
+	}
 	for _, network := range s.view.Networks {
 		if t.Kind == kindNetwork && network.Name == t.Name {
 			return network.Players
@@ -127,6 +142,7 @@ func (s *snapshot) argument(t target) string {
 	for _, exists := range []bool{
 		named(s.objects.ServerGroups.Items, t.Name) != nil, named(s.objects.ProxyGroups.Items, t.Name) != nil,
 		named(s.objects.Boosts.Items, t.Name) != nil, isWorld || named(s.objects.Servers.Items, t.Name) != nil,
+		named(s.objects.Externals.Items, t.Name) != nil,
 	} {
 		if exists {
 			kinds++

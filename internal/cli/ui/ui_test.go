@@ -103,6 +103,8 @@ func TestCommandLines(t *testing.T) {
 		"do=close-network&kind=Network&name=production":            "maintenance on -n mc",
 		"do=ban&kind=Player&name=--for%3D1s&--reason=it's+$(late)": `ban '--reason=it'\''s $(late)' -n mc -- --for=1s`,
 		"do=ban&kind=Player&name=Eve&--as=root&--kubeconfig=other": "ban Eve -n mc",
+		"do=ban-ip&kind=Address&name=203.0.113.0/24":               "ban-ip 203.0.113.0/24 -n mc",
+		"do=allowlist-on&kind=Network&name=production":             "allowlist on -n mc",
 		"do=send&kind=Player&name=Eve":                             "send Eve '' -n mc",
 	} {
 		values, _ := url.ParseQuery(form)
@@ -116,6 +118,9 @@ func TestCommandLines(t *testing.T) {
 func TestEveryFormFitsItsCommand(t *testing.T) {
 	for do, a := range actions {
 		form := url.Values{"do": {do}, "name": {"hub"}}
+		if strings.HasPrefix(do, "allowlist-") {
+			form.Set("kind", string(kindNetwork))
+		}
 		for _, f := range a.Fields {
 			form.Set(f.Name, "1")
 		}
@@ -165,16 +170,53 @@ func TestHistoryStaysSmallAndKeepsPeaks(t *testing.T) {
 	}
 }
 
-func TestChartLeavesGapForUnknownCounts(t *testing.T) {
-	at := func(second int64) time.Time { return time.Unix(second, 0) }
-	c := newChart([]sample{{at(0), counts{5, 8, 1}}, {at(25), counts{unknown, unknown, unknown}}, {at(50), counts{0, 8, 1}}},
-		[]span{{"+1", at(-50), at(10)}, {"+2", at(-50), at(-10)}}, nil, at(100))
-	if want := "M0 50V50H25M50 100V100H100"; c.Players.Line != want {
-		t.Errorf("the line is %s, want %s", c.Players.Line, want)
+func TestChartHasNullForUnknownCounts(t *testing.T) {
+	at := func(second int64) time.Time { return time.Unix(second, 0).In(time.FixedZone("", 3600)) }
+	got, err := newChart([]sample{{at(0), counts{5, 8, 1}}, {at(25), counts{unknown, unknown, unknown}}},
+		[]span{{"+1", at(-50), at(10)}, {"+2", at(-50), at(-10)}}, nil, at(100)).JSON()
+	want := `{"from":0,"to":100,"offset":3600,"unit":"servers","samples":[{"at":0,"players":5,"seats":8,"ready":1},` +
+		`{"at":25,"players":null,"seats":null,"ready":null}],"boosts":[{"from":0,"to":10,"label":"+1"}],"events":[]}`
+	if err != nil || got != want {
+		t.Errorf("got %v and\n%s, want\n%s", err, got, want)
 	}
-	if diff := cmp.Diff([]band{{0, 10, "+1"}}, c.Boosts); diff != "" {
-		t.Error(diff)
-	}
+}
+
+func TestHeartbeatNoticesSilenceAndRecovery(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var h heartbeat
+		answers := make(chan struct{})
+		go h.run(t.Context(), func(ctx context.Context) {
+			select {
+			case <-answers:
+			case <-ctx.Done():
+			}
+		})
+		if time.Sleep(heartbeatInterval + heartbeatTimeout - time.Second); h.failure() != nil {
+			t.Error("a slow answer counts as silence")
+		}
+		if time.Sleep(2 * time.Second); h.failure() == nil {
+			t.Error("the silence is not noticed")
+		}
+		close(answers)
+		if time.Sleep(heartbeatInterval); h.failure() != nil {
+			t.Error("the recovery is not noticed")
+		}
+	})
+}
+
+func TestFailedReviewKeepsARefusal(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPolled[string, bool](t.Context(), time.Minute, func() {})
+		p.keepsValue = true
+		var last answer[bool]
+		for _, err := range []error{nil, errSilent, errSilent} {
+			last = p.get("key", func(context.Context) (bool, error) { return err != nil, err })
+			time.Sleep(time.Hour)
+		}
+		if last.Value || last.Err == nil {
+			t.Errorf("got %v, want the refusal and the error", last)
+		}
+	})
 }
 
 func TestPaginate(t *testing.T) {

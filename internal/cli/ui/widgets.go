@@ -190,9 +190,8 @@ func proxiesTile(group *overview.ProxyGroup, object *v1alpha1.ProxyGroup) tile {
 	return t
 }
 
-// externalTile has no link, because a server outside the cluster has no page.
 func externalTile(external overview.ExternalServer) tile {
-	t := tile{Name: external.Name, State: pill{"not ready", "bad"}, Seats: &bar{external.Players, &external.Slots}}
+	t := tile{Name: external.Name, Link: link("external", external.Name), State: pill{"not ready", "bad"}, Seats: &bar{external.Players, &external.Slots}}
 	if external.Ready {
 		t.State = pill{"Ready", "good"}
 	}
@@ -252,7 +251,7 @@ type toolbar []button
 func (t toolbar) Denied() map[string]string {
 	denied := map[string]string{}
 	for _, b := range t {
-		if b.Missing != "" && !strings.Contains(denied[b.Missing], b.Label) {
+		if b.Missing != "" && !slices.Contains(strings.Split(denied[b.Missing], ", "), b.Label) {
 			denied[b.Missing] = strings.TrimPrefix(denied[b.Missing]+", "+b.Label, ", ")
 		}
 	}

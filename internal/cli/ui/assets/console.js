@@ -3,6 +3,8 @@
 // The server renders every page. This script keeps a page current, and runs its dialogs.
 // It parses only HTML from the server's templates. All other text goes into text nodes.
 
+import { Idiomorph } from './third_party/idiomorph/idiomorph.esm.js'
+
 const maxLines = 2000
 const typingPause = 200
 const stopped = 'The console does not answer. If it has ended, run kubectl spawnery ui again and open the new address.'
@@ -14,54 +16,14 @@ const parse = html => new DOMParser().parseFromString(policy?.createHTML(html) ?
 
 // Updating a page
 
-const keyOf = node => node.getAttribute?.('id') ?? node.getAttribute?.('data-key')
-
-// morph makes a node equal to another. It keeps what it can, and with that the focus, the
-// selection, what the user has typed, and open details.
-function morph (node, wanted) {
-  if (node.isEqualNode(wanted)) return
-  if (node.nodeType !== Node.ELEMENT_NODE) {
-    node.nodeValue = wanted.nodeValue
-    return
+// morph makes an element equal to another. It keeps the focus, the selection, what the user has typed,
+// open details, and the content of each element with data-keep.
+const morph = (element, wanted) => Idiomorph.morph(element, wanted, {
+  callbacks: {
+    beforeNodeMorphed: (node, other) => !node.hasAttribute?.('data-keep') && !node.isEqualNode(other),
+    beforeAttributeUpdated: (name, node) => name !== 'open' && (name !== 'value' || node.type === 'hidden')
   }
-  for (const name of node.getAttributeNames()) {
-    if (name !== 'open' && !wanted.hasAttribute(name)) node.removeAttribute(name)
-  }
-  for (const { name, value } of wanted.attributes) {
-    if (node.getAttribute(name) !== value) node.setAttribute(name, value)
-  }
-  if (!node.hasAttribute('data-keep')) morphChildren(node, [...wanted.childNodes])
-}
-
-function morphChildren (parent, children) {
-  const keys = new Set(children.map(keyOf))
-  const keyed = new Map()
-  for (const old of [...parent.children].filter(keyOf)) {
-    if (keys.has(keyOf(old))) keyed.set(keyOf(old), old)
-    else old.remove()
-  }
-  let next = parent.firstChild
-  const dropNext = () => {
-    const old = next
-    next = next.nextSibling
-    old.remove()
-  }
-  for (const child of children) {
-    let old = keyed.get(keyOf(child))
-    keyed.delete(keyOf(child))
-    // Moving an element would lose its focus, so what stands in its way goes instead.
-    while (old && next !== old && !keyOf(next)) dropNext()
-    if (!keyOf(child) && next && !keyOf(next)) old = next
-    if (old?.nodeName !== child.nodeName) {
-      parent.insertBefore(child, next)
-      continue
-    }
-    if (old === next) next = next.nextSibling
-    else parent.insertBefore(old, next)
-    morph(old, child)
-  }
-  while (next) dropNext()
-}
+})
 
 let updates, log
 
@@ -80,7 +42,15 @@ function connect () {
     byId('offline').textContent = ''
     morph(byId('app'), app)
     followLog()
+    drawChart()
   }
+}
+
+// drawChart loads the library only on the pages that have a chart.
+async function drawChart () {
+  if (!byId('chart')) return
+  const { draw } = await import('./chart.js')
+  if (byId('chart')) draw(byId('plot'), JSON.parse(byId('chart').dataset.chart))
 }
 
 // Logs and output
@@ -267,3 +237,4 @@ document.addEventListener('keydown', event => {
 
 document.addEventListener('visibilitychange', connect)
 connect()
+drawChart()
