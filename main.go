@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	coordinationv1 "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2/textlogger"
 	"k8s.io/utils/clock"
@@ -26,6 +27,7 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers"
 	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderfence"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderrestart"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/memorylimit"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics/metricsserver"
@@ -40,7 +42,8 @@ const (
 	// renewDeadline is how long the leader may go without renewing its Lease.
 	renewDeadline = 10 * time.Second
 	// retryPeriod is also the time between renewals, which gives 50 writes a minute.
-	retryPeriod = 1200 * time.Millisecond
+	retryPeriod    = 1200 * time.Millisecond
+	releaseTimeout = 3 * time.Second
 )
 
 // version is set when the image is built.
@@ -130,6 +133,9 @@ func run(ctx context.Context, opts options) error {
 	if err != nil {
 		return fmt.Errorf("creating the manager: %w", err)
 	}
+	if opts.leaderElect {
+		releaseOwnLease(ctx, config, opts.Namespace)
+	}
 	if err := addControllers(ctx, manager, config, opts.Options); err != nil {
 		return err
 	}
@@ -140,6 +146,19 @@ func run(ctx context.Context, opts options) error {
 		return fmt.Errorf("adding the readiness check: %w", err)
 	}
 	return fence.Supervise(func() error { return manager.Start(ctx) })
+}
+
+// releaseOwnLease only logs a failure, because the Lease then expires by itself.
+func releaseOwnLease(ctx context.Context, config *rest.Config, namespace string) {
+	ctx, cancel := context.WithTimeout(ctx, releaseTimeout)
+	defer cancel()
+	leases, err := coordinationv1.NewForConfig(config)
+	if err == nil {
+		err = leaderrestart.ReleaseLease(ctx, leases.Leases(namespace), os.Getenv("POD_NAME"))
+	}
+	if err != nil {
+		ctrl.Log.Error(err, "Could not release the Lease of this pod's previous container")
+	}
 }
 
 // addControllers creates the uncached clients and sets up the controllers. The client for

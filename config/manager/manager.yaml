@@ -38,6 +38,11 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: metadata.namespace
+        # With its pod's name, a restarted manager does not wait for its own Lease.
+        - name: POD_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.name
         # The image for agents and proxies. It is the manager's image unless an
         # overlay changes it.
         - name: OPERATOR_IMAGE

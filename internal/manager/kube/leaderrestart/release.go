@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package leaderrestart frees the Lease of a leader that was killed, when its container starts again.
+// Otherwise every manager would wait until the Lease expires.
+package leaderrestart
+
+import (
+	"context"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	coordinationv1 "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	logf "sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
+)
+
+// ReleaseLease releases the Lease if an earlier process in the given pod holds it. That process has
+// ended, because the kubelet starts a container again only after it has exited. The caller must not
+// have joined the election yet. An empty name means that the manager does not run in a pod.
+func ReleaseLease(ctx context.Context, leases coordinationv1.LeaseInterface, pod string) error {
+	if pod == "" {
+		return nil
+	}
+	lease, err := leases.Get(ctx, leaderversion.LeaseName, metav1.GetOptions{})
+	if err != nil || leaderversion.Holder(lease) != pod {
+		return client.IgnoreNotFound(err)
+	}
+	// Any manager may take a Lease without a holder at once (k8s.io/client-go v0.37.2, tools/leaderelection).
+	// The update fails if a standby has taken the Lease since it was read.
+	lease.Spec.HolderIdentity = new("")
+	if _, err := leases.Update(ctx, lease, metav1.UpdateOptions{}); err != nil {
+		return fmt.Errorf("updating Lease %s: %w", lease.Name, err)
+	}
+	logf.FromContext(ctx).Info("Released the Lease of this pod's previous container")
+	return nil
+}
