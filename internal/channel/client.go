@@ -54,12 +54,11 @@ type Timing struct {
 	RenewAfter time.Duration
 	// MaxAge is the maximum age of a session. Default 10 min.
 	MaxAge time.Duration
-	// RetryMin and RetryMax limit the delay between connection attempts. Default 0.5 s and 15 s.
+	// RetryMin and RetryMax limit the delay between connection attempts. Default 0.5 s and 5 s.
 	// The delay stays at twice RetryMin for the first 40 attempts, while a standby may take over.
 	RetryMin, RetryMax time.Duration
-	// ResolveInterval is the interval at which the manager's DNS name is resolved while the client
-	// waits to reconnect. If the addresses change, the next attempt starts at once. Default 5 s.
-	ResolveInterval time.Duration
+	// ResolveTimeout limits a lookup of the manager's DNS name. Default 5 s.
+	ResolveTimeout time.Duration
 }
 
 // Peer holds the callbacks of the local end of a session. They are called from the goroutines of
@@ -96,11 +95,12 @@ type ServerPeer = Peer[agentv1alpha1.ServerMessage, agentv1alpha1.ServerOrder]
 type ProxyPeer = Peer[agentv1alpha1.ProxyMessage, agentv1alpha1.ProxyOrder]
 
 // RunServer keeps an agent's session open until ctx ends, and returns context.Cause(ctx). It sets
-// sent_at on every report and uses the logger in ctx.
+// sent_at on every report and uses the logger in ctx. If the manager has CapabilitySamePlayers, it
+// omits the players that it has already sent, so Peer.Report must return a new message each time.
 func RunServer(ctx context.Context, cfg Config, peer ServerPeer) error {
 	return run(ctx, cfg, peer, sessionKind[agentv1alpha1.ServerMessage, agentv1alpha1.ServerOrder]{
 		open: agentv1alpha1.ChannelClient.ServerSession, hello: serverHello, stamp: stampServer,
-		welcome: (*agentv1alpha1.ServerOrder).GetWelcome,
+		welcome: (*agentv1alpha1.ServerOrder).GetWelcome, serverReport: (*agentv1alpha1.ServerMessage).GetReport,
 	})
 }
 
@@ -144,6 +144,8 @@ type sessionKind[Send, Receive any] struct {
 	hello   func(*agentv1alpha1.Hello) *Send
 	stamp   func(*Send, time.Time)
 	welcome func(*Receive) *agentv1alpha1.Welcome
+	// serverReport is nil for proxies.
+	serverReport func(*Send) *agentv1alpha1.ServerReport
 	// proxyReport and resendRoster are nil for agents, which have no roster.
 	proxyReport  func(*Send) *agentv1alpha1.ProxyReport
 	resendRoster func(*Receive) *agentv1alpha1.ResendRoster

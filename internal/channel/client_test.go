@@ -201,18 +201,6 @@ func TestClientConnectsOnceManagerIsReachable(t *testing.T) {
 	}
 }
 
-func TestNewManagerAddressEndsRetryDelay(t *testing.T) {
-	a := newTestClient(t, clock.RealClock{}, Timing{RetryMin: time.Hour, RetryMax: time.Hour, ResolveInterval: 20 * time.Millisecond})
-	m := startManager(t, func(_ int, stream serverStream) error { return greet(stream, ignore) })
-	failed := make(chan struct{})
-	signal := sync.OnceFunc(func() { close(failed) })
-	a.log = funcr.New(func(_, _ string) { signal() }, funcr.Options{})
-	a.start()
-	<-failed
-	a.pointAt(m)
-	eventually(t, "a session", func() bool { return m.open.Load() == 1 })
-}
-
 func TestEveryDialRereadsEndpointAndToken(t *testing.T) {
 	a := newTestClient(t, clock.RealClock{}, fastTiming)
 	serve := func(_ int, stream serverStream) error { return greet(stream, ignore) }

@@ -5,9 +5,7 @@ package channel
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
-	"time"
 
 	"github.com/go-logr/logr"
 
@@ -39,12 +37,11 @@ func (c *connector[Send, Receive]) run(ctx context.Context) error {
 	log := logr.FromContextOrDiscard(ctx)
 	retry := retryBackoff{minDelay: c.cfg.Timing.RetryMin, maxDelay: c.cfg.Timing.RetryMax, plateau: handoverRetries}
 	for ctx.Err() == nil {
-		tried := c.resolve(ctx)
-		current, err := c.establish(ctx, tried)
+		current, err := c.establish(ctx, c.resolve(ctx))
 		if err != nil {
 			if ctx.Err() == nil {
 				c.failures.record(log, "connecting", err)
-				c.waitForRetry(ctx, retry.next(), tried)
+				_ = waiting.Sleep(ctx, c.cfg.Clock, retry.next())
 			}
 			continue
 		}
@@ -54,7 +51,7 @@ func (c *connector[Send, Receive]) run(ctx context.Context) error {
 		c.notify(Disconnected)
 		if ctx.Err() == nil {
 			c.failures.record(log, "running the session", last.cause())
-			c.waitForRetry(ctx, retry.next(), c.resolve(ctx))
+			_ = waiting.Sleep(ctx, c.cfg.Clock, retry.next())
 		}
 	}
 	return context.Cause(ctx)
@@ -139,24 +136,9 @@ func (c *connector[Send, Receive]) notify(connection Connection) {
 	}
 }
 
-// waitForRetry waits until the next attempt is due. It returns early if the manager's addresses
-// have changed since the last attempt, because a new manager has probably started.
-func (c *connector[Send, Receive]) waitForRetry(ctx context.Context, wait time.Duration, tried []string) {
-	deadline := c.cfg.Clock.Now().Add(wait)
-	for {
-		remaining := deadline.Sub(c.cfg.Clock.Now())
-		if remaining <= 0 || waiting.Sleep(ctx, c.cfg.Clock, min(remaining, c.cfg.Timing.ResolveInterval)) != nil {
-			return
-		}
-		if addresses := c.resolve(ctx); len(addresses) > 0 && !slices.Equal(tried, addresses) {
-			return
-		}
-	}
-}
-
 // resolve looks up the manager's addresses with a timeout, because DNS can hang too.
 func (c *connector[Send, Receive]) resolve(ctx context.Context) []string {
-	ctx, cancel := withTimeout(ctx, c.cfg.Clock, c.cfg.Timing.ResolveInterval)
+	ctx, cancel := withTimeout(ctx, c.cfg.Clock, c.cfg.Timing.ResolveTimeout)
 	defer cancel(nil)
 	return resolveAddresses(ctx, c.cfg.Directory)
 }

@@ -12,7 +12,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -102,8 +101,7 @@ func (b bearerToken) GetRequestMetadata(context.Context, ...string) (map[string]
 // RequireTransportSecurity prevents sending the token without TLS.
 func (bearerToken) RequireTransportSecurity() bool { return true }
 
-// resolveAddresses returns the manager's sorted IP addresses followed by its endpoint, or nil on an
-// error. A changed result means that managers were added or removed.
+// resolveAddresses returns the IP addresses of the managers, or nil on an error.
 func resolveAddresses(ctx context.Context, directory string) []string {
 	target, err := readEndpoint(directory)
 	if err != nil {
@@ -113,6 +111,5 @@ func resolveAddresses(ctx context.Context, directory string) []string {
 	if err != nil {
 		return nil
 	}
-	slices.Sort(found)
-	return append(found, target.address)
+	return found
 }

@@ -35,6 +35,8 @@ type session[Send, Receive any] struct {
 	receivedAt, sendingSince atomic.Pointer[time.Time]
 	// roster is nil unless this side can send roster deltas. Only write uses its methods.
 	roster *roster.Encoder
+	// players is nil unless this side can omit unchanged players. Only write uses it.
+	players *playerList
 	// resend tells write that the manager needs the whole roster.
 	resend chan struct{}
 }
@@ -48,7 +50,7 @@ func (c *connector[Send, Receive]) establish(ctx context.Context, resolved []str
 		return nil, err
 	}
 	var options []grpc.DialOption
-	if hasStandby(resolved) {
+	if hasStandby := len(resolved) > 1; hasStandby {
 		options = append(options, redialWhileRefused(c.cfg.Clock, c.cfg.Timing.RetryMin))
 	}
 	conn, err := dial(target, c.cfg.TokenFile, c.cfg.Timing.ConnectTimeout, options...)
@@ -96,6 +98,9 @@ func (s *session[Send, Receive]) handshake() error {
 	s.welcome = first
 	if s.connector.kind.proxyReport != nil && slices.Contains(s.connector.cfg.Capabilities, agentv1alpha1.CapabilityRosterDeltas) {
 		s.roster, s.resend = roster.NewEncoder(welcome), make(chan struct{}, 1)
+	}
+	if s.connector.kind.serverReport != nil && slices.Contains(welcome.GetCapabilities(), agentv1alpha1.CapabilitySamePlayers) {
+		s.players = &playerList{}
 	}
 	if seconds := welcome.GetReportIntervalSeconds(); seconds > 0 {
 		s.interval = time.Duration(seconds) * time.Second
@@ -181,6 +186,9 @@ func (s *session[Send, Receive]) report() {
 	if message := s.connector.peer.Report(); message != nil {
 		if s.roster != nil {
 			s.roster.Encode(s.connector.kind.proxyReport(message))
+		}
+		if s.players != nil {
+			s.players.omitIfUnchanged(s.connector.kind.serverReport(message))
 		}
 		s.connector.kind.stamp(message, s.connector.cfg.Clock.Now())
 		// The error is ignored here, because the read loop receives its cause and ends the session.

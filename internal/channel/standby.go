@@ -15,10 +15,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
-// hasStandby reports whether a result of resolveAddresses has more than one IP address. Its last
-// element is the endpoint.
-func hasStandby(resolved []string) bool { return len(resolved) > 2 }
-
 // redialWhileRefused keeps dialing a manager that refuses connections, because it may become the
 // leader at any moment. gRPC dials the next address after 250 ms, but does not dial an address again
 // until all have failed (google.golang.org/grpc v1.85.0, balancer/pickfirst). A paused or

@@ -61,7 +61,7 @@ func TestPausedLeaderDoesNotHideItsSuccessor(t *testing.T) {
 func TestClientRetriesEverySecondDuringHandover(t *testing.T) {
 	clk := clocktesting.NewFakeClock(time.Now())
 	c := &attemptCounter{FakeClock: clk}
-	a := newTestClient(t, c, Timing{ResolveInterval: time.Hour})
+	a := newTestClient(t, c, Timing{ResolveTimeout: time.Hour})
 	// Every attempt fails at once, because the client has no endpoint.
 	a.start()
 	for retry := range int32(handoverRetries) {

@@ -10,16 +10,16 @@ import (
 
 func (t Timing) withDefaults() Timing {
 	return Timing{
-		ReportInterval:  cmp.Or(t.ReportInterval, 5*time.Second),
-		ReportSpacing:   cmp.Or(t.ReportSpacing, 100*time.Millisecond),
-		ConnectTimeout:  cmp.Or(t.ConnectTimeout, 10*time.Second),
-		SendTimeout:     cmp.Or(t.SendTimeout, 15*time.Second),
-		IdleTimeout:     cmp.Or(t.IdleTimeout, 90*time.Second),
-		RenewAfter:      cmp.Or(t.RenewAfter, 8*time.Minute),
-		MaxAge:          cmp.Or(t.MaxAge, 10*time.Minute),
-		RetryMin:        cmp.Or(t.RetryMin, 500*time.Millisecond),
-		RetryMax:        cmp.Or(t.RetryMax, 15*time.Second),
-		ResolveInterval: cmp.Or(t.ResolveInterval, 5*time.Second),
+		ReportInterval: cmp.Or(t.ReportInterval, 5*time.Second),
+		ReportSpacing:  cmp.Or(t.ReportSpacing, 100*time.Millisecond),
+		ConnectTimeout: cmp.Or(t.ConnectTimeout, 10*time.Second),
+		SendTimeout:    cmp.Or(t.SendTimeout, 15*time.Second),
+		IdleTimeout:    cmp.Or(t.IdleTimeout, 90*time.Second),
+		RenewAfter:     cmp.Or(t.RenewAfter, 8*time.Minute),
+		MaxAge:         cmp.Or(t.MaxAge, 10*time.Minute),
+		RetryMin:       cmp.Or(t.RetryMin, 500*time.Millisecond),
+		RetryMax:       cmp.Or(t.RetryMax, 5*time.Second),
+		ResolveTimeout: cmp.Or(t.ResolveTimeout, 5*time.Second),
 	}
 }
 

@@ -55,6 +55,8 @@ const (
 	// CapabilityRosterDeltas means that a manager accepts RosterDelta, or that a proxy accepts
 	// ResendRoster.
 	CapabilityRosterDeltas = "roster-deltas"
+	// CapabilitySamePlayers means that a manager accepts ServerReport.same_players.
+	CapabilitySamePlayers = "same-players"
 	// CapabilitySleep means that a proxy wakes sleeping worlds, or that a manager lets worlds sleep
 	// and respects ServerReport.awake_until.
 	CapabilitySleep = "sleep"

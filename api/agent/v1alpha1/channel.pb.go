@@ -2123,6 +2123,9 @@ type ServerReport struct {
 	// The online players, if the game lists them. The list may have fewer entries than the number in
 	// the field online.
 	Players []*Player `protobuf:"bytes,6,rep,name=players,proto3" json:"players,omitempty"`
+	// True if players is omitted, because the previous report of this session had the same names. It
+	// needs the manager's capability same-players.
+	SamePlayers bool `protobuf:"varint,17,opt,name=same_players,json=samePlayers,proto3" json:"same_players,omitempty"`
 	// The player limit that the game enforces.
 	Slots int32 `protobuf:"varint,7,opt,name=slots,proto3" json:"slots,omitempty"`
 	// The number of seats that count as capacity, as set by a plugin. If unset, the group's value
@@ -2246,6 +2249,13 @@ func (x *ServerReport) GetPlayers() []*Player {
 		return x.Players
 	}
 	return nil
+}
+
+func (x *ServerReport) GetSamePlayers() bool {
+	if x != nil {
+		return x.SamePlayers
+	}
+	return false
 }
 
 func (x *ServerReport) GetSlots() int32 {
@@ -8444,7 +8454,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\breplicas\x18\x02 \x01(\x05R\breplicas\x129\n" +
 	"\n" +
-	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xb6\t\n" +
+	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xd9\t\n" +
 	"\fServerReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12A\n" +
@@ -8455,7 +8465,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"forwarding\x18\x04 \x01(\x0e2(.spawnery.agent.v1alpha1.ForwardingStateR\n" +
 	"forwarding\x12\x16\n" +
 	"\x06online\x18\x05 \x01(\x05R\x06online\x129\n" +
-	"\aplayers\x18\x06 \x03(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\aplayers\x12\x14\n" +
+	"\aplayers\x18\x06 \x03(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\aplayers\x12!\n" +
+	"\fsame_players\x18\x11 \x01(\bR\vsamePlayers\x12\x14\n" +
 	"\x05slots\x18\a \x01(\x05R\x05slots\x12*\n" +
 	"\x0eplayable_slots\x18\b \x01(\x05H\x00R\rplayableSlots\x88\x01\x01\x12\x1d\n" +
 	"\n" +
