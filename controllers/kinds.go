@@ -89,7 +89,7 @@ func (s *setup) addServerGroup() error {
 		KubernetesVersion: (&versionCache{clock: s.Clock, fetch: s.Kube.Discovery().ServerVersion}).get,
 		Random:            mathrand.IntN,
 		Metrics:           &s.recorder,
-	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.ServerGroup))
+	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.ServerGroup), s.wakeups.sourceFor(sessions.GroupSeats))
 }
 
 func (s *setup) addServer(ctx context.Context) error {

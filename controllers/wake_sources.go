@@ -28,6 +28,7 @@ func newWakeSources(store *sessions.Store) *wakeSources {
 	return &wakeSources{store: store, kinds: map[sessions.TriggerKind]chan wakeEvent{
 		sessions.Server:      make(chan wakeEvent),
 		sessions.ServerGroup: make(chan wakeEvent),
+		sessions.GroupSeats:  make(chan wakeEvent),
 		sessions.ProxyGroup:  make(chan wakeEvent),
 		sessions.Network:     make(chan wakeEvent),
 

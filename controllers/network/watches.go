@@ -27,7 +27,7 @@ import (
 // reconcileInterval returns the time between two reconciles for routine triggers, such as player counts.
 // A reconcile reads every Server, so an interval that grows with their number keeps the cost constant.
 func reconcileInterval(servers int) time.Duration {
-	return min(time.Duration(servers)*time.Millisecond, 2*time.Second)
+	return min(time.Duration(servers)*2*time.Millisecond, 2*time.Second)
 }
 
 // SetupWithManager registers the controller. The wakes source enqueues the Networks that are

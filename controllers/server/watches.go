@@ -5,6 +5,7 @@ package server
 import (
 	"context"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -30,7 +31,12 @@ const workers = 8
 // affected by reports from agents and proxies.
 func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wakes source.Source) error {
 	r.writes.pacer.Interval = r.CountInterval
-	isServing := func(request reconcile.Request) bool { return r.urgencyOf(ctx, request.NamespacedName) == serving }
+	wakeDelay := func(request reconcile.Request) time.Duration {
+		if r.urgencyOf(ctx, request.NamespacedName) == serving {
+			return throttle.WakeDelay
+		}
+		return 0
+	}
 	options := kube.ControllerOptions()
 	options.MaxConcurrentReconciles = workers
 	options.NewQueue = func(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) throttle.Queue {
@@ -47,7 +53,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.startingWorlds), builder.WithPredicates(outageChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.serversWithCrashedSidecars), builder.WithPredicates(outageChanged())).
 		WatchesRawSource(r.Assignments.Source(mgr.GetCache(), &handler.EnqueueRequestForObject{})).
-		WatchesRawSource(throttle.MergeWakes(wakes, r.Clock, isServing)).
+		WatchesRawSource(throttle.MergeWakes(wakes, r.Clock, wakeDelay)).
 		WithOptions(options).
 		Named("server").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))

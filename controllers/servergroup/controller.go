@@ -85,6 +85,8 @@ type Reconciler struct {
 	limits   writeLimits
 	resyncs  resyncTracker
 	turns    rolloutTurns
+	// headrooms has no entry while a group is being observed, because the old one may be too high.
+	headrooms syncmap.Map[types.NamespacedName, headroom]
 	// boostRefusals delays the next attempt to write a scheduled boost.
 	boostRefusals syncmap.Map[types.UID, boostRefusals]
 	// consolidation stores, for each group, the timers that delay a consolidation (retiring a
@@ -110,6 +112,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 		r.forget(group)
 		return ctrl.Result{}, nil
 	}
+	key := client.ObjectKeyFromObject(group)
+	r.headrooms.Delete(key)
 	servers, err := kube.ListGroupServers(ctx, r.Client, group.Namespace, group.Name)
 	if err != nil {
 		return ctrl.Result{}, err
@@ -126,7 +130,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	r.Metrics.RecordPlan(client.ObjectKeyFromObject(group), metrics.Plan{Floor: decided.Floor, Limit: decided.Limit, Waiting: observed.waiting})
+	r.recordHeadroom(key, observed.seats, decided.Summary)
+	r.Metrics.RecordPlan(key, metrics.Plan{Floor: decided.Floor, Limit: decided.Limit, Waiting: observed.seats.Waiting})
 	r.Metrics.RecordWorlds(group, decided.Worlds.Status, observed.now)
 	// The NetworkPolicy is written before any Server is created. Its outcome is merged after the
 	// outcome of act, so that a problem with the Servers takes precedence in the status.
@@ -149,6 +154,7 @@ func (r *Reconciler) forget(group client.Object) {
 	r.limits.forget(group.GetUID())
 	r.turns.forget(group.GetUID())
 	r.resyncs.last.Delete(client.ObjectKeyFromObject(group))
+	r.headrooms.Delete(client.ObjectKeyFromObject(group))
 	r.consolidation.Delete(group.GetUID())
 }
 

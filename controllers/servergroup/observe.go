@@ -73,8 +73,7 @@ type observation struct {
 	boostObjects []v1alpha1.ScaleBoost
 	boosts       boosts.Effect
 	scheduled    scheduledBoosts
-	waiting      int
-	parties      []model.Party
+	seats        seatCount
 	// isResync is true if this reconcile is a periodic resync.
 	isResync bool
 }
@@ -234,7 +233,7 @@ func (r *Reconciler) countPlayers(group client.ObjectKey, observed *observation)
 		pods[observed.objects[i].Name] = types.UID(observed.objects[i].Status.PodUID)
 	}
 	count := r.Sessions.CountPlayers(group, pods)
-	observed.waiting, observed.parties = count.Waiting, count.Parties
+	observed.seats = seatCount{pods, count}
 	for i := range observed.servers {
 		observed.servers[i].Counts = observed.servers[i].Counts.WithSeated(count.Seated[observed.servers[i].Name])
 	}

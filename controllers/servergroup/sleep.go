@@ -99,11 +99,6 @@ func (r *Reconciler) recordAndCreate(ctx context.Context, group *v1alpha1.Server
 	return outcomeOfCreate(r.createAll(ctx, group, observed, decided))
 }
 
-// noWorldIsAwaited reports whether a report may wait to be merged with others before it triggers a group.
-func (r *Reconciler) noWorldIsAwaited(group reconcile.Request) bool {
-	return len(r.Sessions.AwaitedWorlds(group.NamespacedName)) == 0
-}
-
 // proxyDeleted accepts the deletion of a proxy pod, which may have kept the worlds awake.
 func proxyDeleted() predicate.Predicate {
 	deleted := predicate.NewPredicateFuncs(func(client.Object) bool { return false })

@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/event"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -32,9 +31,9 @@ func TestOnlyAWaitForAWorldSkipsTheMergeOfTriggers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for group, want := range map[string]bool{"survival": false, "hub": true} {
-		if got := (&Reconciler{Sessions: store}).noWorldIsAwaited(reconcile.Request{NamespacedName: key(group)}); got != want {
-			t.Errorf("the trigger of %s may wait: %t, want %t", group, got, want)
+	for group, want := range map[string]bool{"survival": true, "hub": false} {
+		if got := (&Reconciler{Sessions: store}).needsServer(key(group)); got != want {
+			t.Errorf("%s needs a server: %t, want %t", group, got, want)
 		}
 	}
 }

@@ -30,14 +30,12 @@ import (
 const workers = 4
 
 // SetupWithManager registers the controller. The wakes source enqueues the groups that are affected
-// by reports from agents and proxies.
-func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
+// by reports from agents and proxies, and the seats source those in which only players have moved.
+func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Source) error {
 	r.resyncs.interval, r.limits.pacer.Interval = r.ResyncInterval, r.CountInterval
 	options := kube.ControllerOptions()
 	options.MaxConcurrentReconciles = workers
-	// After a restart, the priority queue would keep a group without servers behind all others
-	// for as long as their agents report changes.
-	options.UsePriorityQueue = new(false)
+	options.NewQueue = r.newQueue
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ServerGroup{}, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.ServerGroup{}, r.forgetOnDelete()).
@@ -59,7 +57,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.allGroups), builder.WithPredicates(kube.NodeChanged())).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(r.poolOfClaim), builder.WithPredicates(predicate.AnnotationChangedPredicate{})).
 		WatchesRawSource(r.Assignments.Source(mgr.GetCache(), kube.EnqueueNamed(func(a *v1alpha1.WorldAssignment) string { return a.Spec.GroupRef.Name }))).
-		WatchesRawSource(throttle.MergeWakes(wakes, r.Clock, r.noWorldIsAwaited)).
+		WatchesRawSource(throttle.MergeWakes(wakes, r.Clock, r.wakeDelay)).
+		WatchesRawSource(throttle.MergeWakes(seats, r.Clock, r.seatsDelay)).
 		WithOptions(options).
 		Named("servergroup").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))

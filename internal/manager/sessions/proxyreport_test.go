@@ -222,8 +222,9 @@ func TestConnectingPlayersWakeAServerOnlyWhileNoRosterHasAPlayerOnIt(t *testing.
 		triggers := f.takeTriggers()
 		_, server := triggers[Trigger{Server, objectKey("lobby-a")}]
 		_, group := triggers[Trigger{ServerGroup, objectKey("lobby")}]
-		if server != step.wantServer || !group {
-			t.Errorf("%s: woke the Server: %t, the group: %t, want %t and true", step.name, server, group, step.wantServer)
+		_, seats := triggers[Trigger{GroupSeats, objectKey("lobby")}]
+		if server != step.wantServer || !group && (!seats || step.wantServer) {
+			t.Errorf("%s: triggers = %v, want the group, and the Server: %t", step.name, triggers, step.wantServer)
 		}
 	}
 }

@@ -207,8 +207,11 @@ func (s *Store) handleServerReport(srv *server, report *agentv1alpha1.ServerRepo
 	freshnessChanged := srv.recordSample(report.GetSampledAt(), report.GetSentAt(), now)
 	before := srv.report
 	srv.report = report
-	if changed := srv.recordAwakeUntil(before, now); srv.takeLists(report) || changed {
+	if srv.recordAwakeUntil(before, now) {
 		s.triggers.add(ServerGroup, srv.pod.Server.Namespace, srv.pod.Group)
+	}
+	if srv.takeLists(report) {
+		s.triggers.forSeats(srv.pod.Server.Namespace, srv.pod.Group, min(int(before.GetOnline()), int(report.GetOnline())))
 	}
 	srv.place.expireDepartures(now)
 	if report.GetNetworkWanted() && !before.GetNetworkWanted() {
@@ -230,22 +233,28 @@ func (s *Store) handleServerReport(srv *server, report *agentv1alpha1.ServerRepo
 func (s *server) takeLists(report *agentv1alpha1.ServerReport) bool {
 	online, admitted := report.GetPlayers(), report.GetAdmitted()
 	report.Players, report.Admitted = nil, nil
-	changed := s.namespace.setList(&s.online, len(online), func(i int) string { return online[i].GetName() })
+	changed := !report.GetSamePlayers() && s.namespace.setList(&s.online, len(online), func(i int) string { return online[i].GetName() })
 	return s.namespace.setList(&s.admitted, len(admitted), func(i int) string { return admitted[i].GetName() }) || changed
 }
 
 // triggerForChanges wakes what depends on the fields that differ from the previous report. The
 // Network uses only the player count.
 func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerReport) {
-	switch {
-	case before == nil || before.GetOnline() != srv.report.GetOnline():
-		s.triggers.forServer(srv.pod)
+	namespace, fewest := srv.pod.Server.Namespace, int(min(before.GetOnline(), srv.report.GetOnline()))
+	countChanged := before == nil || before.GetOnline() != srv.report.GetOnline()
+	if countChanged {
+		s.triggers.add(Network, namespace, srv.pod.Network)
 		s.checks.soon(srv)
-	case decisionFieldsOf(before) != decisionFieldsOf(srv.report):
+	}
+	switch {
+	case before == nil || decisionFieldsOf(before) != decisionFieldsOf(srv.report) || countChanged && srv.pod.External:
 		s.triggers.forOwners(srv.pod)
+	case countChanged:
+		s.triggers.add(Server, namespace, srv.pod.Server.Name)
+		s.triggers.forSeats(namespace, srv.pod.Group, fewest)
 	case (before.GetSeatsPending() > 0) != (srv.report.GetSeatsPending() > 0):
-		s.triggers.forArrivals(srv.pod.Server.Namespace, srv.place)
-		s.triggers.add(ServerGroup, srv.pod.Server.Namespace, srv.pod.Group)
+		s.triggers.forArrivals(namespace, srv.place)
+		s.triggers.forSeats(namespace, srv.pod.Group, fewest)
 	}
 	s.triggers.forLabels(srv, before)
 	if before.GetSeatsPending() != srv.report.GetSeatsPending() {

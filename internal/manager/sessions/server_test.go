@@ -176,8 +176,10 @@ func TestDelayedReportIsStale(t *testing.T) {
 
 func TestReportTriggersOnlyOnRelevantChange(t *testing.T) {
 	all := map[Trigger]struct{}{{Server, objectKey("lobby-a")}: {}, {ServerGroup, objectKey("lobby")}: {}, {Network, objectKey("production")}: {}}
+	counts := map[Trigger]struct{}{{Server, objectKey("lobby-a")}: {}, {GroupSeats, objectKey("lobby")}: {}, {Network, objectKey("production")}: {}}
+	arrival := map[Trigger]struct{}{{Server, objectKey("lobby-a")}: {}, {GroupSeats, objectKey("lobby")}: {}}
 	local := map[Trigger]struct{}{{Server, objectKey("lobby-a")}: {}, {ServerGroup, objectKey("lobby")}: {}}
-	group := map[Trigger]struct{}{{ServerGroup, objectKey("lobby")}: {}}
+	group := map[Trigger]struct{}{{GroupSeats, objectKey("lobby")}: {}}
 	base := func() *agentv1alpha1.ServerReport {
 		return &agentv1alpha1.ServerReport{GameState: agentv1alpha1.GameState_GAME_STATE_READY, Online: 3, Slots: 20, JoinsOpen: true}
 	}
@@ -187,8 +189,10 @@ func TestReportTriggersOnlyOnRelevantChange(t *testing.T) {
 	}{
 		"the round ended":              {func(r *agentv1alpha1.ServerReport) { r.RoundEnded = true }, local},
 		"nothing changed":              {func(*agentv1alpha1.ServerReport) {}, map[Trigger]struct{}{}},
-		"a seat was reserved":          {func(r *agentv1alpha1.ServerReport) { r.SeatsPending = 1 }, local},
-		"a player joined":              {func(r *agentv1alpha1.ServerReport) { r.Online++ }, all},
+		"a seat was reserved":          {func(r *agentv1alpha1.ServerReport) { r.SeatsPending = 1 }, arrival},
+		"a player joined":              {func(r *agentv1alpha1.ServerReport) { r.Online++ }, counts},
+		"the last player left":         {func(r *agentv1alpha1.ServerReport) { r.Online = 0 }, all},
+		"a player closed the door":     {func(r *agentv1alpha1.ServerReport) { r.Online, r.JoinsOpen = 4, false }, all},
 		"the admitted players changed": {func(r *agentv1alpha1.ServerReport) { r.Admitted = players("Ada") }, group},
 		"the listed players changed":   {func(r *agentv1alpha1.ServerReport) { r.Players = players("Ada") }, group},
 		"the door closed":              {func(r *agentv1alpha1.ServerReport) { r.JoinsOpen = false }, local},
@@ -212,6 +216,24 @@ func TestReportTriggersOnlyOnRelevantChange(t *testing.T) {
 				t.Errorf("triggers (-want +got):\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestSamePlayersKeepsTheListOfThePreviousReport(t *testing.T) {
+	f := newFixture(t)
+	session := f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{})
+	for _, step := range []struct {
+		report *agentv1alpha1.ServerReport
+		want   int
+	}{
+		{&agentv1alpha1.ServerReport{Online: 2, Players: players("Ada", "Ben")}, 2},
+		{&agentv1alpha1.ServerReport{Online: 2, SamePlayers: true}, 2},
+		{&agentv1alpha1.ServerReport{}, 0},
+	} {
+		f.report(session, step.report, 0, 0)
+		if got := len(session.server.online.players); got != step.want {
+			t.Errorf("%d players are listed after %v, want %d", got, step.report, step.want)
+		}
 	}
 }
 
@@ -254,7 +276,7 @@ func TestServerOrdersAreSentInOrderAndResynced(t *testing.T) {
 	welcome := &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: &agentv1alpha1.Welcome{
 		Version: "1.2.3", Capabilities: []string{
 			"network", "labels", "boosts", "retire", "connect", "newcomers", "errands", "parties", "cloud", "tickets", "roster-deltas", "handovers",
-			"sleep", "private-worlds",
+			"sleep", "private-worlds", "same-players",
 		},
 		ReportIntervalSeconds: 5,
 	}}}

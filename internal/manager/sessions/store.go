@@ -225,7 +225,7 @@ func newWelcome(version string) *agentv1alpha1.Welcome {
 			agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityNewcomers, agentv1alpha1.CapabilityErrands,
 			agentv1alpha1.CapabilityParties,
 			agentv1alpha1.CapabilityCloud, agentv1alpha1.CapabilityTickets, agentv1alpha1.CapabilityRosterDeltas,
-			agentv1alpha1.CapabilityHandovers, agentv1alpha1.CapabilitySleep, agentv1alpha1.CapabilityPrivateWorlds,
+			agentv1alpha1.CapabilityHandovers, agentv1alpha1.CapabilitySleep, agentv1alpha1.CapabilityPrivateWorlds, agentv1alpha1.CapabilitySamePlayers,
 		},
 		ReportIntervalSeconds: int32(ReportInterval / time.Second),
 	}

@@ -21,6 +21,9 @@ const (
 	// ServerGroup is triggered when a server of the group changes, or when the players who wait for
 	// the group change.
 	ServerGroup
+	// GroupSeats names a ServerGroup too. It is triggered instead if players have only joined or left
+	// servers that were not empty, and are not empty now.
+	GroupSeats
 	// ProxyGroup is triggered when a proxy of the group changes.
 	ProxyGroup
 	// Network is triggered when the directory must be rebuilt.
@@ -75,6 +78,16 @@ func (q *triggerQueue) forOwners(pod ServerPod) {
 	}
 	q.add(Server, namespace, pod.Server.Name)
 	q.add(ServerGroup, namespace, pod.Group)
+}
+
+// forSeats triggers a group after the players of one of its servers have changed. fewest is the lower
+// of that server's counts before and after the change.
+func (q *triggerQueue) forSeats(namespace, group string, fewest int) {
+	if fewest > 0 {
+		q.add(GroupSeats, namespace, group)
+	} else {
+		q.add(ServerGroup, namespace, group)
+	}
 }
 
 func (q *triggerQueue) forProxy(pod ProxyPod) {

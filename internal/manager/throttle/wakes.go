@@ -16,36 +16,36 @@ const (
 	// promptWakeRate and promptWakeBurst limit the wakes per second that are enqueued at once.
 	promptWakeRate  = 20
 	promptWakeBurst = 200
-	// wakeDelay is long enough to merge most of the reports that one player's move causes.
-	wakeDelay = 400 * time.Millisecond
+	// WakeDelay is long enough to merge most of the reports that one player's move causes.
+	WakeDelay = 400 * time.Millisecond
 )
 
 // MergeWakes returns a source that merges the wakes of a busy network. While wakes are few, it
-// passes them on at once. Otherwise it delays those for which canWait is true, and the queue merges
+// passes them on at once. Otherwise each waits for as long as delay says, and the queue merges
 // the wakes of one object. It drops none.
-func MergeWakes(wakes source.Source, clk clock.PassiveClock, canWait func(reconcile.Request) bool) source.Source {
+func MergeWakes(wakes source.Source, clk clock.PassiveClock, delay func(reconcile.Request) time.Duration) source.Source {
 	return source.Func(func(ctx context.Context, queue Queue) error {
-		return wakes.Start(ctx, &mergingQueue{Queue: queue, clock: clk, canWait: canWait})
+		return wakes.Start(ctx, &mergingQueue{Queue: queue, clock: clk, delay: delay})
 	})
 }
 
 type mergingQueue struct {
 	Queue
-	clock   clock.PassiveClock
-	canWait func(reconcile.Request) bool
+	clock clock.PassiveClock
+	delay func(reconcile.Request) time.Duration
 
 	mu       sync.Mutex
 	tokens   float64
 	lastWake time.Time
 }
 
-// Add enqueues the request now, or after wakeDelay. The queue keeps the earliest time of a request.
+// Add enqueues the request now, or after its delay. The queue keeps the earliest time of a request.
 func (q *mergingQueue) Add(request reconcile.Request) {
-	if q.takeToken() || !q.canWait(request) {
+	if q.takeToken() {
 		q.Queue.Add(request)
 		return
 	}
-	q.AddAfter(request, wakeDelay)
+	q.AddAfter(request, q.delay(request))
 }
 
 // takeToken implements a token bucket in which a refused wake also empties the bucket. A flood

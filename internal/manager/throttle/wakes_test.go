@@ -43,8 +43,13 @@ func TestOnlyAFloodOfWakesIsDelayed(t *testing.T) {
 		return nil
 	})
 	queue := countingQueue{added: map[string]int{}}
-	canWait := func(request reconcile.Request) bool { return request.Name != "drain" }
-	if err := MergeWakes(wakes, clk, canWait).Start(t.Context(), queue); err != nil {
+	delay := func(request reconcile.Request) time.Duration {
+		if request.Name == "drain" {
+			return 0
+		}
+		return WakeDelay
+	}
+	if err := MergeWakes(wakes, clk, delay).Start(t.Context(), queue); err != nil {
 		t.Fatal(err)
 	}
 	want := map[string]int{"count after 0s": promptWakeBurst, "count after 400ms": 5, "flood after 400ms": 100, "drain after 0s": 1, "later after 0s": 1}

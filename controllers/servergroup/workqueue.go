@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servergroup
+
+import (
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
+)
+
+// seatCount is the count of a group's players in one reconcile.
+type seatCount struct {
+	// pods holds the pod UID by server name.
+	pods map[string]types.UID
+	sessions.PlayerCounts
+}
+
+// headroom is the number of seats that could still be taken at a group's last reconcile, before the
+// group needs another server. Comparing counts with it is much cheaper than a reconcile.
+type headroom struct {
+	seats int
+	at    seatCount
+}
+
+// recordHeadroom records nothing for a group that already lacks seats. A reconcile has done what it
+// can for that group, and each further player must not cause another.
+func (r *Reconciler) recordHeadroom(group types.NamespacedName, count seatCount, decided scaling.Summary) {
+	if decided.Headroom() >= 0 && len(count.Parties) == 0 {
+		r.headrooms.Set(group, headroom{seats: decided.Headroom(), at: count})
+	}
+}
+
+// exceededBy ignores the seats that have become free, because they may be on servers that accept no players.
+func (h headroom) exceededBy(now sessions.PlayerCounts) bool {
+	taken := max(0, now.Waiting-h.at.Waiting)
+	for server, seated := range now.Seated {
+		taken += max(0, seated-h.at.Seated[server])
+	}
+	return taken > h.seats
+}
+
+// needsServer reports whether a group may have run out of seats, or players wait for one of its worlds.
+func (r *Reconciler) needsServer(group types.NamespacedName) bool {
+	if h, known := r.headrooms.Get(group); known && h.exceededBy(r.Sessions.CountPlayers(group, h.at.pods)) {
+		return true
+	}
+	return len(r.Sessions.AwaitedWorlds(group)) > 0
+}
+
+// newQueue puts the groups that need a server ahead of all others.
+func (r *Reconciler) newQueue(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) throttle.Queue {
+	return throttle.UrgencyQueue(name, limiter, func(group reconcile.Request) throttle.Urgency {
+		if r.needsServer(group.NamespacedName) {
+			return throttle.High
+		}
+		return throttle.Normal
+	})
+}
+
+// wakeDelay returns how long a report may wait before it triggers a group of a busy network.
+func (r *Reconciler) wakeDelay(group reconcile.Request) time.Duration {
+	if r.needsServer(group.NamespacedName) {
+		return 0
+	}
+	return throttle.WakeDelay
+}
+
+// seatsDelay is like wakeDelay, for a report that changes only who is on servers that have players.
+// While the group has enough seats, such a report changes nothing but the counts in its status.
+func (r *Reconciler) seatsDelay(group reconcile.Request) time.Duration {
+	delay := r.wakeDelay(group)
+	if _, known := r.headrooms.Get(group.NamespacedName); known && delay > 0 {
+		return resyncInterval
+	}
+	return delay
+}
