@@ -11,7 +11,7 @@ RUN go mod download
 COPY . .
 ARG TARGETOS=linux
 ARG TARGETARCH
-ENV CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH GOFLAGS="-trimpath -buildvcs=false"
+ENV CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH GOFLAGS="-trimpath -buildvcs=false -tags=grpcnotrace"
 RUN mkdir /out && flags="-s -w -X main.version=$(cat VERSION)" && \
     go build -ldflags "$flags" -o /out/manager . && go build -ldflags "$flags" -o /out/ ./cmd/agent ./cmd/proxy
 

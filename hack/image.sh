@@ -18,6 +18,9 @@ out=$1 tag=$2 platforms=${3:-host}
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=${BIN:-bin}
 export CGO_ENABLED=0 GOFLAGS='-trimpath -buildvcs=false' GOWORK=off
+# gRPC's trace pages use html/template, which makes the linker keep every exported method. Without them,
+# the manager is 30 % smaller (google.golang.org/grpc v1.85.0, trace_notrace.go).
+tags=grpcnotrace
 # What else of an environment shows in a program.
 export GOAMD64=v1 GOARM64=v8.0 GOEXPERIMENT='' GOFIPS140=off
 
@@ -40,7 +43,7 @@ program() {
 		return
 	fi
 	for arch in ${architectures//,/ }; do
-		GOOS=linux GOARCH=$arch go build -ldflags "-s -w -X main.version=$(<VERSION)" -o "$programs/$arch/$name" "$package"
+		GOOS=linux GOARCH=$arch go build -tags "$tags" -ldflags "-s -w -X main.version=$(<VERSION)" -o "$programs/$arch/$name" "$package"
 	done
 	files+=("$programs/{arch}/$name=/$name")
 }

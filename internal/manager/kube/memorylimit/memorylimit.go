@@ -21,8 +21,9 @@ const (
 	runtimeShare = 0.8
 	// refreshInterval is how often the limit is read again, because a pod can be resized in place.
 	refreshInterval = time.Minute
-	// gcPercent is the default of GOGC. It halves the room for garbage, and doubles the collections.
-	gcPercent = 50
+	// gcPercent is the default of GOGC. Compared with Go's default, it leaves a quarter of the room for
+	// garbage, and collects four times as often.
+	gcPercent = 25
 )
 
 // Follow keeps Go's memory limit at a share of the cgroup's limit until ctx ends. It changes nothing
