@@ -7,16 +7,18 @@
 SCALE_OUT = $(abspath $(or $(OUT),$(BIN)/scale$(if $(MANAGER),-other)))
 SCALE_FLAGS = -out $(SCALE_OUT) $(if $(PHASES),-phases '$(PHASES)') $(if $(WINDOW),-window '$(WINDOW)') \
 	$(if $(MEMORY),-memory '$(MEMORY)') $(if $(MANAGER),-manager $(abspath $(MANAGER))) $(if $(filter-out 0,$(PROFILE)),-profile)
+SCALE_EXTRAS = $(if $(BANS),-bans '$(BANS)') $(if $(WORLDS),-asleep '$(WORLDS)') \
+	$(if $(filter-out 0,$(WHOLE_ROSTERS)),-whole-rosters) $(if $(MILLICORES),-millicores '$(MILLICORES)')
 
 # Each size runs in a new process, also after a failure. GOGC makes the API
 # server and the benchmark cheaper. The manager does not inherit it.
 .PHONY: bench-scale
-bench-scale: kube-api-binaries ## Measure the manager with N servers (N='100 300 1000', PHASES=…, WINDOW=20s, MEMORY=256Mi, PROFILE=1, MANAGER=…).
+bench-scale: kube-api-binaries ## Measure the manager with N servers (N='100 300 1000', PHASES=…, WINDOW=20s, MEMORY=256Mi, BANS=…, WORLDS=…, PROFILE=1, MANAGER=…).
 	@go test -c -vet=off -o $(BIN)/scale.test ./test/scale
 	@trap 'exit 130' INT; status=0; \
 	for servers in $(or $(N),100); do \
 		GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(BIN)) $(BIN)/scale.test -test.run '^$$' -test.bench Scale -test.benchtime 1x \
-			-servers "$$servers" $(SCALE_FLAGS) || status=$$?; \
+			-servers "$$servers" $(SCALE_FLAGS) $(SCALE_EXTRAS) || status=$$?; \
 	done; \
 	go run ./test/scale/report $(SCALE_OUT); \
 	exit $$status

@@ -33,7 +33,7 @@ const (
 )
 
 // selectablePhases are the phases that PHASES may name. The ramp always runs.
-var selectablePhases = []string{results.Ramp, results.Constant, results.Moving, results.Reaction, results.Outage}
+var selectablePhases = []string{results.Ramp, results.Constant, results.Moving, results.Reaction, results.Outage, results.Failover, results.Upgrade}
 
 // Each flag has a variable in hack/bench.mk.
 var (
@@ -49,6 +49,7 @@ var (
 // benchmark is one run of BenchmarkScale.
 type benchmark struct {
 	*testbed
+	t      testing.TB
 	phases []string
 	run    results.Run
 }
@@ -59,9 +60,9 @@ func BenchmarkScale(b *testing.B) {
 	fmt.Printf("%d servers, %d proxies, %d players\n", size, size.Proxies(), size.Players())
 	started := time.Now()
 	ctx, bed := startBenchmark(b, size, fmt.Sprint(size))
-	must(b, (&benchmark{testbed: bed, phases: phases, run: results.Run{
+	must(b, (&benchmark{testbed: bed, t: b, phases: phases, run: results.Run{
 		Started: started, Servers: int(size), Proxies: size.Proxies(), Players: size.Players(),
-		MemoryLimitMiB: procstat.MiB(uint64(bed.manager.memoryLimit)), Phases: map[string]results.Phase{},
+		MemoryLimitMiB: procstat.MiB(uint64(bed.manager.memoryLimit)), Extras: describeExtras(), Phases: map[string]results.Phase{},
 	}}).runPhases(ctx))
 }
 
@@ -80,13 +81,17 @@ func startBenchmark(b *testing.B, size fleet.Size, name string) (context.Context
 	}
 	must(b, os.MkdirAll(options.folder, 0o755))
 	if options.binary == "" {
-		options.binary = buildManager(b)
+		// The image has this tag too. The short form omits it, because it compiles gRPC again.
+		options.binary = buildManager(b, "-tags=grpcnotrace")
 	}
 	fmt.Println("the results go to", options.folder)
 	return startTestbed(ctx, b, size, options)
 }
 
 func (b *benchmark) runPhases(ctx context.Context) error {
+	if err := b.createExtras(ctx); err != nil {
+		return fmt.Errorf("creating the sleeping worlds and the bans: %w", err)
+	}
 	if err := b.record(ctx, results.Ramp, b.ramp); err != nil || slices.Equal(b.phases, []string{results.Ramp}) {
 		return err
 	}
@@ -103,12 +108,25 @@ func (b *benchmark) runPhases(ctx context.Context) error {
 	if err := b.runMovingPhases(ctx); err != nil {
 		return err
 	}
-	return b.recordIfSelected(ctx, results.Outage, b.outage)
+	return b.runFailovers(ctx)
+}
+
+func (b *benchmark) runFailovers(ctx context.Context) error {
+	if err := b.recordIfSelected(ctx, results.Outage, b.outage); err != nil {
+		return err
+	}
+	if err := b.recordIfSelected(ctx, results.Failover, b.handOver(syscall.SIGKILL)); err != nil {
+		return err
+	}
+	return b.recordIfSelected(ctx, results.Upgrade, b.handOver(syscall.SIGTERM))
 }
 
 func (b *benchmark) runMovingPhases(ctx context.Context) error {
 	if !slices.Contains(b.phases, results.Moving) && !slices.Contains(b.phases, results.Reaction) {
 		return nil
+	}
+	if *cpuFlag > 0 {
+		limitCPU(b.t, b.manager.pid(), *cpuFlag)
 	}
 	stopMoves := b.startMoves(ctx, b.size.Players()*movingPercent/100)
 	defer stopMoves()
@@ -148,6 +166,9 @@ func checkSettings(size fleet.Size, phases []string, window time.Duration) error
 		if !slices.Contains(selectablePhases, phase) {
 			return fmt.Errorf("PHASES has %q; choose from %s", phase, strings.Join(selectablePhases, ","))
 		}
+	}
+	if *asleepFlag > maxWorldsPerGroup {
+		return fmt.Errorf("WORLDS is %d; use at most %d", *asleepFlag, maxWorldsPerGroup)
 	}
 	if window < time.Second {
 		return fmt.Errorf("WINDOW is %s; use 1s or more", window)

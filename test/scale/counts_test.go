@@ -58,6 +58,19 @@ func TestCounts(t *testing.T) {
 	t.Run("racing requests give no title two worlds, and no claim to a newcomer", func(t *testing.T) {
 		must(t, (&pool{testbed: bed, replicas: 3 * roundSize}).run(ctx, func(step string, phase results.Phase) { t.Logf("%s: %v", step, phase.Writes) }))
 	})
+	t.Run("a restarted manager releases its old Lease, and all pods reconnect", func(t *testing.T) { checkRestart(ctx, t, bed) })
+}
+
+func checkRestart(ctx context.Context, t *testing.T, bed *testbed) {
+	must(t, bed.timeReconnects(ctx, &results.Phase{}, func() error {
+		bed.manager.kill()
+		return bed.manager.start()
+	}))
+	log, err := os.ReadFile(bed.manager.logFile())
+	must(t, err)
+	if got := strings.Count(string(log), "Released the Lease"); got != 1 {
+		t.Errorf("the Lease was released %d times, want once", got)
+	}
 }
 
 func checkWritesPerServer(t *testing.T, ramp results.Phase) {

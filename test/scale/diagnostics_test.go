@@ -28,7 +28,7 @@ type managerMetrics struct {
 }
 
 func (m *manager) scrape(ctx context.Context) (managerMetrics, error) {
-	text, err := httpGet(ctx, m.metricsAddress+"/metrics")
+	text, err := httpGet(ctx, m.leader.Load().metricsAddress+"/metrics")
 	if err != nil {
 		return managerMetrics{}, fmt.Errorf("reading the manager's metrics: %w", err)
 	}
@@ -92,7 +92,7 @@ func (m *manager) startProfiles(ctx context.Context, phase string) func() error 
 }
 
 func (m *manager) fetchProfile(ctx context.Context, query string) (*profile.Profile, error) {
-	content, err := httpGet(ctx, m.pprofAddress+"/debug/pprof/"+query)
+	content, err := httpGet(ctx, m.leader.Load().pprofAddress+"/debug/pprof/"+query)
 	if err != nil {
 		return nil, fmt.Errorf("reading a profile: %w", err)
 	}

@@ -3,13 +3,16 @@
 package scale
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
+	"syscall"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -34,96 +37,124 @@ func (o managerOptions) logFile() string { return filepath.Join(o.folder, "manag
 // manager runs the manager's binary. It can be started again after kill.
 type manager struct {
 	managerOptions
-	kubeconfig                                   string
-	channelAddress, metricsAddress, pprofAddress string
-	// onFailure is called if the process exits by itself.
+	kubeconfig string
+	// channelAddress is the same for all processes, because only the leader listens.
+	channelAddress string
+	// onFailure is called if a process exits by itself.
 	onFailure func(error)
+	leader    atomic.Pointer[process]
+}
 
-	// pid is 0 while no process runs.
-	pid         atomic.Int64
-	killProcess func()
+// process is one run of the manager's binary.
+type process struct {
+	*os.Process
+	metricsAddress, pprofAddress string
+	stopping                     atomic.Bool
+	exited                       chan struct{}
 }
 
 func newManager(t testing.TB, options managerOptions, kubeconfig string, onFailure func(error)) *manager {
 	t.Helper()
-	addresses := freeAddresses(t, 3)
-	return &manager{
-		managerOptions: options, kubeconfig: kubeconfig, onFailure: onFailure,
-		channelAddress: addresses[0], metricsAddress: addresses[1], pprofAddress: addresses[2],
-	}
+	addresses, err := freeAddresses(1)
+	must(t, err)
+	return &manager{managerOptions: options, kubeconfig: kubeconfig, onFailure: onFailure, channelAddress: addresses[0]}
 }
 
+// start starts the leader. Its pod is named after the host, as in a cluster.
 func (m *manager) start() error {
+	pod, err := os.Hostname()
+	if err != nil {
+		return err
+	}
+	started, err := m.spawn(pod)
+	if err == nil {
+		m.leader.Store(started)
+	}
+	return err
+}
+
+// kill ends the leader with SIGKILL, and waits until it has exited.
+func (m *manager) kill() { m.leader.Load().stop(syscall.SIGKILL) }
+
+func (m *manager) pid() int { return m.leader.Load().Pid }
+
+// spawn starts a process. A standby has no pod name, because it shares the leader's host name.
+func (m *manager) spawn(pod string) (*process, error) {
+	addresses, err := freeAddresses(2, m.channelAddress)
+	if err != nil {
+		return nil, err
+	}
 	log, err := os.OpenFile(m.logFile(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
-		return fmt.Errorf("opening the manager's log: %w", err)
+		return nil, fmt.Errorf("opening the manager's log: %w", err)
 	}
 	defer func() { _ = log.Close() }()
-	command := m.command()
+	p := &process{metricsAddress: addresses[0], pprofAddress: addresses[1], exited: make(chan struct{})}
+	command := m.command(p, pod)
 	command.Stdout, command.Stderr = log, log
 	if err := command.Start(); err != nil {
-		return fmt.Errorf("starting the manager: %w", err)
+		return nil, fmt.Errorf("starting the manager: %w", err)
 	}
-	m.pid.Store(int64(command.Process.Pid))
-	exited := make(chan struct{})
+	p.Process = command.Process
 	go func() {
-		defer close(exited)
+		defer close(p.exited)
 		_ = command.Wait()
-		if wasKilled := m.pid.Swap(0) == 0; !wasKilled {
+		if !p.stopping.Load() {
 			m.onFailure(fmt.Errorf("the manager ended by itself (%s); see %s", command.ProcessState, m.logFile()))
 		}
 	}()
-	m.killProcess = func() {
-		_ = command.Process.Kill()
-		<-exited
-	}
-	return nil
+	return p, nil
 }
 
-// kill ends the manager with SIGKILL, and waits until it has exited.
-func (m *manager) kill() {
-	m.pid.Store(0)
-	m.killProcess()
+// stop sends a signal, and waits until the process has exited.
+func (p *process) stop(signal syscall.Signal) {
+	p.stopping.Store(true)
+	_ = p.Signal(signal)
+	<-p.exited
 }
 
 // command returns the command of config/manager, with metrics and on loopback addresses. It inherits
 // no environment variable.
-func (m *manager) command() *exec.Cmd {
+func (m *manager) command(p *process, pod string) *exec.Cmd {
 	command := exec.Command(m.binary, "--leader-elect", "--health-probe-bind-address=0",
-		"--agent-bind-address="+m.channelAddress, "--metrics-bind-address="+m.metricsAddress)
-	command.Env = []string{"KUBECONFIG=" + m.kubeconfig, "POD_NAMESPACE=" + managerNamespace, "OPERATOR_IMAGE=spawnery.test/operator:dev"}
+		"--agent-bind-address="+m.channelAddress, "--metrics-bind-address="+p.metricsAddress)
+	command.Env = []string{
+		"KUBECONFIG=" + m.kubeconfig, "POD_NAMESPACE=" + managerNamespace, "POD_NAME=" + pod, "OPERATOR_IMAGE=spawnery.test/operator:dev",
+	}
 	if m.memoryLimit > 0 {
 		command.Env = append(command.Env, fmt.Sprint("GOMEMLIMIT=", memorylimit.ForContainer(m.memoryLimit)))
 	}
 	if m.profile {
-		command.Args = append(command.Args, "--pprof-bind-address="+m.pprofAddress)
+		command.Args = append(command.Args, "--pprof-bind-address="+p.pprofAddress)
 	}
 	return command
 }
 
 // freeAddresses returns loopback addresses below Linux's range of ephemeral ports. An agent that
 // dials a port in that range during an outage could connect to itself and occupy the port.
-func freeAddresses(t testing.TB, count int) []string {
-	t.Helper()
+func freeAddresses(count int, reserved ...string) ([]string, error) {
 	var addresses []string
 	for range 1000 {
-		listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", 10000+rand.IntN(10000)))
+		address := fmt.Sprint("127.0.0.1:", 10000+rand.IntN(10000))
+		if slices.Contains(reserved, address) {
+			continue
+		}
+		listener, err := net.Listen("tcp", address)
 		if err != nil {
 			continue
 		}
 		defer listener.Close()
-		if addresses = append(addresses, listener.Addr().String()); len(addresses) == count {
-			return addresses
+		if addresses = append(addresses, address); len(addresses) == count {
+			return addresses, nil
 		}
 	}
-	t.Fatal("found no free port on 127.0.0.1")
-	return nil
+	return nil, errors.New("found no free port on 127.0.0.1")
 }
 
 // buildManager builds the manager with the linker flags of the image.
-func buildManager(t testing.TB) string {
+func buildManager(t testing.TB, flags ...string) string {
 	t.Helper()
-	return testenv.Build(t, "manager", ".", "-ldflags=-s -w -X main.version="+projectVersion(t))
+	return testenv.Build(t, "manager", ".", append(flags, "-ldflags=-s -w -X main.version="+projectVersion(t))...)
 }
 
 // defaultMemoryLimit returns the limit of the manager's container in config/manager.

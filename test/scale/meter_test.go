@@ -26,7 +26,7 @@ type action func(context.Context, *results.Phase) error
 func (b *testbed) measure(ctx context.Context, act action) (results.Phase, error) {
 	var phase results.Phase
 	_, callsErr := b.calls.take()
-	pid := b.manager.pid.Load()
+	pid := b.manager.pid()
 	metricsBefore, beforeErr := b.manager.scrape(ctx)
 	before := b.readCounters()
 	sampler := startSampler(ctx, b.manager)
@@ -38,7 +38,7 @@ func (b *testbed) measure(ctx context.Context, act action) (results.Phase, error
 	calls, afterErr := b.calls.take()
 	phase.Writes, phase.OtherCalls, phase.LeaseWrites = calls.writes, calls.others, calls.leaseWrites
 	metrics, scrapeErr := b.manager.scrape(ctx)
-	if b.manager.pid.Load() != pid {
+	if b.manager.pid() != pid {
 		metricsBefore = managerMetrics{}
 	}
 	metrics.subtract(metricsBefore, &phase)
@@ -93,21 +93,21 @@ type sampler struct {
 	began   time.Time
 
 	// samples has the readings of each process, oldest first.
-	samples map[int64][]procstat.Usage
+	samples map[int][]procstat.Usage
 }
 
 func startSampler(ctx context.Context, m *manager) *sampler {
 	ctx, cancel := context.WithCancel(ctx)
-	s := &sampler{manager: m, cancel: cancel, began: time.Now(), samples: map[int64][]procstat.Usage{}}
+	s := &sampler{manager: m, cancel: cancel, began: time.Now(), samples: map[int][]procstat.Usage{}}
 	s.sample()
 	s.running.Go(func() { wait.Until(s.sample, sampleInterval, ctx.Done()) })
 	return s
 }
 
 func (s *sampler) sample() {
-	pid := s.manager.pid.Load()
+	pid := s.manager.pid()
 	// There is nothing to read during an outage, and an exiting process has no memory.
-	if usage, err := procstat.Read(int(pid)); err == nil && usage.Resident > 0 {
+	if usage, err := procstat.Read(pid); err == nil && usage.Resident > 0 {
 		s.samples[pid] = append(s.samples[pid], usage)
 	}
 }

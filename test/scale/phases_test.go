@@ -4,7 +4,6 @@ package scale
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"sync"
@@ -25,6 +24,8 @@ const (
 
 	// rampTimePerServer extends the timeout of the ramp.
 	rampTimePerServer = 200 * time.Millisecond
+	// agreementSpacing is the time for each Server in which the manager adds the first CountsAgree.
+	agreementSpacing = 50 * time.Millisecond
 	// quietTime without a write means that the manager has finished its work.
 	quietTime = 2 * time.Second
 	// settleTimeout limits the wait for that. A run continues after it, with a warning.
@@ -34,10 +35,6 @@ const (
 	// meanTrySpacing is the average time between the starts of two tries.
 	meanTrySpacing = 200 * time.Millisecond
 	tryTimeout     = 20 * time.Second
-
-	outageTime = 45 * time.Second
-	// outageAftermath is how long the servers are watched after all have reconnected.
-	outageAftermath = 6 * time.Second
 )
 
 // ramp creates all ServerGroups at once, and waits until their servers are Ready.
@@ -87,7 +84,7 @@ func (b *testbed) connectAndRest(ctx context.Context, phase *results.Phase) erro
 	if err := b.startProxies(ctx); err != nil {
 		return err
 	}
-	if err := sleep(ctx, sessions.ComparisonPeriod+sessions.ReportInterval); err != nil {
+	if err := sleep(ctx, sessions.ComparisonPeriod+sessions.ReportInterval+time.Duration(b.size)*agreementSpacing); err != nil {
 		return err
 	}
 	return settle(ctx, phase, func() bool { return b.calls.quietFor(quietTime) && b.statusShowsAllPlayers(ctx) })
@@ -203,28 +200,4 @@ func (b *testbed) timeNewPod(ctx context.Context, server createdServer) results.
 	}
 	// Servers and pods have separate watches, so the pod can be seen first.
 	return results.Try{Took: max(0, b.observer.podOf(server.name).Sub(server.seenAt))}
-}
-
-// outage kills the manager, starts it again later, and waits until every pod has a session.
-func (b *testbed) outage(ctx context.Context, phase *results.Phase) error {
-	b.manager.kill()
-	if err := sleep(ctx, outageTime); err != nil {
-		return err
-	}
-	if counts := b.fleet.Counts(); counts.Agents+counts.Proxies > 0 {
-		return errors.New("some agents or proxies did not notice the outage")
-	}
-	began := time.Now()
-	if err := b.manager.start(); err != nil {
-		return err
-	}
-	err := waitUntil(ctx, stepTimeout, "all agents and proxies have reconnected", func() bool {
-		counts := b.fleet.Counts()
-		return counts.Agents+counts.Proxies >= counts.Pods
-	})
-	if err != nil {
-		return err
-	}
-	phase.CompleteSeconds = time.Since(began).Seconds()
-	return sleep(ctx, outageAftermath)
 }

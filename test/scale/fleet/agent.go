@@ -48,7 +48,7 @@ func (f *Fleet) addAgent(server, group string) *agent {
 func (a *agent) run(ctx context.Context, tokenFile string) {
 	// RunServer returns only when ctx ends.
 	_ = channel.RunServer(ctx, a.fleet.channelConfig(podspec.RoleServer, tokenFile, agentCapabilities), channel.ServerPeer{
-		Report: a.report, Changed: a.changed, OnOrder: a.handleOrder, OnConnection: countConnection(&a.fleet.connectedAgents),
+		Report: a.report, Changed: a.changed, OnOrder: a.handleOrder, OnConnection: a.fleet.countConnection(&a.fleet.connectedAgents),
 	})
 }
 

@@ -35,6 +35,8 @@ type Config struct {
 	ManagerAddress, ServerName, CA string
 	// Version is the version that agents and proxies announce.
 	Version string
+	// WholeRosters makes the proxies send all their players in each report.
+	WholeRosters bool
 	// OnFailure is called if the fleet cannot continue.
 	OnFailure func(error)
 }
@@ -48,7 +50,7 @@ type Fleet struct {
 	startSlots chan struct{}
 	relay      *relay
 
-	connectedAgents, connectedProxies, moves atomic.Int64
+	connectedAgents, connectedProxies, connects, moves atomic.Int64
 
 	// mu guards the fields below, and the state of all agents, proxies and players.
 	mu   sync.Mutex
@@ -89,6 +91,8 @@ func (f *Fleet) Wait() { f.running.Wait() }
 type Counts struct {
 	// Agents and Proxies are those that have a session with the manager.
 	Agents, Proxies int
+	// Connects counts how often one of them has got a session after it had none.
+	Connects int
 	// Pods is the number of pods that were started.
 	Pods int
 	// Moves is the number of finished moves.
@@ -103,7 +107,7 @@ func (f *Fleet) Counts() Counts {
 	defer f.mu.Unlock()
 	return Counts{
 		Agents: int(f.connectedAgents.Load()), Proxies: int(f.connectedProxies.Load()), Pods: f.pods, Moves: int(f.moves.Load()),
-		BytesFromProxies: int(f.relay.sent.Load()), BytesToProxies: int(f.relay.received.Load()),
+		Connects: int(f.connects.Load()), BytesFromProxies: int(f.relay.sent.Load()), BytesToProxies: int(f.relay.received.Load()),
 	}
 }
 
@@ -115,10 +119,11 @@ func (f *Fleet) channelConfig(role podspec.Role, tokenFile string, capabilities 
 }
 
 // countConnection returns a callback that keeps count equal to the number of connected clients.
-func countConnection(count *atomic.Int64) func(channel.Connection) {
+func (f *Fleet) countConnection(count *atomic.Int64) func(channel.Connection) {
 	return func(connection channel.Connection) {
 		if connection == channel.Connected {
 			count.Add(1)
+			f.connects.Add(1)
 		} else {
 			count.Add(-1)
 		}

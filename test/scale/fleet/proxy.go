@@ -44,9 +44,12 @@ func (f *Fleet) nextProxy() *proxy {
 }
 
 func (p *proxy) run(ctx context.Context, tokenFile string) {
+	capabilities := slices.DeleteFunc(slices.Clone(proxyCapabilities), func(capability string) bool {
+		return p.fleet.config.WholeRosters && capability == agentv1alpha1.CapabilityRosterDeltas
+	})
 	// RunProxy returns only when ctx ends.
-	_ = channel.RunProxy(ctx, p.fleet.channelConfig(podspec.RoleProxy, tokenFile, proxyCapabilities), channel.ProxyPeer{
-		Report: p.report, Changed: p.changed, OnOrder: p.handleOrder, OnConnection: countConnection(&p.fleet.connectedProxies),
+	_ = channel.RunProxy(ctx, p.fleet.channelConfig(podspec.RoleProxy, tokenFile, capabilities), channel.ProxyPeer{
+		Report: p.report, Changed: p.changed, OnOrder: p.handleOrder, OnConnection: p.fleet.countConnection(&p.fleet.connectedProxies),
 	})
 }
 

@@ -32,6 +32,9 @@ func Table(runs []Run) string {
 		}
 	}
 	for _, run := range runs {
+		if run.Extras != "" {
+			fmt.Fprintf(&out, "\n%d servers ran with %s.\n", run.Servers, run.Extras)
+		}
 		for _, name := range slices.Sorted(maps.Keys(run.Phases)) {
 			for _, warning := range run.warnings(name) {
 				fmt.Fprintf(&out, "\n%d servers, phase %s: %s.\n", run.Servers, name, warning)

@@ -46,7 +46,7 @@ var memoryRows = []row{
 	{name: "players", value: func(r Run, _ Phase) float64 { return float64(r.Players) }},
 	{name: "memory limit, MiB", value: func(r Run, _ Phase) float64 { return unknownIfZero(r.MemoryLimitMiB) }},
 	{
-		name: "resident memory, constant counts, MiB", phase: Constant, target: "160", panel: memoryPanel, series: "resident",
+		name: "resident memory, constant counts, MiB", phase: Constant, target: "128", panel: memoryPanel, series: "resident",
 		value: func(_ Run, p Phase) float64 { return p.ResidentMiB },
 	},
 	{name: "resident memory, players move, MiB", phase: Moving, value: func(_ Run, p Phase) float64 { return p.ResidentMiB }},
@@ -57,11 +57,11 @@ var memoryRows = []row{
 
 var loadRows = []row{
 	{
-		name: "cores, constant counts", phase: Constant, decimals: 3, target: "0.10", panel: "cores, constant counts",
+		name: "cores, constant counts", phase: Constant, decimals: 3, target: "0.05", panel: "cores, constant counts",
 		value: func(_ Run, p Phase) float64 { return p.Cores },
 	},
 	{
-		name: "cores, 5 % of players move each minute", phase: Moving, decimals: 3, target: "0.25", panel: "cores, players move",
+		name: "cores, 5 % of players move each minute", phase: Moving, decimals: 3, target: "0.20", panel: "cores, players move",
 		value: func(_ Run, p Phase) float64 { return p.Cores },
 	},
 	{name: "API writes a minute, constant counts, without the Lease", phase: Constant, target: "60", value: writesPerMinute},
@@ -79,7 +79,9 @@ var rampRows = []row{
 var outageRows = []row{
 	{name: "45 s outage: servers that lost readiness", phase: Outage, target: "0", value: func(_ Run, p Phase) float64 { return float64(p.ReadinessLost) }},
 	{name: "45 s outage: Servers created", phase: Outage, value: func(_ Run, p Phase) float64 { return float64(p.ServersCreated) }},
-	{name: "45 s outage: restart → full view, s", phase: Outage, decimals: 1, value: completeSeconds},
+	{name: "45 s outage: restart → full view, s", phase: Outage, decimals: 1, target: "10", value: completeSeconds},
+	{name: "leader killed → full view on the standby, s", phase: Failover, decimals: 1, value: completeSeconds},
+	{name: "leader stopped → full view on the new manager, s", phase: Upgrade, decimals: 1, value: completeSeconds},
 }
 
 func latencyRows(name, panel, target string, of func(Phase) Latency) []row {

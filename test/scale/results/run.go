@@ -22,6 +22,8 @@ const (
 	Moving   = "moving"
 	Reaction = "reaction"
 	Outage   = "outage"
+	Failover = "failover"
+	Upgrade  = "upgrade"
 )
 
 // fileName is the name of the results in the folder of a run.
@@ -33,7 +35,9 @@ type Run struct {
 	Servers, Proxies, Players int
 	// MemoryLimitMiB is the limit of the manager's container, or 0 without a limit.
 	MemoryLimitMiB float64
-	Phases         map[string]Phase
+	// Extras names the options that made the run harder, if any.
+	Extras string `json:",omitzero"`
+	Phases map[string]Phase
 }
 
 // Phase holds what was measured in one phase. Figures are the manager's unless they say otherwise.
@@ -62,7 +66,7 @@ type Phase struct {
 	Moves, BytesFromProxies, BytesToProxies int
 
 	// CompleteSeconds is the time until all servers were Ready (Ramp), or until all agents and
-	// proxies had a session (Outage). It is 0 if that did not happen.
+	// proxies had a session (Outage, Failover and Upgrade). It is 0 if that did not happen.
 	CompleteSeconds float64 `json:",omitzero"`
 	// ToServer is the time from the loss of free seats to a new Server. ToPod is the time from
 	// there to its pod.
@@ -141,7 +145,7 @@ func Load(folder string) ([]Run, error) {
 }
 
 // combine takes each phase from the newest run of the size that has it. It ignores a run whose
-// memory limit differs from that of the newest run.
+// memory limit or extras differ from those of the newest run.
 func combine(runs []Run) []Run {
 	slices.SortFunc(runs, func(a, b Run) int { return a.Started.Compare(b.Started) })
 	newest := map[int]Run{}
@@ -153,7 +157,7 @@ func combine(runs []Run) []Run {
 		result := newest[size]
 		result.Phases = map[string]Phase{}
 		for _, run := range runs {
-			if run.Servers == size && run.MemoryLimitMiB == result.MemoryLimitMiB {
+			if run.Servers == size && run.MemoryLimitMiB == result.MemoryLimitMiB && run.Extras == result.Extras {
 				maps.Copy(result.Phases, run.Phases)
 			}
 		}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package scale
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"strings"
+
+	"github.com/google/uuid"
+	"golang.org/x/sync/errgroup"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
+)
+
+// These flags make the benchmark harder. Each has a variable in hack/bench.mk.
+var (
+	bansFlag         = flag.Int("bans", 0, "number of bans beside the servers (BANS)")
+	asleepFlag       = flag.Int("asleep", 0, "number of sleeping worlds beside the servers (WORLDS)")
+	wholeRostersFlag = flag.Bool("whole-rosters", false, "send all players in each report, as old proxies do (WHOLE_ROSTERS)")
+	cpuFlag          = flag.Int64("millicores", 0, "CPU limit of the manager while players move (MILLICORES)")
+)
+
+const (
+	banWriters      = 8
+	banReasonLength = 200
+)
+
+// describeExtras names the flags that are set, or returns "".
+func describeExtras() string {
+	var set []string
+	flag.Visit(func(f *flag.Flag) {
+		switch f.Name {
+		case "bans", "asleep", "whole-rosters", "millicores":
+			set = append(set, f.Name+"="+f.Value.String())
+		}
+	})
+	return strings.Join(set, ", ")
+}
+
+// createExtras creates the sleeping worlds and the bans. Each ban has a name, a UUID and a reason.
+func (b *testbed) createExtras(ctx context.Context) error {
+	if *asleepFlag > 0 {
+		if err := (sleepers{testbed: b, groups: 1, replicas: *asleepFlag}).create(ctx); err != nil {
+			return err
+		}
+	}
+	writers, ctx := errgroup.WithContext(ctx)
+	writers.SetLimit(banWriters)
+	for i := range *bansFlag {
+		name := fmt.Sprint("banned", i)
+		labels := joinrules.Labels(networkName, joinrules.SubjectDigest(v1alpha1.JoinRuleBan, name, ""))
+		writers.Go(func() error {
+			return b.env.Client.Create(ctx, &v1alpha1.JoinRule{
+				ObjectMeta: metav1.ObjectMeta{Namespace: gameNamespace, Name: name, Labels: labels},
+				Spec: v1alpha1.JoinRuleSpec{
+					NetworkRef: v1alpha1.NetworkReference{Name: networkName}, Type: v1alpha1.JoinRuleBan,
+					Players: []string{name, uuid.NewString()}, Reason: strings.Repeat("x", banReasonLength),
+				},
+			})
+		})
+	}
+	return writers.Wait()
+}
