@@ -358,7 +358,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.3.0
-    createdAt: "2026-12-28T04:39:42Z"
+    createdAt: "2026-12-28T09:09:45Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1895,6 +1895,10 @@ spec:
                   valueFrom:
                     fieldRef:
                       fieldPath: metadata.namespace
+                - name: POD_NAME
+                  valueFrom:
+                    fieldRef:
+                      fieldPath: metadata.name
                 - name: OPERATOR_IMAGE
                   value: ghcr.io/spawnery/spawnery-operator:v0.3.0
                 image: ghcr.io/spawnery/spawnery-operator:v0.3.0

@@ -71,7 +71,7 @@ func TestTable(t *testing.T) {
 	table := Table(twoSizes)
 	for _, want := range []string{
 		"| servers | 100 | 1000 | target at 1000 |\n|---|--:|--:|--:|\n",
-		"| cores, constant counts | 0.010 | 0.080 | 0.10 |\n",
+		"| cores, constant counts | 0.010 | 0.080 | 0.05 |\n",
 		"| CPU against CPU at 100, constant counts | 1.0 | 8.0 | 10 |\n",
 		"| API writes a minute, constant counts, without the Lease | 6 | 0 | 60 |\n",
 		"| zero to all Ready, s | 5.0 | – | 60 |\n",
@@ -90,7 +90,7 @@ func TestTable(t *testing.T) {
 }
 
 func TestPlotShowsAFigureWithItsTarget(t *testing.T) {
-	want := plot.Panel{Title: "cores, constant counts", Target: 0.1, Series: []plot.Series{{Points: []plot.Point{{X: 100, Y: 0.01}, {X: 1000, Y: 0.08}}}}}
+	want := plot.Panel{Title: "cores, constant counts", Target: 0.05, Series: []plot.Series{{Points: []plot.Point{{X: 100, Y: 0.01}, {X: 1000, Y: 0.08}}}}}
 	if diff := cmp.Diff(want, Plot(twoSizes).Panels[1]); diff != "" {
 		t.Errorf("panel differs (-want +got):\n%s", diff)
 	}
