@@ -88,15 +88,21 @@ func (r *cfb8Reader) Read(p []byte) (int, error) {
 type cfb8Writer struct {
 	dst    io.Writer
 	stream cfb8
-	buf    []byte
 }
 
-// Write encrypts a copy of p, because an io.Writer must not modify its argument.
+// Write encrypts a copy of p, because an io.Writer must not modify its argument. It sends a large p
+// in parts, so that the streams that are encrypted together with it wait only for one part.
 func (w *cfb8Writer) Write(p []byte) (int, error) {
-	if cap(w.buf) > maxRetainedBuffer {
-		w.buf = nil
+	buf := writeBufferPool.Get().(*[]byte)
+	defer writeBufferPool.Put(buf)
+	written := 0
+	for written < len(p) {
+		part := append(*buf, p[written:min(len(p), written+writeBufferSize)]...)
+		w.stream.xor(part)
+		n, err := w.dst.Write(part)
+		if written += n; err != nil {
+			return written, err
+		}
 	}
-	w.buf = append(w.buf[:0], p...)
-	w.stream.xor(w.buf)
-	return w.dst.Write(w.buf)
+	return written, nil
 }

@@ -7,6 +7,7 @@ package protocol
 import (
 	"crypto/aes"
 	"crypto/fips140"
+	"sync"
 
 	"golang.org/x/sys/cpu"
 )
@@ -24,6 +25,10 @@ type assemblyCFB8 struct {
 	keys      roundKeys
 	register  [aes.BlockSize]byte
 	direction cfb8Direction
+
+	// While the stream is in a batch, pending is the rest of its data, and its writer waits for encrypted.
+	pending   []byte
+	encrypted sync.WaitGroup
 }
 
 // newAssemblyCFB8 returns false if the processor lacks an instruction. It also returns false in
@@ -38,6 +43,10 @@ func newAssemblyCFB8(key, iv [aes.BlockSize]byte, direction cfb8Direction) (cfb8
 }
 
 func (x *assemblyCFB8) xor(p []byte) {
+	if x.direction == cfb8Encrypt && len(p) >= minBatchBytes && cpu.X86.HasAVX {
+		sharedBatcher.encrypt(x, p)
+		return
+	}
 	for len(p) > 0 {
 		n := min(len(p), maxAssemblyBytes)
 		x.xorPart(p[:n])

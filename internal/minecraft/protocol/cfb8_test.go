@@ -6,10 +6,15 @@ import (
 	"bytes"
 	"crypto/aes"
 	"encoding/hex"
+	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"testing"
+
+	"pgregory.net/rapid"
 )
 
 type aesBlock = [aes.BlockSize]byte
@@ -130,6 +135,84 @@ func TestCFB8PrefersAssembly(t *testing.T) {
 	if err != nil || fmt.Sprintf("%T", got) != fmt.Sprintf("%T", want) {
 		t.Fatalf("newCFB8() = %T, %v, want %T", got, err, want)
 	}
+}
+
+// Concurrent writers share batches where the processor allows it.
+func TestConcurrentCFB8WritersMatchStandardLibrary(t *testing.T) {
+	sizes := rapid.SliceOfN(rapid.OneOf(rapid.IntRange(0, 40), rapid.IntRange(1020, 1500)), 1, 3)
+	rapid.Check(t, func(r *rapid.T) {
+		writes := rapid.SliceOfN(sizes, 1, 9).Draw(r, "sizes of each stream's writes")
+		sent, got := make([][]byte, len(writes)), make([]bytes.Buffer, len(writes))
+		var writers []*cfb8Writer
+		for i := range writes {
+			key := aesBlock{byte(i)}
+			stream, ok := newAssemblyCFB8(key, key, cfb8Encrypt)
+			if !ok || rapid.IntRange(0, 4).Draw(r, "portable if 4") == 4 {
+				stream = mustCFB8(t, "portable", key, key, cfb8Encrypt)
+			}
+			writers = append(writers, &cfb8Writer{dst: &got[i], stream: stream})
+		}
+		var running sync.WaitGroup
+		for i, w := range writers {
+			running.Go(func() {
+				for _, size := range writes[i] {
+					p := randomBytes(byte(size), size)
+					_, _ = w.Write(p)
+					// A change of p would also show as a difference.
+					sent[i] = append(sent[i], p...)
+				}
+			})
+		}
+		running.Wait()
+		for i := range writes {
+			if key := (aesBlock{byte(i)}); !bytes.Equal(got[i].Bytes(), encryptByDefinition(t, key, key, sent[i])) {
+				r.Fatalf("stream %d differs from crypto/aes", i)
+			}
+		}
+	})
+}
+
+func TestCFB8WriterEncryptsWriteOfSeveralParts(t *testing.T) {
+	key, plaintext := aesBlock{1}, randomBytes(1, 2*writeBufferSize+1)
+	stream, err := newCFB8(key[:], cfb8Encrypt)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got bytes.Buffer
+	if n, err := (&cfb8Writer{dst: &got, stream: stream}).Write(plaintext); n != len(plaintext) || err != nil {
+		t.Fatalf("Write() = %d, %v; want %d, nil", n, err, len(plaintext))
+	}
+	if !bytes.Equal(got.Bytes(), encryptByDefinition(t, key, key, plaintext)) {
+		t.Error("the stream differs from crypto/aes")
+	}
+}
+
+func TestStalledPeersDoNotDelayOtherCFB8Writers(t *testing.T) {
+	const pairs, size = 8, 2 * writeBufferSize
+	write := func(dst io.Writer) (int, error) {
+		stream, err := newCFB8(make([]byte, 16), cfb8Encrypt)
+		if err != nil {
+			return 0, err
+		}
+		return (&cfb8Writer{dst: dst, stream: stream}).Write(make([]byte, size))
+	}
+	unread, stalledPeer := io.Pipe()
+	var stalled, healthy sync.WaitGroup
+	for range pairs {
+		stalled.Go(func() {
+			if n, err := write(stalledPeer); n != 0 || !errors.Is(err, io.ErrClosedPipe) {
+				t.Errorf("Write() to a stalled peer = %d, %v; want 0 and the peer's error", n, err)
+			}
+		})
+		healthy.Go(func() {
+			if n, err := write(io.Discard); n != size || err != nil {
+				t.Errorf("Write() = %d, %v; want %d, nil", n, err, size)
+			}
+		})
+	}
+	healthy.Wait()
+	_ = unread.Close()
+	stalled.Wait()
 }
 
 // FuzzCFB8 compares the implementation that connections use with the definition of the mode.

@@ -5,6 +5,7 @@ package relay
 import (
 	"bytes"
 	"context"
+	"errors"
 	"io"
 	"net"
 	"runtime"
@@ -142,10 +143,30 @@ func TestNoRaceRelayingSmallPacketsDoesNotAllocate(t *testing.T) {
 	if !countsAllocations {
 		t.Skip("allocations cannot be counted under the race detector")
 	}
-	move := mustFrame(t, testProtocol(t).PlayServer.Move, []byte{1})
+	id := testProtocol(t).PlayServer.Move
+	move := mustFrame(t, id, []byte{1})
 	t.Run("to the server", func(t *testing.T) {
 		server := &fakeConn{}
 		p, _ := newPlayerInWorld(t, &fakeConn{in: move, repeat: relayedPackets}, server)
+		if n := mallocs(func() { _ = p.reader.run() }); n > allocationSlack {
+			t.Errorf("%d allocations for %d packets", n, relayedPackets)
+		}
+		if server.bytes != relayedPackets*len(move) {
+			t.Errorf("%d bytes arrived, want %d", server.bytes, relayedPackets*len(move))
+		}
+	})
+	t.Run("from an encrypted client", func(t *testing.T) {
+		secret, wire, server := make([]byte, 16), &fakeConn{record: true}, &fakeConn{}
+		sender := packetConn(wire)
+		err := sender.EnableEncryption(secret)
+		for range relayedPackets {
+			err = errors.Join(err, sender.QueuePacket(id, []byte{1}))
+		}
+		err = errors.Join(err, sender.Flush())
+		p, _ := newPlayerInWorld(t, &fakeConn{in: wire.written.Bytes(), repeat: 1}, server)
+		if err := errors.Join(err, p.conn.EnableEncryption(secret)); err != nil {
+			t.Fatal(err)
+		}
 		if n := mallocs(func() { _ = p.reader.run() }); n > allocationSlack {
 			t.Errorf("%d allocations for %d packets", n, relayedPackets)
 		}
