@@ -12,6 +12,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"runtime"
 	"runtime/debug"
 	"strconv"
 	"syscall"
@@ -158,7 +159,16 @@ func recordFailure(opts options, err error) error {
 	return err
 }
 
+// saveMemory trades CPU time, of which the sidecar needs little, for memory. Without a CPU limit, Go
+// keeps caches and a collector thread for each core of the node. By default it also lets 4 MiB of
+// garbage pile up, which is more than the sidecar's live data.
+func saveMemory() {
+	runtime.GOMAXPROCS(1)
+	debug.SetGCPercent(25)
+}
+
 func run(ctx context.Context, opts options) error {
+	saveMemory()
 	spec, err := readSpec(opts.specFile)
 	if err != nil {
 		return err

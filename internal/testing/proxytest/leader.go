@@ -25,7 +25,7 @@ type Leader struct {
 func StartLeader(dir string, store *sessions.Store, pod sessions.ProxyPod) (*Leader, error) {
 	l := &Leader{store: store, pod: pod}
 	var err error
-	l.server, err = serve(dir, l)
+	l.server, err = Serve(dir, l)
 	return l, err
 }
 

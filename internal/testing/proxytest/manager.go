@@ -42,11 +42,12 @@ type Manager struct {
 func StartManager(dir string) (*Manager, error) {
 	m := &Manager{changed: make(chan struct{})}
 	var err error
-	m.server, err = serve(dir, m)
+	m.server, err = Serve(dir, m)
 	return m, err
 }
 
-func serve(dir string, channel agentv1alpha1.ChannelServer) (*grpc.Server, error) {
+// Serve serves channel with TLS, and writes the files endpoint, ca.crt and token to dir.
+func Serve(dir string, channel agentv1alpha1.ChannelServer) (*grpc.Server, error) {
 	// Reuse the certificate of httptest, which is valid for 127.0.0.1.
 	certSource := httptest.NewTLSServer(nil)
 	defer certSource.Close()
