@@ -149,7 +149,7 @@ fuzz: ## Fuzz the parsers of untrusted input (TIME=30s, RUN=minecraft/protocol).
 	@hack/fuzz.sh $(TIME) '$(RUN)'
 
 .PHONY: bench
-bench: ## Run all benchmarks. RUN=proxy measures the proxy, and includes bench-relay (ten minutes on an idle machine).
+bench: ## Run all benchmarks. RUN=proxy measures the proxy, and includes bench-relay (twelve minutes on an idle machine).
 	@if [ '$(RUN)' = proxy ]; then $(MAKE) --no-print-directory bench-relay; fi
 	@if [ '$(RUN)' = proxy ]; then \
 		go test -run '^$$' -bench . -benchmem ./internal/proxy/... ./internal/minecraft/protocol && \
@@ -158,10 +158,15 @@ bench: ## Run all benchmarks. RUN=proxy measures the proxy, and includes bench-r
 	else go test -run '^$$' -bench . -benchmem ./internal/...; fi
 
 .PHONY: bench-relay
-bench-relay: ## Compare the proxy with haproxy or a given proxy (four minutes on an idle machine; ARGS=-help lists the options).
+bench-relay: ## Compare the proxy with haproxy or a given proxy (six minutes on an idle machine; ARGS=-help lists the options).
 	@hack/debian-packages.sh haproxy $(if $(findstring -profile,$(ARGS)),linux-perf)
-	@go build -o $(BIN)/proxybench/ ./cmd/proxy ./test/proxybench
+	@go build -tags grpcnotrace -o $(BIN)/proxybench/ ./cmd/proxy ./test/proxybench
 	@PATH=$$PATH:/usr/sbin $(BIN)/proxybench/proxybench -proxy $(BIN)/proxybench/proxy -out $(BIN)/proxybench $(ARGS)
+
+.PHONY: bench-agent
+bench-agent: ## Measure the agent's memory, idle and with 100 players (ARGS=-help lists the options).
+	@go build -tags grpcnotrace -ldflags '-s -w' -o $(BIN)/agentbench/ ./cmd/agent ./test/agentbench
+	@$(BIN)/agentbench/agentbench -agent $(BIN)/agentbench/agent $(ARGS)
 
 ##@ Generated code
 

@@ -24,19 +24,19 @@ type load struct {
 	online bool
 	// ticksPerChunk is the interval at which each player also receives a chunk, or 0 for no chunks.
 	ticksPerChunk int
-	// cpuTarget is the target for the ratio of the proxy's CPU time to haproxy's.
-	cpuTarget float64
+	// sameTick makes the server send to all players at the start of the tick, as a real server does.
+	// Otherwise the ticks of the players are spread evenly.
+	sameTick bool
 }
 
 var loads = []load{
-	{name: "online", players: 300, online: true, ticksPerChunk: 4, cpuTarget: 1.6}, // 100 kB/s before compression
-	{name: "offline", players: 500, cpuTarget: 1.15},
+	{name: "online", players: 300, online: true, ticksPerChunk: 4}, // 100 kB/s before compression
+	{name: "burst", players: 300, online: true, ticksPerChunk: 4, sameTick: true},
+	{name: "offline", players: 500},
 }
 
 const (
 	fullSize = 10
-	// delayTarget is the target for the ratio of the proxy's p99 delay to haproxy's.
-	delayTarget = 2
 
 	tick            = 50 * time.Millisecond
 	protocolVersion = 769
@@ -44,8 +44,7 @@ const (
 	distinctChunks  = 32
 )
 
-// generator sends a load. The ticks of the players are spread evenly over time. A step is one tick of
-// one player.
+// generator sends a load. A step is one tick of one player. The steps are spread evenly over time.
 type generator struct {
 	load   load
 	server *mctest.Server
@@ -104,8 +103,24 @@ func (g *generator) sendUntil(ctx context.Context, end int) error {
 		time.Sleep(time.Until(g.start.Add(tick * time.Duration(g.step) / time.Duration(len(g.bots)))))
 		// A client's tick does not coincide with its server's.
 		mover := g.bots[(g.step+len(g.bots)/2)%len(g.bots)]
-		if err := errors.Join(g.sendToPlayer(), mover.Move()); err != nil {
+		if err := errors.Join(g.sendFromServer(), mover.Move()); err != nil {
 			return fmt.Errorf("sending the load: %w", err)
+		}
+	}
+	return nil
+}
+
+// sendFromServer sends what the server owes at the current step.
+func (g *generator) sendFromServer() error {
+	if !g.load.sameTick {
+		return g.sendToPlayer(g.step)
+	}
+	if g.step%len(g.bots) != 0 {
+		return nil
+	}
+	for player := range g.bots {
+		if err := g.sendToPlayer(g.step + player); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -113,10 +128,10 @@ func (g *generator) sendUntil(ctx context.Context, end int) error {
 
 // sendToPlayer sends the packets of one tick in one write. The small packet carries the time of the
 // write. It comes last, so its delay includes the work on the chunk.
-func (g *generator) sendToPlayer() error {
+func (g *generator) sendToPlayer(step int) error {
 	g.frames = g.frames[:0]
-	if g.hasChunk(g.step) {
-		g.frames = append(g.frames, g.chunks[g.step/g.load.ticksPerChunk%len(g.chunks)]...)
+	if g.hasChunk(step) {
+		g.frames = append(g.frames, g.chunks[step/g.load.ticksPerChunk%len(g.chunks)]...)
 	}
 	var small [smallSize]byte
 	binary.BigEndian.PutUint64(small[:], uint64(time.Now().UnixNano()))
@@ -124,5 +139,5 @@ func (g *generator) sendToPlayer() error {
 	if g.frames, err = protocol.AppendFrame(g.frames, login.CompressionThreshold, g.id, small[:]); err != nil {
 		return err
 	}
-	return g.server.SendFrames(g.bots[g.step%len(g.bots)].name, g.frames)
+	return g.server.SendFrames(g.bots[step%len(g.bots)].name, g.frames)
 }

@@ -36,16 +36,18 @@ type options struct {
 
 func main() {
 	opts := options{loads: loads, sizes: []int{1, 3, fullSize}, timing: timing{grace: time.Second}}
-	flag.Func("load", "run only this load: online or offline", opts.setLoad)
+	flag.Func("load", "comma-separated loads (default all): offline has small packets, online adds chunks and encryption, "+
+		"and burst is online with a server that sends to all players at once", opts.setLoads)
 	flag.Func("sizes", "comma-separated sizes, where 10 is the full load (default 1,3,10)", opts.setSizes)
 	flag.DurationVar(&opts.timing.warmUp, "warm-up", time.Second, "duration of the traffic before each measurement")
 	flag.DurationVar(&opts.timing.window, "window", 4*time.Second, "duration of each measurement")
 	flag.IntVar(&opts.repeats, "repeats", 3, "number of measurements of each relay at each size")
 	flag.StringVar(&opts.proxy, "proxy", "bin/proxybench/proxy", "path of the proxy's binary")
 	flag.StringVar(&opts.out, "out", "bin/proxybench", "directory for the table, the plot, the logs and the profiles")
-	flag.BoolVar(&opts.withProfiles, "profile", false, "also record CPU profiles with perf, in extra runs at the largest size")
+	flag.BoolVar(&opts.withProfiles, "profile", false, "also record CPU profiles with perf, in extra runs at the largest size; read them with perf report -i OUT/LOAD-proxy.perf")
 	flag.StringVar(&opts.other.command, "other", "", "instead of haproxy, measure this command alone and in front of the proxy; "+
-		"it is split at spaces, and {listen}, {backend}, {secret}, {online} and {session-server} are replaced")
+		"it is split at spaces and runs in a new directory, and a script must end with exec; {listen} and {backend} become addresses, "+
+		"{secret} the forwarding secret, {online} true or false, and {session-server} the URL of the mock session server")
 	flag.StringVar(&opts.other.files, "other-files", "", "directory whose files are copied to the working directory of -other, with the same placeholders")
 	flag.BoolVar(&opts.other.forwards, "other-forwards", false, "-other logs the players in and uses modern forwarding, as Velocity does; otherwise it copies bytes")
 	flag.Parse()
@@ -61,12 +63,15 @@ func main() {
 	}
 }
 
-func (o *options) setLoad(name string) error {
-	i := slices.IndexFunc(loads, func(l load) bool { return l.name == name })
-	if i < 0 {
-		return errors.New("use online or offline")
+func (o *options) setLoads(list string) error {
+	o.loads = nil
+	for name := range strings.SplitSeq(list, ",") {
+		i := slices.IndexFunc(loads, func(l load) bool { return l.name == name })
+		if i < 0 {
+			return errors.New("use online, burst or offline")
+		}
+		o.loads = append(o.loads, loads[i])
 	}
-	o.loads = loads[i : i+1]
 	return nil
 }
 

@@ -102,7 +102,7 @@ func figure(reports []loadReport) plot.Figure {
 	for _, r := range reports {
 		f.Panels = append(f.Panels,
 			r.valuePanel("cores", cores), r.valuePanel("p99 delay, ms", p99), r.valuePanel("peak RSS, MiB", peakMiB),
-			r.ratioPanel("CPU ratio", cores, r.load.cpuTarget), r.ratioPanel("p99 ratio", p99, delayTarget),
+			r.ratioPanel("CPU ratio", cores), r.ratioPanel("p99 ratio", p99),
 			r.valuePanel("delivered, %", func(r result) float64 { return results{r}.percentDelivered() }),
 		)
 	}
@@ -116,8 +116,8 @@ func (r loadReport) valuePanel(title string, of metric) plot.Panel {
 	}}
 }
 
-func (r loadReport) ratioPanel(title string, of metric, target float64) plot.Panel {
-	return plot.Panel{Title: r.load.name + ": " + title, Target: target, Series: []plot.Series{
+func (r loadReport) ratioPanel(title string, of metric) plot.Panel {
+	return plot.Panel{Title: r.load.name + ": " + title, Series: []plot.Series{
 		r.series("proxy / haproxy", func(c comparison) sample { return c.ratios(of) }),
 	}}
 }
