@@ -136,7 +136,7 @@ func (u *rosterUpdate) count(entry *rosterEntry, step int) {
 // triggerForPlace wakes what depends on the players of one server.
 func (s *Store) triggerForPlace(p *proxy, at *place, change placeChange) {
 	namespace, presence := p.pod.Pod.Namespace, at.presence()
-	s.triggers.forSeats(namespace, s.networks[p.pod.network()].directory.entry(at.name).GetGroup(), min(presence.Online, change.before.Online))
+	s.triggers.forSeats(namespace, s.networks[p.pod.network()].directory.entry(at.name).GetGroup(), change.before.Online, presence.Online)
 	switch {
 	case presence.Online != change.before.Online:
 		s.triggers.add(Server, namespace, at.name)

@@ -211,7 +211,7 @@ func (s *Store) handleServerReport(srv *server, report *agentv1alpha1.ServerRepo
 		s.triggers.add(ServerGroup, srv.pod.Server.Namespace, srv.pod.Group)
 	}
 	if srv.takeLists(report) {
-		s.triggers.forSeats(srv.pod.Server.Namespace, srv.pod.Group, min(int(before.GetOnline()), int(report.GetOnline())))
+		s.triggers.forSeats(srv.pod.Server.Namespace, srv.pod.Group, int(before.GetOnline()), int(report.GetOnline()))
 	}
 	srv.place.expireDepartures(now)
 	if report.GetNetworkWanted() && !before.GetNetworkWanted() {
@@ -240,8 +240,8 @@ func (s *server) takeLists(report *agentv1alpha1.ServerReport) bool {
 // triggerForChanges wakes what depends on the fields that differ from the previous report. The
 // Network uses only the player count.
 func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerReport) {
-	namespace, fewest := srv.pod.Server.Namespace, int(min(before.GetOnline(), srv.report.GetOnline()))
-	countChanged := before == nil || before.GetOnline() != srv.report.GetOnline()
+	namespace, wasOnline, online := srv.pod.Server.Namespace, int(before.GetOnline()), int(srv.report.GetOnline())
+	countChanged := before == nil || wasOnline != online
 	if countChanged {
 		s.triggers.add(Network, namespace, srv.pod.Network)
 		s.checks.soon(srv)
@@ -251,10 +251,10 @@ func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerRepor
 		s.triggers.forOwners(srv.pod)
 	case countChanged:
 		s.triggers.add(Server, namespace, srv.pod.Server.Name)
-		s.triggers.forSeats(namespace, srv.pod.Group, fewest)
+		s.triggers.forSeats(namespace, srv.pod.Group, wasOnline, online)
 	case (before.GetSeatsPending() > 0) != (srv.report.GetSeatsPending() > 0):
 		s.triggers.forArrivals(namespace, srv.place)
-		s.triggers.forSeats(namespace, srv.pod.Group, fewest)
+		s.triggers.forSeats(namespace, srv.pod.Group, wasOnline, online)
 	}
 	s.triggers.forLabels(srv, before)
 	if before.GetSeatsPending() != srv.report.GetSeatsPending() {

@@ -80,10 +80,10 @@ func (q *triggerQueue) forOwners(pod ServerPod) {
 	q.add(ServerGroup, namespace, pod.Group)
 }
 
-// forSeats triggers a group after the players of one of its servers have changed. fewest is the lower
-// of that server's counts before and after the change.
-func (q *triggerQueue) forSeats(namespace, group string, fewest int) {
-	if fewest > 0 {
+// forSeats triggers a group after the players of one of its servers have changed. before and after
+// are that server's player counts.
+func (q *triggerQueue) forSeats(namespace, group string, before, after int) {
+	if before > 0 && after > 0 {
 		q.add(GroupSeats, namespace, group)
 	} else {
 		q.add(ServerGroup, namespace, group)
