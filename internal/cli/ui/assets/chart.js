@@ -7,6 +7,8 @@ import UPlot from './third_party/uplot/uPlot.esm.js'
 // reach is the distance in pixels within which the pointer selects an event.
 const reach = 8
 const maxEvents = 4
+// labelMargin is the distance in pixels that the middle of a time label needs from the chart's end.
+const labelMargin = 22
 const wholeSteps = Array.from({ length: 9 }, (_, power) => [1, 2, 5].map(step => step * 10 ** power)).flat()
 
 let box, tip, chart
@@ -78,6 +80,9 @@ function explain (plot) {
   tip.classList.toggle('left', left > plot.over.clientWidth / 2)
 }
 
+// timeLabels leaves out a label that the right edge would cut off.
+const timeLabels = (plot, times) => times.map(at => plot.valToPos(chart.to, 'x') - plot.valToPos(at, 'x') < labelMargin ? null : clock(at))
+
 function addPanel ({ keys, height, timeAxis, hooks }) {
   const axis = { font: font(), stroke: () => colour('muted'), ticks: { show: false } }
   const lineOf = key => key === 'seats'
@@ -93,7 +98,7 @@ function addPanel ({ keys, height, timeAxis, hooks }) {
     tzDate: at => UPlot.tzDate(new Date((at + chart.offset) * 1000), 'Etc/UTC'),
     scales: { x: { range: () => [chart.from, chart.to] }, y: { range: (_, low, high) => [0, Math.ceil((high ?? 0) * 1.1) + 1] } },
     axes: [
-      { ...axis, show: timeAxis, size: 26, space: 90, grid: { show: false }, values: (_, times) => times.map(clock) },
+      { ...axis, show: timeAxis, size: 26, space: 90, grid: { show: false }, values: timeLabels },
       { ...axis, size: 50, space: 24, incrs: wholeSteps, grid: { stroke: () => colour('border'), width: 1 }, values: (_, values) => values.map(count) }
     ],
     series: [{}, ...keys.map(key => ({ ...lineOf(key), points: { show: false } }))]
