@@ -98,7 +98,7 @@ func joinBothWorlds(ctx context.Context, namespace string, wantJoins int) *frame
 	players := newPlayers(address)
 	for _, name := range botNames(2) {
 		Expect(players.JoinGroup(ctx, timeout, name, "smp")).Error().NotTo(HaveOccurred())
-		Eventually(ctx, players.Bot(name).Lines).Should(ContainElement(fmt.Sprintf(joinCountFormat, wantJoins)))
+		Eventually(ctx, players.Bot(name).Lines).Should(ContainElement(fmt.Sprintf(framework.JoinCountFormat, wantJoins)))
 	}
 	return players
 }

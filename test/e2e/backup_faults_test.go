@@ -72,7 +72,7 @@ func (b *frozenBackup) freeze(ctx context.Context) bool {
 		b.podUID = string(pods.Items[0].UID)
 	}
 	pid, err := framework.FindProcess(b.podUID, "restic")
-	copying := func() bool { return strings.Contains(readProc(pid, "cmdline"), "\x00backup\x00--json\x00") }
+	copying := func() bool { return framework.ResticCopies(pid) }
 	if err != nil || !copying() || (b.hasLock != nil && !b.hasLock(ctx)) || syscall.Kill(pid, syscall.SIGSTOP) != nil {
 		return false
 	}

@@ -9,7 +9,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,7 +19,6 @@ import (
 	. "github.com/onsi/gomega"
 	"github.com/onsi/gomega/gbytes"
 	"github.com/onsi/gomega/gexec"
-	"k8s.io/client-go/tools/clientcmd"
 )
 
 // s3Server is a SeaweedFS that runs on this machine, outside the cluster.
@@ -115,18 +113,11 @@ func statusOf(ctx context.Context, address string) (int, error) {
 	return status, err
 }
 
-// hostAddress returns the address from which this machine reaches the API server. Pods reach the
-// machine there.
 func hostAddress(ctx context.Context) string {
 	GinkgoHelper()
-	config, err := clientcmd.BuildConfigFromFlags("", *kubeconfig)
+	host, err := cluster.HostAddress(ctx)
 	Expect(err).NotTo(HaveOccurred())
-	api, err := url.Parse(config.Host)
-	Expect(err).NotTo(HaveOccurred())
-	connection, err := new(net.Dialer).DialContext(ctx, "tcp", api.Host)
-	Expect(err).NotTo(HaveOccurred())
-	defer connection.Close()
-	return connection.LocalAddr().(*net.TCPAddr).IP.String()
+	return host
 }
 
 // freePorts returns different ports on which nothing listens.

@@ -18,7 +18,6 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -31,10 +30,6 @@ const (
 	// expandableClass is like localClass, but allows volume expansion.
 	expandableClass = "growing"
 )
-
-// joinCountFormat is the chat line that the fake Minecraft server sends to a joining player. The
-// count is saved with the world, so it shows whether the world survived a restart.
-const joinCountFormat = "This world has seen %d joins"
 
 // persistentGroup describes a Persistent group that a spec creates.
 type persistentGroup struct {
@@ -152,7 +147,7 @@ func visitAllWorlds(ctx context.Context, players *framework.Players, group persi
 	Expect(visited).To(HaveLen(group.replicas), "servers of %s that received a bot", group.name)
 }
 
-// joinWorld connects a bot to a Persistent group. It returns the join count (see joinCountFormat)
+// joinWorld connects a bot to a Persistent group. It returns the join count (see framework.JoinCountFormat)
 // of the first world that the bot reached.
 func joinWorld(ctx context.Context, players *framework.Players, name, group string) int {
 	GinkgoHelper()
@@ -161,27 +156,19 @@ func joinWorld(ctx context.Context, players *framework.Players, name, group stri
 	defer cancel()
 	joins := 0
 	Expect(errorOf(players.Bot(name).WaitLine(ctx, func(line string) bool {
-		_, err := fmt.Sscanf(line, joinCountFormat, &joins)
+		_, err := fmt.Sscanf(line, framework.JoinCountFormat, &joins)
 		return err == nil
 	}))).To(Succeed())
 	return joins
 }
 
-// expectConsecutiveJoinCounts checks that the join counts (see joinCountFormat) that a server sent
+// expectConsecutiveJoinCounts checks that the join counts (see framework.JoinCountFormat) that a server sent
 // to the players are consecutive numbers. If the world lost data, a count appears twice.
 func expectConsecutiveJoinCounts(players *framework.Players, server string) {
 	GinkgoHelper()
 	var counts []int
 	for _, name := range players.Names() {
-		current := ""
-		for _, line := range players.Bot(name).Lines() {
-			joins := 0
-			if welcomedBy, ok := strings.CutPrefix(line, mctest.WelcomePrefix); ok {
-				current = welcomedBy
-			} else if _, err := fmt.Sscanf(line, joinCountFormat, &joins); err == nil && current == server {
-				counts = append(counts, joins)
-			}
-		}
+		counts = append(counts, framework.JoinCounts(players.Bot(name), server)...)
 	}
 	Expect(len(counts)).To(BeNumerically(">=", 2), "the check needs at least two joins on %s", server)
 	slices.Sort(counts)

@@ -118,7 +118,7 @@ var _ = Describe("Worlds that come and go", Label("sleep"), orderSleep, Ordered,
 			_ = otto.Command("server " + world)
 			return otto.Server()
 		}).WithPolling(sleepAfter).Should(Equal(world))
-		Eventually(ctx, otto.Lines).Should(ContainElement(fmt.Sprintf(joinCountFormat, 2)), "the world was saved")
+		Eventually(ctx, otto.Lines).Should(ContainElement(fmt.Sprintf(framework.JoinCountFormat, 2)), "the world was saved")
 
 		Expect(podUID(ctx, neighbour)).To(Equal(neighbourPod))
 		Expect(visitedServers(players.Bot("Nia"))).To(HaveExactElements(HavePrefix(foyer), neighbour))

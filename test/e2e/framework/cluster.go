@@ -10,6 +10,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -45,6 +47,7 @@ type Cluster struct {
 	kubectl     string
 	kubeconfig  string
 	namespace   string
+	apiServer   string
 }
 
 // Open returns a Cluster for a kubeconfig and the path of a kubectl binary.
@@ -63,7 +66,26 @@ func Open(kubeconfig, kubectl string) (*Cluster, error) {
 	if err != nil {
 		return nil, fmt.Errorf("creating a client: %w", err)
 	}
-	return &Cluster{Reader: retryingReader{watchClient}, watchClient: watchClient, kubectl: kubectl, kubeconfig: kubeconfig, namespace: Namespace}, nil
+	return &Cluster{
+		Reader: retryingReader{watchClient}, watchClient: watchClient,
+		kubectl: kubectl, kubeconfig: kubeconfig, namespace: Namespace, apiServer: config.Host,
+	}, nil
+}
+
+// HostAddress returns the address from which this machine reaches the API server. The pods of a test
+// cluster reach the machine there.
+func (c *Cluster) HostAddress(ctx context.Context) (string, error) {
+	api, err := url.Parse(c.apiServer)
+	if err != nil {
+		return "", fmt.Errorf("reading the API server's address: %w", err)
+	}
+	connection, err := new(net.Dialer).DialContext(ctx, "tcp", api.Host)
+	if err != nil {
+		return "", fmt.Errorf("connecting to the API server: %w", err)
+	}
+	defer connection.Close()
+	host, _, err := net.SplitHostPort(connection.LocalAddr().String())
+	return host, err
 }
 
 // InNamespace returns a copy of the Cluster that reads the network in another namespace.

@@ -31,3 +31,10 @@ func FindProcess(podUID, program string) (int, error) {
 	}
 	return strconv.Atoi(pids[0])
 }
+
+// ResticCopies reports whether a process is a restic that copies a world. It is false for restic's
+// other commands, and for a process that has exited.
+func ResticCopies(pid int) bool {
+	arguments, _ := os.ReadFile(filepath.Join("/proc", strconv.Itoa(pid), "cmdline"))
+	return strings.Contains(string(arguments), "\x00backup\x00--json\x00")
+}
