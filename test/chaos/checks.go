@@ -20,7 +20,7 @@ import (
 var (
 	goodConditions = []string{
 		v1alpha1.ConditionAccepted, v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionNamespacePrepared,
-		v1alpha1.ConditionForwardingSecretReady, v1alpha1.ConditionCountsAgree,
+		v1alpha1.ConditionForwardingSecretReady, v1alpha1.ConditionCountsAgree, v1alpha1.ConditionJoinRulesEnforced,
 	}
 	badConditions = []string{
 		v1alpha1.ConditionDegraded, v1alpha1.ConditionBackingOff, v1alpha1.ConditionStartBlocked, v1alpha1.ConditionReconciling,
@@ -40,7 +40,8 @@ type check struct {
 func findProblems(s *snapshot, bots map[string]int) []string {
 	c := &check{snapshot: s, bots: bots}
 	c.equal("bots on no server", bots[""], 0)
-	c.equal("Networks, ProxyGroups and ServerGroups", fmt.Sprint(len(s.networks), len(s.proxyGroups), len(s.groups)), "1 1 3")
+	c.equal("Networks, ProxyGroups, ServerGroups and ExternalServers",
+		fmt.Sprint(len(s.networks), len(s.proxyGroups), len(s.groups), len(s.externals)), "1 1 4 1")
 	c.equal("ready manager pods", len(podTargets(s.managers)), 2)
 	c.equal("ready leaders", len(leader(s)), 1)
 	c.equal("server pods", len(s.podsWithRole(podspec.RoleServer)), len(s.servers))
@@ -61,6 +62,13 @@ func findProblems(s *snapshot, bots map[string]int) []string {
 	}
 	for i := range s.groups {
 		c.group(&s.groups[i])
+	}
+	for i := range s.externals {
+		c.external(&s.externals[i])
+	}
+	for i := range s.backups {
+		// A fault may fail a backup, but must not leave it waiting.
+		c.equal("Backup "+s.backups[i].Name+" has ended", s.backups[i].Status.Phase.Ended(), true)
 	}
 	return c.problems
 }
@@ -108,6 +116,12 @@ func (c *check) server(server *v1alpha1.Server) {
 	}
 }
 
+func (c *check) external(external *v1alpha1.ExternalServer) {
+	c.healthy(external, external.Status.Conditions, v1alpha1.ConditionReady)
+	// The count is unset while it is unknown.
+	c.equal(external.Name+": players", ptr.Deref(external.Status.Players, -1), c.bots[podspec.ExternalName(external.Name)])
+}
+
 func (c *check) group(group *v1alpha1.ServerGroup) {
 	c.healthy(group, group.Status.Conditions, v1alpha1.ConditionAvailable)
 	var servers, empty, players int32
@@ -126,6 +140,10 @@ func (c *check) group(group *v1alpha1.ServerGroup) {
 	c.equal(group.Name+": readyReplicas", ptr.Deref(group.Status.ReadyReplicas, 0), servers)
 	c.equal(group.Name+": onlinePlayers", ptr.Deref(group.Status.OnlinePlayers, 0), players)
 	c.equal(group.Name+": freeSlots", ptr.Deref(group.Status.FreeSlots, 0), free)
+	if group.Sleeps() {
+		c.equal(group.Name+" is asleep", c.isAsleep(group.Name), true)
+		return
+	}
 	if group.Spec.Type == v1alpha1.GroupPersistent {
 		c.equal(group.Name+": Servers", servers, ptr.Deref(group.Spec.Replicas, 0))
 		return

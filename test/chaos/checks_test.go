@@ -26,13 +26,14 @@ func readyPod(name string, role podspec.Role) corev1.Pod {
 	return pod
 }
 
-// healthyNetwork returns a network with one server in each group and four bots on each server.
+// healthyNetwork returns a network with a sleeping island, one server in each other group, an external
+// server, and four bots on each server.
 func healthyNetwork() (*snapshot, map[string]int) {
 	s := &snapshot{
 		networks: []v1alpha1.Network{{Status: v1alpha1.NetworkStatus{Conditions: trueCondition(v1alpha1.ConditionAccepted)}}},
 		proxyGroups: []v1alpha1.ProxyGroup{{
 			Spec:   v1alpha1.ProxyGroupSpec{Replicas: 1},
-			Status: v1alpha1.ProxyGroupStatus{Conditions: trueCondition(v1alpha1.ConditionAvailable), ReadyReplicas: new(int32(1)), ConnectedPlayers: new(int32(12))},
+			Status: v1alpha1.ProxyGroupStatus{Conditions: trueCondition(v1alpha1.ConditionAvailable), ReadyReplicas: new(int32(1)), ConnectedPlayers: new(int32(16))},
 		}},
 		pods:     []corev1.Pod{readyPod("edge-a", podspec.RoleProxy)},
 		managers: []corev1.Pod{readyPod("manager-a", ""), readyPod("manager-b", "")}, leader: "manager-a",
@@ -56,6 +57,21 @@ func healthyNetwork() (*snapshot, map[string]int) {
 	}
 	s.groups[0].Spec.Type = v1alpha1.GroupEphemeral
 	s.groups[0].Spec.Scaling = v1alpha1.Scaling{MinReplicas: new(int32(1)), MaxReplicas: 3, SpareSlots: new(int32(6))}
+
+	sleeping := v1alpha1.ServerGroup{ObjectMeta: metav1.ObjectMeta{Name: island}}
+	sleeping.Spec = v1alpha1.ServerGroupSpec{Type: v1alpha1.GroupPersistent, Replicas: new(int32(1)), Sleep: v1alpha1.Sleep{AfterSeconds: 5}}
+	sleeping.Status = v1alpha1.ServerGroupStatus{
+		Conditions: trueCondition(v1alpha1.ConditionAvailable),
+		Worlds:     []v1alpha1.WorldStatus{{Ordinal: new(int32(0)), State: v1alpha1.WorldAsleep}},
+	}
+	s.groups = append(s.groups, sleeping)
+
+	external := v1alpha1.ExternalServer{ObjectMeta: metav1.ObjectMeta{Name: modded}}
+	external.Status = v1alpha1.ExternalServerStatus{Conditions: trueCondition(v1alpha1.ConditionReady), Players: new(int32(4))}
+	s.externals, bots["modded-external"] = []v1alpha1.ExternalServer{external}, 4
+
+	// A fault may fail a backup.
+	s.backups = []v1alpha1.Backup{{ObjectMeta: metav1.ObjectMeta{Name: "killed"}, Status: v1alpha1.BackupStatus{Phase: v1alpha1.RunFailed}}}
 	return s, bots
 }
 
@@ -82,6 +98,15 @@ func TestFindProblems(t *testing.T) {
 		"service/edge-proxy exists":    func(s *snapshot, _ map[string]int) { s.objects = nil },
 		"hub: has an empty server": func(s *snapshot, bots map[string]int) {
 			bots["hub-0"], s.groups[0].Spec.Scaling = 0, v1alpha1.Scaling{}
+		},
+		"island is asleep: false":    func(s *snapshot, _ map[string]int) { s.groups[3].Status.Worlds[0].State = v1alpha1.WorldStopped },
+		"island is asleep":           func(s *snapshot, _ map[string]int) { s.servers[2].Spec.GroupRef.Name = island },
+		"ExternalServers: 1 1 4 0":   func(s *snapshot, _ map[string]int) { s.externals = nil },
+		"modded: players: 4, want 5": func(_ *snapshot, bots map[string]int) { bots["modded-external"]++ },
+		"modded: players: -1":        func(s *snapshot, _ map[string]int) { s.externals[0].Status.Players = nil },
+		"Backup killed has ended":    func(s *snapshot, _ map[string]int) { s.backups[0].Status.Phase = v1alpha1.RunRunning },
+		"modded: Ready is False": func(s *snapshot, _ map[string]int) {
+			s.externals[0].Status.Conditions[0].Status = metav1.ConditionFalse
 		},
 	}
 	for want, change := range changes {

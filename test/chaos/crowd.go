@@ -29,6 +29,8 @@ const (
 	maxRejoinDelay = 4 * time.Second
 	// maxSwitchDelay is the longest time between a bot's commands to switch servers.
 	maxSwitchDelay = 90 * time.Second
+	// maxIslandStay is so short that the island wakes and falls asleep many times during the faults.
+	maxIslandStay = 5 * time.Second
 )
 
 // offline is the destination of a bot that leaves and joins again. This causes logins during a
@@ -36,7 +38,7 @@ const (
 const offline = ""
 
 // destinations are the arguments of the bots' /server commands. Most bots stay in the lobbies.
-var destinations = []string{hub, hub, hub, hub, survival, creative, offline, offline}
+var destinations = []string{hub, hub, hub, hub, hub, survival, creative, island, modded, offline, offline}
 
 // disconnect is the end of a connection of a bot that had been on a server.
 type disconnect struct {
@@ -73,11 +75,13 @@ func newCrowd(o *observer, size int) *crowd {
 	return &crowd{observer: o, bots: make([]atomic.Pointer[mctest.Bot], size)}
 }
 
+func botName(number int) string { return fmt.Sprintf("Bot%03d", number) }
+
 // run lets the bots play until ctx ends.
 func (c *crowd) run(ctx context.Context, seed uint64) {
 	var players sync.WaitGroup
 	for i := range c.bots {
-		p := &player{crowd: c, name: fmt.Sprintf("Bot%03d", i+1), bot: &c.bots[i], random: rand.New(rand.NewPCG(seed, uint64(i+1)))}
+		p := &player{crowd: c, name: botName(i + 1), bot: &c.bots[i], random: rand.New(rand.NewPCG(seed, uint64(i+1)))}
 		players.Go(func() {
 			for sleep(ctx, p.delay(maxRejoinDelay)) {
 				p.play(ctx)
@@ -149,10 +153,10 @@ func (p *player) play(ctx context.Context) {
 	})
 }
 
-// reasonOf describes a failed attempt to join, without the player's name and addresses.
+// reasonOf describes a failed attempt to join in one line, without the player's name and addresses.
 func (p *player) reasonOf(err error) string {
 	if kick, ok := errors.AsType[*mctest.DisconnectError](err); ok {
-		return strings.ReplaceAll(kick.Reason.String(), p.name, "NAME")
+		return strings.Join(strings.Fields(strings.ReplaceAll(kick.Reason.String(), p.name, "NAME")), " ")
 	}
 	return "no proxy answered"
 }
@@ -180,6 +184,8 @@ func (p *player) connect(ctx context.Context, settings mctest.BotSettings) error
 func (p *player) follow(ctx context.Context, bot *mctest.Bot) error {
 	poll := time.NewTicker(250 * time.Millisecond)
 	defer poll.Stop()
+	endOfStay := time.NewTicker(maxIslandStay)
+	defer endOfStay.Stop()
 	nextSwitch := time.After(p.delay(maxSwitchDelay))
 	for {
 		select {
@@ -189,6 +195,11 @@ func (p *player) follow(ctx context.Context, bot *mctest.Bot) error {
 			return bot.Err()
 		case <-poll.C:
 			p.noteServer(bot.Server())
+		case <-endOfStay.C:
+			if isInGroup(bot.Server(), island) {
+				// After a failure, the next tick repeats the command.
+				_ = bot.Command("server " + hub)
+			}
 		case <-nextSwitch:
 			nextSwitch = time.After(p.delay(maxSwitchDelay))
 			p.goTo(bot, destinations[p.random.IntN(len(destinations))])
@@ -225,6 +236,8 @@ func (p *player) noteServer(server string) {
 func (p *player) delay(longest time.Duration) time.Duration {
 	return time.Duration(p.random.Int64N(int64(longest)))
 }
+
+func isInGroup(server, group string) bool { return strings.HasPrefix(server, group+"-") }
 
 // sleep waits for a duration. It returns false if ctx ends first.
 func sleep(ctx context.Context, duration time.Duration) bool {

@@ -28,6 +28,7 @@ type experiment struct {
 	bed      *testbed
 	observer *observer
 	crowd    *crowd
+	prober   *prober
 
 	// first is the state before the first fault.
 	first      *snapshot
@@ -41,6 +42,10 @@ type experiment struct {
 
 func (e *experiment) waitForFirstPlayers(ctx context.Context) error {
 	if _, err := e.waitForRecovery(ctx); err != nil {
+		return fmt.Errorf("before the first fault: %w", err)
+	}
+	// The first backup also binds the repository's claim.
+	if err := e.prober.run(ctx); err != nil {
 		return fmt.Errorf("before the first fault: %w", err)
 	}
 	e.first = e.observer.latest()
@@ -73,18 +78,20 @@ func (e *experiment) runRound(ctx context.Context, round []plannedFault) error {
 		return err
 	}
 	took, err := e.waitForRecovery(ctx)
+	if err == nil {
+		log.Printf("  recovered in %.0f s", took.Seconds())
+		err = e.prober.run(ctx)
+	}
 	if e.logDisconnects() > 0 || took > recoveryLimit || err != nil {
 		e.saveState(ctx)
 	}
-	if err != nil {
-		return err
+	if err == nil {
+		e.recoveries = append(e.recoveries, took)
 	}
-	e.recoveries = append(e.recoveries, took)
-	log.Printf("  recovered in %.0f s", took.Seconds())
 	if lost := findLostClaims(e.first, e.observer.latest()); len(lost) > 0 {
-		return errors.New(strings.Join(lost, "; "))
+		return errors.Join(err, errors.New(strings.Join(lost, "; ")))
 	}
-	return nil
+	return err
 }
 
 // runFault injects a fault and repairs it after its outage. A fault is skipped if another fault of
@@ -123,16 +130,11 @@ func (e *experiment) repairAfterOutage(ctx context.Context, planned plannedFault
 	if !sleep(ctx, planned.outage) {
 		return ctx.Err()
 	}
-	for end := time.Now().Add(patience); ; {
-		err := planned.kind.repair(ctx, e.bed, t)
-		if err == nil {
-			log.Printf("  repaired: %s: %s", planned.kind.name, t.name)
-			return nil
-		}
-		if time.Now().After(end) || !sleep(ctx, time.Second) {
-			return fmt.Errorf("repairing %q: %w", planned.kind.name, err)
-		}
+	if err := untilDone(planned.kind.repair)(ctx, e.bed, t); err != nil {
+		return fmt.Errorf("repairing %q: %w", planned.kind.name, err)
 	}
+	log.Printf("  repaired: %s: %s", planned.kind.name, t.name)
+	return nil
 }
 
 // waitForRecovery waits until the checks have passed for stableFor and a new player can join through

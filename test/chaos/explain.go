@@ -32,6 +32,7 @@ const (
 	nodeStopped   cause = "its proxy's node was stopped"
 	nodePaused    cause = "its proxy's node was paused beyond the timeout of 30 s"
 	drainDeadline cause = "its proxy's pod was deleted and the drain deadline passed"
+	playerBanned  cause = "it was banned"
 )
 
 // fault is a fault that was injected.
@@ -42,10 +43,13 @@ type fault struct {
 	from, until time.Time
 }
 
-// explain returns the cause of a disconnect. Only the loss of the bot's own proxy or a stated
-// deadline is an explanation. A lost server is none, because the proxy must find another one.
+// explain returns the cause of a disconnect. Only the loss of the bot's own proxy, its own ban or a
+// stated deadline is an explanation. A lost server is none, because the proxy must find another one.
 // proxyDeletions has the time at which each proxy pod was deleted.
 func explain(d disconnect, faults []fault, proxyDeletions map[string]time.Time) cause {
+	if isBan(d.err) && slices.ContainsFunc(faults, func(f fault) bool { return f.bans(d) }) {
+		return playerBanned
+	}
 	if kick, ok := errors.AsType[*mctest.DisconnectError](d.err); ok {
 		deletedAt, deleted := proxyDeletions[d.proxy]
 		if deleted && strings.Contains(kick.Reason.String(), "The network is restarting") && d.at.Sub(deletedAt) >= proxyDrainTimeout {
@@ -60,6 +64,12 @@ func explain(d disconnect, faults []fault, proxyDeletions map[string]time.Time) 
 		}
 	}
 	return unexplained
+}
+
+// bans reports whether the fault is a ban that could apply to the player at that time. After another
+// fault, a proxy may learn late of a ban and of its end.
+func (f fault) bans(d disconnect) bool {
+	return f.kind.effect == bansPlayer && f.target == d.player && !d.at.Before(f.from) && !d.at.After(f.until.Add(recoveryLimit))
 }
 
 func (f fault) explain(d disconnect) cause {

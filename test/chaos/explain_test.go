@@ -22,6 +22,7 @@ func kicked(reason string) error { return &mctest.DisconnectError{Reason: protoc
 
 func TestExplain(t *testing.T) {
 	restarting := kicked("The network is restarting. Please join again in a moment.")
+	banned := kicked("You are banned from this network.\nReason: " + banReason)
 	deleted := map[string]time.Time{"edge-a": atSecond(0)}
 	tests := map[string]struct {
 		fault     fault
@@ -46,6 +47,13 @@ func TestExplain(t *testing.T) {
 		"a kick before the drain deadline":        {deletions: deleted, second: 10, err: restarting, want: unexplained},
 		"another kick at the drain deadline":      {deletions: deleted, second: 20, err: kicked("No server"), want: unexplained},
 		"a shutdown of a pod that still exists":   {second: 20, err: restarting, want: unexplained},
+		"the bot was banned":                      {fault: faultOf(bansPlayer, "Bot001", 10), second: 1, err: banned, want: playerBanned},
+		"the ban reached the proxy late":          {fault: faultOf(bansPlayer, "Bot001", 10), second: 60, err: banned, want: playerBanned},
+		"another bot was banned":                  {fault: faultOf(bansPlayer, "Bot002", 10), second: 1, err: banned, want: unexplained},
+		"the bot was banned later":                {fault: faultOf(bansPlayer, "Bot001", 10), second: -1, err: banned, want: unexplained},
+		"the ban was lifted long before":          {fault: faultOf(bansPlayer, "Bot001", 10), second: 131, err: banned, want: unexplained},
+		"another kick of a banned bot":            {fault: faultOf(bansPlayer, "Bot001", 10), second: 1, err: kicked("No server"), want: unexplained},
+		"a banned bot lost its connection":        {fault: faultOf(bansPlayer, "Bot001", 10), second: 1, err: io.EOF, want: unexplained},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -53,7 +61,7 @@ func TestExplain(t *testing.T) {
 			if tt.fault.kind != nil {
 				faults = []fault{tt.fault}
 			}
-			d := disconnect{at: atSecond(tt.second), proxy: "edge-a", node: "node1", err: tt.err}
+			d := disconnect{at: atSecond(tt.second), player: "Bot001", proxy: "edge-a", node: "node1", err: tt.err}
 			if got := explain(d, faults, tt.deletions); got != tt.want {
 				t.Errorf("explain() = %q, want %q", got, tt.want)
 			}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -25,6 +26,7 @@ const (
 	killsProxy
 	killsNode
 	freezesNode
+	bansPlayer
 )
 
 // faultKind is one way to break the cluster.
@@ -40,7 +42,7 @@ type faultKind struct {
 
 func (k *faultKind) hitsNode() bool { return k.effect == killsNode || k.effect == freezesNode }
 
-// target is a node, a component or an object. Only a pod has a uid.
+// target is a node, a component, an object or a player. Only a pod has a uid.
 type target struct{ name, uid string }
 
 type action func(ctx context.Context, bed *testbed, t target) error
@@ -69,9 +71,21 @@ var faultKinds = []faultKind{
 	{name: "delete a world's group", targets: named(survival, creative), inject: remove("servergroup"), repair: applyNetwork},
 	{name: "delete an object of the network", targets: named(supportingObjects...), inject: remove("")},
 	{name: "delete an object of the manager", targets: named("secret/"+certs.SecretName, "lease/"+framework.Manager), inject: remove("", inSystem)},
+	{name: "start a backup", targets: named(survival), inject: startBackup},
+	{name: "kill a backup", targets: named(survival), inject: killBackup},
+	{name: "stop a sleeping group's world", targets: named(island), inject: setStoppedOrdinals("[0]"), repair: setStoppedOrdinals("null")},
+	{name: "kill the leader after a party's request", targets: leader, inject: killLeaderAfterParty},
+	// A request that timed out can still ban the bot. The fault must then count, so it is never skipped.
+	{name: "ban a bot", effect: bansPlayer, targets: everyBot, inject: untilDone(ban), repair: liftBan},
+	{name: "stop the external server", targets: named(modded), inject: stopExternalServer, repair: startExternalServer},
+	{name: "kill the external server's agent", targets: podsWithRole(podspec.RoleExternal), inject: kill("agent")},
+	{name: "delete the external server's pod", targets: podsWithRole(podspec.RoleExternal), inject: remove("pod")},
 }
 
-const inSystem = "--namespace=" + framework.SystemNamespace
+const (
+	inNetwork = "--namespace=" + framework.Namespace
+	inSystem  = "--namespace=" + framework.SystemNamespace
+)
 
 func componentFault(name string, targets func(*snapshot) []target) faultKind {
 	return faultKind{name: "kill " + name, targets: targets, inject: onNode("component", "kill", name), repair: onNode("component", "restart", name)}
@@ -105,6 +119,17 @@ func podTargets(pods []corev1.Pod) []target {
 	return targets
 }
 
+// untilDone repeats an action every second until it succeeds, or until patience has passed.
+func untilDone(do action) action {
+	return func(ctx context.Context, bed *testbed, t target) error {
+		for end := time.Now().Add(patience); ; {
+			if err := do(ctx, bed, t); err == nil || time.Now().After(end) || !sleep(ctx, time.Second) {
+				return err
+			}
+		}
+	}
+}
+
 // onNode runs a command of test/cluster with the node's number as its last argument.
 func onNode(args ...string) action {
 	return func(ctx context.Context, bed *testbed, t target) error {
@@ -130,7 +155,7 @@ func kill(program string) action {
 func remove(kind string, flags ...string) action {
 	return func(ctx context.Context, bed *testbed, t target) error {
 		object := strings.TrimPrefix(kind+"/"+t.name, "/")
-		args := []string{"delete", object, "--namespace=" + framework.Namespace, "--wait=false", "--request-timeout=5s"}
+		args := []string{"delete", object, inNetwork, "--wait=false", "--request-timeout=5s"}
 		_, err := bed.cluster.Kubectl(ctx, "", append(args, flags...)...)
 		return err
 	}

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Command chaos breaks a two-node test cluster at random while bots play on it. It fails if a bot is
-// disconnected without an explanation, or if the network does not recover.
+// disconnected without an explanation, if the network does not recover, or if a feature does not work
+// after a recovery.
 // docs/development/chaos.md describes the method.
 package main
 
@@ -61,7 +62,7 @@ func run(ctx context.Context, bin string, minutes int, seed uint64) (err error) 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	e := &experiment{bed: bed, observer: &observer{cluster: bed.cluster}}
-	e.crowd = newCrowd(e.observer, botCount)
+	e.crowd, e.prober = newCrowd(e.observer, botCount), &prober{bed: bed, observer: e.observer}
 	background.Go(func() { e.observer.run(ctx) })
 	background.Go(func() { bed.keepPodLogs(ctx) })
 	background.Go(func() { e.crowd.run(ctx, seed) })

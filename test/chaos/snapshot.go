@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
@@ -27,6 +28,9 @@ const (
 	hub      = "hub"
 	survival = "survival"
 	creative = "creative"
+	island   = "island"
+	// modded is the ExternalServer. Players use its name like that of a group.
+	modded = "modded"
 )
 
 // supportingObjects are objects that the manager must create again after a deletion.
@@ -39,6 +43,8 @@ type snapshot struct {
 	proxyGroups []v1alpha1.ProxyGroup
 	groups      []v1alpha1.ServerGroup
 	servers     []v1alpha1.Server
+	externals   []v1alpha1.ExternalServer
+	backups     []v1alpha1.Backup
 	pods        []corev1.Pod
 	claims      []corev1.PersistentVolumeClaim
 	// objects lists the Services, ConfigMaps and budgets in the form of supportingObjects.
@@ -54,15 +60,17 @@ func takeSnapshot(ctx context.Context, cluster client.Reader) (*snapshot, error)
 		proxyGroups    v1alpha1.ProxyGroupList
 		groups         v1alpha1.ServerGroupList
 		servers        v1alpha1.ServerList
+		externals      v1alpha1.ExternalServerList
+		backups        v1alpha1.BackupList
 		pods, managers corev1.PodList
-		claims         corev1.PersistentVolumeClaimList
+		claimList      corev1.PersistentVolumeClaimList
 		services       corev1.ServiceList
 		configMaps     corev1.ConfigMapList
 		budgets        policyv1.PodDisruptionBudgetList
 		lease          coordinationv1.Lease
 	)
 	takenAt := time.Now()
-	for _, list := range []client.ObjectList{&networks, &proxyGroups, &groups, &servers, &pods, &claims, &services, &configMaps, &budgets} {
+	for _, list := range []client.ObjectList{&networks, &proxyGroups, &groups, &servers, &externals, &backups, &pods, &claimList, &services, &configMaps, &budgets} {
 		if err := cluster.List(ctx, list, client.InNamespace(framework.Namespace)); err != nil {
 			return nil, err
 		}
@@ -75,7 +83,8 @@ func takeSnapshot(ctx context.Context, cluster client.Reader) (*snapshot, error)
 	}
 	return &snapshot{
 		takenAt: takenAt, networks: networks.Items, proxyGroups: proxyGroups.Items, groups: groups.Items, servers: servers.Items,
-		pods: pods.Items, claims: claims.Items, managers: managers.Items, leader: framework.HolderPod(&lease),
+		externals: externals.Items, backups: backups.Items,
+		pods: pods.Items, claims: claimList.Items, managers: managers.Items, leader: framework.HolderPod(&lease),
 		objects: slices.Concat(namesOf("service/", services.Items), namesOf("configmap/", configMaps.Items), namesOf("pdb/", budgets.Items)),
 	}, nil
 }
@@ -93,6 +102,13 @@ func namesOf[T any, P interface {
 
 func (s *snapshot) podsWithRole(role podspec.Role) []corev1.Pod {
 	return slices.DeleteFunc(slices.Clone(s.pods), func(pod corev1.Pod) bool { return pod.Labels[podspec.LabelRole] != string(role) })
+}
+
+// isAsleep reports whether the first world of a group is asleep, and the group has no Server.
+func (s *snapshot) isAsleep(group string) bool {
+	i := slices.IndexFunc(s.groups, func(g v1alpha1.ServerGroup) bool { return g.Name == group })
+	return i >= 0 && claims.WorldStatus(&s.groups[i], 0).State == v1alpha1.WorldAsleep &&
+		!slices.ContainsFunc(s.servers, func(server v1alpha1.Server) bool { return server.Spec.GroupRef.Name == group })
 }
 
 // observer takes a snapshot every second. While the API server is down, it keeps the last one.

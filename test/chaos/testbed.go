@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -27,13 +28,19 @@ const nodeGrace = 20 * time.Second
 // testbed is the test cluster with the operator and the network.
 type testbed struct {
 	framework.TestCluster
-	cluster *framework.Cluster
+	cluster  *framework.Cluster
+	external externalServer
+	// backups counts the Backups, which gives each its name.
+	backups atomic.Int32
 }
 
-// start starts a new cluster, and installs the operator and the network.
+// start starts a new cluster, installs the operator and the network, and starts the external server.
 func (b *testbed) start(ctx context.Context) error {
-	images := []string{filepath.Join(b.Bin, "image", "operator.tar"), filepath.Join(b.Bin, "image", "double-dev.tar")}
-	for _, args := range [][]string{{"down"}, {"-nodes", "2", "-grace", nodeGrace.String(), "up"}, append([]string{"load"}, images...)} {
+	load := []string{"load"}
+	for _, image := range []string{"operator.tar", "double-dev.tar", "restic.tar"} {
+		load = append(load, filepath.Join(b.Bin, "image", image))
+	}
+	for _, args := range [][]string{{"down"}, {"-nodes", "2", "-grace", nodeGrace.String(), "up"}, load} {
 		if err := b.Control(ctx, args...); err != nil {
 			return err
 		}
@@ -51,7 +58,12 @@ func (b *testbed) start(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	return b.addExternalServer(ctx)
+}
+
+func (b *testbed) apply(ctx context.Context, manifest string) error {
+	_, err := b.cluster.Kubectl(ctx, manifest, "apply", "-f", "-", inNetwork, "--request-timeout=10s")
+	return err
 }
 
 // evidenceFolder has the logs of all pods and the state after a failed round.
@@ -77,7 +89,7 @@ func (b *testbed) keepPodLogs(ctx context.Context) {
 
 // saveState writes the network's objects and events to a file, and returns the file's path.
 func (b *testbed) saveState(ctx context.Context, name string) (string, error) {
-	const kinds = "networks,proxygroups,servergroups,servers,pods,services,pdb,pvc,nodes,events"
+	const kinds = "networks,proxygroups,servergroups,servers,externalservers,backups,joinrules,pods,services,pdb,pvc,nodes,events"
 	state, err := b.cluster.Kubectl(ctx, "", "get", kinds, "--all-namespaces", "-o", "yaml", "--request-timeout=20s")
 	if err != nil {
 		return "", err

@@ -1,8 +1,11 @@
 # A network for 100 players: two proxies, lobbies that scale, a world that is
-# bound to one node (survival), and one that every node can mount (creative).
+# bound to one node and has backups (survival), one that every node can mount
+# (creative), and one that sleeps (island). external.go adds an ExternalServer.
 resources:
 - ../../demo/base
+- backups.yaml
 - servergroup_creative.yaml
+- servergroup_island.yaml
 patches:
 - patch: |
     $patch: delete
@@ -35,3 +38,16 @@ patches:
         maxReplicas: 10
         spareSlots: 30
         scaleDownStabilizationSeconds: 15
+# A killed backup leaves a lock for 30 minutes. A backup that must remove old
+# snapshots waits for that lock, so keep is higher than the number of backups.
+- patch: |
+    apiVersion: spawnery.cloud/v1alpha1
+    kind: ServerGroup
+    metadata: {name: survival, namespace: minecraft}
+    spec:
+      backup:
+        keep: 1000
+        repository:
+          secretRef: {name: backups}
+          claimName: backups
+          image: spawnery.test/restic:dev

@@ -1,0 +1,20 @@
+# A restic repository on a claim. Its password is public, because it protects only a test's world.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: backups
+  namespace: minecraft
+stringData:
+  RESTIC_PASSWORD: only-for-the-chaos-test
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: backups
+  namespace: minecraft
+spec:
+  storageClassName: shared
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests:
+      storage: 64Mi

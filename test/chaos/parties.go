@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/test/e2e/framework"
+)
+
+// sendTimeout limits the plugin, which may wait for a node that is down.
+const sendTimeout = 30 * time.Second
+
+// sendParty runs kubectl spawnery send. It returns when the party has moved, or waits for a server.
+func (b *testbed) sendParty(ctx context.Context, members []string, group string) error {
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
+	defer cancel()
+	args := slices.Concat([]string{"send", "--kubeconfig", filepath.Join(b.Folder, "kubeconfig"), inNetwork}, members, []string{group})
+	if out, err := exec.CommandContext(ctx, filepath.Join(b.Bin, "kubectl-spawnery"), args...).CombinedOutput(); err != nil {
+		return fmt.Errorf("sending a party to %s: %w: %s", group, err, strings.TrimSpace(string(out)))
+	}
+	return nil
+}
+
+// killLeaderAfterParty sends bots to the island. If it is asleep, they still wait when the leader dies.
+func killLeaderAfterParty(ctx context.Context, bed *testbed, t target) error {
+	if err := bed.sendParty(ctx, []string{botName(1), botName(2), botName(3), botName(4)}, island); err != nil {
+		return err
+	}
+	return kill("manager")(ctx, bed, t)
+}
+
+// moveParty checks that a party arrives together in a world, and then in one of several lobbies.
+func (p *prober) moveParty(ctx context.Context, players *framework.Players) error {
+	if err := players.JoinBots(ctx, probeLimit, "Ada", "Ben", "Cleo", "Dan"); err != nil {
+		return err
+	}
+	if err := p.moveTogether(ctx, players, creative); err != nil {
+		return err
+	}
+	return p.moveTogether(ctx, players, hub)
+}
+
+// moveTogether repeats a refused request only while nobody has moved, so that it cannot reunite a
+// party that was split.
+func (p *prober) moveTogether(ctx context.Context, players *framework.Players, group string) error {
+	members, before := players.Names(), players.String()
+	var refusal error
+	err := players.WaitFor(ctx, "the party's seats in "+group, probeLimit, func(ctx context.Context) (string, bool) {
+		if players.String() != before {
+			return players.String(), true
+		}
+		refusal = p.bed.sendParty(ctx, members, group)
+		return fmt.Sprint(refusal), refusal == nil
+	})
+	if err != nil {
+		return err
+	}
+	err = players.WaitFor(ctx, "the party on one server of "+group, probeLimit, func(context.Context) (string, bool) {
+		server := players.ServerOf(members[0])
+		return players.String(), isInGroup(server, group) && len(players.On(server)) == len(members)
+	})
+	if err != nil {
+		return errors.Join(err, refusal, players.Disconnected())
+	}
+	return nil
+}
