@@ -141,7 +141,8 @@ func (c *check) group(group *v1alpha1.ServerGroup) {
 	c.equal(group.Name+": onlinePlayers", ptr.Deref(group.Status.OnlinePlayers, 0), players)
 	c.equal(group.Name+": freeSlots", ptr.Deref(group.Status.FreeSlots, 0), free)
 	if group.Sleeps() {
-		c.equal(group.Name+" is asleep", c.isAsleep(group.Name), true)
+		// A party that has lost its leading manager keeps a world awake for routing.holdSeconds, which is
+		// as long as a recovery may take. The probe wakeIsland checks that the world falls asleep.
 		return
 	}
 	if group.Spec.Type == v1alpha1.GroupPersistent {

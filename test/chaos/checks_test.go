@@ -99,8 +99,6 @@ func TestFindProblems(t *testing.T) {
 		"hub: has an empty server": func(s *snapshot, bots map[string]int) {
 			bots["hub-0"], s.groups[0].Spec.Scaling = 0, v1alpha1.Scaling{}
 		},
-		"island is asleep: false":    func(s *snapshot, _ map[string]int) { s.groups[3].Status.Worlds[0].State = v1alpha1.WorldStopped },
-		"island is asleep":           func(s *snapshot, _ map[string]int) { s.servers[2].Spec.GroupRef.Name = island },
 		"ExternalServers: 1 1 4 0":   func(s *snapshot, _ map[string]int) { s.externals = nil },
 		"modded: players: 4, want 5": func(_ *snapshot, bots map[string]int) { bots["modded-external"]++ },
 		"modded: players: -1":        func(s *snapshot, _ map[string]int) { s.externals[0].Status.Players = nil },

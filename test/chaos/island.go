@@ -24,10 +24,13 @@ func setStoppedOrdinals(value string) action {
 	}
 }
 
-// wakeIsland checks that a player wakes the island, finds the world of the last probe there, and that
-// the island falls asleep again.
+// wakeIsland checks that the island falls asleep, and that a player wakes it and finds the world of the
+// last probe there.
 func (p *prober) wakeIsland(ctx context.Context, players *framework.Players) error {
 	const name = "Castaway"
+	if err := p.awaitSleep(ctx); err != nil {
+		return err
+	}
 	if err := visit(ctx, players, name, island); err != nil {
 		return err
 	}
@@ -47,9 +50,13 @@ func (p *prober) wakeIsland(ctx context.Context, players *framework.Players) err
 		return ctx.Err()
 	}
 	players.Leave()
-	leftAt := time.Now()
-	return players.WaitFor(ctx, "the island to fall asleep", probeLimit, func(context.Context) (string, bool) {
+	return p.awaitSleep(ctx)
+}
+
+func (p *prober) awaitSleep(ctx context.Context) error {
+	start := time.Now()
+	return p.bed.cluster.WaitFor(ctx, "the island to fall asleep", probeLimit, func(context.Context) (string, bool) {
 		s := p.observer.latest()
-		return framework.FormatPhases(s.servers), s.takenAt.After(leftAt) && s.isAsleep(island)
+		return framework.FormatPhases(s.servers), s.takenAt.After(start) && s.isAsleep(island)
 	})
 }
