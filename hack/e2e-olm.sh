@@ -4,21 +4,28 @@
 # Tests the operator under OLM on a real node, and leaves go test's report in
 # bin/reports. It needs root, and the old commits that it upgrades from.
 #
-#   RUN=label    only one of release, commit, tickets or sdk
+#   RUN=label    only one of release, commit, tickets, stored or sdk
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$(realpath "${BIN:-bin}")
 work=$bin/e2e-olm
 export BIN=$bin
 
-if [[ ${RUN:-} != tickets ]]; then
-	hack/released.sh 0.1.0
-fi
-hack/released.sh 0.2.0
-if [[ ${RUN:-} != tickets && ! -d $work/615ca04 ]]; then
-	hack/rebuild.sh 615ca04 "$work/615ca04.part"
-	mv "$work/615ca04.part" "$work/615ca04"
-fi
+# selected LABEL... succeeds if one of these runs is wanted.
+selected() { [[ -z ${RUN:-} || " $* " = *" $RUN "* ]]; }
+
+# rebuild COMMIT builds the image and the bundle of a commit, once.
+rebuild() {
+	if [[ ! -d $work/$1 ]]; then
+		hack/rebuild.sh "$1" "$work/$1.part"
+		mv "$work/$1.part" "$work/$1"
+	fi
+}
+
+if selected release sdk; then hack/released.sh 0.1.0; fi
+if selected release commit; then rebuild 615ca04; fi
+if selected tickets; then hack/released.sh 0.2.0; fi
+if selected stored; then rebuild 12d35fd; fi
 rm -rf "$work/working-tree"
 hack/image.sh "$work/working-tree/operator.tar" spawnery.test/operator:dev >/dev/null
 cp -r bundle "$work/working-tree/"

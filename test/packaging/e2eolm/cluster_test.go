@@ -79,6 +79,13 @@ func kubectl(ctx context.Context, args ...string) string {
 	return out
 }
 
+// apply applies a manifest in the network's namespace.
+func apply(ctx context.Context, manifest string) {
+	GinkgoHelper()
+	_, err := cluster.Kubectl(ctx, manifest, "apply", inNetwork, "-f", "-")
+	Expect(err).NotTo(HaveOccurred())
+}
+
 func printDiagnostics(ctx context.Context) {
 	for _, args := range [][]string{
 		{"get", "pods,minecraft", "--all-namespaces", "-o", "wide"},

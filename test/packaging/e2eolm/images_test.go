@@ -19,10 +19,11 @@ import (
 )
 
 const (
-	// testdata names these three images.
+	// testdata names the first three images.
 	olmImage    = "spawnery.test/olm:dev"
 	opmImage    = "spawnery.test/opm:dev"
 	doubleImage = "spawnery.test/double:dev"
+	resticImage = "spawnery.test/restic:dev"
 	// shellImage unpacks archives for operator-sdk. `run bundle-upgrade` has no flag for it, so it
 	// has the repository and the tag of DefaultInitImage in the SDK's internal/olm/fbcutil.
 	shellImage = "spawnery.test/ubi9/ubi:9.8"
@@ -49,6 +50,7 @@ func buildToolImages(ctx context.Context) {
 		olmImage:    withShell(inBin("olm-operator")+"=/bin/olm", inBin("catalog-operator")+"=/bin/catalog", inBin("cpb")+"=/bin/cpb"),
 		opmImage:    withShell(inBin("opm")+"=/bin/opm", inBin("grpc-health-probe")+"=/bin/grpc_health_probe"),
 		shellImage:  withShell(),
+		resticImage: readImage(ctx, inBin("image", "restic.tar")),
 		doubleImage: buildImage(ctx, "-entrypoint=/double", "-workdir=/data", inBin("e2e-olm", "double")+"=/double"),
 	}
 }

@@ -15,6 +15,7 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
@@ -40,7 +41,7 @@ type runningNetwork struct {
 	objects map[string]storedObject
 	// restarts holds the restart count of each container, by pod and container.
 	restarts map[string]int32
-	// files holds the content of each file on the world's volume, by path.
+	// files holds the content of each file on the volumes, by path.
 	files map[string]string
 	// joins is how many players have joined the world.
 	joins int
@@ -95,11 +96,9 @@ func (n *runningNetwork) join(ctx context.Context, group string, names ...string
 func (n *runningNetwork) joinWorld(ctx context.Context, name string) {
 	GinkgoHelper()
 	n.join(ctx, survival, name)
-	joins := 0
-	Eventually(ctx, n.players.Bot(name).Lines).Should(ContainElement(Satisfy(func(line string) bool {
-		_, err := fmt.Sscanf(line, "This world has seen %d joins", &joins)
-		return err == nil
-	})))
+	counts := func() []int { return framework.JoinCounts(n.players.Bot(name), worldServer) }
+	Eventually(ctx, counts).ShouldNot(BeEmpty())
+	joins := counts()[0]
 	Expect(joins).To(BeNumerically(">", n.joins), "the world's count of joins")
 	n.joins = joins
 }
@@ -107,10 +106,33 @@ func (n *runningNetwork) joinWorld(ctx context.Context, name string) {
 // restartWorld deletes the world's Server, and waits until its replacement is Ready.
 func restartWorld(ctx context.Context) {
 	GinkgoHelper()
+	replaceWorldPod(ctx, func() { kubectl(ctx, "delete", "server", worldServer, inNetwork, "--wait=false") })
+}
+
+// replaceWorldPod makes a change, and waits until the world is Ready in a new pod.
+func replaceWorldPod(ctx context.Context, change func()) {
+	GinkgoHelper()
 	server, err := cluster.Server(ctx, worldServer)
 	Expect(err).NotTo(HaveOccurred())
-	kubectl(ctx, "delete", "server", worldServer, inNetwork, "--wait=false")
+	change()
 	Expect(cluster.WaitForNewPod(ctx, worldServer, server.Status.PodUID, timeout)).To(Succeed())
+}
+
+// restartProxy starts a rollout of the ProxyGroup, and waits until its old pod is gone.
+func restartProxy(ctx context.Context) {
+	GinkgoHelper()
+	proxies, err := cluster.Pods(ctx, podspec.RoleProxy)
+	Expect(err).NotTo(HaveOccurred())
+	kubectl(ctx, "annotate", "--overwrite", "proxygroup", edge, inNetwork, v1alpha1.AnnotationRestartedAt+"="+time.Now().Format(time.RFC3339))
+	kubectl(ctx, "wait", "--for=delete", "pod/"+proxies[0].Name, inNetwork, timeoutArg)
+}
+
+// replaceProxy lets all players leave, replaces the proxy, and connects one player through the new one.
+func (n *runningNetwork) replaceProxy(ctx context.Context) {
+	GinkgoHelper()
+	n.players.Leave()
+	restartProxy(ctx)
+	n.join(ctx, hub, "Nora")
 }
 
 // waitUntilCounted waits until the manager reports all players, from the agents and from the proxy.
@@ -155,8 +177,8 @@ func containerRestarts(ctx context.Context) (map[string]int32, error) {
 	return restarts, nil
 }
 
-// worldFiles reads the node's volumes. The world has the only one. It skips the region, which
-// changes while players are online.
+// worldFiles reads the node's volumes, which hold the world and its backups. It skips the region,
+// which changes while players are online.
 func worldFiles() map[string]string {
 	GinkgoHelper()
 	files := map[string]string{}

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -18,8 +19,11 @@ type storedObject map[string]any
 // storedObjects reads the network's objects, by kind and name. It keeps only the names of the
 // status fields, because the manager may change their values.
 func storedObjects(ctx context.Context) (map[string]storedObject, error) {
-	out, err := cluster.Kubectl(ctx, "", "get", "networks,proxygroups,servergroups,servers,scaleboosts,pvc,services,secrets",
-		inNetwork, "--output=json")
+	kinds, err := installedKinds(ctx)
+	if err != nil {
+		return nil, err
+	}
+	out, err := cluster.Kubectl(ctx, "", "get", strings.Join(kinds, ",")+",pvc,services,secrets", inNetwork, "--output=json")
 	if err != nil {
 		return nil, err
 	}
@@ -38,6 +42,12 @@ func storedObjects(ctx context.Context) (map[string]storedObject, error) {
 		objects[fmt.Sprintf("%s %s", object["kind"], metadata["name"])] = object
 	}
 	return objects, nil
+}
+
+// installedKinds returns the names of the installed version's CRDs.
+func installedKinds(ctx context.Context) ([]string, error) {
+	out, err := cluster.Kubectl(ctx, "", "get", "crd", `--output=jsonpath={.items[?(@.spec.group=="spawnery.cloud")].metadata.name}`)
+	return strings.Fields(out), err
 }
 
 // differences describes the objects and fields of before that after lacks or has changed. New

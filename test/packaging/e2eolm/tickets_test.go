@@ -5,13 +5,10 @@ package e2eolm
 import (
 	"context"
 	"strings"
-	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
-	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
@@ -70,10 +67,7 @@ var _ = Describe("A Subscription to release 0.2.0, with players", Ordered, Label
 	})
 
 	It("transfers all players in the first proxy rollout", func(ctx SpecContext) {
-		proxies, err := cluster.Pods(ctx, podspec.RoleProxy)
-		Expect(err).NotTo(HaveOccurred())
-		kubectl(ctx, "annotate", "proxygroup", edge, inNetwork, v1alpha1.AnnotationRestartedAt+"="+time.Now().Format(time.RFC3339))
-		kubectl(ctx, "wait", "--for=delete", "pod/"+proxies[0].Name, inNetwork, timeoutArg)
+		restartProxy(ctx)
 		for _, bot := range bots {
 			Eventually(ctx, bot.TransferDurations).ShouldNot(BeEmpty())
 			Expect(bot.Server()).To(Equal(worldServer))
@@ -88,6 +82,9 @@ var _ = Describe("A Subscription to release 0.2.0, with players", Ordered, Label
 		Expect(accepts(ctx, framework.TicketKey, "Keyed")).To(BeTrue())
 		Expect(network.players.Disconnected()).To(Succeed())
 	})
+
+	itOpensTheWorld(&network, &current)
+	itAddsBackupsAndBans(&network)
 })
 
 func offlineAccount(name string) mctest.Account {

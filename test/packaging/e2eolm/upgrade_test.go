@@ -39,6 +39,7 @@ var _ = Describe("A Subscription to release 0.1.0, with players", Ordered, Label
 	})
 
 	itKeepsTheNetwork(&network, &current)
+	itAddsBackupsAndBans(&network)
 
 	It("leaves objects, worlds and players alone when the operator is removed", func(ctx SpecContext) {
 		network.remember(ctx)
@@ -49,6 +50,7 @@ var _ = Describe("A Subscription to release 0.1.0, with players", Ordered, Label
 
 		By("joining without a manager")
 		Expect(network.players.JoinBots(ctx, timeout, "Late")).To(Succeed())
+		Expect(network.joinAsBanned(ctx)).To(beRefusedByBan())
 	})
 })
 
@@ -105,6 +107,10 @@ func itKeepsTheNetwork(network *runningNetwork, current *version) {
 		Expect(agentImage(ctx, ready[len(ready)-1])).To(Equal(current.operatorImage))
 	})
 
+	itOpensTheWorld(network, current)
+}
+
+func itOpensTheWorld(network *runningNetwork, current *version) {
 	It("opens the old world with the new agent", func(ctx SpecContext) {
 		restartWorld(ctx)
 		Expect(agentImage(ctx, worldServer)).To(Equal(current.operatorImage))

@@ -45,6 +45,15 @@ func publishCommit615ca04(ctx context.Context) version {
 	})
 }
 
+// publishCommit12d35fd publishes the other commit that counts as a release. For the same reason, it
+// is published as 0.2.1.
+func publishCommit12d35fd(ctx context.Context) version {
+	GinkgoHelper()
+	return publish(ctx, inBin("e2e-olm", "12d35fd"), func(csv []byte) []byte {
+		return bytes.ReplaceAll(csv, []byte("0.3.0"), []byte("0.2.1"))
+	})
+}
+
 func publishWorkingTree(ctx context.Context) version {
 	GinkgoHelper()
 	return publish(ctx, inBin("e2e-olm", "working-tree"), nil)

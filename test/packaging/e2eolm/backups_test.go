@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package e2eolm
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+const backupManifest = `
+apiVersion: spawnery.cloud/v1alpha1
+kind: Backup
+metadata: {name: %s}
+spec: {groupRef: {name: survival}, ordinal: 0}
+`
+
+const restoreManifest = `
+apiVersion: spawnery.cloud/v1alpha1
+kind: Restore
+metadata: {name: restored}
+spec: {groupRef: {name: survival}, source: {snapshotID: %q}}
+`
+
+// worldSnapshot is a backup of the world.
+type worldSnapshot struct {
+	id string
+	// joins is how many players had joined the world.
+	joins int
+}
+
+// addRepository gives the world's group a restic repository on a claim.
+func addRepository(ctx context.Context) {
+	GinkgoHelper()
+	kubectl(ctx, "apply", "-f", "testdata/repository.yaml")
+	patchWorld(ctx, fmt.Sprintf(`{"backup": {"repository": {"secretRef": {"name": "backups"}, "claimName": "backups", "image": %q}}}`, resticImage))
+}
+
+func patchWorld(ctx context.Context, spec string) {
+	GinkgoHelper()
+	kubectl(ctx, "patch", "servergroup", survival, inNetwork, "--type=merge", "--patch", `{"spec": `+spec+`}`)
+}
+
+// backUp backs up the running world.
+func (n *runningNetwork) backUp(ctx context.Context, name string) worldSnapshot {
+	GinkgoHelper()
+	By("backing up the world")
+	object := "mcbackup/" + name
+	apply(ctx, fmt.Sprintf(backupManifest, name))
+	expectSuccess(ctx, object)
+	return worldSnapshot{id: statusField(ctx, object, "snapshotID"), joins: n.joins}
+}
+
+// restore changes the world, starts it from a snapshot, and checks that the change is gone.
+// All players leave.
+func (n *runningNetwork) restore(ctx context.Context, snapshot worldSnapshot) {
+	GinkgoHelper()
+	n.joinWorld(ctx, "Vandal")
+	Expect(n.players.Disconnected()).To(Succeed())
+	n.players.Leave()
+
+	By("restoring the world")
+	apply(ctx, fmt.Sprintf(restoreManifest, snapshot.id))
+	expectSuccess(ctx, "mcrestore/restored")
+	replaceWorldPod(ctx, func() { patchWorld(ctx, `{"storage": {"existingClaims": [{"ordinal": 0, "name": "restored"}]}}`) })
+	n.joins = snapshot.joins
+	n.joinWorld(ctx, "Rita")
+	Expect(n.joins).To(Equal(snapshot.joins+1), "the restored world's count of joins")
+}
+
+// expectSuccess waits for the end of a Backup or a Restore.
+func expectSuccess(ctx context.Context, object string) {
+	GinkgoHelper()
+	phase := func() v1alpha1.RunPhase { return v1alpha1.RunPhase(statusField(ctx, object, "phase")) }
+	Eventually(ctx, phase).Should(Satisfy(v1alpha1.RunPhase.Ended))
+	Expect(phase()).To(Equal(v1alpha1.RunSucceeded), statusField(ctx, object, "conditions"))
+}
+
+func statusField(ctx context.Context, object, field string) string {
+	GinkgoHelper()
+	return strings.TrimSpace(kubectl(ctx, "get", object, inNetwork, "--output=jsonpath={.status."+field+"}"))
+}
