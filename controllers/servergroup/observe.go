@@ -52,7 +52,7 @@ type observation struct {
 	rolloutsAhead []string
 	// claims describes the claims that the next pods of a Persistent group would mount.
 	claims ordinals.Claims
-	// backups and schedules are empty unless the group has spec.backup or spec.scheduledRestart.
+	// backups and schedules are empty for an Ephemeral group.
 	backups                                       []v1alpha1.Backup
 	schedules                                     plan.Schedules
 	invalidBackupSchedule, invalidRestartSchedule error

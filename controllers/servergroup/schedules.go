@@ -19,12 +19,13 @@ import (
 )
 
 // observeSchedules reads what the backups and the scheduled restarts depend on. An invalid schedule is
-// reported, and affects nothing else.
+// reported, and affects nothing else. A group without spec.backup can have Backups too, which its
+// rollouts must wait for.
 func (r *Reconciler) observeSchedules(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation) error {
-	backup, restart := &group.Spec.Backup, &group.Spec.ScheduledRestart
-	if !hasBackupPolicy(group) && restart.Schedule == "" && !group.Sleeps() {
+	if group.IsEphemeral() {
 		return nil
 	}
+	backup, restart := &group.Spec.Backup, &group.Spec.ScheduledRestart
 	if backup.Schedule != "" {
 		observed.schedules.Backup, observed.invalidBackupSchedule = cron.Parse(backup.Schedule, backup.TimeZone)
 	}

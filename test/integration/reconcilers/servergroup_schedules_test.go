@@ -58,6 +58,18 @@ var _ = Describe("The schedules of a Persistent group", Label("servergroup", "pe
 		Expect(f.get.terminatingServers()).To(BeEmpty())
 	})
 
+	It("delays a rollout for a manual Backup, even without spec.backup", func() {
+		f.startOrdinals(1)
+		f.create(&v1alpha1.Backup{ObjectMeta: metav1.ObjectMeta{Name: "manual"}, Spec: v1alpha1.BackupSpec{
+			GroupRef: v1alpha1.GroupReference{Name: "survival"}, Ordinal: new(int32(0)), Repository: newBackupPolicy().Repository,
+		}})
+		f.changeSurvivalImage()
+		Expect(f.get.terminatingServers()).To(BeEmpty())
+		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("Backup manual has not ended"))
+		endBackup("manual", v1alpha1.RunSucceeded)
+		Expect(f.get.terminatingServers()).To(ConsistOf("survival-0"))
+	})
+
 	It("backs a world up before another image starts on it", func() {
 		group := newPersistentGroup(1)
 		group.Spec.Backup = newBackupPolicy()
