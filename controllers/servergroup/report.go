@@ -46,7 +46,7 @@ func (r *Reconciler) report(
 		reportLimit(conditions, decided)
 		reportBoostSchedules(conditions, observed.scheduled)
 	} else {
-		reportResize(conditions, observed)
+		reportResize(conditions, group, observed)
 	}
 	reportHealth(conditions, group, observed, decided)
 	reportRestarts(conditions, observed, decided)

@@ -14,7 +14,7 @@ import (
 
 // reportResize sets the StorageResize condition. It names a server whose claim could not be
 // resized, or the servers whose file system resize is pending.
-func reportResize(conditions *status.Conditions, observed observation) {
+func reportResize(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation) {
 	for i := range observed.objects {
 		if resizeErr := observed.objects[i].Status.StorageResizeError; resizeErr != "" {
 			conditions.False(v1alpha1.ConditionStorageResize, v1alpha1.ReasonStorageResizeRefused,
@@ -23,6 +23,9 @@ func reportResize(conditions *status.Conditions, observed observation) {
 		}
 	}
 	messages := []string{"all claims request at least spec.storage.size"}
+	if group.Sleeps() || len(group.Spec.StoppedOrdinals) > 0 {
+		messages[0] = "the claims of running worlds request at least spec.storage.size; other claims are expanded when their worlds start"
+	}
 	var pending []string
 	for i := range observed.servers {
 		if observed.servers[i].Resize == model.ResizePending {

@@ -79,6 +79,16 @@ var _ = Describe("Resizing a claim", Label("server", "storage"), func() {
 		Expect(formatCondition(f.get.groupStatus("survival").Conditions, "StorageResize")).To(HavePrefix("True StorageResized"))
 	})
 
+	It("is not reported as done for a stopped world", func() {
+		startWithStorageClass(true)
+		f.storage.bindClaim("1Gi")
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.StoppedOrdinals = []int32{0} })
+		f.finishDrain("survival-0")
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Storage.Size = quantity("2Gi") })
+		Expect(requestedSize()).To(Equal("1Gi"))
+		Expect(f.get.groupCondition("survival", "StorageResize")).To(HaveSuffix("other claims are expanded when their worlds start"))
+	})
+
 	It("is skipped if the volume is large enough", func() {
 		startWithStorageClass(true)
 		f.storage.bindClaim("5Gi")

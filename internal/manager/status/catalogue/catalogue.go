@@ -224,7 +224,7 @@ func serverGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonNoNodesDraining, "No server runs on a node that is being drained."),
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionStorageResize,
-		isTrue(v1alpha1.ReasonStorageResized, "Every claim requests at least the desired size."),
+		isTrue(v1alpha1.ReasonStorageResized, "The claim of every Server requests at least the desired size. A sleeping or stopped world gets that size when it starts."),
 		isFalse(v1alpha1.ReasonStorageResizeRefused, "A claim could not be expanded. The message gives the claim, the error from the API server or the storage driver, and a remedy."),
 	)...)
 }
