@@ -272,11 +272,11 @@ func (idx *index) waitingOrdinals(group *v1alpha1.ServerGroup, claimNames map[ob
 		return nil
 	}
 	var found []WaitingOrdinal
-	reason, message := waitReason(group)
 	for ordinal := range replicas(group) {
 		key := Ordinal{group.Namespace, group.Name, ordinal}
 		if idx.serverNames[key] == "" && !staysWithoutServer(group, ordinal) {
 			claim := claimNames[objectKey{group.Namespace, claimOf(group, ordinal)}]
+			reason, message := waitReason(group, WorldStatus(group, ordinal))
 			found = append(found, WaitingOrdinal{Ordinal: key, Claim: claim, Reason: reason, Message: message})
 		}
 	}

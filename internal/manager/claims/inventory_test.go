@@ -281,6 +281,11 @@ func TestWaitingOrdinalHasReason(t *testing.T) {
 			g.Status.ConsecutiveFailures, g.Status.LastFailureAt = &n, new(ago(time.Hour))
 		}
 	}
+	private := func(failures int32, delay v1alpha1.WakeDelay) v1alpha1.ServerGroup {
+		return group("survival", 1, func(g *v1alpha1.ServerGroup) {
+			g.Status.Worlds = []v1alpha1.WorldStatus{{Ordinal: new(int32(0)), Failures: failures, FailedAt: new(ago(time.Hour)), Delay: delay}}
+		})
+	}
 	const gaveUp, window, unknown = "6 attempts in a row failed", "the next attempt is at 12:01", "no Network production"
 	tests := map[string]struct {
 		group   v1alpha1.ServerGroup
@@ -298,6 +303,15 @@ func TestWaitingOrdinalHasReason(t *testing.T) {
 		"between two attempts": {
 			group("survival", 1, failed(2), condition(v1alpha1.ConditionBackingOff, metav1.ConditionFalse, "quiet")),
 			claims.BetweenAttempts, "2 failed starts in a row, the last at 2026-11-30T11:00:00Z",
+		},
+		"a private world has given up": {
+			private(6, v1alpha1.WakeFailed), claims.GaveUp, "6 failed starts in a row, the last at 2026-11-30T11:00:00Z",
+		},
+		"a private world is between two attempts": {
+			private(2, v1alpha1.WakeAfterBackOff), claims.BetweenAttempts, "2 failed starts in a row, the last at 2026-11-30T11:00:00Z",
+		},
+		"too many private worlds are awake": {
+			private(0, v1alpha1.WakeAfterOtherWorld), claims.Due, "another world must stop first, because of privateWorlds.maxAwake",
 		},
 		"without a Network": {
 			group("survival", 1, failed(0), condition(v1alpha1.ConditionAccepted, metav1.ConditionFalse, unknown)),

@@ -30,8 +30,8 @@ const (
 )
 
 // waitReason uses a group's status to determine why a required Server is missing. It also returns a
-// message for the user.
-func waitReason(group *v1alpha1.ServerGroup) (WaitReason, string) {
+// message for the user. Only a private world has failures of its own.
+func waitReason(group *v1alpha1.ServerGroup, world v1alpha1.WorldStatus) (WaitReason, string) {
 	messageOf := func(condition string) string {
 		if found := apimeta.FindStatusCondition(group.Status.Conditions, condition); found != nil {
 			return found.Message
@@ -49,12 +49,22 @@ func waitReason(group *v1alpha1.ServerGroup) (WaitReason, string) {
 		return BetweenAttempts, messageOf(v1alpha1.ConditionBackingOff)
 	case apimeta.IsStatusConditionFalse(conditions, v1alpha1.ConditionAccepted):
 		return NotAccepted, messageOf(v1alpha1.ConditionAccepted)
+	case world.Failures > 0 && world.Delay == v1alpha1.WakeFailed:
+		return GaveUp, describeFailures(world.Failures, world.FailedAt)
+	case world.Failures > 0:
+		return BetweenAttempts, describeFailures(world.Failures, world.FailedAt)
+	case world.Delay == v1alpha1.WakeAfterOtherWorld:
+		return Due, "another world must stop first, because of privateWorlds.maxAwake"
 	case failures > 0:
-		return BetweenAttempts, fmt.Sprintf("%d failed starts in a row, the last at %s", failures, formatTime(group.Status.LastFailureAt))
+		return BetweenAttempts, describeFailures(failures, group.Status.LastFailureAt)
 	case group.Status.LastDecision != "":
 		return Due, "not created yet; last decision: " + group.Status.LastDecision
 	}
 	return Due, "not created yet and no reason is reported; check that the operator is running"
+}
+
+func describeFailures(count int32, last *metav1.Time) string {
+	return fmt.Sprintf("%d failed starts in a row, the last at %s", count, formatTime(last))
 }
 
 func formatTime(at *metav1.Time) string {
