@@ -16,6 +16,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -167,16 +168,28 @@ func (h *Handler) movePlayers(ctx context.Context, sender staffRequest) *agentv1
 	eventCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 	defer cancel()
 	to := sender.Cloud.GetMovePlayers().GetTo()
-	group, _, err := h.readGroup(eventCtx, sender, h.groupOf(eventCtx, sender, to))
-	if err != nil || group == nil {
+	subject, err := h.eventSubject(eventCtx, sender, to)
+	if err != nil {
 		return response
 	}
 	players := playerLabel(moved[0])
 	if len(moved) > 1 {
 		players = fmt.Sprintf("%d players", len(moved))
 	}
-	playerSentEvent.RecordForPart(eventCtx, h.Events, group, sender.eventRef(fmt.Sprintf("sends{%s}.to{%s}", players, to)), fmt.Sprintf("%s sent %s to %s in the game", sender.displayName(), players, to))
+	playerSentEvent.RecordForPart(eventCtx, h.Events, subject, sender.eventRef(fmt.Sprintf("sends{%s}.to{%s}", players, to)), fmt.Sprintf("%s sent %s to %s in the game", sender.displayName(), players, to))
 	return response
+}
+
+// eventSubject returns the object that gets the event of a move. This is the destination's group, or
+// the Network if the destination is an ExternalServer.
+func (h *Handler) eventSubject(ctx context.Context, sender staffRequest, destination string) (client.Object, error) {
+	group, notFound, err := h.readGroup(ctx, sender, h.groupOf(ctx, sender, destination))
+	if notFound == nil {
+		return group, err
+	}
+	var network v1alpha1.Network
+	err = h.Client.Get(ctx, client.ObjectKey{Namespace: sender.Proxy.Pod.Namespace, Name: sender.Proxy.Network}, &network)
+	return &network, kube.Wrap(err, "read network %s", sender.Proxy.Network)
 }
 
 // groupOf returns the group of the server with the given name. If there is no such server, the name

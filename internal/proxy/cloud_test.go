@@ -63,8 +63,8 @@ func newCloudFixture(t *testing.T) *cloudFixture {
 	return s
 }
 
-// kubeWithLobby returns a fake Kubernetes client that holds the ServerGroup lobby, with maxReplicas
-// 4, and its Server lobby-a.
+// kubeWithLobby returns a fake Kubernetes client that holds the Network, the ServerGroup lobby with
+// maxReplicas 4, and its Server lobby-a. Like an ExternalServer, duels has no ServerGroup.
 func kubeWithLobby(t *testing.T) client.Client {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -80,7 +80,8 @@ func kubeWithLobby(t *testing.T) client.Client {
 		Namespace: "minecraft", Name: "lobby-a", UID: "server", OwnerReferences: []metav1.OwnerReference{podspec.ControlledBy(podspec.KindServerGroup, group)},
 	}}
 	server.Spec.GroupRef.Name = "lobby"
-	return fake.NewClientBuilder().WithScheme(scheme).WithObjects(group, server).Build()
+	network := &v1alpha1.Network{ObjectMeta: metav1.ObjectMeta{Namespace: "minecraft", Name: "production"}}
+	return fake.NewClientBuilder().WithScheme(scheme).WithObjects(network, group, server).Build()
 }
 
 func (s *cloudFixture) boosts() []v1alpha1.ScaleBoost {
@@ -180,7 +181,8 @@ func TestCloudCommandRetiresServersAndSendsPlayers(t *testing.T) {
 	s.expectChat(ada, `Player "Eve" was not found on any server.`)
 	s.expectEvent("ServerRetired")
 	s.expectEvent("ServerTakenBack")
-	s.expectEvent("PlayerSent")
+	s.expectEvent("sent Ben to duels")
+	s.expectEvent("sent Ben to lobby")
 	s.expectNoViolations()
 }
 

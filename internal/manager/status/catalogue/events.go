@@ -22,6 +22,7 @@ func Events() []Event {
 	return []Event{
 		{"Network", v1alpha1.EventJoinRuleAdded, v1alpha1.EventActionRule, "A `/cloud` command created a JoinRule. The note names the player who ran it."},
 		{"Network", v1alpha1.EventJoinRuleRemoved, v1alpha1.EventActionRule, "A `/cloud` command deleted a JoinRule. The note names the player who ran it."},
+		{"Network", v1alpha1.EventPlayerSent, v1alpha1.EventActionSend, "A `/cloud` command sent players to an ExternalServer."},
 		{servers, v1alpha1.EventServerCreated, v1alpha1.EventActionCreate, "Servers were created. The note names up to ten of them and gives the reason."},
 		{servers, v1alpha1.EventServerRetired, v1alpha1.EventActionRetire, "A Server was retired. It accepts no new players, and its current players stay."},
 		{servers, v1alpha1.EventServerTakenBack, v1alpha1.EventActionTakeBack, "A Server was unretired and may accept players again, because the reason to retire it no longer applies."},
