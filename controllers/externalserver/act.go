@@ -31,6 +31,8 @@ func (r *Reconciler) actOnPolicy(ctx context.Context, observed observation, next
 	switch next {
 	case create:
 		return r.createChild(ctx, "networkpolicy", podspec.BuildExternalPolicy(observed.external))
+	case repair:
+		return kube.ReplacePolicySpec(ctx, r.Client, observed.policy, &podspec.BuildExternalPolicy(observed.external).Spec, fieldOwner)
 	case remove:
 		return kube.DeleteChild(ctx, r.Client, observed.policy)
 	case keep, abandon:
@@ -51,7 +53,7 @@ func (r *Reconciler) actOnPod(ctx context.Context, observed observation, next st
 		return kube.DeleteChild(ctx, r.Client, observed.pod)
 	case abandon:
 		return kube.DeleteChild(ctx, r.Client, observed.pod, client.GracePeriodSeconds(0))
-	case keep:
+	case keep, repair:
 	}
 	if observed.pod == nil || !observed.owns(observed.pod) {
 		return nil

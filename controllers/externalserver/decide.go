@@ -5,6 +5,8 @@ package externalserver
 import (
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/equality"
+
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -20,6 +22,8 @@ type step int
 const (
 	keep step = iota
 	create
+	// repair reverts an edit of the NetworkPolicy.
+	repair
 	remove
 	abandon
 )
@@ -72,6 +76,8 @@ func decidePolicy(observed observation) step {
 		return create
 	case !wanted && exists:
 		return remove
+	case exists && !equality.Semantic.DeepEqual(observed.policy.Spec, podspec.BuildExternalPolicy(observed.external).Spec):
+		return repair
 	}
 	return keep
 }

@@ -46,7 +46,7 @@ func (r *Reconciler) syncPolicy(ctx context.Context, group *v1alpha1.ServerGroup
 	case equality.Semantic.DeepEqual(desired.Spec, existing.Spec):
 		return nil
 	}
-	return r.updatePolicy(ctx, existing, desired)
+	return kube.ReplacePolicySpec(ctx, r.Client, existing, &desired.Spec, fieldOwner)
 }
 
 func (r *Reconciler) createPolicy(ctx context.Context, desired *networkingv1.NetworkPolicy) error {
@@ -59,17 +59,4 @@ func (r *Reconciler) createPolicy(ctx context.Context, desired *networkingv1.Net
 
 func policyConflict(name string) error {
 	return fmt.Errorf("networkpolicy %s exists and does not belong to this group; delete it: %w", name, kube.ErrNameTaken)
-}
-
-// updatePolicy replaces all fields of the spec with a merge patch. It does not use server-side
-// apply, because that would not remove fields that were set when the policy was created.
-func (r *Reconciler) updatePolicy(ctx context.Context, existing, desired *networkingv1.NetworkPolicy) error {
-	patch := kube.MergePatch{
-		"metadata": map[string]any{"uid": existing.UID, "resourceVersion": existing.ResourceVersion},
-		"spec": map[string]any{
-			"podSelector": desired.Spec.PodSelector, "policyTypes": desired.Spec.PolicyTypes,
-			"ingress": desired.Spec.Ingress, "egress": desired.Spec.Egress,
-		},
-	}
-	return kube.Wrap(r.Client.Patch(ctx, existing.DeepCopy(), patch, fieldOwner), "patch network policy %s", existing.Name)
 }
