@@ -94,3 +94,23 @@ func TestUnfinishedConnectOrderReportsUnknownOutcome(t *testing.T) {
 	}
 	n.waitForServer(b, "lobby-a")
 }
+
+func TestRepeatedConnectOrderReportsEndOfSlowSwitch(t *testing.T) {
+	n := newNetwork(t)
+	n.addServer("lobby-a", serverOptions{})
+	p := n.startProxy()
+	b := n.join(p, "Ada", "lobby-a")
+	reported := make(chan struct{})
+	n.addFaultyServer("survival-0", func(*protocol.Conn, *protocol.Version) { <-reported })
+	id := p.player("Ada").Profile().ID
+	order := &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "survival-0"}
+	first := n.sendConnectOrder(n.ctx, p, 1, order)
+	close(reported)
+	if first.GetVerdict() != agentv1alpha1.Verdict_VERDICT_FAILED {
+		t.Fatalf("result = %v, want FAILED while the server does not answer", first)
+	}
+	n.eventually("the repeated order is refused", func() bool {
+		return n.sendConnectOrder(n.ctx, p, 1, order).GetVerdict() == agentv1alpha1.Verdict_VERDICT_REFUSED
+	})
+	n.waitForServer(b, "lobby-a")
+}

@@ -27,6 +27,8 @@ const (
 	ConnectTimeout = 5 * time.Second
 	// EvictionTimeout limits the liveness check and the disconnect of a duplicate session.
 	EvictionTimeout = 8 * time.Second
+
+	unfinishedSwitch = "the switch did not finish, and the player may still be moved"
 )
 
 // Orders carries out what the manager tells this proxy.
@@ -97,7 +99,8 @@ func (o *Orders) handleEviction(ctx context.Context, order *agentv1alpha1.MakeWa
 	}()
 }
 
-// handleConnect executes an order to move a player at most once, and sends its result.
+// handleConnect executes an order to move a player at most once, and sends its result. A slow switch is
+// reported as unfinished and continues. The sender learns its end by repeating the order.
 func (o *Orders) handleConnect(ctx context.Context, order *agentv1alpha1.ConnectOrder, send func(*agentv1alpha1.ProxyMessage)) {
 	respond := func(result *agentv1alpha1.ConnectResult) {
 		send(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_ConnectResult{ConnectResult: result}})
@@ -113,15 +116,25 @@ func (o *Orders) handleConnect(ctx context.Context, order *agentv1alpha1.Connect
 	}
 	stored := &atomic.Pointer[agentv1alpha1.ConnectResult]{}
 	o.connects.Add(order.GetId(), stored)
-	finish := func(result *agentv1alpha1.ConnectResult) { result.Verdict, result.Detail = o.connect(ctx, order) }
+	finish := func(result *agentv1alpha1.ConnectResult) {
+		slow := time.AfterFunc(ConnectTimeout, func() {
+			unfinished := &agentv1alpha1.ConnectResult{Id: order.GetId(), Verdict: agentv1alpha1.Verdict_VERDICT_FAILED, Detail: unfinishedSwitch}
+			if stored.CompareAndSwap(nil, unfinished) {
+				respond(unfinished)
+			}
+		})
+		defer slow.Stop()
+		result.Verdict, result.Detail = o.connect(ctx, order)
+	}
 	if order.GetParty() != nil {
 		finish = o.beginPartyStep(ctx, order)
 	}
 	go func() {
 		result := &agentv1alpha1.ConnectResult{Id: order.GetId()}
 		finish(result)
-		stored.Store(result)
-		respond(result)
+		if stored.Swap(result) == nil {
+			respond(result)
+		}
 	}()
 }
 
@@ -132,8 +145,6 @@ func (o *Orders) connect(ctx context.Context, order *agentv1alpha1.ConnectOrder)
 	if p == nil || p.Server() != order.GetFrom() {
 		return agentv1alpha1.Verdict_VERDICT_NOT_FOUND, "the player is no longer on " + order.GetFrom()
 	}
-	ctx, cancel := context.WithTimeout(ctx, ConnectTimeout)
-	defer cancel()
 	var err error
 	switch {
 	case len(order.GetLabels()) > 0:
@@ -151,7 +162,7 @@ func (o *Orders) connect(ctx context.Context, order *agentv1alpha1.ConnectOrder)
 		return agentv1alpha1.Verdict_VERDICT_FAILED, err.Error()
 	}
 	if err != nil {
-		return agentv1alpha1.Verdict_VERDICT_FAILED, fmt.Sprintf("the switch did not finish, and the player may still be moved: %v", err)
+		return agentv1alpha1.Verdict_VERDICT_FAILED, fmt.Sprintf("%s: %v", unfinishedSwitch, err)
 	}
 	return agentv1alpha1.Verdict_VERDICT_DONE, ""
 }
