@@ -20,9 +20,11 @@ type Text struct {
 
 	Color  string // a color name or #rrggbb; inherited if empty
 	Format Format
-	Click  Click
-	Hover  *Text // tooltip
-	Extra  []Text
+	// Without holds the decorations that are turned off. Others are inherited.
+	Without Format
+	Click   Click
+	Hover   *Text // tooltip
+	Extra   []Text
 }
 
 // Format is a set of text decorations.
@@ -96,8 +98,8 @@ func (t Text) tree(protocol int32) map[string]any {
 	}
 	put("color", decodableColor(t.Color))
 	for _, f := range formatNames {
-		if t.Format&f.format != 0 {
-			m[f.name] = true
+		if (t.Format|t.Without)&f.format != 0 {
+			m[f.name] = t.Format&f.format != 0
 		}
 	}
 	putTrees(m, "extra", t.Extra, protocol)
@@ -214,8 +216,10 @@ func (p *textParser) object(m map[string]any, depth int) (Text, error) {
 		t.Text = cmp.Or(stringField(m, "text"), stringField(m, "keybind"), stringField(m, "selector"))
 	}
 	for _, f := range formatNames {
-		if isTrue(m[f.name]) {
+		if value, set := m[f.name]; isTrue(value) {
 			t.Format |= f.format
+		} else if set {
+			t.Without |= f.format
 		}
 	}
 	var err error

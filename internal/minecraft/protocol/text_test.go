@@ -19,6 +19,7 @@ var sampleTexts = map[string]Text{
 	"plain":     Plain("Welcome"),
 	"non-ASCII": Plain("nul \x00, umlaut ü, euro €, skull 💀"),
 	"coloured":  {Text: "red", Color: "red", Format: Bold | Underlined},
+	"unbolded":  {Text: "[Admin]", Format: Bold, Extra: []Text{{Text: " Ada", Without: Bold}}},
 	"clickable": {Text: "here", Click: Click{Action: RunCommand, Value: "/cloud list"}, Hover: &Text{Text: "two servers"}},
 	"link":      {Text: "site", Click: Click{Action: OpenURL, Value: "https://example.test"}},
 	"nested":    {Text: "a", Extra: []Text{Plain("b"), {Text: "c", Color: "#00ff00", Extra: []Text{Plain("d")}}}},

@@ -320,6 +320,6 @@ func (r *renderer) fill(segments template, arguments []protocol.Text, depth int)
 
 // isPlain reports whether a component is unstyled text without children or events.
 func isPlain(text protocol.Text) bool {
-	return cmp.Or(text.Color, text.Translate) == "" && text.Format == 0 && text.Hover == nil &&
+	return cmp.Or(text.Color, text.Translate) == "" && text.Format|text.Without == 0 && text.Hover == nil &&
 		text.Click == (protocol.Click{}) && len(text.Extra) == 0
 }
