@@ -232,6 +232,22 @@ func TestUpstreamSecretThatBecomesTheNetworksIsRefused(t *testing.T) {
 	u.waitForServer(u.forward("Ben", func(s *mctest.BotSettings) { s.Velocity.Secret = "new" }))
 }
 
+func TestNetworksSecretThatBecomesTheUpstreamsIsReported(t *testing.T) {
+	u := behindVelocity(newNetwork(t))
+	u.addServer("lobby-a", serverOptions{})
+	p := u.startNextProxy()
+	u.writeFile(u.secretFile, secret)
+	u.eventually("the proxy reports the shared secret", func() bool {
+		problems := p.report().GetReport().GetConfigProblems()
+		return len(problems) == 1 && problems[0].GetKey() == secretdigest.SharedUpstreamKey
+	})
+	b := u.forward("Ada", func(s *mctest.BotSettings) { s.Velocity.Secret = secret })
+	u.eventually("the login has ended", func() bool { return b.Err() != nil || b.Server() != "" })
+	if b.Server() != "" {
+		t.Errorf("a login that is signed with the forwarding secret reached %s", b.Server())
+	}
+}
+
 func TestUpstreamSecretRotates(t *testing.T) {
 	u := behindVelocity(newNetwork(t))
 	u.addServer("lobby-a", serverOptions{})

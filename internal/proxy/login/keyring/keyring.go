@@ -100,7 +100,18 @@ func (k *Keyring) Load(secrets [][]byte) error {
 	if !k.BehindUpstream() {
 		return nil
 	}
-	return k.reloadUpstream()
+	return k.loadUpstream()
+}
+
+// loadUpstream refuses to start with a shared secret. A running proxy reports one in Problems.
+func (k *Keyring) loadUpstream() error {
+	if err := k.reloadUpstream(); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(k.Forwarding(), k.upstream.Load().has) {
+		return errSharedSecret
+	}
+	return nil
 }
 
 // Watch follows the mounted Secrets until ctx ends.
@@ -213,10 +224,6 @@ func (k *Keyring) reloadUpstream() error {
 	if err != nil {
 		return fmt.Errorf("loading spec.upstream.secretRef: %w", err)
 	}
-	upstream := &ring{mounted: mounted}
-	if slices.ContainsFunc(k.Forwarding(), upstream.has) {
-		return errSharedSecret
-	}
-	k.upstream.Store(upstream)
+	k.upstream.Store(&ring{mounted: mounted})
 	return nil
 }
