@@ -46,7 +46,7 @@ spec:
         summary: '{{ $labels.group }} in {{ $labels.namespace }} no longer starts servers'
         description: >-
           Servers of the {{ $labels.type }} group {{ $labels.group }} in namespace {{ $labels.namespace }} have failed to start
-          six times in a row. The group creates no servers until you edit or retry it. Running servers are kept.
+          six times in a row. Unless it has slowRetrySeconds, the group creates no servers until you edit or retry it. Running servers are kept.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerygroupdegraded
     # A namespace without data from a day ago is treated as having had no orphaned claims.
     - alert: SpawneryOrphanedClaimsGrow

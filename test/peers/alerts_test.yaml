@@ -109,7 +109,7 @@ tests:
         summary: survival in minecraft no longer starts servers
         description: >-
           Servers of the Persistent group survival in namespace minecraft have failed to start
-          six times in a row. The group creates no servers until you edit or retry it. Running servers are kept.
+          six times in a row. Unless it has slowRetrySeconds, the group creates no servers until you edit or retry it. Running servers are kept.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerygroupdegraded
 
 - name: orphans that were there a day ago are no news, and one more is
