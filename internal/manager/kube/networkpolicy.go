@@ -10,15 +10,12 @@ import (
 )
 
 // ReplacePolicySpec replaces all fields of a NetworkPolicy's spec with a merge patch. It does not use
-// server-side apply, because that would not remove fields that were set when the policy was created.
+// server-side apply, because that would not remove fields that others have set.
 func ReplacePolicySpec(
 	ctx context.Context, c client.Writer, existing *networkingv1.NetworkPolicy, spec *networkingv1.NetworkPolicySpec, owner client.FieldOwner,
 ) error {
-	patch := MergePatch{
-		"metadata": map[string]any{"uid": existing.UID, "resourceVersion": existing.ResourceVersion},
-		"spec": map[string]any{
-			"podSelector": spec.PodSelector, "policyTypes": spec.PolicyTypes, "ingress": spec.Ingress, "egress": spec.Egress,
-		},
-	}
-	return Wrap(c.Patch(ctx, existing.DeepCopy(), patch, owner), "patch network policy %s", existing.Name)
+	changed := existing.DeepCopy()
+	spec.DeepCopyInto(&changed.Spec)
+	patch := client.MergeFromWithOptions(existing, client.MergeFromWithOptimisticLock{})
+	return Wrap(c.Patch(ctx, changed, patch, owner), "patch network policy %s", existing.Name)
 }
