@@ -82,6 +82,7 @@ var _ = Describe("Resizing a claim", Label("server", "storage"), func() {
 	It("is not reported as done for a stopped world", func() {
 		startWithStorageClass(true)
 		f.storage.bindClaim("1Gi")
+		f.reportAndReconcile("survival-0", 1)
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.StoppedOrdinals = []int32{0} })
 		f.finishDrain("survival-0")
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Storage.Size = quantity("2Gi") })
