@@ -20,6 +20,11 @@ import (
 	"k8s.io/utils/clock"
 )
 
+// maxConnections limits the concurrent requests to one agent. Others wait at the proxy, where a timeout
+// costs the agent nothing. Without the limit, a crowd can keep a slow agent busy with requests that have
+// already timed out, so that hardly any player gets a seat.
+const maxConnections = 16
+
 // Client requests seats from agents. It is safe for concurrent use.
 type Client struct {
 	clock clock.PassiveClock
@@ -38,7 +43,8 @@ type signingKeys struct {
 func NewClient(clk clock.PassiveClock, secrets ...[]byte) (*Client, error) {
 	transport := &http.Transport{
 		DialContext:         (&net.Dialer{Timeout: 3 * time.Second, KeepAlive: 15 * time.Second}).DialContext,
-		MaxIdleConnsPerHost: 16,
+		MaxConnsPerHost:     maxConnections,
+		MaxIdleConnsPerHost: maxConnections,
 		// This is shorter than the agent's idle timeout. The client should close first, because
 		// only the client knows whether a request is in flight.
 		IdleConnTimeout:    20 * time.Second,

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -52,6 +53,36 @@ func startAgent(t *testing.T, v *Verifier, h http.HandlerFunc) string {
 	srv := httptest.NewServer(v.Protect(h))
 	t.Cleanup(srv.Close)
 	return strings.TrimPrefix(srv.URL, "http://")
+}
+
+func TestCrowdSharesFewConnections(t *testing.T) {
+	clk := clocktesting.NewFakePassiveClock(start)
+	var mu sync.Mutex
+	connections, allInUse := map[string]bool{}, make(chan struct{})
+	release := sync.OnceFunc(func() { close(allInUse) })
+	addr := startAgent(t, newVerifier(t, clk, secret), func(w http.ResponseWriter, r *http.Request) {
+		mu.Lock()
+		if connections[r.RemoteAddr] = true; len(connections) == maxConnections {
+			release()
+		}
+		mu.Unlock()
+		<-allInUse
+		_ = json.NewEncoder(w).Encode(Seat{ID: "s1"})
+	})
+	c := newClient(t, clk, secret)
+	var crowd sync.WaitGroup
+	for range 10 * maxConnections {
+		crowd.Go(func() {
+			if _, err := c.Reserve(t.Context(), addr, testRequest); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	crowd.Wait()
+	// The transport may replace a connection, so the total can be a little above the limit.
+	if got := len(connections); got > 2*maxConnections {
+		t.Errorf("the agent got %d connections, want about %d", got, maxConnections)
+	}
 }
 
 func TestReserveRenewAndRelease(t *testing.T) {
