@@ -10,7 +10,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -19,16 +18,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
-
-// newBanFixture returns a cloudFixture whose manager can create JoinRules.
-func newBanFixture(t *testing.T) *cloudFixture {
-	t.Helper()
-	s := newCloudFixture(t)
-	if err := s.kube.Create(s.ctx, &v1alpha1.Network{ObjectMeta: metav1.ObjectMeta{Namespace: "minecraft", Name: "production"}}); err != nil {
-		t.Fatal(err)
-	}
-	return s
-}
 
 // changeRules runs a command and waits for its reply. It then sends the rules to the proxies, as the
 // Network controller would.
@@ -47,7 +36,7 @@ func (s *cloudFixture) changeRules(staff *mctest.Bot, line, reply string) {
 }
 
 func TestStaffBanAndUnbanAnyName(t *testing.T) {
-	s := newBanFixture(t)
+	s := newCloudFixture(t)
 	ada, online := s.join(s.a, "Ada"), s.join(s.b, "*Bedrock")
 	s.waitForRosterEntry("*Bedrock", "lobby-a")
 	s.changeRules(ada, "cloud ban *Bedrock", "*Bedrock is banned.")
@@ -77,7 +66,7 @@ func (n *network) connectFrom(p *Proxy, name, address string) *mctest.Bot {
 }
 
 func TestStaffBanTheAddressOfAPlayerOnAnotherProxy(t *testing.T) {
-	s := newBanFixture(t)
+	s := newCloudFixture(t)
 	settings := proto.CloneOf(s.settings)
 	settings.ProxyProtocol = trusting("127.0.0.0/8")
 	s.store.SetProxySettings("front-b", settings)

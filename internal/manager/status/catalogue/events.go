@@ -22,7 +22,6 @@ func Events() []Event {
 	return []Event{
 		{"Network", v1alpha1.EventJoinRuleAdded, v1alpha1.EventActionRule, "A `/cloud` command created a JoinRule. The note names the player who ran it."},
 		{"Network", v1alpha1.EventJoinRuleRemoved, v1alpha1.EventActionRule, "A `/cloud` command deleted a JoinRule. The note names the player who ran it."},
-		{"Network", v1alpha1.EventPlayerSent, v1alpha1.EventActionSend, "A `/cloud` command sent players to an ExternalServer."},
 		{servers, v1alpha1.EventServerCreated, v1alpha1.EventActionCreate, "Servers were created. The note names up to ten of them and gives the reason."},
 		{servers, v1alpha1.EventServerRetired, v1alpha1.EventActionRetire, "A Server was retired. It accepts no new players, and its current players stay."},
 		{servers, v1alpha1.EventServerTakenBack, v1alpha1.EventActionTakeBack, "A Server was unretired and may accept players again, because the reason to retire it no longer applies."},
@@ -35,7 +34,7 @@ func Events() []Event {
 		{servers, v1alpha1.EventDrillCreated, v1alpha1.EventActionCreate, "A Restore with `spec.drill` was created, because `backup.drillSchedule` was due."},
 		{servers, v1alpha1.EventBoostAdded, v1alpha1.EventActionBoost, "A ScaleBoost was created for a plugin, a `/cloud` command or a window of `scaling.schedules`."},
 		{servers, v1alpha1.EventBoostEnded, v1alpha1.EventActionBoost, "A ScaleBoost was ended by a plugin or a `/cloud` command, or because `scaling.schedules` no longer asks for it."},
-		{servers, v1alpha1.EventPlayerSent, v1alpha1.EventActionSend, "A plugin or a `/cloud` command sent players to another server or group, or a party was moved."},
+		{servers, v1alpha1.EventPlayerSent, v1alpha1.EventActionSend, "A plugin or a `/cloud` command sent players to another server or group, or a party was moved. A command that sends players to an ExternalServer records it on the Network."},
 		{servers, v1alpha1.EventAskRefused, v1alpha1.EventActionRefuse, "A request was refused because it exceeds a limit, or a party waited in vain. The note names the cause."},
 		{proxies, v1alpha1.EventProxyCreated, v1alpha1.EventActionCreate, "A proxy was created."},
 		{proxies, v1alpha1.EventProxyWithdrawn, v1alpha1.EventActionRetire, "A proxy was cordoned. It gets no new players, and its current players stay."},
