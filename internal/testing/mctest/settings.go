@@ -8,6 +8,7 @@ package mctest
 import (
 	"cmp"
 	"io"
+	"sync"
 	"time"
 
 	"k8s.io/utils/clock"
@@ -85,9 +86,12 @@ type Settings struct {
 	Clock clock.WithTicker
 }
 
+// builtInTable is shared, because parsing it costs more than the login of a bot.
+var builtInTable = sync.OnceValues(protocol.DefaultTable)
+
 // tableWith returns the built-in protocol table with additional rows.
 func tableWith(rows *protocol.Table) (*protocol.Table, error) {
-	table, err := protocol.DefaultTable()
+	table, err := builtInTable()
 	if err != nil || rows == nil {
 		return table, err
 	}
