@@ -33,14 +33,26 @@ func (p fixture) newVolume(t *testing.T, name string) {
 	p.mkdirAs(t, name+"/lost+found", 0, 0, 0o700)
 }
 
-// runJobAsUser runs backup or restore on the data directory of p, with the volumes of storage.
+// copyRestic copies restic to where podUser can run it. The original may be in root's home directory.
+func (p fixture) copyRestic(t *testing.T) {
+	t.Helper()
+	path, err := exec.LookPath("restic")
+	if err != nil {
+		t.Skip("this test needs restic; make test-unit installs it")
+	}
+	program, err := os.ReadFile(path)
+	check(t, err)
+	check(t, os.WriteFile(filepath.Join(p.dir, "restic"), program, 0o755))
+}
+
+// runJobAsUser runs backup or restore on the data directory of p, with the volumes and the restic of storage.
 func (p fixture) runJobAsUser(t *testing.T, command string, storage fixture) job.Result {
 	t.Helper()
 	resultFile := filepath.Join(storage.dir, "scratch", "result")
 	cmd := exec.Command("/proc/self/exe", command, "-world-dir", p.spec.DataDir, "-termination-log", resultFile,
 		"-repository-dir", filepath.Join(storage.dir, "repository"), "-scratch-dir", filepath.Join(storage.dir, "scratch"))
 	cmd.Dir, cmd.Env = "/", []string{
-		"BE_THE_AGENT=1", "PATH=" + os.Getenv("PATH"), "RESTIC_PASSWORD=tests-only-password",
+		"BE_THE_AGENT=1", "PATH=" + storage.dir, "RESTIC_PASSWORD=tests-only-password",
 		job.Variable + `={"name":"a","repositoryOnClaim":true,"world":{"namespace":"games","group":"smp","ordinal":0}}`,
 	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: podUser, Gid: podUser, Groups: []uint32{2000}}}
@@ -62,6 +74,7 @@ func TestRestoredWorldGetsTheSecretsOfItsNewCluster(t *testing.T) {
 	for _, name := range []string{"data", "scratch", "repository"} {
 		old.newVolume(t, name)
 	}
+	old.copyRestic(t)
 	restored.newVolume(t, "data")
 	check(t, os.CopyFS(filepath.Join(old.dir, "repository"), os.DirFS("../../internal/backup/runner/testdata/repository")))
 	check(t, exec.Command("chmod", "-R", "a+rX", filepath.Join(old.dir, "repository", "keys"), filepath.Join(old.dir, "repository", "config")).Run())
