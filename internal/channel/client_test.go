@@ -343,8 +343,9 @@ func TestSessionEndsAtMaxAge(t *testing.T) {
 
 func TestClientReconnectsWhenManagerIsSilent(t *testing.T) {
 	tests := map[string]struct {
-		serve func(int, serverStream) error
-		steps time.Duration
+		serve  func(int, serverStream) error
+		steps  time.Duration
+		timing Timing
 	}{
 		"the manager sends no Welcome": {
 			serve: func(_ int, stream serverStream) error { <-stream.Context().Done(); return nil },
@@ -353,12 +354,14 @@ func TestClientReconnectsWhenManagerIsSilent(t *testing.T) {
 		"the manager stops sending": {
 			serve: func(_ int, stream serverStream) error { return greet(stream, ignore) },
 			steps: 10 * time.Second,
+			// Otherwise one step ends a handshake, which takes many steps on a busy machine.
+			timing: Timing{ConnectTimeout: 1000 * time.Hour},
 		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			clk := clocktesting.NewFakeClock(time.Now())
-			a := newTestClient(t, clk, Timing{})
+			a := newTestClient(t, clk, test.timing)
 			m := startManager(t, test.serve)
 			a.pointAt(m)
 			a.start()
