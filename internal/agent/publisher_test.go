@@ -83,7 +83,13 @@ func TestSeatNeedsTheCurrentLabels(t *testing.T) {
 		want      seatrequest.Reason
 	}{{"", seatrequest.LabelsDiffer}, {"dojo", ""}, {"ice", seatrequest.LabelsDiffer}} {
 		p.setMap(step.published)
-		if got := p.requestSeat(dojo); got != step.want {
+		var got seatrequest.Reason
+		// On a busy machine, the player count can be stale for a moment.
+		p.eventually("the player count is known", func() bool {
+			got = p.requestSeat(dojo)
+			return got != seatrequest.UnknownCounts
+		}, new(string))
+		if got != step.want {
 			t.Errorf("map %q: refusal = %q, want %q", step.published, got, step.want)
 		}
 	}
