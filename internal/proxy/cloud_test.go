@@ -143,12 +143,14 @@ func TestCloudCommandScalesGroup(t *testing.T) {
 	}
 }
 
-// expectEvent checks that the next Kubernetes event contains the reason want and the player name
-// Ada.
-func (s *cloudFixture) expectEvent(want string) {
+// expectEvent checks that the next Kubernetes event contains each wanted text and the player name Ada.
+func (s *cloudFixture) expectEvent(wanted ...string) {
 	s.t.Helper()
-	if event := <-s.recorder.Events; !strings.Contains(event, want) || !strings.Contains(event, "Ada") {
-		s.t.Errorf("event = %q, want %s by Ada", event, want)
+	event := <-s.recorder.Events
+	for _, want := range wanted {
+		if !strings.Contains(event, want) || !strings.Contains(event, "Ada") {
+			s.t.Errorf("event = %q, want %s by Ada", event, want)
+		}
 	}
 }
 
@@ -181,8 +183,8 @@ func TestCloudCommandRetiresServersAndSendsPlayers(t *testing.T) {
 	s.expectChat(ada, `Player "Eve" was not found on any server.`)
 	s.expectEvent("ServerRetired")
 	s.expectEvent("ServerTakenBack")
-	s.expectEvent("sent Ben to duels")
-	s.expectEvent("sent Ben to lobby")
+	s.expectEvent("PlayerSent", "sent Ben to duels")
+	s.expectEvent("PlayerSent", "sent Ben to lobby")
 	s.expectNoViolations()
 }
 
