@@ -59,7 +59,7 @@ func startCluster(ctx context.Context) {
 	Expect(err).NotTo(HaveOccurred())
 	olmReader = client.NewNamespacedClient(olmClient, framework.SystemNamespace)
 
-	registry = startRegistry(config.Host)
+	registry = startRegistry(ctx)
 	for name, image := range toolImages {
 		registry.push(ctx, name, image)
 	}

@@ -40,12 +40,10 @@ type imageRegistry struct {
 
 // startRegistry serves a registry on this machine's address in the API server's network, and
 // configures the node to use it.
-func startRegistry(apiServerURL string) *imageRegistry {
+func startRegistry(ctx context.Context) *imageRegistry {
 	GinkgoHelper()
-	connection, err := net.Dial("tcp", strings.TrimPrefix(apiServerURL, "https://"))
+	host, err := cluster.HostAddress(ctx)
 	Expect(err).NotTo(HaveOccurred())
-	host := connection.LocalAddr().(*net.TCPAddr).IP.String()
-	Expect(connection.Close()).To(Succeed())
 
 	chain, key, err := cert.GenerateSelfSignedCertKey(host, nil, nil)
 	Expect(err).NotTo(HaveOccurred())
