@@ -232,7 +232,7 @@ func TestUpstreamSecretThatBecomesTheNetworksIsRefused(t *testing.T) {
 	u.waitForServer(u.forward("Ben", func(s *mctest.BotSettings) { s.Velocity.Secret = "new" }))
 }
 
-func TestNetworksSecretThatBecomesTheUpstreamsIsReported(t *testing.T) {
+func TestUpstreamSecretChangedToForwardingSecretIsReported(t *testing.T) {
 	u := behindVelocity(newNetwork(t))
 	u.addServer("lobby-a", serverOptions{})
 	p := u.startNextProxy()

@@ -29,7 +29,8 @@ func (b *testbed) sendParty(ctx context.Context, members []string, group string)
 	return nil
 }
 
-// killLeaderAfterParty sends bots to the island. If it is asleep, they still wait when the leader dies.
+// killLeaderAfterParty sends a party to the island, and then kills the leading manager. If the island
+// was asleep, the party is still waiting for it at that moment.
 func killLeaderAfterParty(ctx context.Context, bed *testbed, t target) error {
 	if err := bed.sendParty(ctx, []string{botName(1), botName(2), botName(3), botName(4)}, island); err != nil {
 		return err
@@ -48,8 +49,8 @@ func (p *prober) moveParty(ctx context.Context, players *framework.Players) erro
 	return p.moveTogether(ctx, players, hub)
 }
 
-// moveTogether repeats a refused request only while nobody has moved, so that it cannot reunite a
-// party that was split.
+// moveTogether sends the players to a group as a party, and checks that all arrive on one server.
+// It retries a refused request until the first player moves. A later retry could hide a split party.
 func (p *prober) moveTogether(ctx context.Context, players *framework.Players, group string) error {
 	members, before := players.Names(), players.String()
 	var refusal error
