@@ -51,9 +51,10 @@ func behindVelocity(n *network) *upstreamNetwork {
 
 // behindVelocityWithStoppedClock is behindVelocity for a test that needs a handover to outlast all of
 // Velocity's failovers. A final handover expires after seconds, which a busy machine can take.
+// The clock is behind the real time from the start, as it would be on such a machine.
 func behindVelocityWithStoppedClock(n *network) *upstreamNetwork {
 	n.t.Helper()
-	n.clock, n.drainTimeout = clocktesting.NewFakeClock(time.Now()), 0
+	n.clock, n.drainTimeout = clocktesting.NewFakeClock(time.Now().Add(-time.Hour)), 0
 	return behindVelocity(n)
 }
 

@@ -89,7 +89,8 @@ func (p *Proxy) wireMounts() error {
 	if err != nil {
 		return err
 	}
-	agents, err := seatrequest.NewClient(config.Clock, config.Secrets...)
+	// An agent compares the time of a request with the real time.
+	agents, err := seatrequest.NewClient(clock.RealClock{}, config.Secrets...)
 	if err != nil {
 		return err
 	}

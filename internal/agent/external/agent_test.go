@@ -122,7 +122,7 @@ func (f *fixture) expect(problem string) *agentv1alpha1.ServerReport {
 // logInAsProxy runs the proxy's own login against the relay.
 func (f *fixture) logInAsProxy(secret string) error {
 	version := f.protocols.Newest()
-	conn, err := backend.Login(f.t.Context(), f.clock,
+	conn, err := backend.Login(f.t.Context(),
 		backend.Target{Server: &agentv1alpha1.DirectoryServer{Address: f.cfg.RelayListener.Addr().String(), Forwarding: true}, Secret: []byte(secret)},
 		backend.Player{
 			Protocol: version, Handshake: protocol.Handshake{Protocol: version.Number, RawHost: "play.test", Port: 25565},

@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"reflect"
 	"time"
+
+	"k8s.io/utils/clock"
 )
 
 // keepaliveInterval is the longest time between two writes to a stream. It lets both ends detect a
@@ -36,7 +38,7 @@ func stream[T any](c call, event string, get func(context.Context) (T, <-chan st
 	send := func(text string) bool {
 		// The error is ignored. If the deadline cannot be set, the only effect is that the write
 		// may block for longer.
-		_ = control.SetWriteDeadline(c.clock.Now().Add(writeTimeout))
+		_ = control.SetWriteDeadline(clock.RealClock{}.Now().Add(writeTimeout))
 		_, err := fmt.Fprint(c.w, text)
 		return err == nil && control.Flush() == nil
 	}

@@ -119,7 +119,7 @@ func (s *Server) handle(ctx context.Context, nc net.Conn, entryPort int32) func(
 		pass.Release()
 		nc.Close()
 	}
-	conn := guard.NewConn(nc, s.Clock)
+	conn := guard.NewConn(nc)
 	conn.CountTraffic(&s.Metrics.ClientTraffic)
 	p, err := s.handleHandshake(ctx, &incoming{conn: conn, packets: protocol.NewClientConn(conn), from: from, permit: pass, entryPort: entryPort})
 	if p != nil {
@@ -176,7 +176,7 @@ func (s *Server) resolveClient(nc net.Conn) (net.Conn, netip.Addr) {
 		return nil, peer
 	}
 	defer pass.Release()
-	err := nc.SetReadDeadline(s.Clock.Now().Add(headerTimeout))
+	err := nc.SetReadDeadline(clock.RealClock{}.Now().Add(headerTimeout))
 	var rest net.Conn
 	from := peer
 	if err == nil {

@@ -43,9 +43,10 @@ type Traffic struct {
 // CountTraffic adds the bytes of the connection to traffic. Call it before the connection is used.
 func (c *Conn) CountTraffic(traffic *Traffic) { c.traffic = traffic }
 
-// NewConn wraps a connection.
-func NewConn(nc net.Conn, clk clock.PassiveClock) *Conn {
-	c := &Conn{Conn: newSocket(nc), clock: clk}
+// NewConn wraps a connection. It takes no clock, because a socket compares its deadlines with the
+// real time. A deadline from a stopped clock would soon be in the past.
+func NewConn(nc net.Conn) *Conn {
+	c := &Conn{Conn: newSocket(nc), clock: clock.RealClock{}}
 	c.writeTimeout.Store(int64(WriteTimeout))
 	return c
 }

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 )
 
@@ -39,7 +38,7 @@ func newConnPair(t *testing.T) (*Conn, *net.TCPConn) {
 	t.Cleanup(func() { local.Close(); remote.Close() })
 	_ = local.(*net.TCPConn).SetWriteBuffer(64 << 10)
 	_ = remote.(*net.TCPConn).SetReadBuffer(64 << 10)
-	c := NewConn(local, clock.RealClock{})
+	c := NewConn(local)
 	c.writeTimeout.Store(int64(testTimeout))
 	return c, remote.(*net.TCPConn)
 }
@@ -243,7 +242,8 @@ func (r *deadlineRecorder) SetWriteDeadline(deadline time.Time) error {
 func TestEveryWriteGetsTheWholeTimeoutFromOneDeadlineASecond(t *testing.T) {
 	const seconds, tick = 60, 50 * time.Millisecond
 	clk, recorder := clocktesting.NewFakePassiveClock(time.Unix(0, 0)), &deadlineRecorder{}
-	c := NewConn(recorder, clk)
+	c := NewConn(recorder)
+	c.clock = clk
 	for range seconds * time.Second / tick {
 		if _, err := c.Write([]byte{1}); err != nil {
 			t.Fatal(err)

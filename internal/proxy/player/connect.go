@@ -133,7 +133,7 @@ func (c *coordinator) logInWithSecrets(ctx context.Context, place *placement.Pla
 		Protocol: c.login.Protocol, Handshake: c.login.Handshake, Profile: c.login.Profile,
 		Address: c.player.address.String(), Cookie: c.client.FetchCookie,
 	}
-	conn, err := backend.Login(ctx, c.deps.Clock, target, player)
+	conn, err := backend.Login(ctx, target, player)
 	reason, refused := backend.RefusalReason(err)
 	secrets := c.deps.Secrets()
 	other := slices.IndexFunc(secrets, func(secret []byte) bool { return !bytes.Equal(secret, place.Secret) })
@@ -141,7 +141,7 @@ func (c *coordinator) logInWithSecrets(ctx context.Context, place *placement.Pla
 		return conn, err
 	}
 	target.Secret = secrets[other]
-	conn, retryErr := backend.Login(ctx, c.deps.Clock, target, player)
+	conn, retryErr := backend.Login(ctx, target, player)
 	// If both logins were refused, return the refusal that is not about the secret.
 	if retryErr == nil || protocol.RejectsSecret(reason) {
 		return conn, retryErr

@@ -11,8 +11,6 @@ import (
 	"net"
 	"time"
 
-	"k8s.io/utils/clock"
-
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
@@ -69,7 +67,7 @@ type Target struct {
 // Login logs the player in to a server. It returns the connection after the server has sent Login
 // Success, which the caller must still acknowledge. ctx limits the whole login. The error wraps a
 // *RefusedError, a *ForwardingError, or a connection or protocol error.
-func Login(ctx context.Context, clk clock.PassiveClock, target Target, player Player) (*protocol.Conn, error) {
+func Login(ctx context.Context, target Target, player Player) (*protocol.Conn, error) {
 	var dialer net.Dialer
 	nc, err := dialer.DialContext(ctx, "tcp", target.Server.GetAddress())
 	if err != nil {
@@ -77,7 +75,7 @@ func Login(ctx context.Context, clk clock.PassiveClock, target Target, player Pl
 	}
 	// Closing the connection interrupts a blocked read when ctx ends.
 	stop := context.AfterFunc(ctx, func() { nc.Close() })
-	guarded := guard.NewConn(nc, clk)
+	guarded := guard.NewConn(nc)
 	guarded.CountTraffic(target.Traffic)
 	a := &attempt{conn: protocol.NewConn(guarded), target: target, player: player}
 	err = a.run(ctx)

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -108,7 +107,7 @@ func login(t *testing.T, target Target, player Player) (*protocol.Conn, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	conn, err := Login(ctx, clock.RealClock{}, target, player)
+	conn, err := Login(ctx, target, player)
 	if conn != nil {
 		t.Cleanup(func() { _ = conn.Close() })
 	}
@@ -228,7 +227,7 @@ func TestLoginEndsWithItsContext(t *testing.T) {
 	target := startServer(t, func(*testing.T, *protocol.Conn) {})
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if _, err := Login(ctx, clock.RealClock{}, target, testPlayer(t)); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := Login(ctx, target, testPlayer(t)); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("Login() error = %v, want context.DeadlineExceeded", err)
 	}
 }

@@ -30,16 +30,14 @@ func newPlayerWithDialog(t *testing.T, clk clock.WithTicker) (*Client, *protocol
 
 	handled, clientEnd := net.Pipe()
 	t.Cleanup(func() { handled.Close() })
-	p.conn = protocol.NewConn(guard.NewConn(handled, clk))
+	p.conn = protocol.NewConn(guard.NewConn(handled))
 	p.running.Store(true)
 	return p, protocol.NewConn(clientEnd)
 }
 
 func TestDisconnectWaitsForDialogToClose(t *testing.T) {
 	for _, responds := range []bool{true, false} {
-		// Set the fake clock ahead of real time. Connection deadlines are computed from it, and
-		// must not expire during the test.
-		clk := clocktesting.NewFakeClock(time.Now().Add(time.Hour))
+		clk := clocktesting.NewFakeClock(time.Now())
 		p, client := newPlayerWithDialog(t, clk)
 		ids := p.version.ConfigClient
 		expect := func(id int32) []byte {

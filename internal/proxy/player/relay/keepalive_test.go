@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"k8s.io/utils/clock"
 	testingclock "k8s.io/utils/clock/testing"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -34,7 +33,7 @@ func TestClientGetsKeepAlivesFromTheMomentItsServerIsLost(t *testing.T) {
 	p, l := newPlayerInWorld(t, &fakeConn{}, &fakeConn{})
 	fakeClock := testingclock.NewFakeClock(time.Now())
 	p.config.Clock = fakeClock
-	p.conn = protocol.NewConn(guard.NewConn(proxySide, clock.RealClock{}))
+	p.conn = protocol.NewConn(guard.NewConn(proxySide))
 	p.conn.SetCompression(login.CompressionThreshold, protocol.AcceptBelowThreshold)
 	defer p.StartKeepAlives(t.Context())()
 

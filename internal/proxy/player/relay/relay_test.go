@@ -92,7 +92,7 @@ func testProtocol(t testing.TB) *protocol.Version {
 
 // packetConn wraps a fakeConn in a packet connection with compression.
 func packetConn(fake *fakeConn) *protocol.Conn {
-	conn := protocol.NewConn(guard.NewConn(fake, clock.RealClock{}))
+	conn := protocol.NewConn(guard.NewConn(fake))
 	conn.SetCompression(login.CompressionThreshold, protocol.AcceptBelowThreshold)
 	return conn
 }
