@@ -4,7 +4,6 @@ package agent
 
 import (
 	"bufio"
-	"bytes"
 	"encoding/hex"
 	"net/netip"
 	"os"
@@ -27,39 +26,50 @@ func gameSocket(dir, host string, port int32) string {
 		return ""
 	}
 	for _, table := range []string{"tcp", "tcp6"} {
-		content, err := os.ReadFile(filepath.Join(dir, table))
-		if err != nil {
-			continue
-		}
-		for lines := bufio.NewScanner(bytes.NewReader(content)); lines.Scan(); {
-			if socket := listeningInode(strings.Fields(lines.Text()), netip.AddrPortFrom(addr, uint16(port))); socket != "" {
-				return socket
-			}
+		if inode := findListener(filepath.Join(dir, table), netip.AddrPortFrom(addr, uint16(port))); inode != "" {
+			return inode
 		}
 	}
 	return ""
 }
 
-// listeningInode returns the inode from one row of a socket table if that socket listens on addr.
-// Otherwise it returns an empty string.
-func listeningInode(fields []string, addr netip.AddrPort) string {
+// findListener returns the inode of the socket in a table that listens on addr, or an empty string.
+// It stops at the first connection, of which there can be thousands. Listening sockets come first
+// (torvalds/linux at bc69b758, Documentation/networking/proc_net_tcp.rst).
+func findListener(table string, addr netip.AddrPort) string {
 	const local, state, inode, stateListen = 1, 3, 9, "0A"
-	if len(fields) <= inode || fields[state] != stateListen {
+	file, err := os.Open(table)
+	if err != nil {
 		return ""
 	}
-	address, port, _ := strings.Cut(fields[local], ":")
+	defer func() { _ = file.Close() }()
+	rows := bufio.NewScanner(file)
+	rows.Scan() // Skip the header.
+	for rows.Scan() {
+		switch fields := strings.Fields(rows.Text()); {
+		case len(fields) <= inode:
+		case fields[state] != stateListen:
+			return ""
+		case accepts(fields[local], addr):
+			return fields[inode]
+		}
+	}
+	return ""
+}
+
+// accepts reports whether a socket with this local address, as the kernel prints it, accepts
+// connections to addr.
+func accepts(local string, addr netip.AddrPort) bool {
+	address, port, _ := strings.Cut(local, ":")
 	portNumber, err := strconv.ParseUint(port, 16, 16)
 	raw, hexErr := hex.DecodeString(address)
 	if err != nil || hexErr != nil || uint16(portNumber) != addr.Port() {
-		return ""
+		return false
 	}
 	// The kernel prints the address as 32-bit words in host byte order. This assumes little-endian.
 	for i := 0; i+4 <= len(raw); i += 4 {
 		slices.Reverse(raw[i : i+4])
 	}
 	bound, ok := netip.AddrFromSlice(raw)
-	if !ok || !bound.Unmap().IsUnspecified() && bound.Unmap() != addr.Addr() {
-		return ""
-	}
-	return fields[inode]
+	return ok && (bound.Unmap().IsUnspecified() || bound.Unmap() == addr.Addr())
 }

@@ -23,7 +23,9 @@ func TestGameSocketFindsListeningInode(t *testing.T) {
 		"IPv4-mapped address, as in Java": {tcp6: line("0000000000000000FFFF00000100007F:63DD", "0A", "74"), want: "74"},
 		"another port":                    {tcp: line("00000000:63DE", "0A", "75")},
 		"another address":                 {tcp: line("0200007F:63DD", "0A", "76")},
-		"skips an established connection": {tcp: line("0100007F:63DD", "01", "77") + line("0100007F:63DD", "0A", "78"), want: "78"},
+		"after another listener":          {tcp: line("0100007F:63DE", "0A", "77") + line("0100007F:63DD", "0A", "78"), want: "78"},
+		"only a connection":               {tcp: line("0100007F:63DD", "01", "77")},
+		"IPv6 beside IPv4 connections":    {tcp: line("0100007F:63DD", "01", "77"), tcp6: line("00000000000000000000000000000000:63DD", "0A", "73"), want: "73"},
 		"malformed rows":                  {tcp: "x y z\n" + line("zz:63DD", "0A", "79") + line("00:63DD", "0A", "79")},
 	}
 	for name, test := range tests {
