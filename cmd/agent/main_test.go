@@ -6,7 +6,6 @@ import (
 	"bufio"
 	"cmp"
 	"context"
-	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
@@ -17,6 +16,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 )
 
 // agentBinary is the program under test. make test-arm64 sets the variable.
@@ -143,8 +143,8 @@ func TestRunServesWithoutManagerOrGameAndExitsOnSIGTERM(t *testing.T) {
 	if out, err := p.command(t, "prepare").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	address := fmt.Sprintf("127.%d.1.1:9357", 160+os.Getpid()%90)
-	cmd := p.command(t, "run", "-listen", address, "-listen-local", strings.Replace(address, ":9357", ":9358", 1))
+	address := loopback.Address()
+	cmd := p.command(t, "run", "-listen", address, "-listen-local", loopback.Address())
 	cmd.Stderr = os.Stderr
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)

@@ -3,8 +3,10 @@
 package main
 
 import (
+	"math/rand/v2"
 	"net"
 	"net/http"
+	"strconv"
 	"testing"
 )
 
@@ -17,8 +19,8 @@ func TestListensOnBothIPFamiliesWithoutHost(t *testing.T) {
 	}
 	p := newProgram(t)
 	p.must(probe.Close())
-	_, port, err := net.SplitHostPort(p.players)
-	p.must(err)
+	// The port must be free on every address. No other test uses this range, and the kernel picks above it.
+	port := strconv.Itoa(21000 + rand.IntN(4000))
 	p.players = ":" + port
 	p.start()
 	p.waitForReadyz(http.StatusOK, "")

@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -18,6 +17,7 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/internal/testing/proxytest"
 	"github.com/spawnery/spawnery-operator/internal/testing/seatstest"
@@ -51,9 +51,9 @@ type program struct {
 func newProgram(t *testing.T) *program {
 	t.Helper()
 	const secret = "a forwarding secret"
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	t.Cleanup(cancel)
-	p := &program{t: t, ctx: ctx, dir: t.TempDir(), players: freeAddress(t), http: freeAddress(t)}
+	p := &program{t: t, ctx: ctx, dir: t.TempDir(), players: loopback.Address(), http: loopback.Address()}
 	p.must(os.WriteFile(filepath.Join(p.dir, "secret"), []byte(secret), 0o600))
 	game, err := mctest.Start(ctx, mctest.Settings{Name: "lobby-a", MaxPlayers: 20, ForwardingSecret: secret})
 	p.must(err)
@@ -77,17 +77,6 @@ func (p *program) must(err error) {
 	if err != nil {
 		p.t.Fatal(err)
 	}
-}
-
-// freeAddress returns an unused loopback address.
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
 }
 
 // start starts the proxy process. Every call uses the same addresses and files, so a second call

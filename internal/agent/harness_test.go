@@ -4,14 +4,12 @@ package agent_test
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"os"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -23,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/internal/testing/parallel"
 )
@@ -30,10 +29,8 @@ import (
 const (
 	forwardingSecret = "the network's secret"
 	managementSecret = "abcdefghijklmnopqrstuvwxyz0123456789ABCD"
-	testTimeout      = time.Minute
+	testTimeout      = 3 * time.Minute
 )
-
-var podCount atomic.Int32
 
 func TestMain(m *testing.M) { os.Exit(parallel.Run(m, 16)) }
 
@@ -84,16 +81,15 @@ func (l *logBuffer) String() string {
 	return l.text.String()
 }
 
-// newPod creates a pod and calls t.Parallel.
+// newPod creates a pod and calls parallel.Start.
 func newPod(t *testing.T) *pod {
 	t.Helper()
-	t.Parallel()
-	n := podCount.Add(1)
+	parallel.Start(t)
 	return &pod{
 		t: t, clock: clock.RealClock{}, managementSecret: managementSecret, runDir: t.TempDir(),
 		forwardingSecrets: []string{forwardingSecret},
 		log:               &logBuffer{},
-		ip:                fmt.Sprintf("127.%d.%d.%d", 60+os.Getpid()%100, n/250, n%250+1),
+		ip:                loopback.IP(),
 		spec: serverspec.Spec{
 			Server: "lobby-ab2c", Group: "lobby", Flavor: serverspec.FlavorPaper,
 			DataDir: "/data", Port: 25565, MaxPlayers: 50,

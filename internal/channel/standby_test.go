@@ -16,6 +16,8 @@ import (
 	"google.golang.org/grpc/resolver/manual"
 	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
+
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 )
 
 func listen(t *testing.T, address string) net.Listener {
@@ -31,10 +33,9 @@ func listen(t *testing.T, address string) net.Listener {
 func TestPausedLeaderDoesNotHideItsSuccessor(t *testing.T) {
 	// The kernel completes TCP handshakes for a paused process, but nothing answers.
 	paused := listen(t, "127.0.0.1:0")
-	standby := listen(t, "127.0.0.1:0")
-	_ = standby.Close()
+	standby := loopback.Address()
 	managers := manual.NewBuilderWithScheme("managers")
-	managers.InitialState(resolver.State{Addresses: []resolver.Address{{Addr: standby.Addr().String()}, {Addr: paused.Addr().String()}}})
+	managers.InitialState(resolver.State{Addresses: []resolver.Address{{Addr: standby}, {Addr: paused.Addr().String()}}})
 	conn, err := grpc.NewClient("managers:///",
 		grpc.WithResolvers(managers), grpc.WithNoProxy(), grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: time.Hour}),
@@ -52,7 +53,7 @@ func TestPausedLeaderDoesNotHideItsSuccessor(t *testing.T) {
 	}
 	defer func() { _ = stalled.Close() }()
 
-	server, elected := grpc.NewServer(), listen(t, standby.Addr().String())
+	server, elected := grpc.NewServer(), listen(t, standby)
 	defer server.Stop()
 	go func() { _ = server.Serve(elected) }()
 	eventually(t, "a connection to the new leader", func() bool { return conn.GetState() == connectivity.Ready })

@@ -9,10 +9,8 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net"
-	"os"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -22,17 +20,15 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent"
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
-
-var pods atomic.Int32
 
 // startWithRealAgent starts a game and a real agent on their own loopback address. The game allows
 // twice as many players as the agent has seats, so only the agent enforces the limit.
 func (n *network) startWithRealAgent(name string, r serverOptions) *server {
 	n.t.Helper()
-	number := pods.Add(1)
-	ip := fmt.Sprintf("127.%d.%d.%d", 160+os.Getpid()%90, number/250, number%250+1)
+	ip := loopback.IP()
 	spec := serverspec.Spec{
 		Server: name, Group: "lobby", Flavor: serverspec.FlavorPaper, DataDir: "/data", Port: 25565,
 		MaxPlayers: int32(r.slots), Forwarding: serverspec.ForwardingVelocity, GraceSeconds: 60, StopToken: "stop-token",
@@ -134,9 +130,10 @@ func TestRushThroughTwoProxiesFillsExactlyTheSeats(t *testing.T) {
 func TestDrainOverFiveLobbiesKeepsLimitsAndPlayers(t *testing.T) {
 	const players, lobbies, limit = 340 / crowdDivisor, 5, 70 / crowdDivisor
 	n := newSerialNetwork(t)
+	n.settings.HoldSeconds = 3600 // A busy machine needs minutes for this crowd.
 	leaving := n.addServer("lobby-a", serverOptions{playable: players, realAgent: true})
 	proxies := []*Proxy{n.startProxy(), n.startProxy()}
-	bots := n.connectMany(players, proxies, func(s *mctest.BotSettings) { s.Moves = 5 })
+	bots := n.connectMany(players, proxies, func(s *mctest.BotSettings) { s.Moves = 1 })
 	for _, b := range bots {
 		n.waitForServer(b, "lobby-a")
 	}

@@ -26,6 +26,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/internal/testing/parallel"
 	"github.com/spawnery/spawnery-operator/internal/testing/seatstest"
@@ -67,11 +68,11 @@ type server struct {
 	entry *agentv1alpha1.DirectoryServer
 }
 
-// newNetwork creates a network and calls t.Parallel. It is for tests that spend most of their time
+// newNetwork creates a network and calls parallel.Start. It is for tests that spend most of their time
 // waiting.
 func newNetwork(t *testing.T) *network {
 	t.Helper()
-	t.Parallel()
+	parallel.Start(t)
 	return newSerialNetwork(t)
 }
 
@@ -136,6 +137,8 @@ func (n *network) startServer(name string, r serverOptions) *server {
 	if r.realAgent {
 		return n.startWithRealAgent(name, r)
 	}
+	// No other test may take the address of a server that has stopped.
+	r.settings.Address = cmp.Or(r.settings.Address, loopback.Address())
 	game, err := mctest.Start(n.ctx, r.settings)
 	if err != nil {
 		n.t.Fatal(err)

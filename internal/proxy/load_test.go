@@ -14,6 +14,7 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/internal/testing/proxytest"
 )
@@ -57,9 +58,7 @@ func launchProxyIn(t *testing.T, n *network, dir string, flags ...string) *proxy
 	if err := os.WriteFile(filepath.Join(dir, "secret"), []byte(secret), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l := listen(t)
-	address := l.Addr().String()
-	l.Close()
+	address := loopback.Address()
 	p := &proxyProcess{t: t, address: address, cmd: exec.CommandContext(n.ctx, binary, append([]string{
 		"--listen=" + address, "--http=127.0.0.1:0", "--channel-dir=" + dir, "--token-file=" + filepath.Join(dir, "token"),
 		"--secret-file=" + filepath.Join(dir, "secret"), "--session-server=http://127.0.0.1:1", "--linger=0s",

@@ -117,7 +117,7 @@ func TestTransferWithTicketIsNotRateLimited(t *testing.T) {
 		name := fmt.Sprint("Ada", i)
 		sealed, err := issuer.Seal(ticket.Ticket{
 			Profile: protocol.Profile{Name: name, ID: protocol.OfflineUUID(name)}, Authentication: permissions.Unauthenticated,
-			Network: "production", Address: loopback, Server: "lobby-a",
+			Network: "production", Address: localhost, Server: "lobby-a",
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -22,7 +22,7 @@ import (
 // sealTicket returns a signed ticket, like those that a proxy issues for a transfer.
 func sealTicket(t *testing.T, p *Proxy, profile protocol.Profile) []byte {
 	t.Helper()
-	sealed, err := p.keys.Tickets.Seal(ticket.Ticket{Profile: profile, Authentication: 1, Network: "production", Address: loopback})
+	sealed, err := p.keys.Tickets.Seal(ticket.Ticket{Profile: profile, Authentication: 1, Network: "production", Address: localhost})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +31,7 @@ func sealTicket(t *testing.T, p *Proxy, profile protocol.Profile) []byte {
 
 // redeem makes a proxy validate and use a ticket, without a client.
 func (p *Proxy) redeem(ctx context.Context, sealed []byte, profile protocol.Profile) error {
-	_, err := p.keys.Tickets.Redeem(ctx, sealed, ticket.Bearer{Name: profile.Name, Address: loopback, Network: "production", Authentication: 1})
+	_, err := p.keys.Tickets.Redeem(ctx, sealed, ticket.Bearer{Name: profile.Name, Address: localhost, Network: "production", Authentication: 1})
 	return err
 }
 

@@ -324,7 +324,7 @@ func TestInvalidTicketFallsBackToNormalLogin(t *testing.T) {
 		return o
 	}
 	seal := func(o *ticket.Authority, change func(*ticket.Ticket)) []byte {
-		good := ticket.Ticket{Profile: ada, Authentication: 1, Network: "production", Address: loopback, Server: "lobby-a"}
+		good := ticket.Ticket{Profile: ada, Authentication: 1, Network: "production", Address: localhost, Server: "lobby-a"}
 		change(&good)
 		sealed, err := o.Seal(good)
 		if err != nil {
@@ -368,7 +368,7 @@ func TestInvalidTicketFallsBackToNormalLogin(t *testing.T) {
 
 // fakePeer is a fake connection from 127.0.0.1, the address that all bots use.
 // loopback is the address from which all bots connect.
-var loopback = netip.MustParseAddr("127.0.0.1")
+var localhost = netip.MustParseAddr("127.0.0.1")
 
 func TestLateRefusalTransfersPlayerToLobbyWithReason(t *testing.T) {
 	for name, arrive := range map[string]func(n *network, p *Proxy) *mctest.Bot{

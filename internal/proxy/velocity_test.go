@@ -16,6 +16,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/peers"
 )
@@ -82,9 +83,7 @@ func runVelocity(t *testing.T, command []string, u *upstreamNetwork, secret stri
 		first, forced = `"hub", `, `"survival", `
 	}
 	v.sessions, _ = v.startSessionServer()
-	free := listen(t)
-	v.address = free.Addr().String()
-	free.Close()
+	v.address = loopback.Address()
 	dir := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(dir, "plugins/bStats"), 0o700); err != nil {
 		t.Fatal(err)

@@ -201,7 +201,7 @@ func TestFilesAtTemporaryPathsAreNotFollowed(t *testing.T) {
 					if test.wantErr == "" && err != nil || test.wantErr != "" && (err == nil || !strings.Contains(err.Error(), test.wantErr)) {
 						t.Errorf("Run() = %v, want %q", err, test.wantErr)
 					}
-				case <-time.After(10 * time.Second):
+				case <-time.After(time.Minute):
 					t.Fatal("Run() did not return")
 				}
 				if got := read(t, world); got != "the world" {
@@ -224,7 +224,7 @@ func TestNamedPipeDoesNotBlock(t *testing.T) {
 		if err == nil || !strings.HasPrefix(err.Error(), "reading server.properties: not a regular file") {
 			t.Errorf("Run() = %v, want an error about the pipe", err)
 		}
-	case <-time.After(10 * time.Second):
+	case <-time.After(time.Minute):
 		t.Fatal("Run() did not return")
 	}
 }

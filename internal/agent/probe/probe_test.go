@@ -13,6 +13,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/probe"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 )
 
 // script sends a fake game's responses to one login.
@@ -200,15 +201,7 @@ func TestLoginEndsWithContext(t *testing.T) {
 }
 
 func TestUnreachableGameIsAnError(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	port := listener.Addr().(*net.TCPAddr).Port
-	if err := listener.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := probe.Login(t.Context(), probe.Game{Host: "127.0.0.1", Port: int32(port)}); err == nil {
+	if _, err := probe.Login(t.Context(), probe.Game{Host: loopback.IP(), Port: 20000}); err == nil {
 		t.Error("Login() succeeded on a closed port")
 	}
 }

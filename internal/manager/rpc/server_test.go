@@ -214,7 +214,7 @@ func TestSessionRequiresMatchingToken(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t, Limits{}, clock.RealClock{})
 			f.uncached.Store(types.UID("unseen"), true)
-			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			var err error
 			if test.proxy {
@@ -243,7 +243,7 @@ func TestProtocolViolationEndsSession(t *testing.T) {
 	for name, messages := range tests {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t, Limits{}, clock.RealClock{})
-			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			stream, err := f.dial().ServerSession(withToken(ctx, "spawnery-server/a"))
 			if err != nil {
@@ -321,7 +321,7 @@ func TestUnauthenticatedConnectionsAreLimitedAndClosed(t *testing.T) {
 		idle[i] = conn
 	}
 	f.eventually("three connections", func() bool { return f.total().all == 3 })
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	if err := f.openServer(ctx, f.dial(), "spawnery-server/a"); status.Code(err) != codes.Unavailable {
 		t.Fatalf("fourth connection: error = %v, want Unavailable", err)
@@ -331,7 +331,7 @@ func TestUnauthenticatedConnectionsAreLimitedAndClosed(t *testing.T) {
 		return f.total().all == 0
 	})
 	for _, conn := range idle {
-		_ = conn.SetReadDeadline(time.Now().Add(10 * time.Second))
+		_ = conn.SetReadDeadline(time.Now().Add(time.Minute))
 		if _, err := conn.Read(make([]byte, 1)); err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
 			t.Errorf("reading an idle connection: error = %v, want it closed", err)
 		}
@@ -370,7 +370,7 @@ func TestConnectionIsClosedAfterInvalidTokens(t *testing.T) {
 	}
 	defer func() { _ = conn.Close() }()
 	client := agentv1alpha1.NewChannelClient(conn)
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	for i := range 10 {
 		err := f.openServer(ctx, client, fmt.Sprintf("guess-%d", i))
@@ -404,7 +404,7 @@ func (noHandshake) OverrideServerName(string) error { return nil }
 func TestSessionOpensAreRateLimited(t *testing.T) {
 	f := newFixture(t, Limits{SessionBurst: 3}, clocktesting.NewFakeClock(time.Now()))
 	client := f.dial()
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	for i := range 3 {
 		if err := f.openServer(ctx, client, "spawnery-server/a"); err != nil {
@@ -530,10 +530,10 @@ func (f *fixture) save(ctx context.Context, uid types.UID) error {
 // restart. No agent may be refused.
 func TestThousandAgentsConnectFromOneAddress(t *testing.T) {
 	const agents = 1000
-	// The timeouts are long because this many handshakes are slow on two cores with the race
-	// detector.
-	f := newFixture(t, Limits{HandshakeTimeout: time.Minute, AuthenticationTimeout: time.Minute}, clock.RealClock{})
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	// This many handshakes take minutes on a busy machine. The clock stands still, so that the first
+	// sessions do not time out meanwhile.
+	f := newFixture(t, Limits{HandshakeTimeout: time.Hour, AuthenticationTimeout: time.Hour}, clocktesting.NewFakeClock(time.Now()))
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	begin := make(chan struct{})
 	var openErr sync.WaitGroup

@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net"
 	"net/http"
 	"os"
@@ -21,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -39,7 +39,7 @@ type serverPod struct {
 
 func newServerPod(t *testing.T) *serverPod {
 	t.Helper()
-	pod := &serverPod{T: t, ip: fmt.Sprintf("127.%d.0.1", 160+os.Getpid()%90), mounted: t.TempDir(), stop: func() {}}
+	pod := &serverPod{T: t, ip: loopback.IP(), mounted: t.TempDir(), stop: func() {}}
 	ctx, cancel := context.WithCancel(context.Background())
 	game, err := mctest.Start(ctx, mctest.Settings{
 		Address: net.JoinHostPort(pod.ip, "25565"), MaxPlayers: 20,

@@ -23,7 +23,7 @@ func startFrom(t *testing.T, files map[string]string) *Server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	settings.Address, settings.Management = loopback, nil
+	settings.Address, settings.Management = anyPort, nil
 	return startServer(t, settings)
 }
 

@@ -32,7 +32,7 @@ func startInjectingProxy(t *testing.T, server string, m *injectingProxy) string 
 	}
 	m.toClient = protocol.StateLogin
 	m.version, _ = table.Lookup(defaultProtocol)
-	listener, err := net.Listen("tcp", loopback)
+	listener, err := net.Listen("tcp", anyPort)
 	if err != nil {
 		t.Fatal(err)
 	}

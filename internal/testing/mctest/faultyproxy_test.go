@@ -50,7 +50,7 @@ func startFaultyProxy(t *testing.T, server string, m proxyFault) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	listener, err := net.Listen("tcp", loopback)
+	listener, err := net.Listen("tcp", anyPort)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -62,7 +62,7 @@ func startManagement(ctx context.Context, s *Server, settings ManagementSettings
 	if err := management.ValidateSecret(settings.Secret); err != nil {
 		return nil, err
 	}
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", cmp.Or(settings.Address, loopback))
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", cmp.Or(settings.Address, anyPort))
 	if err != nil {
 		return nil, fmt.Errorf("listening for management connections: %w", err)
 	}

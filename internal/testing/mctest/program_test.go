@@ -8,22 +8,12 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 )
-
-func freePort(t *testing.T) int {
-	t.Helper()
-	listener, err := net.Listen("tcp", loopback)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = listener.Close() }()
-	return listener.Addr().(*net.TCPAddr).Port
-}
 
 // runningProgram is a started Program.
 type runningProgram struct {
@@ -58,15 +48,15 @@ func TestProgramReturnsStartupErrors(t *testing.T) {
 }
 
 func TestProgramSavesWorldOnEveryKindOfStop(t *testing.T) {
-	game, admin := freePort(t), freePort(t)
+	host := loopback.IP()
 	directory := dataDirectory(t, map[string]string{eulaFile: "eula=true", propertiesFile: fmt.Sprintf(
-		"server-ip=127.0.0.1\nserver-port=%d\nonline-mode=false\nwhite-list=false\nmanagement-server-enabled=true\nmanagement-server-host=127.0.0.1\n"+
-			"management-server-port=%d\nmanagement-server-tls-enabled=false\nmanagement-server-secret=%s\n", game, admin, testSecret)})
+		"server-ip=%[1]s\nserver-port=25565\nonline-mode=false\nwhite-list=false\nmanagement-server-enabled=true\nmanagement-server-host=%[1]s\n"+
+			"management-server-port=25585\nmanagement-server-tls-enabled=false\nmanagement-server-secret=%[2]s\n", host, testSecret)})
 	stops := []func(*runningProgram) error{
 		func(r *runningProgram) error { r.stop(); return nil },
 		func(r *runningProgram) error { _, err := io.WriteString(r.console, "stop\n"); return err },
 		func(*runningProgram) error {
-			client, err := management.Dial(testContext(t), net.JoinHostPort("127.0.0.1", strconv.Itoa(admin)), testSecret, nil)
+			client, err := management.Dial(testContext(t), net.JoinHostPort(host, "25585"), testSecret, nil)
 			if err != nil {
 				return err
 			}
@@ -76,7 +66,7 @@ func TestProgramSavesWorldOnEveryKindOfStop(t *testing.T) {
 	for i, stop := range stops {
 		r := runProgram(t, directory)
 		eventually(t, "startup", func() bool { return strings.Contains(r.log.String(), "Done (") })
-		b := joinBot(t, BotSettings{Address: net.JoinHostPort("127.0.0.1", strconv.Itoa(game)), Name: "player"})
+		b := joinBot(t, BotSettings{Address: net.JoinHostPort(host, "25565"), Name: "player"})
 		waitForServer(t, b, "survival-0")
 		want := fmt.Sprintf("This world has seen %d joins", i+1)
 		if _, err := b.WaitLine(testContext(t), func(line string) bool { return line == want }); err != nil {

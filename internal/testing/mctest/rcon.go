@@ -27,7 +27,7 @@ func (s *Server) RCONAddress() string { return s.rconAddress }
 
 // startRCON serves the remote console until the server has stopped.
 func (s *Server) startRCON(ctx context.Context) error {
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", cmp.Or(s.settings.RCON.Address, loopback))
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", cmp.Or(s.settings.RCON.Address, anyPort))
 	if err != nil {
 		return fmt.Errorf("listening for RCON: %w", err)
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
@@ -175,7 +176,7 @@ func (p *session) renewDeadline() {
 	if p.kicked {
 		return
 	}
-	_ = p.conn.NetConn().SetDeadline(p.server.settings.Clock.Now().Add(p.server.settings.Timeout))
+	_ = p.conn.NetConn().SetDeadline(clock.RealClock{}.Now().Add(p.server.settings.Timeout))
 }
 
 // send writes a packet of the given state. If the session is in another state, is changing state or
@@ -214,7 +215,7 @@ func (p *session) kick(reason protocol.Text) {
 	p.mu.Lock()
 	state, between, kicked := p.outbound, p.changingState, p.kicked
 	p.kicked = true
-	_ = p.conn.NetConn().SetDeadline(p.server.settings.Clock.Now().Add(lingerTime))
+	_ = p.conn.NetConn().SetDeadline(clock.RealClock{}.Now().Add(lingerTime))
 	p.mu.Unlock()
 	if kicked {
 		return

@@ -49,7 +49,7 @@ func undashed(id uuid.UUID) string { return strings.ReplaceAll(id.String(), "-",
 
 // StartSessionServer serves on a free loopback port until ctx is done.
 func StartSessionServer(ctx context.Context) (*SessionServer, error) {
-	return StartSessionServerAt(ctx, loopback)
+	return StartSessionServerAt(ctx, anyPort)
 }
 
 // StartSessionServerAt serves on host:port until ctx is done. Port 0 selects a free port.

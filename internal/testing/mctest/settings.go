@@ -131,12 +131,12 @@ const (
 	defaultKeepAlive = 10 * time.Second
 	defaultTimeout   = 30 * time.Second
 	defaultThreshold = 256
-	loopback         = "127.0.0.1:0"
+	anyPort          = "127.0.0.1:0"
 )
 
 func (s Settings) withDefaults() Settings {
 	s.Name = cmp.Or(s.Name, "double")
-	s.Address = cmp.Or(s.Address, loopback)
+	s.Address = cmp.Or(s.Address, anyPort)
 	s.MaxPlayers = cmp.Or(s.MaxPlayers, 20)
 	s.Threshold = max(cmp.Or(s.Threshold, defaultThreshold), protocol.NoCompression)
 	s.KeepAlive = cmp.Or(s.KeepAlive, defaultKeepAlive)

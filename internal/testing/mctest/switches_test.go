@@ -299,6 +299,7 @@ func TestEachServerRequestCanBeSwitchedOff(t *testing.T) {
 }
 
 func TestIgnoredServerRequestTimesOut(t *testing.T) {
+	t.Parallel()
 	table, err := protocol.DefaultTable()
 	if err != nil {
 		t.Fatal(err)
@@ -315,7 +316,8 @@ func TestIgnoredServerRequestTimesOut(t *testing.T) {
 		"a ping":              {protocol.StateConfiguration, row.ConfigClient.Ping, "Timed out"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := startServer(t, Settings{Timeout: 400 * time.Millisecond})
+			t.Parallel()
+			s := startServer(t, Settings{Timeout: shortTimeout})
 			b := joinBot(t, BotSettings{Address: s.Address(), Name: "deaf", intercept: func(_ *Bot, state protocol.State, id int32, _ []byte) (bool, error) {
 				return state == tc.state && id == tc.id, nil
 			}})

@@ -5,7 +5,6 @@ package manager
 import (
 	"context"
 	"crypto/x509"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -28,6 +27,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/auth"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -77,16 +77,13 @@ func installTeam(namespace, first, second string) *team {
 	return &team{namespace: namespace, watched: []string{first, second}}
 }
 
-// start runs the manager with the arguments and variables of its Deployment, on a loopback port.
+// start runs the manager with the arguments and variables of its Deployment, on a loopback address.
 func (t *team) start(flags ...string) {
 	GinkgoHelper()
 	deployment := &appsv1.Deployment{}
 	Expect(env.Client.Get(ctx, client.ObjectKey{Namespace: t.namespace, Name: "spawnery-manager"}, deployment)).To(Succeed())
 	pod := deployment.Spec.Template.Spec
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
-	Expect(err).NotTo(HaveOccurred())
-	t.address = listener.Addr().String()
-	Expect(listener.Close()).To(Succeed())
+	t.address = loopback.Address()
 
 	command := exec.CommandContext(ctx, managerBinary, slices.Concat(pod.Containers[0].Args, flags,
 		[]string{"--health-probe-bind-address=0", "--agent-bind-address=" + t.address, "--agent-endpoint=" + t.address})...)

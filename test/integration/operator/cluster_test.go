@@ -5,7 +5,6 @@ package operator
 import (
 	"cmp"
 	"context"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -30,6 +29,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -73,7 +73,7 @@ func startCluster(namespace func(*testenv.Env, testing.TB) string) *cluster {
 	c.namespace = namespace(c.Env, GinkgoTB())
 	c.waitForClaimPolicy()
 	c.addNode(nodeName, "203.0.113.7")
-	c.channelAddress = freeAddress()
+	c.channelAddress = loopback.Address()
 	c.kubelet = newFakeKubelet(c.Client, c.namespace, c.clock)
 	runPeriodically(c.kubelet.syncPods)
 	return c
@@ -90,14 +90,6 @@ func (c *cluster) waitForClaimPolicy() {
 	claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}
 	Eventually(func() error { return manager.Create(ctx, claim.DeepCopy(), client.DryRunAll) }).
 		Should(MatchError(ContainSubstring("'spawnery-claims'")))
-}
-
-func freeAddress() string {
-	GinkgoHelper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	Expect(err).NotTo(HaveOccurred())
-	defer func() { _ = listener.Close() }()
-	return listener.Addr().String()
 }
 
 // startManager runs a manager with the manager's ServiceAccount. The returned function stops the

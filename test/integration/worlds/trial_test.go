@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"runtime"
 	"runtime/debug"
 	"sync"
@@ -22,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 )
 
 const (
@@ -75,12 +75,11 @@ type trial struct {
 	failures []string
 }
 
-func newTrial(index int, seed uint64, deletesCRDs bool) *trial {
+func newTrial(seed uint64, deletesCRDs bool) *trial {
 	t := &trial{
 		seed: seed, deletesCRDs: deletesCRDs, random: rand.New(rand.NewPCG(seed, 0)), done: make(chan struct{}),
 		// Each trial has a separate loopback address, so that a restarted manager finds its port free.
-		// The process ID separates concurrent test runs.
-		channelAddress: fmt.Sprintf("127.%d.%d.%d:9443", 1+os.Getpid()%250, 1+index/250%250, 1+index%250),
+		channelAddress: loopback.Address(),
 	}
 	t.Gomega = NewGomega(t.abort)
 	return t

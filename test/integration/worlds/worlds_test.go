@@ -35,10 +35,10 @@ var _ = Describe("The operator", Ordered, ContinueOnFailure, Label("worlds"), fu
 	seed := cmp.Or(*firstSeed, rand.Uint64N(1e9)+1)
 	var trials []*trial
 	for i := range *trialCount {
-		trials = append(trials, newTrial(len(trials), seed+uint64(i), false))
+		trials = append(trials, newTrial(seed+uint64(i), false))
 	}
 	for i := range (*trialCount + trialsPerCRDDeletion - 1) / trialsPerCRDDeletion {
-		trials = append(trials, newTrial(len(trials), seed+uint64(i), true))
+		trials = append(trials, newTrial(seed+uint64(i), true))
 	}
 	allDone := make(chan struct{})
 

@@ -242,7 +242,7 @@ func TestStartRetriesAfterReadError(t *testing.T) {
 	})
 	a := newAuthority(clientset, clk)
 	go func() { _ = a.Start(t.Context()) }()
-	deadline := time.After(10 * time.Second)
+	deadline := time.After(time.Minute)
 	for len(a.Bundle()) == 0 {
 		select {
 		case <-deadline:
