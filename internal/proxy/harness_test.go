@@ -19,6 +19,7 @@ import (
 	"github.com/go-logr/logr/testr"
 	"google.golang.org/protobuf/proto"
 	"k8s.io/utils/clock"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
@@ -102,6 +103,12 @@ func newSerialNetwork(t testing.TB) *network {
 			RateLimits: &agentv1alpha1.RateLimits{ExemptCidrs: []string{"127.0.0.0/8"}}, // all bots connect from loopback
 		},
 	}
+}
+
+// stopClock stops the clock of the proxies that start later. It is behind the real time from the
+// start, as it would soon be on a busy machine.
+func (n *network) stopClock() {
+	n.clock, n.drainTimeout = clocktesting.NewFakeClock(time.Now().Add(-time.Hour)), 0
 }
 
 // serverOptions configures a test server.

@@ -60,6 +60,10 @@ func TestFailingPermissionSourceDoesNotBlockJoin(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNetwork(t)
+			if len(row.sources) > 1 {
+				// On a busy machine, the player's wait could end before the lookup's timeout is handled.
+				n.stopClock()
+			}
 			sessions, online := n.startSessionServer()
 			n.joinPermissions = map[string]*agentv1alpha1.JoinPermission{
 				"calm": {Node: "spawnery.join.calm", Mode: agentv1alpha1.JoinMode_JOIN_MODE_DENY_ONLY},

@@ -9,14 +9,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/go-logr/logr"
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 	"k8s.io/apimachinery/pkg/types"
-	clocktesting "k8s.io/utils/clock/testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
@@ -51,10 +49,9 @@ func behindVelocity(n *network) *upstreamNetwork {
 
 // behindVelocityWithStoppedClock is behindVelocity for a test that needs a handover to outlast all of
 // Velocity's failovers. A final handover expires after seconds, which a busy machine can take.
-// The clock is behind the real time from the start, as it would be on such a machine.
 func behindVelocityWithStoppedClock(n *network) *upstreamNetwork {
 	n.t.Helper()
-	n.clock, n.drainTimeout = clocktesting.NewFakeClock(time.Now().Add(-time.Hour)), 0
+	n.stopClock()
 	return behindVelocity(n)
 }
 
