@@ -4,9 +4,6 @@ package fleet
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"sync/atomic"
 	"time"
 
 	"k8s.io/utils/lru"
@@ -15,21 +12,10 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
-	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
-const (
-	// maxConnectResults limits the number of connect orders that are remembered. A repeated order gets
-	// the stored result and is not executed again.
-	maxConnectResults = 256
-	// ConnectTimeout limits the wait for one server switch. The manager waits one second longer for the
-	// result.
-	ConnectTimeout = 5 * time.Second
-	// EvictionTimeout limits the liveness check and the disconnect of a duplicate session.
-	EvictionTimeout = 8 * time.Second
-
-	unfinishedSwitch = "the switch did not finish, and the player may still be moved"
-)
+// EvictionTimeout limits the liveness check and the disconnect of a duplicate session.
+const EvictionTimeout = 8 * time.Second
 
 // Orders carries out what the manager tells this proxy.
 type Orders struct {
@@ -39,8 +25,8 @@ type Orders struct {
 	Tasks  Tasks
 	Finder *placement.Finder
 
-	// connects maps the IDs of recent connect orders to their results, which are nil while they run.
-	connects *lru.Cache // string → *atomic.Pointer[agentv1alpha1.ConnectResult]
+	// connects maps the IDs of recent connect orders to their *connectReply.
+	connects *lru.Cache
 }
 
 // execute handles any order but a response. It returns false if a new report must follow, which is
@@ -97,72 +83,4 @@ func (o *Orders) handleEviction(ctx context.Context, order *agentv1alpha1.MakeWa
 		}
 		respond(agentv1alpha1.Way_WAY_FREE, "")
 	}()
-}
-
-// handleConnect executes an order to move a player at most once, and sends its result. A slow switch is
-// reported as unfinished and continues. The sender learns its end by repeating the order.
-func (o *Orders) handleConnect(ctx context.Context, order *agentv1alpha1.ConnectOrder, send func(*agentv1alpha1.ProxyMessage)) {
-	respond := func(result *agentv1alpha1.ConnectResult) {
-		send(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_ConnectResult{ConnectResult: result}})
-	}
-	if o.connects == nil {
-		o.connects = lru.New(maxConnectResults)
-	}
-	if known, repeated := o.connects.Get(order.GetId()); repeated {
-		if result := known.(*atomic.Pointer[agentv1alpha1.ConnectResult]).Load(); result != nil {
-			respond(result)
-		}
-		return
-	}
-	stored := &atomic.Pointer[agentv1alpha1.ConnectResult]{}
-	o.connects.Add(order.GetId(), stored)
-	finish := func(result *agentv1alpha1.ConnectResult) {
-		slow := time.AfterFunc(ConnectTimeout, func() {
-			unfinished := &agentv1alpha1.ConnectResult{Id: order.GetId(), Verdict: agentv1alpha1.Verdict_VERDICT_FAILED, Detail: unfinishedSwitch}
-			if stored.CompareAndSwap(nil, unfinished) {
-				respond(unfinished)
-			}
-		})
-		defer slow.Stop()
-		result.Verdict, result.Detail = o.connect(ctx, order)
-	}
-	if order.GetParty() != nil {
-		finish = o.beginPartyStep(ctx, order)
-	}
-	go func() {
-		result := &agentv1alpha1.ConnectResult{Id: order.GetId()}
-		finish(result)
-		if stored.Swap(result) == nil {
-			respond(result)
-		}
-	}()
-}
-
-// connect moves a player to the order's target, if the player is still on the server that the order
-// names as the source. It returns the result and its detail.
-func (o *Orders) connect(ctx context.Context, order *agentv1alpha1.ConnectOrder) (agentv1alpha1.Verdict, string) {
-	p := o.Roster.Find(&agentv1alpha1.Player{Uuid: order.GetPlayer().GetUuid()})
-	if p == nil || p.Server() != order.GetFrom() {
-		return agentv1alpha1.Verdict_VERDICT_NOT_FOUND, "the player is no longer on " + order.GetFrom()
-	}
-	var err error
-	switch {
-	case len(order.GetLabels()) > 0:
-		err = p.SwitchByLabels(ctx, order.GetTo(), order.GetLabels())
-	case order.GetSkipQueue():
-		err = p.SwitchPastQueue(ctx, order.GetTo())
-	default:
-		err = p.Switch(ctx, order.GetTo())
-	}
-	if _, refused := errors.AsType[*player.SwitchError](err); refused {
-		return agentv1alpha1.Verdict_VERDICT_REFUSED, err.Error()
-	}
-	if _, waiting := errors.AsType[*player.WaitingError](err); waiting {
-		// DONE would mean that the player has arrived, and REFUSED that the player stays.
-		return agentv1alpha1.Verdict_VERDICT_FAILED, err.Error()
-	}
-	if err != nil {
-		return agentv1alpha1.Verdict_VERDICT_FAILED, fmt.Sprintf("%s: %v", unfinishedSwitch, err)
-	}
-	return agentv1alpha1.Verdict_VERDICT_DONE, ""
 }

@@ -18,8 +18,8 @@ import (
 )
 
 // beginPartyStep begins an order that concerns a party. It does not block, so that a wait always begins
-// before the order that ends it. The returned function finishes the step and fills in its result.
-func (o *Orders) beginPartyStep(ctx context.Context, order *agentv1alpha1.ConnectOrder) func(*agentv1alpha1.ConnectResult) {
+// before the order that ends it. The returned function finishes the step and returns its result.
+func (o *Orders) beginPartyStep(ctx context.Context, order *agentv1alpha1.ConnectOrder) func() *agentv1alpha1.ConnectResult {
 	step, member := order.GetParty(), o.findMember(order)
 	search := func() player.PartySearch { return runPartyStep(ctx, step, member) }
 	switch {
@@ -34,12 +34,14 @@ func (o *Orders) beginPartyStep(ctx context.Context, order *agentv1alpha1.Connec
 	case step.GetStep() == agentv1alpha1.PartyStep_PARTY_STEP_CANCEL:
 		member.EndWait(messages.PartyCancelled)
 	}
-	return func(result *agentv1alpha1.ConnectResult) {
+	return func() *agentv1alpha1.ConnectResult {
 		found := search()
 		if found.Err != nil || step.GetStep() == agentv1alpha1.PartyStep_PARTY_STEP_CANCEL {
 			o.Finder.Release(ctx, order.GetTo(), step.GetSeat())
 		}
+		result := &agentv1alpha1.ConnectResult{Id: order.GetId()}
 		describeSearch(found, result)
+		return result
 	}
 }
 
