@@ -27,6 +27,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 	neighbours := handler.EnqueueRequestsFromMapFunc(r.externalsInNamespace)
 	err := ctrl.NewControllerManagedBy(mgr).
 		WatchesRawSource(r.Externals.Source(mgr.GetCache(), &handler.EnqueueRequestForObject{}, kube.SpecChanged())).
+		WatchesRawSource(r.Externals.Source(mgr.GetCache(), kube.RecheckStatus())).
 		WatchesRawSource(r.Externals.Source(mgr.GetCache(), neighbours, kube.CreatedOrDeleted())).
 		Watches(&corev1.Pod{}, ofChild).
 		Watches(&networkingv1.NetworkPolicy{}, ofChild).

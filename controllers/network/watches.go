@@ -37,6 +37,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 	own, all := kube.EnqueueNamed(networkOf), handler.EnqueueRequestsFromMapFunc(r.networksInNamespace)
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Network{}, builder.WithPredicates(kube.SpecChanged())).
+		Watches(&v1alpha1.Network{}, kube.RecheckStatus()).
 		Watches(&v1alpha1.Network{}, all, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.ServerGroup{}, r.spacer.Handler(own, throttle.Prompt), builder.WithPredicates(predicate.Or(kube.SpecChanged(), directoryEntryChanged()))).
 		Watches(&v1alpha1.ProxyGroup{}, r.spacer.Handler(own, throttle.Prompt), builder.WithPredicates(kube.SpecChanged())).

@@ -33,6 +33,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 	r.spacer = throttle.NewSpacer(r.Clock)
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ProxyGroup{}, builder.WithPredicates(kube.SpecChanged())).
+		Watches(&v1alpha1.ProxyGroup{}, kube.RecheckStatus()).
 		Owns(&corev1.Pod{}).
 		Owns(&corev1.Service{}).
 		Owns(&policyv1.PodDisruptionBudget{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).

@@ -39,6 +39,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ServerGroup{}, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.ServerGroup{}, r.forgetOnDelete()).
+		Watches(&v1alpha1.ServerGroup{}, kube.RecheckStatus(), builder.WithPredicates(withoutResync())).
 		Owns(&v1alpha1.Server{}, builder.WithPredicates(moreThanPlayersChanged())).
 		Owns(&policyv1.PodDisruptionBudget{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Owns(&networkingv1.NetworkPolicy{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
@@ -96,4 +97,9 @@ func (r *Reconciler) allGroups(ctx context.Context, _ client.Object) []reconcile
 func (r *Reconciler) groupsForNetwork(ctx context.Context, network client.Object) []reconcile.Request {
 	groups, err := kube.ListServerGroups(ctx, r.Client, network.GetNamespace(), network.GetName())
 	return kube.RequestsFor(ctx, groups, err)
+}
+
+// withoutResync accepts the updates of groups that are not reconciled periodically.
+func withoutResync() predicate.Predicate {
+	return kube.Changed(func(_, after *v1alpha1.ServerGroup) bool { return !after.IsEphemeral() })
 }

@@ -5,9 +5,12 @@ package kube
 import (
 	"context"
 	"reflect"
+	"time"
 
+	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -29,6 +32,18 @@ func EnqueueNamed[T client.Object](name func(changed T) string) handler.EventHan
 // EnqueueFormerGroup enqueues the group that may adopt an object without a controller.
 func EnqueueFormerGroup() handler.EventHandler {
 	return EnqueueNamed(func(object client.Object) string { return podspec.FormerGroup(object) })
+}
+
+// statusRecheckDelay keeps a status that differs in every reconcile from causing a busy loop.
+const statusRecheckDelay = 5 * time.Second
+
+// RecheckStatus enqueues an object some seconds after any update. It complements SpecChanged. A reconcile
+// writes nothing if the cached status is right, but the cache can lag behind the last write, such as that
+// of the previous leader. Without another event, the stored status would then stay wrong.
+func RecheckStatus() handler.EventHandler {
+	return handler.Funcs{UpdateFunc: func(_ context.Context, e event.UpdateEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+		queue.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(e.ObjectNew)}, statusRecheckDelay)
+	}}
 }
 
 // RequestsFor returns a request for each listed object. If the list has failed, it logs err with the
