@@ -123,12 +123,13 @@ const shortTimeout = 5 * time.Second
 
 func TestPlayersStayConnectedByAnsweringKeepAlives(t *testing.T) {
 	t.Parallel()
-	const interval = shortTimeout / 10
+	const interval = shortTimeout / 100
 	s := startServer(t, Settings{KeepAlive: interval, Timeout: shortTimeout})
 	b := joinBot(t, BotSettings{Address: s.Address(), Name: "alive"})
 	waitForServer(t, b)
 	joined := time.Now()
-	eventually(t, "the timeout has passed", func() bool { return time.Since(joined) > shortTimeout+3*interval })
+	eventually(t, "more than 120 packets", func() bool { return b.Stats().Packets > 120 })
+	eventually(t, "the timeout has passed", func() bool { return time.Since(joined) > shortTimeout+30*interval })
 	if err := b.Err(); err != nil || len(s.Violations()) > 0 {
 		t.Fatalf("bot error = %v, violations = %+v, want none", err, s.Violations())
 	}
