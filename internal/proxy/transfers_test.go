@@ -367,7 +367,7 @@ func TestInvalidTicketFallsBackToNormalLogin(t *testing.T) {
 }
 
 // fakePeer is a fake connection from 127.0.0.1, the address that all bots use.
-// loopback is the address from which all bots connect.
+// localhost is the address from which all bots connect.
 var localhost = netip.MustParseAddr("127.0.0.1")
 
 func TestLateRefusalTransfersPlayerToLobbyWithReason(t *testing.T) {
