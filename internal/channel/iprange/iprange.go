@@ -75,3 +75,12 @@ var internalRanges = []netip.Prefix{
 func IsInternal(prefix netip.Prefix) bool {
 	return slices.ContainsFunc(internalRanges, prefix.Overlaps)
 }
+
+// OverlapsAny reports whether a range shares an address with one of the others. It skips those that
+// Parse refuses, because a trusted range such as 0.0.0.0/0 identifies no machine.
+func OverlapsAny(prefix netip.Prefix, others []string) bool {
+	return slices.ContainsFunc(others, func(text string) bool {
+		other, err := Parse(text)
+		return err == nil && other.Overlaps(prefix)
+	})
+}

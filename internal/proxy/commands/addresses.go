@@ -74,13 +74,9 @@ func (c *ruleCommands) banRange(caller Caller, change *agentv1alpha1.RuleChange,
 }
 
 // forwardsPlayers reports whether a range includes a node, a pod, a load balancer or the upstream proxy.
-// A trusted range such as 0.0.0.0/0 identifies none of them, and does not parse.
 func forwardsPlayers(settings *agentv1alpha1.ProxySettings, prefix netip.Prefix) bool {
 	known := slices.Concat(settings.GetClusterCidrs(), settings.GetProxyProtocol().GetTrustedCidrs(), settings.GetUpstream().GetTrustedCidrs())
-	return slices.ContainsFunc(known, func(text string) bool {
-		other, err := iprange.Parse(text)
-		return err == nil && other.Overlaps(prefix)
-	})
+	return iprange.OverlapsAny(prefix, known)
 }
 
 func (c *ruleCommands) unbanAddress(caller Caller, arguments []string) Reply {

@@ -8,6 +8,9 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -62,6 +65,25 @@ var _ = Describe("the commands for JoinRules", func() {
 		Expect(n.refusal(ctx, "admin", "unban-ip", "203.0.113.7")).To(ContainSubstring("goes on because of JoinRule banaddress-"))
 		Expect(n.as(ctx, "admin", "unban-ip", "203.0.113.9/24")).To(ContainSubstring("has ended"))
 		Expect(rules(ctx)).To(BeEmpty())
+	})
+
+	It("refuses to ban a node or a load balancer", func(ctx SpecContext) {
+		node := &corev1.Node{
+			ObjectMeta: metav1.ObjectMeta{Name: n.namespace},
+			Status:     corev1.NodeStatus{Addresses: []corev1.NodeAddress{{Type: corev1.NodeExternalIP, Address: "198.51.100.7"}}},
+		}
+		Expect(env.Client.Create(ctx, node)).To(Succeed())
+		DeferCleanup(func(ctx SpecContext) error { return env.Client.Delete(ctx, node) })
+		trusted := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"config":{"proxyProtocol":{"trustedCIDRs":["192.0.2.0/28","0.0.0.0/0"]}}}}`))
+		Expect(env.Client.Patch(ctx, &v1alpha1.ProxyGroup{ObjectMeta: n.meta("edge")}, trusted)).To(Succeed())
+
+		Expect(n.refusal(ctx, "admin", "ban-ip", "192.0.2.3")).To(ContainSubstring("overlaps the trustedCIDRs of ProxyGroup edge"))
+		_, err := spawnery(ctx, n.namespace, "ban-ip", "198.51.100.0/24")
+		Expect(err).To(MatchError(ContainSubstring("overlaps the addresses of node " + node.Name)))
+		Expect(rules(ctx)).To(BeEmpty())
+
+		Expect(spawnery(ctx, n.namespace, "ban-ip", "198.51.100.8")).Error().NotTo(HaveOccurred())
+		Expect(rules(ctx)).To(ConsistOf(HaveField("Spec.Addresses", ConsistOf("198.51.100.8"))))
 	})
 
 	It("edits and switches the allowlist", func(ctx SpecContext) {

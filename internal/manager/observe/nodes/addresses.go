@@ -14,14 +14,20 @@ import (
 func (v View) Addresses() []string {
 	var ranges []string
 	for _, node := range v.byName {
-		for _, nodeAddress := range node.Status.Addresses {
-			address, err := netip.ParseAddr(nodeAddress.Address)
-			if err == nil && (nodeAddress.Type == corev1.NodeInternalIP || nodeAddress.Type == corev1.NodeExternalIP) {
-				ranges = append(ranges, netip.PrefixFrom(address.WithZone(""), address.BitLen()).String())
-			}
-		}
-		ranges = append(ranges, node.Spec.PodCIDRs...)
+		ranges = append(ranges, RangesOf(node)...)
 	}
 	slices.Sort(ranges)
 	return slices.Compact(ranges)
+}
+
+// RangesOf returns the CIDR ranges of one node and its pods.
+func RangesOf(node *corev1.Node) []string {
+	var ranges []string
+	for _, nodeAddress := range node.Status.Addresses {
+		address, err := netip.ParseAddr(nodeAddress.Address)
+		if err == nil && (nodeAddress.Type == corev1.NodeInternalIP || nodeAddress.Type == corev1.NodeExternalIP) {
+			ranges = append(ranges, netip.PrefixFrom(address.WithZone(""), address.BitLen()).String())
+		}
+	}
+	return append(ranges, node.Spec.PodCIDRs...)
 }
