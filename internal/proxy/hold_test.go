@@ -113,12 +113,11 @@ func TestDisconnectReasonWithoutSeat(t *testing.T) {
 			n := newNetwork(t)
 			n.settings.HoldSeconds = tt.hold
 			tt.prepare(n)
-			p := n.startProxy(func(c *Config) {
-				if tt.hold == 0 {
-					// The clock stands still, so a player who is held is never disconnected.
-					c.Clock, c.DrainTimeout = clocktesting.NewFakeClock(time.Now()), 0
-				}
-			})
+			if tt.hold == 0 {
+				// With a stopped clock, a player who is held is never disconnected.
+				n.stopClock()
+			}
+			p := n.startProxy()
 			start := time.Now()
 			n.expectDisconnect(n.connect(p, "Ada"), tt.want)
 			if took, held := time.Since(start), time.Duration(tt.hold)*time.Second; took < held {

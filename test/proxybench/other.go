@@ -14,6 +14,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 )
 
 // upstreamSecret is the secret between another proxy and ours. It must differ from the server's.
@@ -70,10 +72,7 @@ func (o otherProxy) inFrontOf(binary string) relay {
 
 // start runs the program in a new directory with its files, and returns its address.
 func (o otherProxy) start(ctx context.Context, t *testbed, backend, backendSecret string) (string, error) {
-	address, err := freeAddress()
-	if err != nil {
-		return "", err
-	}
+	address := loopback.Address()
 	placeholders := strings.NewReplacer(
 		"{listen}", address, "{backend}", backend, "{secret}", backendSecret,
 		"{online}", strconv.FormatBool(t.load.online), "{session-server}", t.sessions.URL(),

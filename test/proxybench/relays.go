@@ -19,6 +19,7 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/internal/testing/proxytest"
 	"github.com/spawnery/spawnery-operator/internal/testing/seatstest"
@@ -66,10 +67,7 @@ listen players
 `
 
 func startHAProxy(ctx context.Context, t *testbed) (string, error) {
-	address, err := freeAddress()
-	if err != nil {
-		return "", err
-	}
+	address := loopback.Address()
 	config := filepath.Join(t.dir, "haproxy.cfg")
 	if err := os.WriteFile(config, fmt.Appendf(nil, haproxyConfig, address, t.server.Address()), 0o600); err != nil {
 		return "", err
@@ -78,14 +76,6 @@ func startHAProxy(ctx context.Context, t *testbed) (string, error) {
 		return "", err
 	}
 	return address, t.awaitListener(ctx, address)
-}
-
-func freeAddress() (string, error) {
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return "", err
-	}
-	return free.Addr().String(), free.Close()
 }
 
 // awaitListener waits until the last process that was launched accepts connections.

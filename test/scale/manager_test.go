@@ -3,14 +3,10 @@
 package scale
 
 import (
-	"errors"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -19,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/memorylimit"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -53,11 +50,8 @@ type process struct {
 	exited                       chan struct{}
 }
 
-func newManager(t testing.TB, options managerOptions, kubeconfig string, onFailure func(error)) *manager {
-	t.Helper()
-	addresses, err := freeAddresses(1)
-	must(t, err)
-	return &manager{managerOptions: options, kubeconfig: kubeconfig, onFailure: onFailure, channelAddress: addresses[0]}
+func newManager(options managerOptions, kubeconfig string, onFailure func(error)) *manager {
+	return &manager{managerOptions: options, kubeconfig: kubeconfig, onFailure: onFailure, channelAddress: loopback.Address()}
 }
 
 // start starts the leader. Its pod is named after the host, as in a cluster.
@@ -80,16 +74,12 @@ func (m *manager) pid() int { return m.leader.Load().Pid }
 
 // spawn starts a process. A standby has no pod name, because it shares the leader's host name.
 func (m *manager) spawn(pod string) (*process, error) {
-	addresses, err := freeAddresses(2, m.channelAddress)
-	if err != nil {
-		return nil, err
-	}
 	log, err := os.OpenFile(m.logFile(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return nil, fmt.Errorf("opening the manager's log: %w", err)
 	}
 	defer func() { _ = log.Close() }()
-	p := &process{metricsAddress: addresses[0], pprofAddress: addresses[1], exited: make(chan struct{})}
+	p := &process{metricsAddress: loopback.Address(), pprofAddress: loopback.Address(), exited: make(chan struct{})}
 	command := m.command(p, pod)
 	command.Stdout, command.Stderr = log, log
 	if err := command.Start(); err != nil {
@@ -128,27 +118,6 @@ func (m *manager) command(p *process, pod string) *exec.Cmd {
 		command.Args = append(command.Args, "--pprof-bind-address="+p.pprofAddress)
 	}
 	return command
-}
-
-// freeAddresses returns loopback addresses below Linux's range of ephemeral ports. An agent that
-// dials a port in that range during an outage could connect to itself and occupy the port.
-func freeAddresses(count int, reserved ...string) ([]string, error) {
-	var addresses []string
-	for range 1000 {
-		address := fmt.Sprint("127.0.0.1:", 10000+rand.IntN(10000))
-		if slices.Contains(reserved, address) {
-			continue
-		}
-		listener, err := net.Listen("tcp", address)
-		if err != nil {
-			continue
-		}
-		defer listener.Close()
-		if addresses = append(addresses, address); len(addresses) == count {
-			return addresses, nil
-		}
-	}
-	return nil, errors.New("found no free port on 127.0.0.1")
 }
 
 // buildManager builds the manager with the linker flags of the image.

@@ -80,7 +80,7 @@ func startTestbed(ctx context.Context, t testing.TB, size fleet.Size, options ma
 	// No other controller of Kubernetes reacts to the manager's objects unless they are deleted.
 	b.env.StartControllers(t, "disruption-controller")
 
-	b.manager = newManager(t, options, b.managerKubeconfig(ctx, t), fail)
+	b.manager = newManager(options, b.managerKubeconfig(ctx, t), fail)
 	must(t, b.manager.start())
 	t.Cleanup(b.manager.kill)
 

@@ -250,10 +250,14 @@ func (b *Bot) startLogin(conn *protocol.Conn) error {
 	return conn.WritePacket(protocol.LoginStart, protocol.LoginStartPayload(b.Profile()))
 }
 
+// renewClientDeadline uses the real time, because a socket does not follow a test's clock.
+func renewClientDeadline(conn net.Conn) {
+	_ = conn.SetDeadline(clock.RealClock{}.Now().Add(clientTimeout))
+}
+
 // handleNextPacket reads and handles one packet.
 func (b *Bot) handleNextPacket(ctx context.Context) error {
-	now := b.settings.Clock.Now()
-	_ = b.conn.NetConn().SetDeadline(now.Add(clientTimeout))
+	renewClientDeadline(b.conn.NetConn())
 	if err := b.conn.ReadFrame(&b.frame); err != nil {
 		return err
 	}

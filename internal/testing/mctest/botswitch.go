@@ -98,7 +98,7 @@ func (b *Bot) logInForSwitch(ctx context.Context, server string) (*protocol.Conn
 	if err != nil {
 		return nil, err
 	}
-	_ = nc.SetDeadline(b.settings.Clock.Now().Add(clientTimeout))
+	renewClientDeadline(nc)
 	conn := protocol.NewConn(nc)
 	var frame protocol.Frame
 	for err = b.startLogin(conn); err == nil; {

@@ -25,10 +25,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/cert"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-)
 
-// metricsHost is a loopback address that no other test uses, so a free port on it stays free.
-const metricsHost = "127.0.0.2"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
+)
 
 var _ = Describe("The manager's metrics", Label("metrics"), func() {
 	It("are served as plain HTTP, or over HTTPS to readers only", func() {
@@ -40,14 +39,14 @@ var _ = Describe("The manager's metrics", Label("metrics"), func() {
 		succeed := And(HaveField("Status", http.StatusOK), HaveField("Body", ContainSubstring("go_goroutines")))
 
 		By("serving plain HTTP if only the address is given")
-		address := freeMetricsAddress()
+		address := loopback.Address()
 		process := startManager(nil, "--metrics-bind-address="+address)
 		Eventually(scraper{url: "http://" + address}.scrape).WithArguments("").Should(succeed)
 		Eventually(process.Kill()).Should(gexec.Exit())
 
 		By("serving the certificate from a folder")
-		address = freeMetricsAddress()
-		folder, roots := writeCertificate()
+		address = loopback.Address()
+		folder, roots := writeCertificate(address)
 		process = startManager(nil, "--metrics-bind-address="+address, "--metrics-secure", "--metrics-cert-path="+folder)
 		Eventually(scraper{"https://" + address, &tls.Config{RootCAs: roots}}.scrape).WithArguments(reader).Should(succeed)
 		Eventually(process.Kill()).Should(gexec.Exit())
@@ -58,7 +57,7 @@ var _ = Describe("The manager's metrics", Label("metrics"), func() {
 		Expect(process.Err).To(gbytes.Say(`METRICS_SECURE="yes" is not a boolean`))
 
 		By("checking tokens on a standby that has only the variables of a Subscription")
-		address = freeMetricsAddress()
+		address = loopback.Address()
 		startManager([]string{"METRICS_BIND_ADDRESS=" + address, "METRICS_SECURE=true"})
 		scrape := scraper{"https://" + address, &tls.Config{InsecureSkipVerify: true}}.scrape
 		Eventually(scrape).WithArguments(reader).Should(And(succeed, HaveField("Protocol", "HTTP/1.1")))
@@ -85,14 +84,6 @@ func startManager(variables []string, flags ...string) *gexec.Session {
 	Expect(err).NotTo(HaveOccurred())
 	DeferCleanup(func() { Eventually(process.Kill()).Should(gexec.Exit()) })
 	return process
-}
-
-func freeMetricsAddress() string {
-	GinkgoHelper()
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", metricsHost+":0")
-	Expect(err).NotTo(HaveOccurred())
-	Expect(listener.Close()).To(Succeed())
-	return listener.Addr().String()
 }
 
 // accountToken creates a ServiceAccount and returns a token for it.
@@ -123,10 +114,12 @@ func bindMetricsReader(account string) {
 	}).Should(BeTrue())
 }
 
-// writeCertificate returns a folder with a certificate for metricsHost, and a pool that trusts it.
-func writeCertificate() (string, *x509.CertPool) {
+// writeCertificate returns a folder with a certificate for the address, and a pool that trusts it.
+func writeCertificate(address string) (string, *x509.CertPool) {
 	GinkgoHelper()
-	chain, key, err := cert.GenerateSelfSignedCertKey(metricsHost, nil, nil)
+	host, _, err := net.SplitHostPort(address)
+	Expect(err).NotTo(HaveOccurred())
+	chain, key, err := cert.GenerateSelfSignedCertKey(host, nil, nil)
 	Expect(err).NotTo(HaveOccurred())
 	folder := GinkgoT().TempDir()
 	Expect(os.WriteFile(filepath.Join(folder, "tls.crt"), chain, 0o600)).To(Succeed())
