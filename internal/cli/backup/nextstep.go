@@ -49,7 +49,8 @@ func (n nextStep) text() string {
 	list, _ := json.Marshal(entries)
 	patch := fmt.Sprintf(`patch servergroup %s --type merge -p '{"spec":{"storage":{"existingClaims":%s}}}'`,
 		n.name, strings.ReplaceAll(string(list), "'", `'\''`))
-	text += "If no tool applies that manifest, you can run this instead:\n\n" + n.command(patch) + "\n\n"
+	text += fmt.Sprintf("If no tool applies that manifest, this command makes the same change. Edit the manifest too,\n"+
+		"because a group that is created again without the entry uses %s.\n\n%s\n\n", podspec.DataClaimName(server), n.command(patch))
 	if *n.ordinal >= ptr.Deref(n.group.Spec.Replicas, 0) {
 		return text + fmt.Sprintf("%s starts when replicas is at least %d.\n", server, *n.ordinal+1)
 	}

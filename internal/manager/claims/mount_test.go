@@ -122,6 +122,8 @@ func TestClassifyExistingClaim(t *testing.T) {
 	sharing := group("creative", 1)
 	sharing.Spec.Volumes = []v1alpha1.Volume{{PersistentVolumeClaim: v1alpha1.ClaimVolume{ClaimName: "old"}}}
 	old, first := claim("old", worldOf("survival")), claim("survival-0-data")
+	restored := claim("restored", worldOf("survival"))
+	restored.Annotations = map[string]string{v1alpha1.AnnotationRestoreUID: "uid"}
 	tests := map[string]struct {
 		claim   corev1.PersistentVolumeClaim
 		servers []v1alpha1.Server
@@ -135,6 +137,7 @@ func TestClassifyExistingClaim(t *testing.T) {
 		"named, and not mounted yet":       {old, runningOn(""), naming("survival", 1, 0, "old"), claims.InService, "Server survival-0"},
 		"replaced, and still mounted":      {old, runningOn("old"), naming("survival", 1, 0, "new"), claims.InService, "Server survival-0"},
 		"replaced":                         {old, runningOn("new"), naming("survival", 1, 0, "new"), claims.Orphaned, "does not name it"},
+		"restored, and not named":          {restored, runningOn(""), []v1alpha1.ServerGroup{group("survival", 1)}, claims.Orphaned, "may hold the newest world"},
 		"mounted while its group is gone":  {old, runningOn("old"), nil, claims.InService, "Server survival-0"},
 		"a volume of another group":        {old, nil, []v1alpha1.ServerGroup{sharing}, claims.InService, "creative has it in volumes"},
 		"its group is gone":                {old, nil, nil, claims.Orphaned, "there is no ServerGroup survival"},
