@@ -124,10 +124,12 @@ func (r *run) chooseNewest(all catalog) (snapshot, error) {
 		matches, host = matches.filter(func(s snapshot) bool { return s.tag(titleKey) == title }), host+" with this title"
 	}
 	if len(matches) == 0 {
+		remedy := "Correct the source."
 		if !before.IsZero() {
 			host += " from " + before.UTC().Format(time.RFC3339) + " or earlier"
+			remedy = "Choose a later time, or correct the source."
 		}
-		return snapshot{}, fail(job.SnapshotNotFound, "There is no good snapshot of %s. Correct the source. %s", host, all.overview())
+		return snapshot{}, fail(job.SnapshotNotFound, "There is no good snapshot of %s. %s %s", host, remedy, all.overview())
 	}
 	if lost, ok := all.lossBefore(matches[0]); ok {
 		r.warn("The restored %s. If this is a newly generated world, restore that snapshot by its ID.", lost)

@@ -24,7 +24,7 @@ func TestRestoreRefusesBeforeWriting(t *testing.T) {
 		"a claim with files": {func(f *fixture) { tree{".hidden": "x"}.write(f.t, f.WorldDir) }, job.ClaimNotEmpty, `".hidden"`},
 		"a small claim":      {func(f *fixture) { f.Spec.CapacityBytes = made.SizeBytes - 1 }, job.ClaimTooSmall, "has 18 B, but the claim has room for 17 B"},
 		"another ordinal":    {func(f *fixture) { f.Spec.World.Ordinal = new(int32(1)) }, job.SnapshotNotFound, "games/smp/0 (" + made.SnapshotID[:8]},
-		"an earlier time":    {func(f *fixture) { f.Spec.Before = made.SnapshotTime.Add(-time.Second) }, job.SnapshotNotFound, "or earlier"},
+		"an earlier time":    {func(f *fixture) { f.Spec.Before = made.SnapshotTime.Add(-time.Second) }, job.SnapshotNotFound, "or earlier. Choose a later time"},
 		"an unknown ID":      {func(f *fixture) { f.Spec.SnapshotID = "0123456789" }, job.SnapshotNotFound, "source.snapshotID"},
 		"no repository":      {func(f *fixture) { f.RepositoryDir = f.t.TempDir() }, job.RepositoryNotFound, "no repository"},
 	} {

@@ -103,7 +103,7 @@ func (run Runner) ask(ctx context.Context, process Process, timeout time.Duratio
 	case err == nil:
 		err = errors.New("the pod's answer is not valid JSON")
 	case isOlderProgram(complaint):
-		err = errors.New("the pod runs an older Spawnery image without this command; replace it with kubectl spawnery restart, and update spec.image first if a ProxyGroup sets it")
+		err = errors.New("the pod runs an older Spawnery image without this command; replace it with kubectl spawnery restart GROUP, and update spec.image first if a ProxyGroup sets it")
 	case complaint != "":
 		first, _, _ := strings.Cut(complaint, "\n")
 		err = errors.New(first)
