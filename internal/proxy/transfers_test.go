@@ -366,7 +366,6 @@ func TestInvalidTicketFallsBackToNormalLogin(t *testing.T) {
 	n.expectNoViolations()
 }
 
-// fakePeer is a fake connection from 127.0.0.1, the address that all bots use.
 // localhost is the address from which all bots connect.
 var localhost = netip.MustParseAddr("127.0.0.1")
 

@@ -27,7 +27,8 @@ func NewBanAddressCommand(connection *cluster.Connection) *cobra.Command {
 		Short: "Ban an IP address or a range from the network",
 		Long: "Creates a JoinRule that disconnects the players from an address or a range, and refuses their\n" +
 			"logins. It refuses ranges wider than /16, or /32 for IPv6, and addresses that all players may\n" +
-			"share: private ones, the trustedCIDRs of a ProxyGroup, and those of nodes if you may list nodes.",
+			"share: private ones, the trustedCIDRs of a ProxyGroup, and those of nodes if you may list nodes.\n" +
+			"Check the address yourself too, because the command does not know every node or load balancer.",
 		Example: "  kubectl spawnery ban-ip 203.0.113.7 --for 7d\n  kubectl spawnery ban-ip 2001:db8:1::/48",
 		Args:    cluster.Arguments("ADDRESS"),
 	}))
