@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -24,6 +25,7 @@ func checkStorage(facts *Facts, namespace *Namespace, found *findings) {
 	if found.skip(namespace.Claims.Gap) {
 		return
 	}
+	checkRestoredClaims(namespace, found)
 	hasClaim := map[string]bool{}
 	for i := range namespace.Claims.Items {
 		claim := &namespace.Claims.Items[i]
@@ -44,6 +46,23 @@ func checkStorage(facts *Facts, namespace *Namespace, found *findings) {
 		}
 		if problem := facts.classProblem(group.Spec.Storage.StorageClassName); problem != "" {
 			found.warn(describe("ServerGroup", group), "Its claims would get no volume, because "+problem+".", facts.classRemedy(group.Spec.Storage.StorageClassName))
+		}
+	}
+}
+
+// checkRestoredClaims finds the restored worlds that their group does not use. This happens when a
+// group is applied from a manifest that lacks the entry in storage.existingClaims.
+func checkRestoredClaims(namespace *Namespace, found *findings) {
+	restored := slices.DeleteFunc(slices.Clone(namespace.Claims.Items), func(claim corev1.PersistentVolumeClaim) bool {
+		return claim.Annotations[v1alpha1.AnnotationRestoreUID] == "" || claims.IsRestoring(&claim)
+	})
+	inventory := claims.Classify(claims.Input{Claims: restored, Groups: namespace.ServerGroups})
+	for _, claim := range inventory.InState(claims.Orphaned) {
+		if slices.ContainsFunc(namespace.ServerGroups, func(group v1alpha1.ServerGroup) bool { return group.Name == claim.Group }) {
+			found.warn(named("PersistentVolumeClaim", claim.Namespace, claim.Name),
+				"It holds a restored world, which ServerGroup "+claim.Group+" does not use.",
+				"To start that world, add the claim to storage.existingClaims in the group's manifest. "+
+					"If you no longer need it, delete it as docs/operations/orphaned-claims.md describes.")
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/doctor"
 	"github.com/spawnery/spawnery-operator/internal/cli/version"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
@@ -50,6 +51,14 @@ func addQuota(ctx context.Context, resource, hard, used string) {
 	GinkgoHelper()
 	add(ctx, fmt.Sprintf(`{apiVersion: v1, kind: ResourceQuota, metadata: {name: budget, namespace: minecraft}, spec: {hard: {%s: "%s"}}}`, resource, hard))
 	setStatus(ctx, core("ResourceQuota", "budget"), fmt.Sprintf(`{"hard":{%q:%q},"used":{%[1]q:%[3]q}}`, resource, hard, used))
+}
+
+// addRestoredClaim adds the claim of a Restore of a group. labels holds further labels, as YAML.
+func addRestoredClaim(ctx context.Context, group, labels string) {
+	GinkgoHelper()
+	add(ctx, fmt.Sprintf(`{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: world-0-restored, namespace: minecraft,
+  annotations: {%s: "1"}, labels: {%s: %s, %s: %s, %s}}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}`,
+		v1alpha1.AnnotationRestoreUID, podspec.LabelManagedBy, podspec.ManagedBy, v1alpha1.LabelWorldOf, group, labels))
 }
 
 func condition(conditionType, status, reason, message string) string {
@@ -126,6 +135,8 @@ var _ = Describe("doctor", func() {
 			remove(ctx, ref("storage.k8s.io/v1", "StorageClass", "", "standard"))
 			setStatus(ctx, claim(), `{"phase":"Pending"}`)
 		}, "failed storage PersistentVolumeClaim minecraft/world-0-data: It gets no volume"),
+		Entry("a restored world that its group does not use", func(ctx context.Context) { addRestoredClaim(ctx, "world", "") },
+			"warning storage PersistentVolumeClaim minecraft/world-0-restored: .*ServerGroup world does not use"),
 		Entry("a quota that demands CPU limits", func(ctx context.Context) { addQuota(ctx, "limits.cpu", "8", "0") },
 			"failed quotas ServerGroup minecraft/world: .*budget: must specify limits.cpu", "failed quotas ProxyGroup minecraft/edge: .*must specify limits.cpu"),
 		Entry("a quota that is used up", func(ctx context.Context) {
@@ -172,6 +183,13 @@ var _ = Describe("doctor", func() {
 			setStatus(ctx, deployment(system), `{"replicas":2,"readyReplicas":2}`)
 		}),
 		Entry("for a volume without a StorageClass", func(ctx context.Context) { remove(ctx, ref("storage.k8s.io/v1", "StorageClass", "", "standard")) }),
+		Entry("for a restored world that is in use", func(ctx context.Context) {
+			addRestoredClaim(ctx, "world", "")
+			DeferCleanup(remove, ours("ServerGroup", "world"))
+			patch(ctx, ours("ServerGroup", "world"), `{"spec":{"storage":{"existingClaims":[{"ordinal":0,"name":"world-0-restored"}]}}}`)
+		}),
+		Entry("for a Restore that still runs", func(ctx context.Context) { addRestoredClaim(ctx, "world", v1alpha1.LabelRestoring+": again") }),
+		Entry("for a restored world of a deleted group", func(ctx context.Context) { addRestoredClaim(ctx, "deleted", "") }),
 		Entry("for a namespaced manager beside another tenant's broken one", func(ctx context.Context) {
 			remove(ctx, deployment(system))
 			installTenant(ctx, "team-a", minecraft)
