@@ -45,8 +45,8 @@ func publishCommit615ca04(ctx context.Context) version {
 	})
 }
 
-// publishCommit12d35fd publishes this commit as 0.2.1. Its own number is that of the working tree, so
-// OLM would not upgrade it.
+// publishCommit12d35fd publishes this commit as 0.2.1. Its own number is that of the next release,
+// so OLM would not upgrade it to that release.
 func publishCommit12d35fd(ctx context.Context) version {
 	GinkgoHelper()
 	return publish(ctx, inBin("e2e-olm", "12d35fd"), func(csv []byte) []byte {
