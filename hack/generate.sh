@@ -5,7 +5,7 @@
 #
 #   hack/generate.sh code       deep copies, apply configurations, the channel
 #   hack/generate.sh manifests  CRDs, roles and dashboards
-#   hack/generate.sh docs       docs/reference
+#   hack/generate.sh docs       docs/reference, and the image tag in the examples of the manual
 #   hack/generate.sh java       the version of the Java API in pom.xml files
 #   hack/generate.sh plugin     the version of the kubectl plugin
 #   hack/generate.sh bundle     bundle, with make's BUNDLE_SETTINGS
@@ -42,6 +42,7 @@ docs() {
 		--output-path=docs/reference/api.md >"$log" 2>&1 || { cat "$log" >&2; return 1; }
 	rm -f "$log"
 	go run ./hack/reference-docs docs/reference
+	grep -rl 'spawnery-operator, newTag: v' docs | xargs sed -i -E "s|(spawnery-operator, newTag: v)[0-9.]+|\1$(<VERSION)|"
 }
 
 java() {

@@ -99,7 +99,6 @@ release-bundle: tools olm-tools ## Store the bundle of the release at COMMIT (de
 next-version: tools protoc olm-tools ## Start work on VERSION=x.y.z. It commits nothing.
 	@$(named_version)
 	@go run ./hack/release open $(VERSION)
-	@git grep -l 'newTag: v' -- docs | xargs sed -i 's/newTag: v[0-9.]*/newTag: v$(VERSION)/'
 	@hack/generate.sh java plugin bundle docs
 
 .PHONY: released
