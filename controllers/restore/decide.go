@@ -58,7 +58,7 @@ func (o *observation) checkClaim() backuprun.Decision {
 	case claims.IsRestoring(o.claim):
 		remedy = "Restore " + o.claim.Labels[v1alpha1.LabelRestoring] + " has not finished filling it. If that Restore has failed or is gone, " +
 			"delete the claim and create a new Restore"
-	case o.claim.Annotations[v1alpha1.AnnotationRestoreUID] != "":
+	case claims.IsFromRestore(o.claim):
 		remedy = "An earlier Restore has filled it. Delete this Restore, or restore again with another spec.claimName"
 	default:
 		remedy = "Create a new Restore with another spec.claimName"

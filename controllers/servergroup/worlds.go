@@ -119,7 +119,7 @@ func (o observation) worldOf(group *v1alpha1.ServerGroup, ordinal int32, owned m
 	world.ClaimUID, world.Repository = string(claim.UID), group.Spec.Backup.Repository.Key()
 	world.Resting = claims.MayRest(group, ordinal) && o.findServer(name) == nil
 	world.StoppedAt = model.FromAPITime(claims.WorldStatus(group, ordinal).StoppedAt)
-	if claim.Annotations[v1alpha1.AnnotationRestoreUID] != "" {
+	if claims.IsFromRestore(claim) {
 		world.RestoredAt = claim.CreationTimestamp.Time
 	}
 	if world.Claim == podspec.DataClaimName(name) && existing == "" && o.isUnused(claim, &world) {

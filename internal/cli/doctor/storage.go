@@ -54,7 +54,7 @@ func checkStorage(facts *Facts, namespace *Namespace, found *findings) {
 // group is applied from a manifest that lacks the entry in storage.existingClaims.
 func checkRestoredClaims(namespace *Namespace, found *findings) {
 	restored := slices.DeleteFunc(slices.Clone(namespace.Claims.Items), func(claim corev1.PersistentVolumeClaim) bool {
-		return claim.Annotations[v1alpha1.AnnotationRestoreUID] == "" || claims.IsRestoring(&claim)
+		return !claims.IsFromRestore(&claim) || claims.IsRestoring(&claim)
 	})
 	inventory := claims.Classify(claims.Input{Claims: restored, Groups: namespace.ServerGroups})
 	for _, claim := range inventory.InState(claims.Orphaned) {

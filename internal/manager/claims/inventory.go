@@ -204,7 +204,7 @@ func (idx *index) classifyClaim(object *corev1.PersistentVolumeClaim) Claim {
 		claim.Message = "Restore " + object.Labels[v1alpha1.LabelRestoring] + " has not finished filling it, and " + claim.Message
 	case use != "" && claim.State == Orphaned:
 		claim.State, claim.Message = InService, use+", and "+claim.Message
-	case object.Annotations[v1alpha1.AnnotationRestoreUID] != "" && claim.State == Orphaned:
+	case IsFromRestore(object) && claim.State == Orphaned:
 		// The group may have been created again from a manifest that lacks the claim.
 		claim.Message = "it was restored and may hold the newest world, but " + claim.Message
 	}

@@ -19,6 +19,11 @@ func IsRestoring(claim *corev1.PersistentVolumeClaim) bool {
 	return found
 }
 
+// IsFromRestore reports whether a Restore has created a claim. That Restore may not have succeeded.
+func IsFromRestore(claim *corev1.PersistentVolumeClaim) bool {
+	return claim.Annotations[v1alpha1.AnnotationRestoreUID] != ""
+}
+
 func notRestored(claim *corev1.PersistentVolumeClaim) Problem {
 	return Problem{v1alpha1.ReasonClaimNotRestored, fmt.Sprintf(
 		"claim %s does not hold a complete world until Restore %s has succeeded. If that Restore has failed or is gone, "+
