@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -21,12 +22,12 @@ import (
 
 // proxyProcess is the real proxy binary in a separate process.
 type proxyProcess struct {
-	t       *testing.T
+	t       testing.TB
 	cmd     *exec.Cmd
 	address string
 }
 
-// launchProxy builds cmd/proxy and runs it with a fake manager.
+// launchProxy builds cmd/proxy as for the image, and runs it with a fake manager.
 func launchProxy(t *testing.T, n *network, servers ...*server) *proxyProcess {
 	t.Helper()
 	dir := t.TempDir()
@@ -40,7 +41,8 @@ func launchProxy(t *testing.T, n *network, servers ...*server) *proxyProcess {
 		list.Servers = append(list.Servers, s.entry)
 	}
 	manager.SetState(n.settings, list)
-	p := launchProxyIn(t, n, dir)
+	// The tag removes 3 MB of code, whose pages would count as resident memory.
+	p := launchProxyIn(n, dir, buildProxy(t, "-tags=grpcnotrace"))
 	hasDirectory := func(r *agentv1alpha1.ProxyReport) bool { return r.GetDirectoryRevision() == 1 }
 	if _, err := manager.Await(n.ctx, hasDirectory); err != nil {
 		t.Fatal(err)
@@ -48,13 +50,21 @@ func launchProxy(t *testing.T, n *network, servers ...*server) *proxyProcess {
 	return p
 }
 
-// launchProxyIn builds cmd/proxy and runs it with the channel files in dir.
-func launchProxyIn(t *testing.T, n *network, dir string, flags ...string) *proxyProcess {
+// buildProxy builds cmd/proxy, and returns the path of the binary.
+func buildProxy(t *testing.T, flags ...string) string {
 	t.Helper()
 	binary := filepath.Join(t.TempDir(), "proxy")
-	if out, err := exec.CommandContext(n.ctx, "go", "build", "-o", binary, "../../cmd/proxy").CombinedOutput(); err != nil {
+	args := slices.Concat([]string{"build", "-o", binary}, flags, []string{"../../cmd/proxy"})
+	if out, err := exec.CommandContext(t.Context(), "go", args...).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
+	return binary
+}
+
+// launchProxyIn runs a proxy binary with the channel files in dir.
+func launchProxyIn(n *network, dir, binary string, flags ...string) *proxyProcess {
+	t := n.t
+	t.Helper()
 	if err := os.WriteFile(filepath.Join(dir, "secret"), []byte(secret), 0o600); err != nil {
 		t.Fatal(err)
 	}

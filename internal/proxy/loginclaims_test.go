@@ -204,7 +204,7 @@ func TestPlayersOfKilledProxyRejoinThroughAnother(t *testing.T) {
 	clk := clocktesting.NewFakeClock(time.Now())
 	m := n.startStoreManager(clk)
 	other := n.channelDir(m, "front-b")
-	killed := launchProxyIn(t, n, n.channelDir(m, "front-a"))
+	killed := launchProxyIn(n, n.channelDir(m, "front-a"), buildProxy(t))
 	b := n.startProxy(func(c *Config) { c.Channel.Directory, c.Channel.TokenFile = other, filepath.Join(other, "token") })
 	n.eventually("the second proxy is connected to the manager", b.canClaimLogins)
 	m.publish(n, lobby)
