@@ -54,8 +54,8 @@ check: tools ## Format, build, vet, lint and unit-test the changed packages. Run
 
 # docs/development/ci.md says which lane a new part belongs in.
 TEST_PARTS = compile \
-	--lane test-env test-java \
-	--lane test-unit test-peers
+	--lane test-env test-peers \
+	--lane test-unit test-java
 REST_PARTS = tools \
 	--lane test-soak test-worlds test-compat test-install test-restic \
 	--lane olm-tools test-olm test-browser \

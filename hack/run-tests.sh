@@ -68,6 +68,8 @@ race)
 env)
 	# go test's cache does not notice what the suites' own processes read.
 	flags+=(-count=1)
+	# Some twenty processes share the cores. With one thread each, they waste less time on waking threads.
+	export GOMAXPROCS=1
 	;;
 norace) flags+=(-run '^TestNoRace') ;;
 imports) packages=(./hack/imports) ;;

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -31,21 +32,24 @@ const (
 	runsElsewhere = "another process runs this spec"
 )
 
-// RunInParallel is like Run, for a suite that mostly waits. Ginkgo's own parallel mode does not work
+// RunInParallel is like Run, for a suite that takes long. Ginkgo's own parallel mode does not work
 // with go test. RunInParallel therefore starts the test binary several times. Each process runs
 // BeforeSuite, and then every top-level container that no other process has begun.
 //
 // With any flag of Ginkgo or of the suite, such as -ginkgo.focus, it runs all specs in this process.
 // The cache of go test does not notice the files that the other processes read.
-func RunInParallel(t *testing.T, description string, processes int) {
+//
+// It returns the results of all specs, for a check of the whole suite. It returns nil in the started
+// processes, and if there is such a flag.
+func RunInParallel(t *testing.T, description string, processes int) types.SpecReports {
 	t.Helper()
 	if folder := os.Getenv(folderVariable); folder != "" {
 		runFreeContainers(t, description, folder)
-		return
+		return nil
 	}
 	if hasSuiteFlags() {
 		Run(t, description)
-		return
+		return nil
 	}
 	folder := t.TempDir()
 	results := make([]types.SpecReports, processes)
@@ -54,16 +58,16 @@ func RunInParallel(t *testing.T, description string, processes int) {
 		running.Go(func() { results[i] = runProcess(t, folder, filepath.Join(folder, strconv.Itoa(i)+".json")) })
 	}
 	running.Wait()
-	for _, specs := range results {
-		for _, spec := range specs {
-			if !filteredOut(spec) && spec.Failure.Message != runsElsewhere {
-				t.Run(spec.FullText(), func(t *testing.T) {
-					t.Log("the spec took", spec.RunTime.Round(time.Millisecond))
-					repeatResult(t, spec)
-				})
-			}
-		}
+	specs := slices.DeleteFunc(slices.Concat(results...), func(spec types.SpecReport) bool {
+		return filteredOut(spec) || spec.Failure.Message == runsElsewhere
+	})
+	for _, spec := range specs {
+		t.Run(spec.FullText(), func(t *testing.T) {
+			t.Log("the spec took", spec.RunTime.Round(time.Millisecond))
+			repeatResult(t, spec)
+		})
 	}
+	return specs
 }
 
 func hasSuiteFlags() bool {

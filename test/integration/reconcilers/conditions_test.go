@@ -4,9 +4,10 @@ package reconcilers
 
 import (
 	"reflect"
+	"testing"
 
 	. "github.com/onsi/ginkgo/v2"
-	. "github.com/onsi/gomega"
+	"github.com/onsi/ginkgo/v2/types"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -15,41 +16,47 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 )
 
-// This check needs the conditions from all other specs. Ginkgo shuffles top-level Describes, and
-// the negative priority makes this one run last.
-var _ = Describe("The conditions catalogue", Label("conditions"), SpecPriority(-1), func() {
-	It("lists exactly the conditions that the other specs observed", func() {
-		if specsAreFiltered() {
-			Skip("this check needs a run of all specs")
-		}
-		documented := sets.New[string]()
-		for _, entry := range catalogue.Conditions() {
-			documented.Insert(conditionKey(entry.Kind, entry.Type, entry.Status, entry.Reason))
-		}
-		var problems []string
-		for _, key := range sets.List(documented.Difference(observedConditions)) {
-			problems = append(problems, key+": no spec reaches it; add one to test/integration/reconcilers")
-		}
-		for _, key := range sets.List(observedConditions.Difference(documented)) {
-			problems = append(problems, key+": it is not in the catalogue; add it to internal/manager/status/catalogue")
-		}
-		Expect(problems).To(BeEmpty())
-	})
-})
+// conditionEntry names the entries in a spec's report that each hold a conditionKey.
+const conditionEntry = "condition"
 
-// observedConditions holds the conditionKey of every condition that any spec's reconcile left in a
-// status.
+// observedConditions holds the conditionKey of every condition that a reconcile of this process has
+// left in a status.
 var observedConditions = sets.New[string]()
+
+// checkCatalogue compares the conditions that the specs of all processes observed with the catalogue.
+func checkCatalogue(t *testing.T, specs types.SpecReports) {
+	t.Helper()
+	observed, documented := sets.New[string](), sets.New[string]()
+	for _, spec := range specs {
+		for _, entry := range spec.ReportEntries {
+			if entry.Name == conditionEntry {
+				observed.Insert(entry.StringRepresentation())
+			}
+		}
+	}
+	for _, entry := range catalogue.Conditions() {
+		documented.Insert(conditionKey(entry.Kind, entry.Type, entry.Status, entry.Reason))
+	}
+	for _, key := range sets.List(documented.Difference(observed)) {
+		t.Errorf("%s: no spec reaches it; add one to test/integration/reconcilers", key)
+	}
+	for _, key := range sets.List(observed.Difference(documented)) {
+		t.Errorf("%s: it is not in the catalogue; add it to internal/manager/status/catalogue", key)
+	}
+}
 
 func conditionKey(kind, conditionType string, status metav1.ConditionStatus, reason string) string {
 	return kind + " " + conditionType + " " + string(status) + " " + reason
 }
 
-// recordConditions adds an object's conditions to observedConditions.
+// recordConditions adds an object's conditions to the spec's report, unless they were observed before.
 func recordConditions(object client.Object) {
 	kind := reflect.TypeOf(object).Elem().Name()
 	for _, c := range conditionsOf(object) {
-		observedConditions.Insert(conditionKey(kind, c.Type, c.Status, c.Reason))
+		if key := conditionKey(kind, c.Type, c.Status, c.Reason); !observedConditions.Has(key) {
+			observedConditions.Insert(key)
+			AddReportEntry(conditionEntry, key, ReportEntryVisibilityNever)
+		}
 	}
 }
 
@@ -71,11 +78,4 @@ func conditionsOf(object client.Object) []metav1.Condition {
 		return object.Status.Conditions
 	}
 	return nil
-}
-
-// specsAreFiltered reports whether a command-line flag selects a subset of the specs.
-func specsAreFiltered() bool {
-	config, _ := GinkgoConfiguration()
-	patterns := len(config.FocusStrings) + len(config.SkipStrings) + len(config.FocusFiles) + len(config.SkipFiles)
-	return patterns > 0 || config.LabelFilter != ""
 }

@@ -16,11 +16,15 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
+// processes is the number of top-level containers that run at the same time. A single process would
+// run alone for minutes after the other suites have ended.
+const processes = 2
+
 // auditNothing saves the API server work, because no spec reads the audit log.
 const auditNothing = "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n"
 
 var (
-	// env is the API server that all specs share.
+	// env is the API server that all specs of this process share.
 	env *testenv.Env
 	// reads caches the reads from env.
 	reads *readCache
@@ -29,7 +33,9 @@ var (
 )
 
 func TestReconcilers(t *testing.T) {
-	suite.Run(t, "Reconcilers")
+	if specs := suite.RunInParallel(t, "Reconcilers", processes); specs != nil {
+		t.Run("the catalogue lists exactly the conditions that the specs observed", func(t *testing.T) { checkCatalogue(t, specs) })
+	}
 }
 
 var _ = BeforeSuite(func(ctx SpecContext) {
