@@ -3,11 +3,15 @@
 package proxy
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
+
+	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -275,6 +279,52 @@ func TestHeldPlayerKeepsReturnInTransferAndTakesFallbackSeat(t *testing.T) {
 	f.addServer("limbo-a", serverOptions{})
 	f.expectChat(f.ada, messageReturn)
 	f.expectReturn()
+}
+
+// stallingClock imitates a busy proxy. A session that begins to wait for its player's arrival stalls
+// until resume is closed.
+type stallingClock struct {
+	clock.RealClock
+	stalled atomic.Int32
+	resume  <-chan struct{}
+}
+
+func (c *stallingClock) NewTimer(d time.Duration) clock.Timer {
+	const configurationTimeout = 10 * time.Minute
+	if d == configurationTimeout {
+		c.stalled.Add(1)
+		<-c.resume
+	}
+	return c.RealClock.NewTimer(d)
+}
+
+func TestPlayersReturnIfTheProxyNoticesArrivalAndCrashAtOnce(t *testing.T) {
+	// The order in which a session notices the two events is random, so one player is not enough.
+	const players = 12
+	n := withWorlds(newNetwork(t))
+	stall, resume := context.WithCancel(n.ctx)
+	defer resume()
+	busy := &stallingClock{resume: stall.Done()}
+	n.clock = busy
+	n.addServer("lobby-a", serverOptions{})
+	p := n.startProxy()
+	n.changeWorlds(returnsPlayers)
+	world := n.addServer("survival-0", serverOptions{})
+	bots := make([]*mctest.Bot, players)
+	for i := range bots {
+		bots[i] = n.connect(p, fmt.Sprint("bot", i), toSurvival)
+		n.waitForServer(bots[i], "survival-0")
+	}
+	n.eventually("every session stalls", func() bool { return busy.stalled.Load() == players })
+	world.Stop()
+	<-world.Done()
+	resume()
+	for _, b := range bots {
+		n.waitForServer(b, "lobby-a")
+		if p.player(b.Name()).Location().Return == nil {
+			t.Errorf("%s does not wait to return to survival-0", b.Name())
+		}
+	}
 }
 
 func TestThirtyPlayersReturnAndOneStays(t *testing.T) {

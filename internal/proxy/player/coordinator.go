@@ -158,13 +158,14 @@ func (c *coordinator) waitForWorld(ctx context.Context) bool {
 	case <-timeout.C():
 		c.player.Disconnect(messages.Text(messages.LimitJoining, protocol.Plain(c.current.Name())))
 	case <-c.current.Arrived():
-		if start := c.search.switchStartedAt; !start.IsZero() {
-			c.deps.Metrics.Switched(c.deps.Clock.Since(start), nil)
-		}
-		c.search.arrivedAt = c.deps.Clock.Now()
-		c.lastSearch, c.search = c.search, nil
+		c.onArrived()
 		return true
 	case server := <-c.lost:
+		// If the arrival and the loss have both happened, select takes either. Only a player who had
+		// arrived returns to a world.
+		if server == c.current && server.HasArrived() {
+			c.onArrived()
+		}
 		c.onServerLost(ctx, server)
 		if c.current == nil && c.client.NeedsNewConnection() {
 			// Call checkKick before giveUp transfers the player. It sets search.refused, which the
@@ -177,6 +178,15 @@ func (c *coordinator) waitForWorld(ctx context.Context) bool {
 	case <-ctx.Done():
 	}
 	return false
+}
+
+// onArrived ends the search, because the player has entered the world of the current server.
+func (c *coordinator) onArrived() {
+	if start := c.search.switchStartedAt; !start.IsZero() {
+		c.deps.Metrics.Switched(c.deps.Clock.Since(start), nil)
+	}
+	c.search.arrivedAt = c.deps.Clock.Now()
+	c.lastSearch, c.search = c.search, nil
 }
 
 // onServerLost handles the loss of the current server. It starts a new search, or continues the

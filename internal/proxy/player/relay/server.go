@@ -80,6 +80,10 @@ func (s *Server) Place() *placement.Place { return s.place }
 // Arrived returns a channel that is closed when the player enters the server's world.
 func (s *Server) Arrived() <-chan struct{} { return s.arrived }
 
+// HasArrived reports whether the player entered the server's world. Call it only after Read has
+// reported the loss.
+func (s *Server) HasArrived() bool { return s.joined }
+
 // End returns why the connection ended. Call it only after Read has reported the loss.
 func (s *Server) End() End { return s.end }
 
