@@ -62,18 +62,18 @@ func buildProxy(t *testing.T, flags ...string) string {
 }
 
 // launchProxyIn runs a proxy binary with the channel files in dir.
-func launchProxyIn(n *network, dir, binary string, flags ...string) *proxyProcess {
+func launchProxyIn(n *network, dir, binary string) *proxyProcess {
 	t := n.t
 	t.Helper()
 	if err := os.WriteFile(filepath.Join(dir, "secret"), []byte(secret), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	address := loopback.Address()
-	p := &proxyProcess{t: t, address: address, cmd: exec.CommandContext(n.ctx, binary, append([]string{
-		"--listen=" + address, "--http=127.0.0.1:0", "--channel-dir=" + dir, "--token-file=" + filepath.Join(dir, "token"),
-		"--secret-file=" + filepath.Join(dir, "secret"), "--session-server=http://127.0.0.1:1", "--linger=0s",
+	p := &proxyProcess{t: t, address: address, cmd: exec.CommandContext(n.ctx, binary,
+		"--listen="+address, "--http=127.0.0.1:0", "--channel-dir="+dir, "--token-file="+filepath.Join(dir, "token"),
+		"--secret-file="+filepath.Join(dir, "secret"), "--session-server=http://127.0.0.1:1", "--linger=0s",
 		"--connection-limits=unproven-per-address=2048",
-	}, flags...)...)}
+	)}
 	if err := p.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
