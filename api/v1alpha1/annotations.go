@@ -12,6 +12,10 @@ const (
 	// that no proxy admits. Its value is that version. The game converts the worlds for good.
 	AnnotationConfirmVersion = GroupName + "/confirm-version"
 
+	// AnnotationConfirmAuthentication on a ServerGroup confirms a change of server.authentication that
+	// gives every player a different UUID. Its value is the new mode, "Game" or "Proxy".
+	AnnotationConfirmAuthentication = GroupName + "/confirm-authentication"
+
 	// AnnotationRetry on a ServerGroup resets the count of failed starts. Each new, non-empty value
 	// resets the count once. The value can be any text, such as a timestamp.
 	AnnotationRetry = GroupName + "/retry"

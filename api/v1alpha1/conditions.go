@@ -374,3 +374,12 @@ const (
 	ReasonVersionUnsupported = "VersionUnsupported"
 	ReasonVersionHeld        = "VersionHeld"
 )
+
+// Reasons that concern a game that logs its players in. Such a group also uses ReasonConfirmationRequired
+// and ReasonProxiesOutdated.
+const (
+	ReasonAuthenticationUnsupported = "AuthenticationUnsupported"
+	ReasonAuthenticationHeld        = "AuthenticationHeld"
+	ReasonNoRoute                   = "NoRoute"
+	ReasonRuleBypassed              = "RuleBypassed"
+)

@@ -232,8 +232,8 @@ type ProxyConfig struct {
 // +kubebuilder:validation:MinProperties=1
 type ProxyDrain struct {
 	// timeoutSeconds is the number of seconds that a draining proxy waits for its players to leave.
-	// The remaining players are then disconnected. Defaults to 300 if update.transfer is Enabled,
-	// and to 3600 otherwise.
+	// The remaining players are then disconnected. Defaults to 3600, or to 300 if update.transfer is
+	// Enabled and no route leads to a world with server.authentication: Game.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1

@@ -108,6 +108,12 @@ type ServerStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Address in the cluster"
 	Address string `json:"address,omitempty"`
 
+	// authentication is Game if the game in this server's pod logs its players in. Otherwise it is unset.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Authentication"
+	Authentication Authentication `json:"authentication,omitempty"`
+
 	// game is the version of the game. It is unset until the agent has reported it, which an agent
 	// before 0.4.0 does not.
 	//

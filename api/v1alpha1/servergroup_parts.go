@@ -292,6 +292,14 @@ type GameServer struct {
 	// +kubebuilder:validation:XValidation:rule="self != 9357 && self != 9358",message="ports 9357 and 9358 belong to the operator's agent"
 	Port int32 `json:"port,omitempty"`
 
+	// authentication is Proxy or Game. With Game, the game logs its players in itself, so that any
+	// server software and version works. Players then cannot switch servers, and forwarding is ignored.
+	// Game needs a Persistent group with one world, and without privateWorlds or joinPermission. A
+	// change replaces the server. Defaults to Proxy.
+	//
+	// +optional
+	Authentication Authentication `json:"authentication,omitempty"`
+
 	// forwarding selects how the server learns a player's identity. With Velocity, the proxy sends
 	// a signed identity. With None, the server accepts any player name. The flavor Vanilla requires
 	// None. Defaults to Velocity.

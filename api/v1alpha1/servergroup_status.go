@@ -142,6 +142,13 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Allowed version"
 	AllowedVersion AllowedVersion `json:"allowedVersion,omitzero"`
 
+	// identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
+	// between Name and Game needs a confirmation.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Source of UUIDs"
+	IdentitySource IdentitySource `json:"identitySource,omitempty"`
+
 	// backup summarizes the backups. It is unset unless spec.backup is set.
 	//
 	// +optional

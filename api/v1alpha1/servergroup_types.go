@@ -281,6 +281,13 @@ type ServerGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Service",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Service ServerService `json:"service,omitzero"`
 
+	// expose makes the operator create the Service <group>-game, through which players join without a
+	// proxy. It needs server.authentication: Game. A change restarts no pods.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Expose without a proxy (Persistent)",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	Expose ServerExpose `json:"expose,omitzero"`
+
 	// command replaces the entrypoint of the game image. $(NAME) is replaced with the value of a
 	// variable.
 	//

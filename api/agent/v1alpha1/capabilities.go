@@ -62,4 +62,7 @@ const (
 	CapabilitySleep = "sleep"
 	// CapabilityClosing means that an agent obeys and confirms ServerSettings.closing.
 	CapabilityClosing = "closing"
+	// CapabilityPassThrough means that a proxy passes connections through to games that log their
+	// players in, and sends no other player there.
+	CapabilityPassThrough = "pass-through"
 )

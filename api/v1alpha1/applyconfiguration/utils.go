@@ -178,6 +178,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ServerApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ServerDrain"):
 		return &apiv1alpha1.ServerDrainApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ServerExpose"):
+		return &apiv1alpha1.ServerExposeApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ServerGroup"):
 		return &apiv1alpha1.ServerGroupApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ServerGroupSpec"):

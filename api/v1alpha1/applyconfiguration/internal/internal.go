@@ -42,6 +42,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: value
       type:
         scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.Authentication
+  scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.AwakeReason
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Backup
@@ -608,6 +610,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: boolean
       default: false
+    - name: authentication
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Authentication
     - name: dataDir
       type:
         scalar: string
@@ -676,6 +681,8 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.GroupType
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.IPFamilyPolicy
+  scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.IdentitySource
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.JoinMode
   scalar: string
@@ -1601,6 +1608,37 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: numeric
       default: 60
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerExpose
+  map:
+    fields:
+    - name: annotations
+      type:
+        map:
+          elementType:
+            scalar: string
+    - name: confirmBypass
+      type:
+        scalar: boolean
+    - name: externalTrafficPolicy
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.TrafficPolicy
+    - name: nodePort
+      type:
+        scalar: numeric
+    - name: port
+      type:
+        scalar: numeric
+    - name: ports
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ServicePort
+          elementRelationship: associative
+          keys:
+          - name
+    - name: type
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ServiceType
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerGroup
   map:
     fields:
@@ -1675,6 +1713,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.EnvFromSource
           elementRelationship: atomic
+    - name: expose
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerExpose
     - name: failedRetentionSeconds
       type:
         scalar: numeric
@@ -1846,6 +1887,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: game
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.GameVersion
+    - name: identitySource
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.IdentitySource
     - name: lastDecision
       type:
         scalar: string
@@ -1966,6 +2010,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: address
       type:
         scalar: string
+    - name: authentication
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Authentication
     - name: conditions
       type:
         list:

@@ -23,6 +23,11 @@ type GameServerApplyConfiguration struct {
 	DataDir *string `json:"dataDir,omitempty"`
 	// port is the port that the game listens on. Defaults to 25565.
 	Port *int32 `json:"port,omitempty"`
+	// authentication is Proxy or Game. With Game, the game logs its players in itself, so that any
+	// server software and version works. Players then cannot switch servers, and forwarding is ignored.
+	// Game needs a Persistent group with one world, and without privateWorlds or joinPermission. A
+	// change replaces the server. Defaults to Proxy.
+	Authentication *apiv1alpha1.Authentication `json:"authentication,omitempty"`
 	// forwarding selects how the server learns a player's identity. With Velocity, the proxy sends
 	// a signed identity. With None, the server accepts any player name. The flavor Vanilla requires
 	// None. Defaults to Velocity.
@@ -81,6 +86,14 @@ func (b *GameServerApplyConfiguration) WithDataDir(value string) *GameServerAppl
 // If called multiple times, the Port field is set to the value of the last call.
 func (b *GameServerApplyConfiguration) WithPort(value int32) *GameServerApplyConfiguration {
 	b.Port = &value
+	return b
+}
+
+// WithAuthentication sets the Authentication field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Authentication field is set to the value of the last call.
+func (b *GameServerApplyConfiguration) WithAuthentication(value apiv1alpha1.Authentication) *GameServerApplyConfiguration {
+	b.Authentication = &value
 	return b
 }
 

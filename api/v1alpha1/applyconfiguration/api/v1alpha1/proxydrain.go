@@ -10,8 +10,8 @@ package v1alpha1
 // ProxyDrain limits how long a proxy waits for its players before it is deleted.
 type ProxyDrainApplyConfiguration struct {
 	// timeoutSeconds is the number of seconds that a draining proxy waits for its players to leave.
-	// The remaining players are then disconnected. Defaults to 300 if update.transfer is Enabled,
-	// and to 3600 otherwise.
+	// The remaining players are then disconnected. Defaults to 3600, or to 300 if update.transfer is
+	// Enabled and no route leads to a world with server.authentication: Game.
 	TimeoutSeconds *int32 `json:"timeoutSeconds,omitempty"`
 }
 

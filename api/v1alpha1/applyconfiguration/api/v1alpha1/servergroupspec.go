@@ -99,6 +99,9 @@ type ServerGroupSpecApplyConfiguration struct {
 	// service makes the operator create the Service <group>-server for some of the ports. A change
 	// restarts no pods. If unset, the group has no Service.
 	Service *ServerServiceApplyConfiguration `json:"service,omitempty"`
+	// expose makes the operator create the Service <group>-game, through which players join without a
+	// proxy. It needs server.authentication: Game. A change restarts no pods.
+	Expose *ServerExposeApplyConfiguration `json:"expose,omitempty"`
 	// command replaces the entrypoint of the game image. $(NAME) is replaced with the value of a
 	// variable.
 	Command []string `json:"command,omitempty"`
@@ -372,6 +375,14 @@ func (b *ServerGroupSpecApplyConfiguration) WithPorts(values ...*ServerPortApply
 // If called multiple times, the Service field is set to the value of the last call.
 func (b *ServerGroupSpecApplyConfiguration) WithService(value *ServerServiceApplyConfiguration) *ServerGroupSpecApplyConfiguration {
 	b.Service = value
+	return b
+}
+
+// WithExpose sets the Expose field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Expose field is set to the value of the last call.
+func (b *ServerGroupSpecApplyConfiguration) WithExpose(value *ServerExposeApplyConfiguration) *ServerGroupSpecApplyConfiguration {
+	b.Expose = value
 	return b
 }
 

@@ -62,6 +62,9 @@ type ServerGroupStatusApplyConfiguration struct {
 	Game *GameVersionApplyConfiguration `json:"game,omitempty"`
 	// allowedVersion is the variable VERSION with which the worlds of a Persistent group may start.
 	AllowedVersion *AllowedVersionApplyConfiguration `json:"allowedVersion,omitempty"`
+	// identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
+	// between Name and Game needs a confirmation.
+	IdentitySource *apiv1alpha1.IdentitySource `json:"identitySource,omitempty"`
 	// backup summarizes the backups. It is unset unless spec.backup is set.
 	Backup *BackupPolicyStatusApplyConfiguration `json:"backup,omitempty"`
 	// scheduledRestart is the state of the scheduled restarts. It is unset unless spec.scheduledRestart
@@ -237,6 +240,14 @@ func (b *ServerGroupStatusApplyConfiguration) WithGame(value *GameVersionApplyCo
 // If called multiple times, the AllowedVersion field is set to the value of the last call.
 func (b *ServerGroupStatusApplyConfiguration) WithAllowedVersion(value *AllowedVersionApplyConfiguration) *ServerGroupStatusApplyConfiguration {
 	b.AllowedVersion = value
+	return b
+}
+
+// WithIdentitySource sets the IdentitySource field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the IdentitySource field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithIdentitySource(value apiv1alpha1.IdentitySource) *ServerGroupStatusApplyConfiguration {
+	b.IdentitySource = &value
 	return b
 }
 

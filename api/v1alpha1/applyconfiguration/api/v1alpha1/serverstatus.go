@@ -27,6 +27,8 @@ type ServerStatusApplyConfiguration struct {
 	PodUID *string `json:"podUID,omitempty"`
 	// address is the IP address and port at which the proxies reach the game.
 	Address *string `json:"address,omitempty"`
+	// authentication is Game if the game in this server's pod logs its players in. Otherwise it is unset.
+	Authentication *apiv1alpha1.Authentication `json:"authentication,omitempty"`
 	// game is the version of the game. It is unset until the agent has reported it, which an agent
 	// before 0.4.0 does not.
 	Game *GameVersionApplyConfiguration `json:"game,omitempty"`
@@ -137,6 +139,14 @@ func (b *ServerStatusApplyConfiguration) WithPodUID(value string) *ServerStatusA
 // If called multiple times, the Address field is set to the value of the last call.
 func (b *ServerStatusApplyConfiguration) WithAddress(value string) *ServerStatusApplyConfiguration {
 	b.Address = &value
+	return b
+}
+
+// WithAuthentication sets the Authentication field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Authentication field is set to the value of the last call.
+func (b *ServerStatusApplyConfiguration) WithAuthentication(value apiv1alpha1.Authentication) *ServerStatusApplyConfiguration {
+	b.Authentication = &value
 	return b
 }
 

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package v1alpha1
+
+// Authentication selects which program logs players in.
+//
+// +kubebuilder:validation:Enum=Proxy;Game
+type Authentication string
+
+const (
+	// AuthenticationProxy means that a proxy logs players in, and can move them between servers.
+	AuthenticationProxy Authentication = "Proxy"
+	// AuthenticationGame means that the game logs its players in. A proxy only copies their bytes.
+	AuthenticationGame Authentication = "Game"
+)
+
+// IdentitySource says from where a game has its players' UUIDs.
+//
+// +kubebuilder:validation:Enum=Forwarding;Name;Game;OfflineNetwork
+type IdentitySource string
+
+const (
+	// IdentityFromForwarding means that a proxy has sent the UUIDs of the players' accounts.
+	IdentityFromForwarding IdentitySource = "Forwarding"
+	// IdentityFromName means that the game has derived the UUIDs from the names, for lack of forwarding.
+	IdentityFromName IdentitySource = "Name"
+	// IdentityFromGame means that the game has asked the session server for the UUIDs.
+	IdentityFromGame IdentitySource = "Game"
+	// IdentityFromOfflineNetwork means that the UUIDs come from the names with every setting.
+	IdentityFromOfflineNetwork IdentitySource = "OfflineNetwork"
+)
+
+// ServerExpose defines a Service through which players reach a world without a proxy.
+//
+// +kubebuilder:validation:XValidation:rule="self.type != 'ClusterIP' || !(has(self.externalTrafficPolicy) || has(self.nodePort) || has(self.ports) && self.ports.exists(port, has(port.nodePort)))",message="externalTrafficPolicy and nodePort are only allowed with type NodePort or LoadBalancer"
+type ServerExpose struct {
+	// type is ClusterIP, NodePort or LoadBalancer.
+	//
+	// +required
+	Type ServiceType `json:"type,omitempty"`
+
+	// port is the Service's port for the game. Defaults to 25565.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=65535
+	Port int32 `json:"port,omitempty"`
+
+	// nodePort is the game's port on every node. If unset, the cluster chooses one.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=65535
+	NodePort int32 `json:"nodePort,omitempty"`
+
+	// ports selects entries of the group's ports to offer at the same address, such as those of
+	// Geyser or voice chat. Each needs from: Anywhere.
+	//
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=16
+	Ports []ServicePort `json:"ports,omitempty"`
+
+	// annotations are added to the Service.
+	//
+	// +optional
+	// +kubebuilder:validation:MaxProperties=32
+	// +kubebuilder:validation:XValidation:rule="self.all(key, key.size() <= 317 && key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[key].size() <= 1024)",message="an annotation has a qualified name as its key, and a value of at most 1024 characters"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(key, key.matches('^([^/]*[.])?spawnery[.]cloud/'))",message="annotations of spawnery.cloud belong to the operator"
+	Annotations map[string]string `json:"annotations,omitempty"`
+
+	// externalTrafficPolicy is Local, which preserves the players' IP addresses, or Cluster. Defaults
+	// to Local.
+	//
+	// +optional
+	ExternalTrafficPolicy TrafficPolicy `json:"externalTrafficPolicy,omitempty"`
+
+	// confirmBypass accepts that direct players pass no allowlist, wake no world, and can use any name
+	// in an offline Network. Without it, the Service leads nowhere while one of these applies.
+	//
+	// +optional
+	ConfirmBypass *bool `json:"confirmBypass,omitempty"`
+}
+
+// GameAuthenticates reports whether the spec lets the game log its players in.
+func (g *ServerGroup) GameAuthenticates() bool {
+	return g.Spec.Server.Authentication == AuthenticationGame
+}
