@@ -157,6 +157,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	loops.Go(func() { a.watchMountedSecret(ctx) })
 	loops.Go(func() { a.watchConfigMaps(ctx) })
 	loops.Go(func() { a.watchDisk(ctx) })
+	loops.Go(func() { a.warnPlayers(ctx) })
 	loops.Go(func() { _ = channel.RunServer(ctx, a.cfg.Channel, a.peer()) })
 	for _, e := range endpoints {
 		e.server.Handler = panics.Log(a.log).HTTP(e.server.Handler)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/go-logr/logr"
 
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/probe"
 )
 
@@ -16,15 +15,15 @@ const (
 	probeTimeout = 5 * time.Second
 	// probeRetryDelay is the delay after a probe login that ended with an error.
 	probeRetryDelay = 2 * time.Second
-	// probeMisconfiguredDelay is the delay after a probe login found that forwarding is not active.
+	// probeMisconfiguredDelay is the delay after a probe login found a wrong setting.
 	// It is long because the setting rarely changes without a restart, and each login adds a line
 	// to the game's log.
 	probeMisconfiguredDelay = 30 * time.Second
 )
 
 // runForwardingProbes runs a probe login whenever it is needed, until ctx is cancelled. A probe
-// login is a test login that shows whether the game uses Velocity forwarding, that is, whether it
-// takes the player's identity from the proxy.
+// login is a test login that shows whether the game takes the player's identity from the proxy, or
+// verifies it itself.
 func (a *Agent) runForwardingProbes(ctx context.Context) {
 	for {
 		select {
@@ -43,22 +42,25 @@ func (a *Agent) runForwardingProbes(ctx context.Context) {
 func (a *Agent) probeOnce(ctx context.Context, s state) time.Duration {
 	probeCtx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	result, err := probe.Login(probeCtx, probe.Game{Host: a.cfg.GameHost, Port: s.spec.Port, Protocol: s.game.Protocol})
+	login := probe.Login
+	if s.spec.GameIsOnline() {
+		login = probe.Online
+	}
+	result, err := login(probeCtx, probe.Game{Host: a.cfg.GameHost, Port: s.spec.Port, Protocol: s.game.Protocol})
 	if ctx.Err() != nil {
 		return 0
 	}
 	log := logr.FromContextOrDiscard(ctx)
 	a.updateState(func(current *state) { current.recordProbe(s.game.Run, s.game.Contact, result, err) })
-	switch {
+	switch after, _ := a.snapshot(); {
 	case err != nil:
 		log.Info("the probe login was inconclusive", "cause", err.Error())
 		return probeRetryDelay
-	case result != agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE:
-		after, _ := a.snapshot()
-		log.Info("forwarding is not active in the game", "state", result.String(), "detail", after.forwardingProblem())
+	case !after.verified():
+		log.Info("the game's login is not set up correctly", "state", result.String(), "detail", after.loginProblem())
 		return probeMisconfiguredDelay
 	}
-	log.Info("forwarding is active in the game")
+	log.Info("the game's login is verified", "state", result.String())
 	return 0
 }
 

@@ -35,7 +35,11 @@ func (a *Agent) newHTTPServer(ctx context.Context) *http.Server {
 	mux.HandleFunc("GET "+serverspec.ReadyPath, a.serveReady)
 	mux.HandleFunc("GET "+serverspec.StopPath, a.serveStop(ctx))
 	// The empty update triggers a report with the new SeatsPending.
-	occupancy.Handler{Tracker: a.occupancy, Verifier: a.verifier, Clock: a.clock, Changed: func() { a.updateState(func(*state) {}) }}.Register(mux)
+	changed := func() { a.updateState(func(*state) {}) }
+	occupancy.Handler{Tracker: a.occupancy, Verifier: a.verifier, Clock: a.clock, Changed: changed, Passed: passedWay(a.cfg.Spec)}.Register(mux)
+	if a.cfg.Spec.GameIsOnline() {
+		mux.HandleFunc("GET "+serverspec.StartedPath, a.serveStarted)
+	}
 	a.pauser.Register(mux)
 	return &http.Server{
 		Handler:     mux,
@@ -53,15 +57,21 @@ func writeText(w http.ResponseWriter, status int, message string) {
 	_, _ = fmt.Fprintln(w, message)
 }
 
-// serveReady serves the readiness probe. While the game starts, it holds the kubelet's request, so
-// that the pod becomes ready together with the game, and not at the next probe.
-func (a *Agent) serveReady(w http.ResponseWriter, r *http.Request) {
+// holdKubelet returns the state with which to answer a probe. While the game starts, it holds the kubelet's
+// request, so that the pod becomes ready together with the game, and not at the next probe.
+func (a *Agent) holdKubelet(r *http.Request) state {
 	if strings.HasPrefix(r.UserAgent(), kubeletAgent) {
 		timer := a.clock.NewTimer(probeHold)
 		defer timer.Stop()
 		a.waitForState(r.Context(), timer.C(), func(s state) bool { return !s.gameStatus().starting() })
 	}
 	s, _ := a.snapshot()
+	return s
+}
+
+// serveReady serves the readiness probe.
+func (a *Agent) serveReady(w http.ResponseWriter, r *http.Request) {
+	s := a.holdKubelet(r)
 	if status := s.gameStatus(); !status.ready() {
 		writeText(w, http.StatusServiceUnavailable, status.detail)
 		return

@@ -64,6 +64,7 @@ func (a *Agent) applySettings(settings *agentv1alpha1.ServerSettings) {
 		}
 		s.displayName, s.privateWorld = settings.GetDisplayName(), settings.GetPrivateWorld()
 		s.closing = settings.GetClosing()
+		s.stopsAt = nextStop(settings)
 	})
 }
 

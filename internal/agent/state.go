@@ -13,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
+	"github.com/spawnery/spawnery-operator/internal/channel/countdown"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
@@ -45,6 +46,8 @@ type state struct {
 	// closing is not 0 while the world is about to fall asleep. The report repeats it, which tells the
 	// manager that no seat can follow those in the report.
 	closing int64
+	// stopsAt is the next stop of which the agent warns the players. It is zero if there is none.
+	stopsAt countdown.Deadline
 	// overrides are the settings that plugins have overridden.
 	overrides pluginapi.Overrides
 	// published holds the labels and the readiness gates of plugins. It is saved with the overrides.
@@ -89,7 +92,7 @@ func (s *state) gameStatus() gameStatus {
 		return gameStatus{agentv1alpha1.GameState_GAME_STATE_NOT_ANSWERING, s.game.Detail}
 	case players.Answering:
 	}
-	if problem := s.forwardingProblem(); problem != "" {
+	if problem := s.loginProblem(); problem != "" {
 		return gameStatus{agentv1alpha1.GameState_GAME_STATE_STARTING, problem}
 	}
 	if s.gated() {
@@ -134,22 +137,42 @@ func (s *state) members() occupancy.Members {
 
 // forwardingState returns the forwarding state of the current run of the game.
 func (s *state) forwardingState() agentv1alpha1.ForwardingState {
-	if s.spec.Forwarding == serverspec.ForwardingNone {
+	if s.spec.Forwarding != serverspec.ForwardingVelocity {
 		return agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_WANTED
 	}
+	return s.probed()
+}
+
+// probed returns what the probe logins have found in the current run of the game.
+func (s *state) probed() agentv1alpha1.ForwardingState {
 	if s.forwarding.run != s.game.Run {
 		return agentv1alpha1.ForwardingState_FORWARDING_STATE_UNSPECIFIED
 	}
 	return s.forwarding.state
 }
 
-// probeDue reports whether a probe login is needed. Forwarding is verified after each start of the
+// verified reports whether a probe login has found what the spec asks for.
+func (s *state) verified() bool {
+	if s.spec.GameIsOnline() {
+		return s.probed() == agentv1alpha1.ForwardingState_FORWARDING_STATE_ONLINE_MODE
+	}
+	return s.probed() == agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE
+}
+
+// probeDue reports whether a probe login is needed. The login is verified after each start of the
 // game, and again after contact with the game was interrupted. In the second case the previous
 // result stays valid until the probe has finished.
 func (s *state) probeDue() bool {
-	return s.spec.Forwarding == serverspec.ForwardingVelocity && !s.stopping &&
-		s.game.Presence == players.Answering &&
-		(s.forwardingState() != agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE || s.forwarding.contact != s.game.Contact)
+	return (s.spec.Forwarding == serverspec.ForwardingVelocity || s.spec.GameIsOnline()) && !s.stopping &&
+		s.game.Presence == players.Answering && (!s.verified() || s.forwarding.contact != s.game.Contact)
+}
+
+// loginProblem explains why the game's login is not verified. It is empty if players may join.
+func (s *state) loginProblem() string {
+	if s.spec.GameIsOnline() {
+		return s.authenticationProblem()
+	}
+	return s.forwardingProblem()
 }
 
 // forwardingProblem explains why forwarding is not verified and how to fix it. It returns an empty

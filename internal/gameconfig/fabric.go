@@ -20,7 +20,7 @@ const fabricSecret = "secret"
 // the file unchanged, because the user may use the mod with other proxies.
 func mergeFabricProxy(spec serverspec.Spec, secrets Secrets, existing []byte) ([]byte, error) {
 	switch spec.Forwarding {
-	case serverspec.ForwardingNone:
+	case serverspec.ForwardingNone, serverspec.ForwardingGame:
 		return existing, nil
 	case serverspec.ForwardingVelocity:
 	}

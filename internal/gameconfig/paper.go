@@ -40,7 +40,7 @@ func paperFiles(spec serverspec.Spec, secrets Secrets) map[string]paperFile {
 	global := paperFile{ifPresent: []setting{{"proxies.proxy-protocol", "false"}}}
 	files := map[string]paperFile{spigotPath: {ifPresent: []setting{{"settings.bungeecord", "false"}}}}
 	switch spec.Forwarding {
-	case serverspec.ForwardingNone:
+	case serverspec.ForwardingNone, serverspec.ForwardingGame:
 		global.ifPresent = append(global.ifPresent, setting{"proxies.velocity.enabled", "false"})
 		files[bukkitPath] = paperFile{always: []setting{{"settings.connection-throttle", "-1"}}}
 	case serverspec.ForwardingVelocity:

@@ -63,7 +63,7 @@ func fixedProperties(spec serverspec.Spec, secrets Secrets) []setting {
 	return []setting{
 		{"server-port", strconv.Itoa(int(spec.Port))},
 		{"server-ip", ""},
-		{"online-mode", "false"},
+		{"online-mode", strconv.FormatBool(spec.GameIsOnline())},
 		{"max-players", strconv.Itoa(int(spec.MaxPlayers))},
 		{"enable-status", "true"},
 		{"prevent-proxy-connections", "false"},

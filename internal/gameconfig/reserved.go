@@ -16,7 +16,7 @@ func ReservedProperties() []ReservedKey {
 	return []ReservedKey{
 		{"server-port", "use spec.server.port"},
 		{"server-ip", "the game listens on the pod's address"},
-		{"online-mode", "use onlineMode of the Network; proxies authenticate players"},
+		{"online-mode", "use onlineMode of the Network, and spec.server.authentication"},
 		{"max-players", "use spec.maxPlayers"},
 		{"enable-status", "the agent needs it to count players"},
 		{"prevent-proxy-connections", "players come through proxies"},
@@ -35,7 +35,7 @@ func ReservedVariables() []ReservedKey {
 		{"EULA", "use spec.server.acceptEula"},
 		{"SERVER_PORT", "use spec.server.port"},
 		{"SERVER_IP", "the game listens on the pod's address"},
-		{"ONLINE_MODE", "use onlineMode of the Network; proxies authenticate players"},
+		{"ONLINE_MODE", "use onlineMode of the Network, and spec.server.authentication"},
 		{"MAX_PLAYERS", "use spec.maxPlayers"},
 		{"ENABLE_STATUS", "the agent needs it to count players"},
 		{"PREVENT_PROXY_CONNECTIONS", "players come through proxies"},
@@ -78,7 +78,7 @@ const anyValue = "*"
 var replaceable = map[string][]string{
 	"server-port":                             {"25565"},
 	"server-ip":                               {"0.0.0.0"},
-	"online-mode":                             {"true"},
+	"online-mode":                             {"true", "false"},
 	"max-players":                             {"20"},
 	"management-server-allowed-origins":       {""},
 	"management-server-enabled":               {"false"},

@@ -52,7 +52,7 @@ func (c Container) hasEnv(name string) bool {
 func Variables(spec serverspec.Spec, container Container) []Variable {
 	variables := []Variable{
 		{"SERVER_PORT", strconv.Itoa(int(spec.Port))},
-		{"ONLINE_MODE", "FALSE"},
+		{"ONLINE_MODE", strings.ToUpper(strconv.FormatBool(spec.GameIsOnline()))},
 		{"MAX_PLAYERS", strconv.Itoa(int(spec.MaxPlayers))},
 		{"ENABLE_STATUS", "TRUE"},
 		{"MANAGEMENT_SERVER_ENABLED", strings.ToUpper(strconv.FormatBool(!spec.ManagementDisabled))},

@@ -22,6 +22,8 @@ type Handler struct {
 	Clock    clock.PassiveClock
 	// Changed is called after a seat was granted, renewed or released.
 	Changed func()
+	// Passed is the only way that a game which logs its players in accepts. It is empty for any other game.
+	Passed seatrequest.Way
 }
 
 // Register adds the routes for seats.
@@ -43,7 +45,7 @@ func (h Handler) serveRelease(w http.ResponseWriter, r *http.Request) {
 
 // serveSeat grants a seat, or renews the seat that the path names.
 func (h Handler) serveSeat(w http.ResponseWriter, r *http.Request) {
-	request, err := readSeatRequest(r)
+	request, err := h.readSeatRequest(r)
 	if err != nil {
 		seatrequest.Refuse(w, http.StatusBadRequest, seatrequest.Refusal{Reason: seatrequest.Malformed, Message: err.Error()})
 		return
@@ -65,8 +67,9 @@ func (h Handler) serveSeat(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(seat)
 }
 
-// readSeatRequest decodes and validates a seat request.
-func readSeatRequest(r *http.Request) (seatrequest.Request, error) {
+// readSeatRequest decodes and validates a seat request. The way is checked for the sake of a proxy whose
+// directory still shows an earlier pod with another mode.
+func (h Handler) readSeatRequest(r *http.Request) (seatrequest.Request, error) {
 	var request seatrequest.Request
 	err := json.NewDecoder(r.Body).Decode(&request)
 	switch {
@@ -74,10 +77,12 @@ func readSeatRequest(r *http.Request) (seatrequest.Request, error) {
 		err = fmt.Errorf("decoding the seat request: %w", err)
 	case !protocol.ValidName(request.Player.Name):
 		err = fmt.Errorf("invalid player name %q", request.Player.Name)
-	case request.Way != seatrequest.ByChoice && request.Way != seatrequest.ByName:
+	case h.Passed == "" && request.Way != seatrequest.ByChoice && request.Way != seatrequest.ByName, h.Passed != "" && request.Way != h.Passed:
 		err = fmt.Errorf("invalid value %q for the field way", request.Way)
 	case len(r.PathValue("id")) > maxSeatIDLength:
 		err = fmt.Errorf("the seat ID is longer than %d characters", maxSeatIDLength)
+	case h.Passed != "":
+		request.Way = seatrequest.ByChoice
 	}
 	return request, err
 }

@@ -137,6 +137,15 @@ func (w *Watcher) Save(ctx context.Context) error {
 	return client.Save(ctx)
 }
 
+// Broadcast shows a line in the chat of all players.
+func (w *Watcher) Broadcast(ctx context.Context, line string) error {
+	client := w.managementClient()
+	if client == nil {
+		return ErrNoManagement
+	}
+	return client.Broadcast(ctx, line)
+}
+
 // Stop requests a graceful shutdown of the game.
 func (w *Watcher) Stop(ctx context.Context) error {
 	client := w.managementClient()

@@ -37,7 +37,14 @@ type Game struct {
 // Login starts a login and disconnects as soon as the game's forwarding state is known. It returns
 // an error if the game is unreachable, refuses the login before that point, or ctx ends.
 func Login(ctx context.Context, game Game) (agentv1alpha1.ForwardingState, error) {
-	nc, err := (&net.Dialer{}).DialContext(ctx, "tcp", net.JoinHostPort(game.Host, strconv.Itoa(int(game.Port))))
+	return game.try(ctx, "", judgeAnswers)
+}
+
+// try starts one login, and lets judge read the game's answers.
+func (g Game) try(
+	ctx context.Context, hostSuffix string, judge func(*protocol.Conn) (agentv1alpha1.ForwardingState, error),
+) (agentv1alpha1.ForwardingState, error) {
+	nc, err := (&net.Dialer{}).DialContext(ctx, "tcp", net.JoinHostPort(g.Host, strconv.Itoa(int(g.Port))))
 	if err != nil {
 		return unknown, fmt.Errorf("connecting to the game: %w", err)
 	}
@@ -47,26 +54,40 @@ func Login(ctx context.Context, game Game) (agentv1alpha1.ForwardingState, error
 	defer stop()
 	conn := protocol.NewConn(nc)
 	conn.SetMaxFrame(maxFrame)
-	state, err := login(conn, game)
+	state := unknown
+	if err = g.startLogin(conn, hostSuffix); err == nil {
+		state, err = judge(conn)
+	}
 	if cause := context.Cause(ctx); cause != nil && err != nil {
 		return unknown, fmt.Errorf("waiting for the game's login response: %w", cause)
 	}
 	return state, err
 }
 
-func login(conn *protocol.Conn, game Game) (agentv1alpha1.ForwardingState, error) {
-	handshake := protocol.Handshake{Protocol: game.Protocol, RawHost: game.Host, Port: uint16(game.Port), Intent: protocol.IntentLogin}
-	if err := conn.WritePacket(protocol.HandshakeIntention, handshake.Payload()); err != nil {
-		return unknown, fmt.Errorf("sending the handshake: %w", err)
+func (g Game) startLogin(conn *protocol.Conn, hostSuffix string) error {
+	handshake := protocol.Handshake{Protocol: g.Protocol, RawHost: g.Host + hostSuffix, Port: uint16(g.Port), Intent: protocol.IntentLogin}
+	if err := conn.QueuePacket(protocol.HandshakeIntention, handshake.Payload()); err != nil {
+		return fmt.Errorf("sending the handshake: %w", err)
 	}
 	profile := protocol.Profile{ID: protocol.OfflineUUID(Name), Name: Name}
-	if err := conn.WritePacket(protocol.LoginStart, protocol.LoginStartPayload(profile)); err != nil {
-		return unknown, fmt.Errorf("starting the login: %w", err)
+	if err := conn.WritePacket(protocol.LoginStart, protocol.AnyLoginStartPayload(g.Protocol, profile)); err != nil {
+		return fmt.Errorf("starting the login: %w", err)
 	}
+	return nil
+}
+
+func readAnswer(conn *protocol.Conn, frame *protocol.Frame) error {
+	if err := conn.ReadFrame(frame); err != nil {
+		return fmt.Errorf("reading the game's login response: %w", err)
+	}
+	return nil
+}
+
+func judgeAnswers(conn *protocol.Conn) (agentv1alpha1.ForwardingState, error) {
 	var frame protocol.Frame
 	for range maxPackets {
-		if err := conn.ReadFrame(&frame); err != nil {
-			return unknown, fmt.Errorf("reading the game's login response: %w", err)
+		if err := readAnswer(conn, &frame); err != nil {
+			return unknown, err
 		}
 		state, err := handlePacket(conn, &frame)
 		if err != nil || state != unknown {

@@ -74,6 +74,8 @@ type Player struct {
 	QueuePosition int `json:"queuePosition,omitempty"`
 	// Spectator is set if the player takes no playable seat.
 	Spectator bool `json:"spectator,omitempty"`
+	// Passed is set if the game has logged the player in. The proxy cannot move them, and knows no UUID.
+	Passed bool `json:"passed,omitempty"`
 	// Stuck is set if the player must leave Server, but no other server has a free seat.
 	Stuck bool `json:"stuck,omitempty"`
 	// Problem says why a player of a party did not arrive with the others.

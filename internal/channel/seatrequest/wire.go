@@ -39,9 +39,16 @@ const (
 	// (routing.ByNeed). The player is admitted even if the door is closed. Any free slot may be
 	// used, unless the group sets enforcePlayableSlots.
 	ByName Way = "Named"
+	// PassedOnline and PassedOffline are ByChoice for a player whose name is only claimed, in a Network of
+	// that mode. Only the agent of a game that logs its players in, in the same mode, grants such a seat.
+	PassedOnline  Way = "PassedOnline"
+	PassedOffline Way = "PassedOffline"
 )
 
-// Player identifies a player that the proxy has authenticated.
+// PassedWay returns the way of a passed connection, by the online mode of the Network.
+var PassedWay = map[bool]Way{true: PassedOnline, false: PassedOffline}
+
+// Player identifies a player. The proxy has authenticated them, unless their connection is passed through.
 type Player struct {
 	UUID uuid.UUID `json:"uuid"`
 	Name string    `json:"name"`

@@ -29,6 +29,9 @@ const (
 	LivePath = "/livez"
 	// ReadyPath returns 200 while the server is ready. Otherwise it returns 503 with the reason.
 	ReadyPath = "/readyz"
+	// StartedPath returns 200 if the game demands authentication from a new login. It is the startup probe
+	// of a game in online mode.
+	StartedPath = "/startedz"
 	// ProbeSeconds is the period and the timeout of the readiness probe.
 	ProbeSeconds = 2
 	// StopPath is the preStop hook of the game container. It saves the world, stops the game and
@@ -97,6 +100,9 @@ const (
 	ForwardingVelocity Forwarding = "Velocity"
 	// ForwardingNone disables forwarding. Any client that reaches the port can use any name.
 	ForwardingNone Forwarding = "None"
+	// ForwardingGame means that nothing is forwarded, because the game logs its players in. It is a
+	// value and no field, because an older agent refuses an unknown value, and ignores an unknown field.
+	ForwardingGame Forwarding = "Game"
 )
 
 // UnknownKeys is the policy for overlay keys that are not on a file's list of known keys.
@@ -154,11 +160,10 @@ type Spec struct {
 	Port int32 `json:"port"`
 	// MaxPlayers is the player limit that the game enforces.
 	MaxPlayers int32 `json:"maxPlayers"`
-	// Forwarding selects how the game learns a player's identity. It must be ForwardingNone with
-	// FlavorVanilla.
+	// Forwarding selects how the game learns a player's identity. FlavorVanilla does not support
+	// ForwardingVelocity.
 	Forwarding Forwarding `json:"forwarding"`
-	// OnlineMode is the effective onlineMode of the Network. It is true if the proxies authenticate
-	// players.
+	// OnlineMode is the effective onlineMode of the Network. It is true if players must authenticate.
 	OnlineMode bool `json:"onlineMode"`
 	// ManagementDisabled turns the game's management server off.
 	ManagementDisabled bool `json:"managementDisabled,omitempty"`
@@ -186,6 +191,9 @@ type Spec struct {
 	// MemoryBytes is the memory limit of the prepare container. Zero means DefaultMemoryBytes.
 	MemoryBytes int64 `json:"memoryBytes,omitempty"`
 }
+
+// GameIsOnline reports whether the game itself must verify its players with the session server.
+func (s Spec) GameIsOnline() bool { return s.Forwarding == ForwardingGame && s.OnlineMode }
 
 // DefaultMemoryBytes is the default memory limit of the prepare and agent containers.
 const DefaultMemoryBytes = 128 << 20
@@ -263,7 +271,7 @@ func (s Spec) Validate() error {
 		{s.Group == "", "group must not be empty"},
 		{!slices.Contains(flavors, s.Flavor), fmt.Sprintf("flavor %q is not known to this agent", s.Flavor)},
 		{!slices.Contains(forwardings, s.Forwarding), fmt.Sprintf("forwarding %q is not known to this agent", s.Forwarding)},
-		{s.Flavor == FlavorVanilla && s.Forwarding != ForwardingNone, "forwarding must be None with flavor Vanilla"},
+		{s.Flavor == FlavorVanilla && s.Forwarding == ForwardingVelocity, "forwarding must be None with flavor Vanilla"},
 		{!path.IsAbs(s.DataDir), "dataDir must be an absolute path"},
 		{s.Port < 1 || s.Port > 65535, "port must be between 1 and 65535"},
 		{s.Port == Port || s.Port == LocalPort, fmt.Sprintf("port must not be %d or %d, which the agent uses", Port, LocalPort)},
@@ -290,7 +298,7 @@ func (s Spec) Validate() error {
 
 var (
 	flavors     = []Flavor{FlavorPaper, FlavorVanilla, FlavorFabric, FlavorCustom}
-	forwardings = []Forwarding{ForwardingVelocity, ForwardingNone}
+	forwardings = []Forwarding{ForwardingVelocity, ForwardingNone, ForwardingGame}
 )
 
 // managementPort is the usual port of the management protocol. It was Mojang's default before the

@@ -68,6 +68,12 @@ func (c *Client) Save(ctx context.Context) error {
 	return c.call(ctx, MethodSave, []bool{flush}, nil)
 }
 
+// Broadcast shows a line in the chat of all players. The parameter is that of npm's mc-server-management 3.2.2.
+func (c *Client) Broadcast(ctx context.Context, line string) error {
+	message := map[string]any{"message": map[string]string{"literal": line}, "overlay": false}
+	return c.call(ctx, MethodSystemMessage, []any{message}, nil)
+}
+
 // Stop starts a graceful shutdown of the server. It does not wait for the shutdown.
 func (c *Client) Stop(ctx context.Context) error {
 	return c.call(ctx, MethodStop, nil, nil)

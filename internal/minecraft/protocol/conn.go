@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"sync"
 )
 
@@ -105,6 +106,13 @@ func (c *Conn) EnableEncryption(secret []byte) error {
 // Buffered returns the number of bytes that were received but not yet read. If it returns 0, the
 // next ReadFrame may block, so a caller that relays packets should flush its output first.
 func (c *Conn) Buffered() int { return c.in.Buffered() }
+
+// TakeBuffered returns a copy of the bytes that were received but not yet read, and discards them.
+func (c *Conn) TakeBuffered() []byte {
+	rest := slices.Clone(c.in.unread)
+	c.in.unread = nil
+	return rest
+}
 
 // ReadFrame reads the next packet into f, reusing its memory. Errors caused by invalid data wrap
 // ErrMalformed. Other errors come from the connection.

@@ -52,6 +52,22 @@ func FuzzReadString(f *testing.F) {
 	})
 }
 
+func FuzzParseClaim(f *testing.F) {
+	for _, version := range []int32{5, loginWithKey, loginWithOptionalID, loginWithoutKey, loginWithID, 5000} {
+		f.Add(version, AnyLoginStartPayload(version, Profile{Name: "Ada", ID: OfflineUUID("Ada")}))
+	}
+	f.Fuzz(func(t *testing.T, version int32, payload []byte) {
+		claim, err := ParseClaim(version, payload)
+		if err != nil {
+			return
+		}
+		again, err := ParseClaim(version, AnyLoginStartPayload(version, claim))
+		if err != nil || !ValidName(claim.Name) || again.Name != claim.Name || again.ID != claim.ID {
+			t.Fatalf("round trip of %v = %v, %v", claim, again, err)
+		}
+	})
+}
+
 // FuzzReadFields reads fields in an order that the fuzz input selects.
 func FuzzReadFields(f *testing.F) {
 	f.Add([]byte{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}, bytes.Repeat([]byte{1}, 100))

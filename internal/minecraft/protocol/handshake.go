@@ -3,6 +3,8 @@
 package protocol
 
 import (
+	"cmp"
+	"fmt"
 	"strings"
 
 	"golang.org/x/net/idna"
@@ -30,24 +32,38 @@ type Handshake struct {
 	RawHost string
 	Port    uint16
 	Intent  Intent
+	// Extra holds the bytes after the known fields. Only ParseAnyHandshake allows them.
+	Extra string
 }
 
 // ParseHandshake parses a Handshake packet.
 func ParseHandshake(payload []byte) (Handshake, error) {
+	h, err := ParseAnyHandshake(payload)
+	return h, cmp.Or(err, h.CheckEnd())
+}
+
+// ParseAnyHandshake is like ParseHandshake, but allows the fields that a newer client may append.
+func ParseAnyHandshake(payload []byte) (Handshake, error) {
 	r := NewReader(payload)
 	h := Handshake{Protocol: r.VarInt(), RawHost: r.String(maxRawHost), Port: r.Uint16(), Intent: Intent(r.VarInt())}
 	if h.Intent < IntentStatus || h.Intent > IntentTransfer {
 		r.fail("unknown intent %d", h.Intent)
 	}
-	if r.Len() > 0 {
-		r.fail("%d bytes after the handshake", r.Len())
-	}
+	h.Extra = string(r.Rest())
 	return h, r.Err()
+}
+
+// CheckEnd returns an error if the handshake has unknown fields.
+func (h Handshake) CheckEnd() error {
+	if h.Extra != "" {
+		return fmt.Errorf("%w: %d bytes after the handshake", ErrMalformed, len(h.Extra))
+	}
+	return nil
 }
 
 // Payload encodes the packet.
 func (h Handshake) Payload() []byte {
-	return NewWriter().VarInt(h.Protocol).String(h.RawHost).Uint16(h.Port).VarInt(int32(h.Intent)).Bytes()
+	return append(NewWriter().VarInt(h.Protocol).String(h.RawHost).Uint16(h.Port).VarInt(int32(h.Intent)).Bytes(), h.Extra...)
 }
 
 // CleanHost returns the normalized host name, for routing and logs.

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package protocol
+
+import "fmt"
+
+// The first login packets of all versions from 1.7 on, as in PaperMC/Velocity 69ee655, ServerLoginPacket
+// and EncryptionRequestPacket. These are the protocols at which they changed.
+const (
+	// loginWithKey (1.19) adds an optional key to Login Start, and loginWithOptionalID (1.19.1) an optional UUID.
+	loginWithKey        = 759
+	loginWithOptionalID = 760
+	// loginWithoutKey (1.19.3) drops the key, and loginWithID (1.20.2) requires the UUID.
+	loginWithoutKey = 761
+	loginWithID     = 764
+)
+
+// ParseClaim returns who a client of any version claims to be in its Login Start. The UUID is nil if the
+// packet has none, or has it after a key.
+func ParseClaim(version int32, payload []byte) (Profile, error) {
+	r := NewReader(payload)
+	claim := Profile{Name: r.String(MaxNameChars)}
+	if err := r.Err(); err != nil {
+		return Profile{}, err
+	}
+	if !ValidName(claim.Name) {
+		return Profile{}, fmt.Errorf("%w: invalid player name %q", ErrMalformed, claim.Name)
+	}
+	if version >= loginWithID || version >= loginWithoutKey && r.Bool() || version == loginWithOptionalID && !r.Bool() && r.Bool() {
+		claim.ID = r.UUID()
+	}
+	return claim, nil
+}
+
+// AnyLoginStartPayload encodes a Login Start for any version.
+func AnyLoginStartPayload(version int32, profile Profile) []byte {
+	if version >= loginWithID {
+		return LoginStartPayload(profile)
+	}
+	w := NewWriter().String(profile.Name)
+	if version >= loginWithKey && version < loginWithoutKey {
+		w.Bool(false)
+	}
+	if version >= loginWithOptionalID {
+		w.Bool(true).UUID(profile.ID)
+	}
+	return w.Bytes()
+}
+
+// DemandsAuthentication reports whether a game's first answer to a Login Start makes the client prove its
+// account. Of a version that this package does not know, only the packet's ID is checked.
+func DemandsAuthentication(version int32, answer *Frame) bool {
+	if answer.ID != LoginEncryptionRequest || version < oldestLogin || version > newestLogin {
+		return answer.ID == LoginEncryptionRequest
+	}
+	payload, err := answer.Payload()
+	if err != nil {
+		return false
+	}
+	request, err := ParseEncryptionRequest(payload)
+	return err == nil && request.Authenticate
+}
