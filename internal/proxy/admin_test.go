@@ -18,7 +18,7 @@ import (
 func (n *network) askAdmin(p *Proxy, request admin.Request) admin.Response {
 	n.t.Helper()
 	recorder := httptest.NewRecorder()
-	(&adminsocket.Server{Roster: p.roster, Store: p.store, Manager: p.manager}).ServeHTTP(recorder, httptest.NewRequestWithContext(n.ctx, http.MethodPost, "/", strings.NewReader(request.String())))
+	(&adminsocket.Server{Roster: p.roster, Passed: p.passed, Store: p.store, Manager: p.manager}).ServeHTTP(recorder, httptest.NewRequestWithContext(n.ctx, http.MethodPost, "/", strings.NewReader(request.String())))
 	var response admin.Response
 	if err := json.Unmarshal(recorder.Body.Bytes(), &response); err != nil {
 		n.t.Fatal(err)

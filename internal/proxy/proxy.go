@@ -4,7 +4,7 @@
 // A player's way leads down the left side, and player.Player serves the last four steps. An arrow to
 // the side means "calls":
 //
-//	accept    front.Server         → guard, front/serverlist
+//	accept    front.Server         → guard, front/serverlist, passthrough (a game logs the player in)
 //	               ↓
 //	log in    front.Identifier     → login, login/keyring, fleet.Handovers, fleet.Switches
 //	               ↓
@@ -45,6 +45,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/keyring"
 	"github.com/spawnery/spawnery-operator/internal/proxy/metrics"
+	"github.com/spawnery/spawnery-operator/internal/proxy/passthrough"
 )
 
 // Config holds a proxy's startup settings. All other settings come from the manager.
@@ -106,6 +107,7 @@ type Proxy struct {
 	metrics    *metrics.Metrics
 	front      *front.Server
 	roster     *fleet.Roster
+	passed     *passthrough.Relay
 	manager    *fleet.Manager
 	orders     *fleet.Orders
 	forwarding *fleet.ForwardingProblems
@@ -154,7 +156,7 @@ func (p *Proxy) channelConfig() channel.Config {
 		agentv1alpha1.CapabilityParties,
 		agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityJoinRules,
 		agentv1alpha1.CapabilityAddressBans, agentv1alpha1.CapabilityQueues, agentv1alpha1.CapabilitySleep,
-		agentv1alpha1.CapabilityEntries, agentv1alpha1.CapabilityPrivateWorlds,
+		agentv1alpha1.CapabilityEntries, agentv1alpha1.CapabilityPrivateWorlds, agentv1alpha1.CapabilityPassThrough,
 	}
 	if p.keys.HasTicketKey() {
 		config.Capabilities = append(config.Capabilities, agentv1alpha1.CapabilityTicketKey)
@@ -166,6 +168,7 @@ func (p *Proxy) channelConfig() channel.Config {
 func (p *Proxy) report() *agentv1alpha1.ProxyMessage {
 	view := p.store.View()
 	report := p.roster.Report(view, p.config.Clock.Now())
+	p.passed.Report(report)
 	report.SampledAt = timestamppb.New(p.config.Clock.Now())
 	report.ForwardingProblems = p.forwarding.List(view)
 	report.Unreachable = p.reach.Unreachable()

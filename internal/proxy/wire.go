@@ -32,6 +32,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/keyring"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 	"github.com/spawnery/spawnery-operator/internal/proxy/metrics"
+	"github.com/spawnery/spawnery-operator/internal/proxy/passthrough"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
@@ -49,7 +50,11 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 	}
 	p := &Proxy{config: config, log: log, configMaps: configMaps, store: directory.NewStore(), roster: fleet.NewRoster(), manager: fleet.NewManager(config.Clock)}
 	gate, held := guard.NewConnLimiter(config.Limits), &player.HeldPlayers{}
-	p.metrics = metrics.New(metrics.Sources{Roster: p.roster, Manager: p.manager, Held: held, Gate: gate, ConfigMaps: configMaps})
+	p.passed = &passthrough.Relay{
+		Store: p.store, Grants: &permissions.Checker{Network: p.store, Clock: config.Clock},
+		OnChange: p.manager.RequestReport, OnPanic: p.onPanic, Clock: config.Clock, Log: log, Grace: config.closureGrace,
+	}
+	p.metrics = metrics.New(metrics.Sources{Roster: p.roster, Passed: p.passed.Count, Manager: p.manager, Held: held, Gate: gate, ConfigMaps: configMaps})
 	if err := p.wireMounts(); err != nil {
 		return nil, err
 	}
@@ -62,7 +67,7 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 	console, pluginHandler := p.wireCommands()
 	finder := placement.NewFinder(config.Clock, p.store, p.keys.Agents)
 	finder.OnSeatRequest = p.metrics.ObserveSeatRequest
-	p.orders.Finder = finder
+	p.orders.Finder, p.passed.Finder, p.passed.Traffic = finder, finder, &p.metrics.ServerTraffic
 	players := &player.Dependencies{
 		Clock: config.Clock, Log: log, Store: p.store, Localizer: p.translator(), Metrics: p.metrics, Traffic: &p.metrics.ServerTraffic,
 		Finder: finder, Held: held, Returns: player.NewReturnPacer(), Queues: p.orders.Queues, MoveSlots: make(chan struct{}, maxConcurrentMoves),
@@ -76,7 +81,7 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 	}
 	p.front = &front.Server{
 		Listener: config.Listener, Gate: gate, Identifier: identifier, Admission: p.wireAdmission(), Roster: p.roster,
-		Players: players, OnLeave: console.Subscribers.Remove,
+		Players: players, PassThrough: p.passed, OnLeave: console.Subscribers.Remove,
 		Store: p.store, ConfigMaps: configMaps, Metrics: p.metrics, Clock: config.Clock, Log: log,
 		Entries: front.EntryPorts{OnChange: p.manager.RequestReport},
 	}
@@ -129,7 +134,7 @@ func (p *Proxy) wireFleet() {
 	}
 	p.forwarding = &fleet.ForwardingProblems{OnChange: p.manager.RequestReport}
 	p.drainer = &drain.Drainer{
-		Store: p.store, Roster: p.roster, Manager: p.manager, BehindUpstream: p.keys.BehindUpstream(),
+		Store: p.store, Roster: p.roster, Passed: p.passed.Count, Manager: p.manager, BehindUpstream: p.keys.BehindUpstream(),
 		Timeout: p.config.DrainTimeout, Linger: p.config.Linger, Clock: p.config.Clock, Log: p.log,
 	}
 	p.loops = append(p.loops, p.orders.RunTasks, p.drainer.RunMoves, p.drainer.RunTransfers)
@@ -178,10 +183,12 @@ func (p *Proxy) wireLogin() (*front.Identifier, error) {
 
 func (p *Proxy) wireAdmission() *admission.Admission {
 	rules := &admission.JoinRules{Roster: p.roster, Store: p.store, Permissions: p.checker, Clock: p.config.Clock, Grace: p.config.closureGrace}
-	p.loops = append(p.loops, rules.RunBans, rules.RunClosures)
-	return &admission.Admission{
+	p.loops = append(p.loops, rules.RunBans, rules.RunClosures, p.passed.Enforce)
+	admit := &admission.Admission{
 		Rules: rules, Roster: p.roster, Manager: p.manager, Store: p.store, Permissions: p.checker, Log: p.log, ClaimTimeout: p.config.loginClaimTimeout,
 	}
+	p.passed.NetworkFull = func(connections int) *protocol.Text { return admit.FullRefusal(p.roster.Size() + connections) }
+	return admit
 }
 
 func (p *Proxy) wireCommands() (*commands.Console, *plugins.Handler) {
@@ -191,7 +198,7 @@ func (p *Proxy) wireCommands() (*commands.Console, *plugins.Handler) {
 	announcer := &bridge.Announcer{Store: p.store, Roster: p.roster, Subscribers: console.Subscribers, Clock: clk}
 	p.loops = append(p.loops, announcer.Run)
 	if p.config.StateDir != "" {
-		socket := &adminsocket.Server{Roster: p.roster, Store: p.store, Manager: p.manager, Log: p.log}
+		socket := &adminsocket.Server{Roster: p.roster, Passed: p.passed, Store: p.store, Manager: p.manager, Log: p.log}
 		p.loops = append(p.loops, func(ctx context.Context) { socket.Serve(ctx, p.config.StateDir) })
 	}
 	handler := &plugins.Handler{Roster: p.roster, Relay: relay, Tasks: p.orders.Tasks, Store: p.store, Clock: clk, Log: p.log}

@@ -27,12 +27,15 @@ type load struct {
 	// sameTick makes the server send to all players at the start of the tick, as a real server does.
 	// Otherwise the ticks of the players are spread evenly.
 	sameTick bool
+	// passed makes the server log its players in, so that the proxy only copies bytes.
+	passed bool
 }
 
 var loads = []load{
 	{name: "online", players: 300, online: true, ticksPerChunk: 4}, // 100 kB/s before compression
 	{name: "burst", players: 300, online: true, ticksPerChunk: 4, sameTick: true},
 	{name: "offline", players: 500},
+	{name: "passed", players: 300, ticksPerChunk: 4, passed: true},
 }
 
 const (

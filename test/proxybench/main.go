@@ -37,7 +37,7 @@ type options struct {
 func main() {
 	opts := options{loads: loads, sizes: []int{1, 3, fullSize}, timing: timing{grace: time.Second}}
 	flag.Func("load", "comma-separated loads (default all): offline has small packets, online adds chunks and encryption, "+
-		"and burst is online with a server that sends to all players at once", opts.setLoads)
+		"burst is online with a server that sends to all players at once, and passed has chunks and a server that logs its players in", opts.setLoads)
 	flag.Func("sizes", "comma-separated sizes, where 10 is the full load (default 1,3,10)", opts.setSizes)
 	flag.DurationVar(&opts.timing.warmUp, "warm-up", time.Second, "duration of the traffic before each measurement")
 	flag.DurationVar(&opts.timing.window, "window", 4*time.Second, "duration of each measurement")
@@ -68,7 +68,7 @@ func (o *options) setLoads(list string) error {
 	for name := range strings.SplitSeq(list, ",") {
 		i := slices.IndexFunc(loads, func(l load) bool { return l.name == name })
 		if i < 0 {
-			return errors.New("use online, burst or offline")
+			return errors.New("use online, burst, offline or passed")
 		}
 		o.loads = append(o.loads, loads[i])
 	}

@@ -25,7 +25,7 @@ func TestProxyDeliversEveryPacketOfEachLoad(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	const players, ticks = 5, 8
-	want := map[string]int{"online": players * (2*ticks + 2), "burst": players * (2*ticks + 2), "offline": players * 2 * ticks}
+	want := map[string]int{"online": players * (2*ticks + 2), "burst": players * (2*ticks + 2), "offline": players * 2 * ticks, "passed": players * (2*ticks + 2)}
 	for _, load := range loads {
 		t.Run(load.name, func(t *testing.T) {
 			short := trial{load: load, players: players, timing: timing{window: ticks * tick, grace: time.Minute}, out: t.TempDir()}

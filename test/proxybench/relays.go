@@ -139,7 +139,7 @@ func spawnery(binary string) relay {
 func (t *testbed) startManager() (*managertest.Manager, error) {
 	// The spare seats are for requests that the proxy repeats on a busy machine.
 	seats := 2 * t.players
-	agent, err := seatstest.Start(seatstest.Config{Server: "lobby-a", Playable: seats, Slots: seats, Secret: []byte(secret)})
+	agent, err := seatstest.Start(seatstest.Config{Server: "lobby-0", Playable: seats, Slots: seats, Secret: []byte(secret)})
 	if err != nil {
 		return nil, err
 	}
@@ -156,11 +156,15 @@ func (t *testbed) startManager() (*managertest.Manager, error) {
 	if t.behindUpstream {
 		settings.Upstream = &agentv1alpha1.Upstream{TrustedCidrs: []string{"127.0.0.0/8"}}
 	}
+	group := &agentv1alpha1.DirectoryGroup{Name: "lobby"}
+	if t.load.passed {
+		group.Type, group.MaxServers, group.GameAuthenticates = "Persistent", 1, true
+	}
 	manager.SetState(settings, &agentv1alpha1.Directory{
-		Revision: 1, Full: true, Groups: []*agentv1alpha1.DirectoryGroup{{Name: "lobby"}},
+		Revision: 1, Full: true, Groups: []*agentv1alpha1.DirectoryGroup{group},
 		Servers: []*agentv1alpha1.DirectoryServer{{
-			Name: "lobby-a", Group: "lobby", Address: t.server.Address(), SeatAddress: agent.Address(),
-			Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Phase: "Ready", Forwarding: true,
+			Name: "lobby-0", Group: "lobby", Address: t.server.Address(), SeatAddress: agent.Address(),
+			Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Phase: "Ready", Forwarding: true, GameAuthenticates: t.load.passed,
 			Players: new(int32(0)), PlayableSlots: int32(seats), Slots: int32(seats),
 		}},
 	})

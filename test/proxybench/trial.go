@@ -116,7 +116,11 @@ func (t *testbed) open(ctx context.Context, relay relay) error {
 	if t.sessions, err = mctest.StartSessionServer(ctx); err != nil {
 		return err
 	}
-	if t.server, err = mctest.Start(ctx, mctest.Settings{MaxPlayers: t.players, ForwardingSecret: relay.forwardingSecret}); err != nil {
+	settings := mctest.Settings{MaxPlayers: t.players}
+	if !t.load.passed {
+		settings.ForwardingSecret = relay.forwardingSecret
+	}
+	if t.server, err = mctest.Start(ctx, settings); err != nil {
 		return err
 	}
 	t.cleanups = append(t.cleanups, func() { t.server.Stop(); <-t.server.Done() })

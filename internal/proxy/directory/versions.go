@@ -23,6 +23,9 @@ func (v *View) Clients(table *protocol.Table, forced []string) Clients {
 	var accepted []int32
 	var versions []string
 	for _, name := range slices.Concat(forced, v.Settings.GetFallbackGroups()) {
+		if v.Group(name).GetGameAuthenticates() {
+			continue
+		}
 		game := v.Group(name).GetGame()
 		if v.HasGroup(name) && len(game.GetProtocols()) == 0 {
 			accepted = nil

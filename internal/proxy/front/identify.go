@@ -187,5 +187,8 @@ func (i *Identifier) rejectRateLimited(in *incoming, wait time.Duration) error {
 }
 
 func (i *Identifier) reject(in *incoming, reason protocol.Text, cause error) error {
+	if in.passedTo != "" {
+		return i.Login.RejectAny(in.packets, in.handshake.Protocol, reason, cause)
+	}
 	return i.Login.Reject(in.packets, in.handshake.Protocol, reason, cause)
 }

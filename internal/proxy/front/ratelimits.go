@@ -35,10 +35,9 @@ func (r RateLimiters) login(from netip.Addr, limits *agentv1alpha1.RateLimits) t
 	return r.logins.Take(from, guard.DefaultLoginLimit().WithOverrides(int(limits.GetLoginsPerSecond()), int(limits.GetLoginBurst())))
 }
 
-// authenticate calls the session server within the address's limit on failed logins. Addresses that
-// many players may share are not limited, because one attacker could then lock all of them out.
+// authenticate calls the session server within the address's limit on failed logins.
 func (r RateLimiters) authenticate(ctx context.Context, from netip.Addr, settings *agentv1alpha1.ProxySettings, attempt func() guard.Outcome) error {
-	if exempt(from, settings.GetRateLimits()) || guard.IsInternal(from, guard.ParseRanges(settings.GetClusterCidrs())) {
+	if isShared(from, settings) {
 		attempt()
 		return nil
 	}
@@ -57,4 +56,10 @@ func (r RateLimiters) status(from netip.Addr, limits *agentv1alpha1.RateLimits) 
 // exempt reports whether an address is exempt from rate limits.
 func exempt(from netip.Addr, limits *agentv1alpha1.RateLimits) bool {
 	return guard.ParseRanges(limits.GetExemptCidrs()).Contains(from)
+}
+
+// isShared reports whether many players may have an address. Its failed or unfinished logins are not
+// limited, because one attacker could then lock all of them out.
+func isShared(from netip.Addr, settings *agentv1alpha1.ProxySettings) bool {
+	return exempt(from, settings.GetRateLimits()) || guard.IsInternal(from, guard.ParseRanges(settings.GetClusterCidrs()))
 }

@@ -29,6 +29,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
 	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/metrics"
+	"github.com/spawnery/spawnery-operator/internal/proxy/passthrough"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
@@ -53,6 +54,8 @@ type Server struct {
 	Roster     *fleet.Roster
 	// Players is what the session of each player gets.
 	Players *player.Dependencies
+	// PassThrough takes the clients of games that log their players in.
+	PassThrough *passthrough.Relay
 	// OnLeave is called when a session has ended.
 	OnLeave    func(permissions.Player)
 	Store      *directory.Store
@@ -127,13 +130,12 @@ func (s *Server) handle(ctx context.Context, nc net.Conn, entryPort int32) func(
 		s.abandon(in.player)
 		cleanup()
 	}).Recover()
-	p, err := s.handleHandshake(ctx, in)
-	if p != nil {
-		pass.MarkProven()
+	run, err := s.handleHandshake(ctx, in)
+	if run != nil {
 		return func() {
 			defer cleanup()
 			defer s.Players.OnPanic.Recover()
-			s.runSession(ctx, p)
+			run()
 		}
 	}
 	if _, rejected := errors.AsType[*login.RejectedError](err); rejected {
@@ -223,45 +225,70 @@ type incoming struct {
 	entryPort int32
 	// handshake is set once it is read.
 	handshake protocol.Handshake
+	// passedTo is the group whose game logs the client in. It is empty if the proxy does.
+	passedTo string
 	// player is set once the client is identified.
 	player *player.Player
 }
 
-// handleHandshake answers a server list ping, or logs the client in and returns the player.
-func (s *Server) handleHandshake(ctx context.Context, in *incoming) (*player.Player, error) {
+// handleHandshake answers a server list ping, or logs the client in and returns the function that runs its
+// session.
+func (s *Server) handleHandshake(ctx context.Context, in *incoming) (func(), error) {
 	if err := in.conn.SetReadTimeout(statusTimeout); err != nil {
 		return nil, err
 	}
-	handshake, err := login.ReadHandshake(in.packets)
-	if err != nil {
+	var err error
+	if in.handshake, err = login.ReadHandshake(in.packets); err != nil {
 		return nil, err
 	}
-	if handshake.Intent == protocol.IntentStatus {
-		if err := s.Identifier.checkStatusRequest(in.from); err != nil {
-			return nil, err
-		}
-		s.Metrics.StatusRequests.Inc()
-		return nil, serverlist.Serve(in.packets, handshake.Protocol, func() serverlist.Info {
-			if group := s.Store.Settings().GetUpstream().GroupAt(in.entryPort); group != "" {
-				return s.groupListEntry(group)
-			}
-			return s.ServerListEntry(handshake.CleanHost())
-		})
+	if in.passedTo = s.passedGroup(in.handshake); in.passedTo == "" {
+		err = in.handshake.CheckEnd()
 	}
-	in.handshake = handshake
+	switch {
+	case err != nil:
+		return nil, err
+	case in.handshake.Intent == protocol.IntentStatus:
+		return nil, s.serveStatus(ctx, in)
+	case in.passedTo != "":
+		run, err := s.passThrough(ctx, in)
+		s.Metrics.CountLogin(err)
+		return run, err
+	}
+	return s.beginSession(ctx, in)
+}
+
+func (s *Server) serveStatus(ctx context.Context, in *incoming) error {
+	if err := s.Identifier.checkStatusRequest(in.from); err != nil {
+		return err
+	}
+	s.Metrics.StatusRequests.Inc()
+	if in.passedTo != "" {
+		return s.passStatus(ctx, in)
+	}
+	return serverlist.Serve(in.packets, in.handshake.Protocol, func() serverlist.Info {
+		if group := s.Store.Settings().GetUpstream().GroupAt(in.entryPort); group != "" {
+			return s.groupListEntry(group)
+		}
+		return s.ServerListEntry(in.handshake.CleanHost())
+	})
+}
+
+// beginSession logs the client in, and returns the function that runs the player's session.
+func (s *Server) beginSession(ctx context.Context, in *incoming) (func(), error) {
 	p, err := s.logIn(ctx, in)
 	s.Metrics.CountLogin(err)
 	if err != nil {
 		return nil, err
 	}
+	in.permit.MarkProven()
 	profile := p.Profile()
 	// The owner knows that an exempt address is shared.
 	if !exempt(p.Address(), s.Store.Settings().GetRateLimits()) {
 		s.Identifier.Origins.countPlayer(p.Address(), profile.Name)
 	}
 	s.Log.Info("player connected", "player", profile.Name, "uuid", profile.ID.String(), "from", p.Address().String(),
-		"host", handshake.CleanHost(), "protocol", handshake.Protocol)
-	return p, nil
+		"host", in.handshake.CleanHost(), "protocol", in.handshake.Protocol)
+	return func() { s.runSession(ctx, p) }, nil
 }
 
 // logIn logs a client in and adds it to the roster. The client is then in the configuration phase.

@@ -19,7 +19,7 @@ func (i *Identifier) newClient(in *incoming) (*login.Client, error) {
 	}
 	view := i.Store.View()
 	clients := view.Clients(table, player.ForcedGroups(view.Settings, in.handshake.CleanHost()))
-	return nil, i.Login.RejectVersion(in.packets, number, versionAdvice(table, clients, number))
+	return nil, i.Login.RejectAny(in.packets, number, versionAdvice(table, clients, number), login.ErrUnsupportedVersion)
 }
 
 // versionAdvice names the versions with which the player can join.

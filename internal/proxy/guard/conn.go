@@ -51,6 +51,14 @@ func NewConn(nc net.Conn) *Conn {
 	return c
 }
 
+// SetWriteTimeout replaces WriteTimeout. Call it while no write is running.
+func (c *Conn) SetWriteTimeout(d time.Duration) {
+	c.writeMu.Lock()
+	defer c.writeMu.Unlock()
+	c.writeTimeout.Store(int64(d))
+	c.writeRenewedAt = time.Time{}
+}
+
 // SetFinalTimeout lowers the write timeout to d, also for a write that is already blocked. It also sets a
 // read deadline of d from now, which cannot be extended.
 func (c *Conn) SetFinalTimeout(d time.Duration) {

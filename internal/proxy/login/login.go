@@ -149,23 +149,32 @@ func (m Mode) Authentication() permissions.Authentication {
 	return permissions.Unauthenticated
 }
 
-// ReadHandshake reads a connection's first packet.
+// ReadHandshake reads a connection's first packet, which may have unknown fields.
 func ReadHandshake(conn *protocol.Conn) (protocol.Handshake, error) {
 	conn.SetMaxFrame(maxLoginFrame)
 	payload, err := readPacket(conn, protocol.HandshakeIntention)
 	if err != nil {
 		return protocol.Handshake{}, fmt.Errorf("reading the handshake: %w", err)
 	}
-	return protocol.ParseHandshake(payload)
+	return protocol.ParseAnyHandshake(payload)
+}
+
+// ReadStart returns the payload of the client's Login Start.
+func ReadStart(conn *protocol.Conn) ([]byte, error) {
+	payload, err := readPacket(conn, protocol.LoginStart)
+	if err != nil {
+		return nil, fmt.Errorf("reading the login: %w", err)
+	}
+	return payload, nil
 }
 
 // Identify reads the login and authenticates the player. If the error is a *RejectedError, the
 // client was sent the reason.
 func (h *Handler) Identify(ctx context.Context, client *Client, rules Rules) error {
 	conn, handshake := client.Conn, client.Handshake
-	payload, err := readPacket(conn, protocol.LoginStart)
+	payload, err := ReadStart(conn)
 	if err != nil {
-		return fmt.Errorf("reading the login: %w", err)
+		return err
 	}
 	claimed, err := protocol.ParseLoginStart(payload)
 	if err != nil {
@@ -265,10 +274,10 @@ func (h *Handler) requestTicket(ctx context.Context, conn *protocol.Conn, name s
 	return redeemed, nil
 }
 
-// RejectVersion rejects a client with an unsupported version. It sends plain text, because very old
-// clients ignore the fallback text of a translatable message.
-func (h *Handler) RejectVersion(conn *protocol.Conn, number int32, reason protocol.Text) error {
-	return Reject(conn, number, protocol.Plain(h.localize(reason).String()), ErrUnsupportedVersion)
+// RejectAny rejects a client of any version. It sends plain text, because very old clients ignore the
+// fallback text of a translatable message.
+func (h *Handler) RejectAny(conn *protocol.Conn, number int32, reason protocol.Text, cause error) error {
+	return Reject(conn, number, protocol.Plain(h.localize(reason).String()), cause)
 }
 
 // encrypt negotiates a shared secret with the client and enables encryption. A client with a ticket

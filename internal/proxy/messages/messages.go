@@ -59,6 +59,10 @@ const (
 	JoinUnsafe      Key = "spawnery.join.unsafe"
 	JoinUnreachable Key = "spawnery.join.unreachable"
 	JoinSlow        Key = "spawnery.join.slow"
+	JoinDirectly    Key = "spawnery.join.directly"
+
+	PassFull     Key = "spawnery.pass.full"
+	PassStarting Key = "spawnery.pass.starting"
 
 	WakeStarting     Key = "spawnery.wake.starting"
 	WakeCancelled    Key = "spawnery.wake.cancelled"

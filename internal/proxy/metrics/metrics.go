@@ -33,6 +33,8 @@ type Sources struct {
 	Held       *player.HeldPlayers
 	Gate       *guard.ConnLimiter
 	ConfigMaps *configmaps.Reader
+	// Passed returns the number of connections that are passed through.
+	Passed func() int
 }
 
 // Metrics holds the Prometheus metrics. Label values come from fixed sets and never from a client
@@ -180,6 +182,7 @@ func New(from Sources) *Metrics {
 		traffic("from_clients", &m.ClientTraffic.In), traffic("to_clients", &m.ClientTraffic.Out),
 		traffic("from_servers", &m.ServerTraffic.In), traffic("to_servers", &m.ServerTraffic.Out),
 		gauge("spawnery_proxy_players", "Players who are authenticated on this proxy.", from.Roster.Size),
+		gauge("spawnery_proxy_passed_connections", "Connections that are passed through to games that log their players in.", from.Passed),
 		gauge("spawnery_proxy_players_held", "Players who are held until a server has a seat.", from.Held.Count),
 		gauge("spawnery_proxy_connections", "Open connections.", from.Gate.Count),
 		gauge("spawnery_proxy_manager_connected", "1 while the proxy is connected to the manager, otherwise 0.", func() int {

@@ -68,7 +68,7 @@ func (f *Finder) Find(ctx context.Context, r Request) (*Place, error) {
 		if _, refused := errors.AsType[*seatrequest.Refusal](err); refused {
 			reason = NoSeats
 		}
-		if !isFull(err) {
+		if !IsFull(err) {
 			unavailable = append(unavailable, candidate.Server)
 		}
 	}
@@ -101,6 +101,13 @@ func (f *Finder) Rejoin(ctx context.Context, r Request) (*Place, error) {
 	if !admitsPlayers(server) && server.GetPhase() != directory.PhaseRetiring {
 		return nil, &NoPlaceError{Reason: NoServers, Group: server.GetGroup()}
 	}
+	return f.requestSeat(ctx, server, r)
+}
+
+// ReservePassed reserves a seat for a connection that is passed through to a server's game. It uses
+// r.Player and r.Privilege. The error comes from the agent.
+func (f *Finder) ReservePassed(ctx context.Context, server *agentv1alpha1.DirectoryServer, r Request) (*Place, error) {
+	r.passed = seatrequest.PassedWay[f.store.Settings().GetOnlineMode()]
 	return f.requestSeat(ctx, server, r)
 }
 

@@ -50,7 +50,7 @@ func (f *Finder) FindForParty(ctx context.Context, r Request, members []Member) 
 			return PartySeats{}, context.Cause(ctx)
 		case errors.Is(err, seatrequest.ErrUnknownRoute):
 			tooOld = fmt.Errorf("the agent of %s is too old for parties; this will work after the server is replaced", server.GetName())
-		case !isFull(err):
+		case !IsFull(err):
 			unavailable = append(unavailable, server.GetName())
 		}
 	}

@@ -82,6 +82,9 @@ func (p *Place) Arrived() {
 	p.stop()
 }
 
+// StopRenewing is Arrived for a player who has only probably arrived. Close still releases the seat.
+func (p *Place) StopRenewing() { p.stop() }
+
 // Close records that the player left the server or never arrived. It releases an unused seat. It
 // may be called more than once.
 func (p *Place) Close() {

@@ -43,9 +43,9 @@ func strategyOf(view *directory.View) routing.Strategy {
 }
 
 // admitsPlayers reports whether a server admits new players, at least by name, and has an agent
-// that grants seats.
+// that grants seats to players who have logged in at the proxy.
 func admitsPlayers(s *agentv1alpha1.DirectoryServer) bool {
-	return directory.Joinable(s) && s.GetSeatAddress() != ""
+	return directory.Joinable(s) && s.GetSeatAddress() != "" && !s.GetGameAuthenticates()
 }
 
 func (f *Finder) toRoutingServer(s *agentv1alpha1.DirectoryServer, r Request) routing.Server {

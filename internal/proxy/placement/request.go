@@ -40,6 +40,7 @@ type Request struct {
 	Places *Places
 
 	strategy routing.Strategy // the network's strategy when the search began
+	passed   seatrequest.Way  // set for a connection that is passed through
 }
 
 func (r Request) privilege(group string) routing.Privilege {
@@ -56,6 +57,9 @@ func (r Request) isAdmitted(view *directory.View) bool {
 
 // way converts the request's join kind to the corresponding value of the seat protocol.
 func (r Request) way() seatrequest.Way {
+	if r.passed != "" {
+		return r.passed
+	}
 	if r.Kind == routing.ByChoice || r.HasTurn || r.Seat != "" {
 		return seatrequest.ByChoice
 	}

@@ -61,8 +61,8 @@ func (r Request) worldOf(view *directory.View, group string, unavailable []strin
 	return view.WorldToWake(group, r.Waking.Awaited, r.Exclude, r.Protocol).Name
 }
 
-// isFull reports whether a seat request failed because the seats are taken.
-func isFull(err error) bool {
+// IsFull reports whether a seat request failed because the seats are taken.
+func IsFull(err error) bool {
 	refusal, ok := errors.AsType[*seatrequest.Refusal](err)
 	return ok && (refusal.Reason == seatrequest.Full || refusal.Reason == seatrequest.PlayableSeatsTaken)
 }

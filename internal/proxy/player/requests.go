@@ -36,6 +36,7 @@ var (
 	errUnchecked      = errors.New("the player's permission to join the group could not be checked")
 	errNotMember      = errors.New("the world is private, and the player is not a member")
 	errNoWorld        = errors.New("the player has no world in the group")
+	errOwnLogin       = errors.New("the world has server.authentication: Game, so players must connect to its own address")
 	errAlreadyThere   = errors.New("the player is already there")
 )
 
@@ -101,7 +102,7 @@ func (p *Player) Switch(ctx context.Context, target string) error {
 func (p *Player) SwitchPastQueue(ctx context.Context, target string) error {
 	err := p.requestSwitch(ctx, moveRequest{target: target, cause: byStaff})
 	// The messages for these causes address the player.
-	for _, cause := range []error{errDenied, errUnchecked, errNotMember, errNoWorld, errAlreadyThere, errBusy} {
+	for _, cause := range []error{errDenied, errUnchecked, errNotMember, errNoWorld, errOwnLogin, errAlreadyThere, errBusy} {
 		if errors.Is(err, cause) {
 			return &SwitchError{Reason: protocol.Plain(cause.Error()), Cause: cause}
 		}
@@ -160,6 +161,8 @@ func accessError(access entrance.Access) error {
 		refusal.Cause = errDenied
 	case entrance.Unchecked:
 		refusal.Cause = errUnchecked
+	case entrance.OwnLogin:
+		refusal.Cause = errOwnLogin
 	case entrance.Maintenance:
 	}
 	return refusal

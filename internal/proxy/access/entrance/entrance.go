@@ -33,6 +33,8 @@ const (
 	NoWorldNamed
 	// Unchecked: the group requires a permission, and a source of permissions did not answer.
 	Unchecked
+	// OwnLogin: the game logs its players in, so it takes none who has logged in at the proxy.
+	OwnLogin
 )
 
 // Access is the answer for one player and one target.
@@ -66,6 +68,18 @@ type Rules struct {
 // Decide answers for a server, a world or GROUP/TITLE in a group. An empty server means any that the
 // proxy chooses.
 func (r Rules) Decide(player permissions.Player, group, server string) Access {
+	if r.View.Group(group).GetGameAuthenticates() {
+		return Access{OwnLogin, messages.Text(messages.JoinDirectly, protocol.Plain(r.View.DisplayName(group)))}
+	}
+	return r.decide(player, group, server)
+}
+
+// DecidePassed answers for a connection that the proxy passes through to the group's world.
+func (r Rules) DecidePassed(player permissions.Player, group string) Access {
+	return r.decide(player, group, "")
+}
+
+func (r Rules) decide(player permissions.Player, group, server string) Access {
 	if !r.View.Admits(r.View.Resolve(server), player.UUID, player.Name) {
 		return Access{NotMember, messages.Text(messages.JoinPrivate, protocol.Plain(server))}
 	}

@@ -25,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
+	"github.com/spawnery/spawnery-operator/internal/proxy/passthrough"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
@@ -41,6 +42,7 @@ const (
 // Server lists and moves this proxy's players.
 type Server struct {
 	Roster *fleet.Roster
+	Passed *passthrough.Relay
 	Store  *directory.Store
 	// Manager moves parties.
 	Manager *fleet.Manager
@@ -149,6 +151,22 @@ func (s *Server) listPlayers(request admin.Request) []admin.Player {
 			list[i].Address = p.Address().String()
 		}
 	}
+	return append(list, s.listPassed(request)...)
+}
+
+// listPassed lists the players whom their games have logged in. Their UUIDs are unknown.
+func (s *Server) listPassed(request admin.Request) []admin.Player {
+	var list []admin.Player
+	for _, p := range s.Passed.Players() {
+		if request.Player != "" && !strings.EqualFold(request.Player, p.Name) {
+			continue
+		}
+		entry := admin.Player{Name: p.Name, Server: p.Server, Group: p.Group, Passed: true}
+		if request.Addresses {
+			entry.Address = p.Address.String()
+		}
+		list = append(list, entry)
+	}
 	return list
 }
 
@@ -156,6 +174,9 @@ func (s *Server) listPlayers(request admin.Request) []admin.Player {
 // sleeping group, or is already on the server or in the group.
 func (s *Server) sendPlayer(ctx context.Context, request admin.Request) error {
 	p := s.findPlayer(request.Player)
+	if p == nil && len(s.listPassed(request)) > 0 {
+		return errors.New("the player's world has server.authentication: Game, so no proxy can move its players")
+	}
 	if p == nil {
 		return errors.New("the player has left this proxy")
 	}

@@ -34,6 +34,8 @@ type Drainer struct {
 	Store   *directory.Store
 	Roster  *fleet.Roster
 	Manager *fleet.Manager
+	// Passed returns the number of connections that are passed through. They cannot be transferred.
+	Passed func() int
 	// BehindUpstream is set if the clients are connections of an upstream proxy.
 	BehindUpstream bool
 	// Timeout and Linger are DrainTimeout and Linger of proxy.Config.
@@ -86,7 +88,7 @@ func (d *Drainer) orderMoves() {
 func (d *Drainer) Drain(ctx context.Context) {
 	d.terminating.Store(true)
 	d.Manager.RequestReport()
-	d.Log.Info("draining: waiting for players to leave", "players", d.Roster.Size(), "atMost", d.timeout().String())
+	d.Log.Info("draining: waiting for players to leave", "players", d.Roster.Size()+d.Passed(), "atMost", d.timeout().String())
 	start := d.Clock.Now()
 	// The timeout counts from the time of the cordon. The manager deletes the pod of a cordoned
 	// proxy when its drain ends, and the resulting SIGTERM must not start the timeout again.
@@ -95,7 +97,7 @@ func (d *Drainer) Drain(ctx context.Context) {
 	defer ticker.Stop()
 	for {
 		now := d.Clock.Now()
-		if now.Sub(cordonedAt) >= d.timeout() || now.Sub(start) >= d.Linger && d.Roster.Size() == 0 {
+		if now.Sub(cordonedAt) >= d.timeout() || now.Sub(start) >= d.Linger && d.Roster.Size()+d.Passed() == 0 {
 			break
 		}
 		select {

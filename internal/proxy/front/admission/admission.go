@@ -96,10 +96,18 @@ func duplicate(name string) *protocol.Text {
 // limitRefusal returns a reason if the network is full. others is the number of players that this
 // proxy had before.
 func (a *Admission) limitRefusal(p *player.Player, others int) *protocol.Text {
-	view := a.Store.View()
 	// The limit does not apply to a transferred player, because that player was already on the
 	// network.
-	if !view.Settings.GetEnforcePlayerLimit() || p.Transferred() || a.Permissions.Has(p.Identity(), permissions.JoinLimit) {
+	if reason := a.FullRefusal(others); reason != nil && !p.Transferred() && !a.Permissions.Has(p.Identity(), permissions.JoinLimit) {
+		return reason
+	}
+	return nil
+}
+
+// FullRefusal is limitRefusal for a player without an exemption.
+func (a *Admission) FullRefusal(others int) *protocol.Text {
+	view := a.Store.View()
+	if !view.Settings.GetEnforcePlayerLimit() {
 		return nil
 	}
 	// The manager's count is about one second old, and this proxy's count is current. While the

@@ -22,12 +22,6 @@ import (
 )
 
 const (
-	// closureGrace is the time from the warning to the disconnect of a player whom the allowlist or
-	// a maintenance excludes. Manifests are applied one by one, so the allowlist can be switched on a
-	// moment before its entries exist.
-	closureGrace = 10 * time.Second
-	// closureInterval is the interval at which players are checked while the rules are unchanged.
-	closureInterval = time.Second
 	// maxClosureChecks limits the players whose permissions are looked up at once.
 	maxClosureChecks = 64
 )
@@ -38,7 +32,7 @@ type JoinRules struct {
 	Store       *directory.Store
 	Permissions *permissions.Checker
 	Clock       clock.WithTicker
-	// Grace replaces closureGrace. It is optional.
+	// Grace replaces joinrules.ClosureGrace. It is optional.
 	Grace time.Duration
 
 	closures map[*player.Player]*closureState
@@ -56,29 +50,22 @@ func (j *JoinRules) refusal(p *player.Player) *protocol.Text {
 }
 
 func (j *JoinRules) banRefusal(p *player.Player) *protocol.Text {
-	if rule := j.Store.View().Rules.Ban(p.Identity(), p.Address(), j.Clock.Now()); rule != nil {
-		return new(joinrules.Explain(messages.Text(messages.LoginBanned), rule, joinrules.Screen))
-	}
-	return nil
+	return j.Store.View().Rules.BanRefusal(p.Identity(), p.Address(), j.Clock.Now())
 }
 
 func (j *JoinRules) allowlistRefusal(p *player.Player) *protocol.Text {
-	rules, now := j.Store.View().Rules, j.Clock.Now()
-	if rule := rules.Allowlist(now); rule != nil && !rules.Allows(p.Identity(), now) {
-		return new(joinrules.Explain(messages.Text(messages.LoginNotAllowed), rule, joinrules.Screen))
-	}
-	return nil
+	return j.Store.View().Rules.AllowlistRefusal(p.Identity(), j.Clock.Now())
 }
 
 // maintenanceRefusal also records whether the player bypasses a maintenance of the network.
 func (j *JoinRules) maintenanceRefusal(p *player.Player) *protocol.Text {
-	rule, bypass := j.Store.View().Rules.NetworkMaintenance(j.Clock.Now()), p.Bypass()
-	bypass.Network = rule != nil && (bypass.Network || permissions.BypassesMaintenance(j.Permissions, p.Identity(), ""))
+	reason, bypass := j.Store.View().Rules.MaintenanceRefusal(j.Clock.Now()), p.Bypass()
+	bypass.Network = reason != nil && (bypass.Network || permissions.BypassesMaintenance(j.Permissions, p.Identity(), ""))
 	p.SetBypass(bypass)
-	if rule != nil && !bypass.Network {
-		return new(joinrules.Explain(messages.Text(messages.LoginMaintenance), rule, joinrules.Screen))
+	if bypass.Network {
+		return nil
 	}
-	return nil
+	return reason
 }
 
 // RunBans disconnects banned players after each change of the rules, until ctx ends. It looks up no
@@ -109,7 +96,7 @@ type closureState struct {
 // RunClosures applies the allowlist and the maintenance rules to the players who are online, until
 // ctx ends.
 func (j *JoinRules) RunClosures(ctx context.Context) {
-	ticker := j.Clock.NewTicker(closureInterval)
+	ticker := j.Clock.NewTicker(joinrules.ClosureInterval)
 	defer ticker.Stop()
 	for {
 		rules := j.Store.View().Rules
@@ -146,7 +133,7 @@ func (j *JoinRules) CheckClosures() {
 
 // checkNetworkClosure warns a player who may no longer be on the network, and later disconnects them.
 func (j *JoinRules) checkNetworkClosure(p *player.Player, state *closureState) {
-	now, grace := j.Clock.Now(), cmp.Or(j.Grace, closureGrace)
+	now, grace := j.Clock.Now(), cmp.Or(j.Grace, joinrules.ClosureGrace)
 	reason := cmp.Or(j.allowlistRefusal(p), j.maintenanceRefusal(p))
 	switch {
 	case reason == nil:
