@@ -382,4 +382,5 @@ const (
 	ReasonAuthenticationHeld        = "AuthenticationHeld"
 	ReasonNoRoute                   = "NoRoute"
 	ReasonRuleBypassed              = "RuleBypassed"
+	ReasonPlayersWarned             = "PlayersWarned"
 )

@@ -43,7 +43,7 @@ const (
 func podExtensionRows() map[string]admissionRow {
 	rows := expand("proxygroup", podMetadataRows())
 	for _, part := range [][]podRow{
-		podMetadataRows(), minigameRows(), volumeRows(), serviceRows(), containerRows("initContainers"), containerRows("sidecars"),
+		podMetadataRows(), minigameRows(), volumeRows(), serviceRows(), exposeRows(), containerRows("initContainers"), containerRows("sidecars"),
 		envFromRows("%s", "spec"), volumeMountRows("%s", "spec", "volumeMounts"),
 	} {
 		maps.Copy(rows, expand("ephemeral", part))
@@ -196,6 +196,26 @@ func serviceRows() []podRow {
 	}
 	for _, name := range []string{"port", "nodePort"} {
 		spec, field := ports+"service: {type: NodePort, ports: [{name: voice, "+name+": %s}]}", "spec.service.ports[0]."+name
+		rows = append(rows,
+			podRow{spec, "1", "0", field, "Invalid value: 0: %s in body should be greater than or equal to 1"},
+			podRow{spec, "65535", "65536", field, "Invalid value: 65536: %s in body should be less than or equal to 65535"})
+	}
+	return rows
+}
+
+func exposeRows() []podRow {
+	const annotated = "expose: {type: ClusterIP, annotations: {%s}}"
+	rows := []podRow{
+		{"server: {authentication: %s}", "Game", "Mojang", "spec.server.authentication", `Unsupported value: "Mojang": supported values: "Proxy", "Game"`},
+		{
+			"expose: {type: %s, nodePort: 30000, confirmBypass: true}", "NodePort", "ClusterIP", "spec.expose",
+			"Invalid value: externalTrafficPolicy and nodePort are only allowed with type NodePort or LoadBalancer",
+		},
+		{annotated, "a: b c", "a b: c", "spec.expose.annotations", "Invalid value: an annotation has a qualified name as its key, and a value of at most 1024 characters"},
+		{annotated, "metallb.io/pool: a", "spawnery.cloud/a: b", "spec.expose.annotations", "Invalid value: annotations of spawnery.cloud belong to the operator"},
+	}
+	for _, name := range []string{"port", "nodePort"} {
+		spec, field := "expose: {type: NodePort, "+name+": %s}", "spec.expose."+name
 		rows = append(rows,
 			podRow{spec, "1", "0", field, "Invalid value: 0: %s in body should be greater than or equal to 1"},
 			podRow{spec, "65535", "65536", field, "Invalid value: 65536: %s in body should be less than or equal to 65535"})

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"net"
 	"strconv"
-	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -31,8 +30,9 @@ func buildDirectory(observed observation) sessions.Directory {
 		group := &observed.serverGroups[i]
 		groups[group.Name] = group
 		entry := buildGroupEntry(group)
+		entry.GameAuthenticates = gameAuthenticates(group, observed.servers)
 		// The members of different private worlds do not compete for a seat.
-		if !group.HasPrivateWorlds() {
+		if !group.HasPrivateWorlds() && !entry.GetGameAuthenticates() {
 			entry.MaxQueueLength = maxQueueLength(observed.rules, group.Name)
 		}
 		directory.Groups = append(directory.Groups, entry)
@@ -125,7 +125,8 @@ func buildServerEntry(server observedServer, group *v1alpha1.ServerGroup) *agent
 		Forwarding:  true,
 		Labels:      observe.LabelsOf(server.agent, &server.Status),
 	}
-	entry.DrainDeadline = drainDeadline(&server.Status)
+	entry.DrainDeadline = observe.DrainDeadline(&server.Status)
+	entry.GameAuthenticates = server.Status.Authentication == v1alpha1.AuthenticationGame
 	figures := model.SeatLimits{Slots: int(ptr.Deref(server.Status.Slots, 0))}
 	if group != nil {
 		figures.Group = int(group.Spec.PlayableSlots)
@@ -139,14 +140,6 @@ func buildServerEntry(server observedServer, group *v1alpha1.ServerGroup) *agent
 		entry.Players = new(int32(observe.Players(server.agent, server.presence)))
 	}
 	return entry
-}
-
-// drainDeadline returns the deadline of a server whose players are being moved, or nil.
-func drainDeadline(status *v1alpha1.ServerStatus) *timestamppb.Timestamp {
-	if observe.DoorOf(status) != agentv1alpha1.DoorState_DOOR_STATE_MOVING || status.DrainTimeoutSeconds == 0 {
-		return nil
-	}
-	return timestamppb.New(status.DrainStartedAt.Add(time.Duration(status.DrainTimeoutSeconds) * time.Second))
 }
 
 // seatAddress returns the address at which proxies ask a server's agent to reserve a seat. It has

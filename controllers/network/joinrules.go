@@ -45,7 +45,7 @@ func (r *Reconciler) observeRules(ctx context.Context, network *v1alpha1.Network
 
 // reportRules sets JoinRulesEnforced if the Network has rules. The reason is that of the first
 // problem, and the message lists all of them.
-func reportRules(conditions *status.Conditions, observed observation, acted actResult) {
+func reportRules(conditions *status.Conditions, network *v1alpha1.Network, observed observation, acted actResult) {
 	if len(observed.rules) == 0 {
 		return
 	}
@@ -63,6 +63,13 @@ func reportRules(conditions *status.Conditions, observed observation, acted actR
 		"some JoinRules are not fully enforced (%s); correct or delete them")
 	report(v1alpha1.ReasonGroupNotFound, rulesWithoutGroup(observed),
 		"some JoinRules name a ServerGroup that is not in this Network (%s); correct spec.groupRef, or delete them")
+	bypassed := findBypassedRules(network, observed)
+	report(v1alpha1.ReasonRuleBypassed, bypassed.direct,
+		"some JoinRules do not reach the players who join through spec.expose of a ServerGroup (%s); use the game's own ban and whitelist commands, or remove spec.expose")
+	report(v1alpha1.ReasonRuleBypassed, bypassed.byUUID,
+		"some JoinRules list players only by UUID (%s), which the proxies cannot verify for a world with server.authentication: Game; add their names")
+	report(v1alpha1.ReasonRuleBypassed, bypassed.queues,
+		"some JoinRules are queues for a world with server.authentication: Game (%s), whose players cannot wait; delete them")
 	if len(problems) == 0 {
 		conditions.True(v1alpha1.ConditionJoinRulesEnforced, v1alpha1.ReasonRulesSent, "all JoinRules are sent to the connected proxies")
 		return

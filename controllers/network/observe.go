@@ -42,7 +42,7 @@ type observation struct {
 	proxiesWithoutRules []string
 	// signers are the proxies that may lack the ticket key.
 	signers ticketSigners
-	// players is the number of players on the Network's proxies.
+	// players is the number of players on the Network's proxies, and of those who have joined without one.
 	players int32
 	// claims are the names of the namespace's PersistentVolumeClaims that the operator manages.
 	claims []string
@@ -101,7 +101,7 @@ func (r *Reconciler) observeMembers(ctx context.Context, network *v1alpha1.Netwo
 			Server: server, agent: r.Sessions.Server(types.UID(server.Status.PodUID)), presence: r.Sessions.Presence(client.ObjectKeyFromObject(server)),
 		})
 	}
-	observed.players = int32(r.Sessions.NetworkPlayers(client.ObjectKeyFromObject(network)))
+	observed.players = int32(r.Sessions.NetworkPlayers(client.ObjectKeyFromObject(network))) + directPlayers(observed.servers)
 	return nil
 }
 

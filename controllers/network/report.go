@@ -32,7 +32,7 @@ func (r *Reconciler) report(
 		reportRotation(conditions, network, observed)
 		reportTickets(conditions, network, observed.signers, decided.tickets)
 		reportMode(conditions, decided)
-		reportRules(conditions, observed, acted)
+		reportRules(conditions, network, observed, acted)
 		reportChannel(conditions, decided)
 	}
 	reportHealth(conditions)

@@ -61,7 +61,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 // boost or a scaling problem.
 func directoryEntryChanged() predicate.Predicate {
 	return kube.Changed(func(before, after *v1alpha1.ServerGroup) bool {
-		return !proto.Equal(buildGroupEntry(before), buildGroupEntry(after))
+		return !proto.Equal(buildGroupEntry(before), buildGroupEntry(after)) || gameAuthenticates(before, nil) != gameAuthenticates(after, nil)
 	})
 }
 

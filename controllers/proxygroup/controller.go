@@ -121,6 +121,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 		return ctrl.Result{}, err
 	}
 	r.spacer.SetInterval(client.ObjectKeyFromObject(group), reconcileInterval(len(observed.pods)))
+	group = podspec.WithDrainFor(group, observed.serverGroups)
 	var decided plan
 	if observed.Network != nil {
 		decided = r.decideSized(group, observed.groupState(group))

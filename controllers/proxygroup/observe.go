@@ -39,7 +39,8 @@ type observation struct {
 	observe.GroupNetwork
 	pods []observedPod
 	// groups are the names of the Network's ServerGroups.
-	groups map[string]bool
+	groups       map[string]bool
+	serverGroups []v1alpha1.ServerGroup
 	// service is nil if the group has no Service yet.
 	service *corev1.Service
 	// outdated is a message that names the proxies that are too old for the manager. It is empty if
@@ -115,7 +116,7 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ProxyGroup) (o
 
 func (r *Reconciler) observeGroups(ctx context.Context, group *v1alpha1.ProxyGroup, observed *observation) error {
 	groups, err := kube.ListServerGroups(ctx, r.Client, group.Namespace, group.Spec.NetworkRef.Name)
-	observed.groups = map[string]bool{}
+	observed.groups, observed.serverGroups = map[string]bool{}, groups
 	for i := range groups {
 		observed.groups[groups[i].Name] = true
 	}

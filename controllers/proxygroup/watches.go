@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
@@ -41,7 +42,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&corev1.Service{}, kube.EnqueueFormerGroup()).
 		Watches(&policyv1.PodDisruptionBudget{}, kube.EnqueueFormerGroup()).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.groupsForNetwork), builder.WithPredicates(kube.NetworkChanged())).
-		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(r.groupsForServerGroup), builder.WithPredicates(kube.CreatedOrDeleted())).
+		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(r.groupsForServerGroup), builder.WithPredicates(kube.Changed(authenticationChanged))).
 		WatchesRawSource(r.Externals.Source(mgr.GetCache(), handler.EnqueueRequestsFromMapFunc(r.allGroups), kube.CreatedOrDeleted())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.allGroups), builder.WithPredicates(kube.NodeChanged())).
 		WatchesRawSource(r.spacer.Source(wakes, throttle.Routine)).
@@ -49,6 +50,11 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Named("proxygroup").
 		Complete(r.spacer.Reconciler(reconcile.AsReconciler(mgr.GetClient(), r)))
 	return kube.Wrap(err, "set up the proxygroup controller")
+}
+
+// authenticationChanged accepts the updates that change the default drain timeout.
+func authenticationChanged(before, after *v1alpha1.ServerGroup) bool {
+	return authentication.ByGame(authentication.InEffect(before)) != authentication.ByGame(authentication.InEffect(after))
 }
 
 func (r *Reconciler) groupsForNetwork(ctx context.Context, network client.Object) []reconcile.Request {

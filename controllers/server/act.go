@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
@@ -84,6 +85,12 @@ func buildSettings(server *v1alpha1.Server, group *v1alpha1.ServerGroup) *agentv
 	}
 	if group.Spec.PlayableSlots > 0 {
 		settings.PlayableSlots = new(group.Spec.PlayableSlots)
+	}
+	if server.Status.Authentication == v1alpha1.AuthenticationGame {
+		settings.DrainDeadline = observe.DrainDeadline(&server.Status)
+		if restart := &group.Status.ScheduledRestart; restart.AnnouncedTime != nil && restart.AnnouncedServer == server.Name {
+			settings.RestartTime = timestamppb.New(restart.AnnouncedTime.Time)
+		}
 	}
 	return settings
 }

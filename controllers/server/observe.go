@@ -15,6 +15,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
@@ -111,7 +112,7 @@ func (r *Reconciler) observeParents(ctx context.Context, server *v1alpha1.Server
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: server.Namespace, Name: server.Spec.GroupRef.Name}, &group, client.UnsafeDisableDeepCopy)
 	switch {
 	case err == nil && kube.OwnedBy(server, group.UID):
-		observed.group = joinable.InEffect(&group, group.Status.AllowedVersion)
+		observed.group = joinable.InEffect(authentication.InEffect(&group), group.Status.AllowedVersion)
 	case err != nil && !apierrors.IsNotFound(err):
 		return fmt.Errorf("read group %s: %w", server.Spec.GroupRef.Name, err)
 	}

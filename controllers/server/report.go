@@ -42,7 +42,10 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	reportSecret(conditions, rs)
 	reportConfigMaps(conditions, rs)
 	reportSidecars(conditions, rs.observed)
-	reportCounts(conditions, rs.observed.counts)
+	// Direct players are in no roster, and passed ones only claim their names.
+	if authenticationOf(rs) != v1alpha1.AuthenticationGame {
+		reportCounts(conditions, rs.observed.counts)
+	}
 	r.reportDrain(conditions, rs)
 	status := buildStatus(rs)
 	status.Conditions = conditions.List()
@@ -71,7 +74,7 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 func buildStatus(rs *reconcileState) v1alpha1.ServerStatus {
 	status := rs.lifecycle.BuildStatus(&rs.server.Status, rs.decision)
 	status.PodName, status.PodUID = rs.podName, string(rs.podUID)
-	status.Address = addressOf(rs)
+	status.Address, status.Authentication = addressOf(rs), authenticationOf(rs)
 	status.Game = rs.server.Status.Game
 	if report := rs.observed.agent.Report; report.GetGame() != nil {
 		status.Game = joinable.GameOf(report)
@@ -82,6 +85,14 @@ func buildStatus(rs *reconcileState) v1alpha1.ServerStatus {
 		status.StorageResizePending = new(true)
 	}
 	return status
+}
+
+// authenticationOf follows the pod, and not the group's spec, which may have changed since.
+func authenticationOf(rs *reconcileState) v1alpha1.Authentication {
+	if rs.observed.pod == nil {
+		return rs.server.Status.Authentication
+	}
+	return podspec.AuthenticationOf(rs.observed.pod)
 }
 
 func addressOf(rs *reconcileState) string {
@@ -200,6 +211,9 @@ func (r *Reconciler) reportDrain(conditions *status.Conditions, rs *reconcileSta
 	}
 	move, reported := r.Sessions.MoveProgress(client.ObjectKeyFromObject(rs.server))
 	switch {
+	case authenticationOf(rs) == v1alpha1.AuthenticationGame:
+		conditions.True(v1alpha1.ConditionDrainProgressing, v1alpha1.ReasonPlayersWarned,
+			"the game logs its players in, so they cannot be moved; they are warned, and disconnected after drain.timeoutSeconds")
 	case reported && move.WithoutSeat > 0:
 		conditions.False(v1alpha1.ConditionDrainProgressing, v1alpha1.ReasonNoFallbackSeat, fmt.Sprintf(
 			"%d of %d players are waiting for a free seat in the fallback groups; raise maxReplicas of those groups, or drain.timeoutSeconds",

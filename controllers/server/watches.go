@@ -10,10 +10,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
@@ -48,7 +50,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 		Watches(&corev1.Pod{}, r.proxies.watch()).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(serverForClaim)).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(r.serversForExistingClaim)).
-		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(r.serversForGroup), builder.WithPredicates(kube.SpecChanged())).
+		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(r.serversForGroup), builder.WithPredicates(predicate.Or(kube.SpecChanged(), restartAnnounced()))).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.serversForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.startingWorlds), builder.WithPredicates(outageChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.serversWithCrashedSidecars), builder.WithPredicates(outageChanged())).
@@ -58,6 +60,13 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 		Named("server").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))
 	return kube.Wrap(err, "set up the server controller")
+}
+
+// restartAnnounced accepts a change of a group's announced restart, of which an agent may have to warn.
+func restartAnnounced() predicate.Predicate {
+	return kube.Changed(func(before, after *v1alpha1.ServerGroup) bool {
+		return ptr.Deref(after.Status.Replicas, 0) == 1 && !before.Status.ScheduledRestart.AnnouncedTime.Equal(after.Status.ScheduledRestart.AnnouncedTime)
+	})
 }
 
 // serverForPod enqueues the Server with the pod's name. That Server owns the pod or waits for the name

@@ -20,13 +20,15 @@ import (
 // references change.
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=delete
 
-// adopt takes back the group's Servers, budget, policy and Service if they have lost their owner references.
+// adopt takes back the group's Servers, budget, policies and Services if they have lost their owner references.
 func (r *Reconciler) adopt(ctx context.Context, group *v1alpha1.ServerGroup, servers []v1alpha1.Server) result.Outcome {
 	adopter := kube.Adopter{Client: r.Client, Live: r.Live, FieldOwner: fieldOwner, Kind: podspec.KindServerGroup, Owner: group}
 	children, err := adopter.FindFormerChildren(ctx, map[client.Object]string{
 		&policyv1.PodDisruptionBudget{}: podspec.BudgetName(podspec.RoleServer, group.Name),
 		&networkingv1.NetworkPolicy{}:   podspec.PolicyName(group.Name),
 		&corev1.Service{}:               podspec.ServerServiceName(group.Name),
+		&networkingv1.NetworkPolicy{}:   podspec.ExposedName(group.Name),
+		&corev1.Service{}:               podspec.ExposedName(group.Name),
 	})
 	if err != nil {
 		return result.Retry(err)

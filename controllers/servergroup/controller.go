@@ -105,7 +105,7 @@ type Reconciler struct {
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups,verbs=get;list;watch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups/status,verbs=get;patch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch;create;patch;delete
-// +kubebuilder:rbac:groups=spawnery.cloud,resources=networks;proxygroups;scaleboosts,verbs=get;list;watch
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=joinrules;networks;proxygroups;scaleboosts,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups="",resources=nodes;persistentvolumeclaims,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=persistentvolumes,verbs=get
@@ -148,7 +148,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 	// outcome of act, so that a problem with the Servers takes precedence in the status.
 	exposer := exposure.Reconciler{Client: r.Client, Live: r.Live, Owner: fieldOwner, Manager: r.Manager}
 	policyOutcome := exposer.Policy(ctx, group, observed.Network, observed.pods)
-	outcome := result.Join(observed.mode.act(ctx, &decided), policyOutcome, r.protect(ctx, group, observed), exposer.Service(ctx, group, observed.Network))
+	outcome := result.Join(observed.mode.act(ctx, &decided), policyOutcome, r.protect(ctx, group, observed), exposer.Service(ctx, group, observed.Network),
+		exposer.Direct(ctx, exposure.Members{Now: observed.now, Group: group, Network: observed.Network, Pods: observed.pods}))
 	due, err := r.report(ctx, group, observed, decided, outcome)
 	if err != nil {
 		return ctrl.Result{}, err

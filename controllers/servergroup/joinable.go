@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -19,14 +20,18 @@ type versionState struct {
 	allowed v1alpha1.AllowedVersion
 	// hold explains a held change of VERSION, or is empty.
 	hold string
+	// modeHold explains a held change of server.authentication, or is empty.
+	modeHold string
 }
 
-// resolveVersion returns the group with the VERSION that is in effect. The rest of a reconcile uses it.
+// resolveVersion returns the group with the authentication and the VERSION that are in effect. The rest of a
+// reconcile uses it.
 func (r *Reconciler) resolveVersion(group *v1alpha1.ServerGroup) (*v1alpha1.ServerGroup, versionState) {
-	proxies := r.Sessions.ProxiesOf(client.ObjectKeyFromObject(group))
+	proxies, modeHold := r.Sessions.ProxiesOf(client.ObjectKeyFromObject(group)), authentication.DescribeHold(group)
+	group = authentication.InEffect(group)
 	allowed := joinable.Allow(group, proxies)
 	group = joinable.InEffect(group, allowed)
-	return group, versionState{proxies, allowed, joinable.DescribeHold(group, allowed, proxies)}
+	return group, versionState{proxies, allowed, joinable.DescribeHold(group, allowed, proxies), modeHold}
 }
 
 // blocker returns why no server can be created during a hold, or nil.
@@ -49,14 +54,19 @@ func reportJoinable(conditions *status.Conditions, group *v1alpha1.ServerGroup, 
 		if server := &observed.servers[i]; server.Phase == v1alpha1.ServerReady {
 			servers = append(servers, joinable.Server{
 				Name: server.Name, Game: observed.objects[i].Status.Game, Reporting: server.Counts.State() == model.CountsFresh,
+				OwnLogin: observed.objects[i].Status.Authentication == v1alpha1.AuthenticationGame,
 			})
 		}
+	}
+	if authentication.ByGame(group) {
+		// This problem comes first, so it replaces any other.
+		defer joinable.ReportWays(conditions, group, observed.proxyGroups, observed.version.proxies)
 	}
 	if previous := &group.Status; len(servers) == 0 {
 		if observed.version.changed(group) || !ptr.Equal(previous.UpdatedReplicas, previous.Replicas) {
 			return v1alpha1.GameVersion{}
 		}
-		servers = append(servers, joinable.Server{Name: group.Name, Game: previous.Game})
+		servers = append(servers, joinable.Server{Name: group.Name, Game: previous.Game, OwnLogin: group.GameAuthenticates()})
 	}
 	joinable.Report(conditions, observed.version.proxies, servers)
 	return joinable.Summarize(servers)
@@ -68,9 +78,10 @@ func (v versionState) changed(group *v1alpha1.ServerGroup) bool {
 }
 
 // recordProtocols sets the protocol of each world whose next game is sure to accept no other. With LATEST or
-// with ViaVersion, the next start can download a game or a plugin that accepts more.
+// with ViaVersion, the next start can download a game or a plugin that accepts more. A game that logs its
+// players in may accept clients about which the agent does not ask.
 func recordProtocols(worlds []v1alpha1.WorldStatus, group *v1alpha1.ServerGroup, observed observation) {
-	if !joinable.IsLiteral(podspec.VersionOf(group)) {
+	if !joinable.IsLiteral(podspec.VersionOf(group)) || group.GameAuthenticates() {
 		return
 	}
 	if !observed.version.changed(group) {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup/boosting"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -33,6 +34,8 @@ type observation struct {
 	observe.GroupNetwork
 	podHash string
 	version versionState
+	// proxyGroups is set only if the game logs its players in.
+	proxyGroups []v1alpha1.ProxyGroup
 	// channel shows whether the agents can reach the manager. While it is ChannelDegraded, a
 	// missing report does not mean that the server has a problem.
 	channel model.ChannelHealth
@@ -89,6 +92,9 @@ type invalidSpec struct {
 }
 
 func (r *Reconciler) validateSpec(ctx context.Context, group *v1alpha1.ServerGroup) *invalidSpec {
+	if problem := authentication.Problem(group); problem != "" {
+		return &invalidSpec{v1alpha1.ReasonAuthenticationUnsupported, "the group cannot have server.authentication: Game", problem}
+	}
 	if err := podspec.ValidateMounts(group); err != nil {
 		return &invalidSpec{v1alpha1.ReasonInvalidMount, "a mount is invalid", err.Error()}
 	}
@@ -121,7 +127,10 @@ func (r *Reconciler) observeNetwork(ctx context.Context, group *v1alpha1.ServerG
 		observed.channel = model.ChannelDegraded
 	}
 	observed.podHash = r.digests.Of(observed.Network, group)
-	return nil
+	if group.GameAuthenticates() {
+		observed.proxyGroups, err = kube.ListProxyGroups(ctx, r.Client, key.Namespace, key.Name)
+	}
+	return err
 }
 
 // ownedServers removes the Servers that the group does not own. It sorts the others so that messages

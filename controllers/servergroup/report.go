@@ -16,6 +16,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup/worlds"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -95,6 +96,7 @@ func buildStatus(group *v1alpha1.ServerGroup, observed observation, decided plan
 		LastDecision:        status.EventNote(decided.Note),
 		Decision:            decisionOf(decided),
 		ObservedRetry:       cmp.Or(plan.RequestedRetry(group), previous.ObservedRetry),
+		IdentitySource:      authentication.Record(group, observed.Network),
 	}
 	if status.FirstRegisteredAt == nil && count.everRegistered {
 		status.FirstRegisteredAt = model.ToAPITime(observed.now)
@@ -192,6 +194,10 @@ func reportSize(conditions *status.Conditions, observed observation, decided pla
 		conditions.True(v1alpha1.ConditionAvailable, v1alpha1.ReasonMinimumReplicasReady, message)
 	} else {
 		conditions.False(v1alpha1.ConditionAvailable, v1alpha1.ReasonMinimumReplicasUnready, message)
+	}
+	if hold := observed.version.modeHold; hold != "" {
+		conditions.True(v1alpha1.ConditionProgressing, v1alpha1.ReasonAuthenticationHeld, hold)
+		return
 	}
 	if hold := observed.version.hold; hold != "" {
 		conditions.True(v1alpha1.ConditionProgressing, v1alpha1.ReasonVersionHeld, hold)

@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
@@ -51,8 +52,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 		Watches(&policyv1.PodDisruptionBudget{}, kube.EnqueueFormerGroup()).
 		Watches(&networkingv1.NetworkPolicy{}, kube.EnqueueFormerGroup()).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(groupForWaitingPod)).
-		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.sleepingGroups), builder.WithPredicates(proxyDeleted())).
-		Watches(&v1alpha1.ProxyGroup{}, handler.EnqueueRequestsFromMapFunc(r.sleepingGroups), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.groupsThatNeedProxies), builder.WithPredicates(proxyDeleted())).
+		Watches(&v1alpha1.ProxyGroup{}, handler.EnqueueRequestsFromMapFunc(r.groupsThatNeedProxies), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Watches(&v1alpha1.JoinRule{}, handler.EnqueueRequestsFromMapFunc(r.groupsForAllowlist)).
 		Watches(&v1alpha1.ScaleBoost{}, kube.EnqueueNamed(func(boost *v1alpha1.ScaleBoost) string { return boost.Spec.GroupRef.Name })).
 		Watches(&v1alpha1.Backup{}, kube.EnqueueNamed(func(backup *v1alpha1.Backup) string { return backup.Spec.GroupRef.Name })).
 		Watches(&v1alpha1.Restore{}, kube.EnqueueNamed(func(restore *v1alpha1.Restore) string { return restore.Spec.GroupRef.Name }), builder.WithPredicates(drillOrResult())).
@@ -115,11 +117,24 @@ func proxyDeleted() predicate.Predicate {
 	return deleted
 }
 
-// sleepingGroups enqueues the groups with spec.sleep in the namespace of a proxy or a ProxyGroup.
-func (r *Reconciler) sleepingGroups(ctx context.Context, changed client.Object) []reconcile.Request {
+// groupsThatNeedProxies enqueues the groups whose conditions depend on a proxy or a ProxyGroup.
+func (r *Reconciler) groupsThatNeedProxies(ctx context.Context, changed client.Object) []reconcile.Request {
+	return r.groupsBeside(ctx, changed, func(group *v1alpha1.ServerGroup) bool { return group.Sleeps() || group.GameAuthenticates() })
+}
+
+// groupsForAllowlist enqueues the groups with spec.expose, which an allowlist closes.
+func (r *Reconciler) groupsForAllowlist(ctx context.Context, changed client.Object) []reconcile.Request {
+	if rule, ok := changed.(*v1alpha1.JoinRule); !ok || rule.Spec.Type != v1alpha1.JoinRuleAllowlistOnly {
+		return nil
+	}
+	return r.groupsBeside(ctx, changed, authentication.IsExposed)
+}
+
+// groupsBeside enqueues the matching groups in the namespace of an object.
+func (r *Reconciler) groupsBeside(ctx context.Context, changed client.Object, matches func(*v1alpha1.ServerGroup) bool) []reconcile.Request {
 	var groups v1alpha1.ServerGroupList
 	err := r.Client.List(ctx, &groups, client.InNamespace(changed.GetNamespace()), client.UnsafeDisableDeepCopy)
-	return kube.RequestsFor(ctx, slices.DeleteFunc(groups.Items, func(group v1alpha1.ServerGroup) bool { return !group.Sleeps() }), err)
+	return kube.RequestsFor(ctx, slices.DeleteFunc(groups.Items, func(group v1alpha1.ServerGroup) bool { return !matches(&group) }), err)
 }
 
 // groupOfClaim enqueues the group whose world a claim may hold. A resting world has no Server that would

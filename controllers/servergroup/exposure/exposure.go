@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package exposure writes the NetworkPolicy and the Service of a ServerGroup.
+// Package exposure writes the NetworkPolicies and the Services of a ServerGroup.
 package exposure
 
 import (
@@ -9,7 +9,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// Reconciler writes both objects.
+// Reconciler writes these objects.
 type Reconciler struct {
 	Client client.Client
 	// Live is an uncached reader.

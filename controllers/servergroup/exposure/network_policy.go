@@ -29,12 +29,12 @@ func (r Reconciler) Policy(ctx context.Context, group *v1alpha1.ServerGroup, net
 		return result.Continue()
 	}
 	desired := podspec.BuildServerPolicy(network, group, r.Manager, slices.Collect(maps.Values(pods))...)
-	return kube.OutcomeOfWrite(r.syncPolicy(ctx, group, desired), v1alpha1.ReasonPolicyRefused)
+	return kube.OutcomeOfWrite(r.syncPolicy(ctx, group, podspec.PolicyName(group.Name), desired), v1alpha1.ReasonPolicyRefused)
 }
 
 // syncPolicy creates, updates or deletes the policy. A nil policy means that none should exist.
-func (r Reconciler) syncPolicy(ctx context.Context, group *v1alpha1.ServerGroup, desired *networkingv1.NetworkPolicy) error {
-	key := client.ObjectKey{Namespace: group.Namespace, Name: podspec.PolicyName(group.Name)}
+func (r Reconciler) syncPolicy(ctx context.Context, group *v1alpha1.ServerGroup, name string, desired *networkingv1.NetworkPolicy) error {
+	key := client.ObjectKey{Namespace: group.Namespace, Name: name}
 	existing, err := observe.Get[networkingv1.NetworkPolicy](ctx, r.Client, "network policy", key, client.UnsafeDisableDeepCopy)
 	owned := existing != nil && kube.OwnedBy(existing, group.UID)
 	switch {

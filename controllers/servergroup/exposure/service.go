@@ -26,12 +26,12 @@ func (r Reconciler) Service(ctx context.Context, group *v1alpha1.ServerGroup, ne
 	if network == nil {
 		return result.Continue()
 	}
-	return kube.OutcomeOfWrite(r.syncService(ctx, group, podspec.BuildServerService(group)), v1alpha1.ReasonServiceRefused)
+	return kube.OutcomeOfWrite(r.syncService(ctx, group, podspec.ServerServiceName(group.Name), podspec.BuildServerService(group)), v1alpha1.ReasonServiceRefused)
 }
 
 // syncService creates, updates or deletes the Service. A nil Service means that none should exist.
-func (r Reconciler) syncService(ctx context.Context, group *v1alpha1.ServerGroup, desired *corev1.Service) error {
-	key := client.ObjectKey{Namespace: group.Namespace, Name: podspec.ServerServiceName(group.Name)}
+func (r Reconciler) syncService(ctx context.Context, group *v1alpha1.ServerGroup, name string, desired *corev1.Service) error {
+	key := client.ObjectKey{Namespace: group.Namespace, Name: name}
 	existing, err := observe.Get[corev1.Service](ctx, r.Client, "service", key, client.UnsafeDisableDeepCopy)
 	owned := existing != nil && kube.OwnedBy(existing, group.UID)
 	switch {

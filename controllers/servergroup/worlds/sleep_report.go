@@ -69,7 +69,8 @@ func (s *State) reportClaims(conditions *status.Conditions, entries []v1alpha1.W
 
 // describeSlowStarts names the worlds whose last start took longer than a player may wait, or returns "".
 func describeSlowStarts(group *v1alpha1.ServerGroup, worlds []v1alpha1.WorldStatus, proxyGroups []v1alpha1.ProxyGroup) string {
-	if len(proxyGroups) == 0 {
+	// The players of a game that logs them in are never held.
+	if len(proxyGroups) == 0 || group.GameAuthenticates() {
 		return ""
 	}
 	// The CRD sets a default.

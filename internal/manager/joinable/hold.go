@@ -21,7 +21,7 @@ func Allow(group *v1alpha1.ServerGroup, proxies Proxies) v1alpha1.AllowedVersion
 	record, wanted := group.Status.AllowedVersion, podspec.VersionOf(group)
 	safe := []string{record.Value, record.Previous, group.Status.Game.Version, group.Annotations[v1alpha1.AnnotationConfirmVersion]}
 	// A hold does not end just because the proxies are not connected.
-	admitted := proxies.releases().Has(wanted) && (len(proxies) > 0 || record.Held != wanted)
+	admitted := group.GameAuthenticates() || proxies.releases().Has(wanted) && (len(proxies) > 0 || record.Held != wanted)
 	if record.SpecHash == "" || !IsLiteral(wanted) || slices.Contains(safe, wanted) || admitted {
 		if wanted != record.Value {
 			record.Previous = record.Value

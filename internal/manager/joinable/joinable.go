@@ -12,6 +12,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -27,6 +28,8 @@ type Server struct {
 	Game v1alpha1.GameVersion
 	// Reporting is true if its agent reaches the manager. Otherwise its node may be down.
 	Reporting bool
+	// OwnLogin is true if the game logs its players in, so that the proxies admit every version.
+	OwnLogin bool
 }
 
 // GameOf returns the version in an agent's report, within the limits of the API.
@@ -110,10 +113,36 @@ func Report(conditions *status.Conditions, proxies Proxies, servers []Server) {
 	}
 }
 
+// ReportWays sets the condition Joinable if the players of a game that logs them in have no way to it, or
+// if a proxy on their way is too old.
+func ReportWays(conditions *status.Conditions, group *v1alpha1.ServerGroup, proxyGroups []v1alpha1.ProxyGroup, proxies Proxies) {
+	var routed, outdated []string
+	for i := range proxyGroups {
+		if authentication.PassesTo(&proxyGroups[i], group.Name) {
+			routed = append(routed, proxyGroups[i].Name)
+		}
+	}
+	for _, proxy := range proxies {
+		if !proxy.PassesThrough && slices.Contains(routed, proxy.Group) {
+			outdated = append(outdated, proxy.Name)
+		}
+	}
+	switch {
+	case len(routed) == 0 && !authentication.IsExposed(group):
+		conditions.False(v1alpha1.ConditionJoinable, v1alpha1.ReasonNoRoute, fmt.Sprintf(
+			"no player can join, because a game that logs its players in needs its own address. Make %s the first group of a forced host "+
+				"or the first fallback group of a ProxyGroup without spec.upstream, or set spec.expose", group.Name))
+	case len(outdated) > 0:
+		conditions.False(v1alpha1.ConditionJoinable, v1alpha1.ReasonProxiesOutdated, fmt.Sprintf(
+			"these proxies are too old for server.authentication: Game, and send no player here: %s. To replace them, change the annotation %s of their ProxyGroup",
+			shorten.Join(outdated, maxListed), v1alpha1.AnnotationRestartedAt))
+	}
+}
+
 func (p Proxies) describeUnsupported(servers []Server) string {
 	var games []string
 	for _, server := range servers {
-		if game := server.Game; !p.admits(game) {
+		if game := server.Game; !server.OwnLogin && !p.admits(game) {
 			games = append(games, strings.TrimSpace(server.Name+" runs Minecraft "+game.Version)+fmt.Sprintf(" with protocol %d", game.Protocols[0]))
 		}
 	}
@@ -122,6 +151,7 @@ func (p Proxies) describeUnsupported(servers []Server) string {
 	}
 	return fmt.Sprintf("no player can join, because the proxies admit only the versions %s, and %s. "+
 		"For an older game, update it or add ViaVersion. For a newer game, add ViaBackwards, or upgrade Spawnery and restart the proxies. "+
+		"A single world can run any version with server.authentication: Game. "+
 		"Do not start an older version on a world that a newer one has opened", p.releases(), shorten.Join(games, maxListed))
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -54,7 +55,8 @@ func PresenceOf(server *v1alpha1.Server, reports Reports, proxies []types.UID) m
 	// A reserved seat means that a player is connecting, even if no proxy has reported it yet.
 	if proxied.Online+proxied.Incoming > 0 || agent.Report.GetSeatsPending() > 0 {
 		presence.Roster = model.OccupiedRoster()
-	} else if since, ok := reports.EmptySince(key, proxies); ok {
+	} else if since, ok := reports.EmptySince(key, proxies); ok && server.Status.Authentication != v1alpha1.AuthenticationGame {
+		// A game that logs its players in can have players of whom no proxy knows.
 		presence.Roster = model.EmptyRosterSince(since)
 	}
 	return presence
@@ -225,6 +227,14 @@ func DoorOf(status *v1alpha1.ServerStatus) agentv1alpha1.DoorState {
 		return agentv1alpha1.DoorState_DOOR_STATE_MOVING
 	}
 	return agentv1alpha1.DoorState_DOOR_STATE_CLOSED
+}
+
+// DrainDeadline returns the deadline of a server whose players are being moved, or nil.
+func DrainDeadline(status *v1alpha1.ServerStatus) *timestamppb.Timestamp {
+	if DoorOf(status) != agentv1alpha1.DoorState_DOOR_STATE_MOVING || status.DrainTimeoutSeconds == 0 {
+		return nil
+	}
+	return timestamppb.New(status.DrainStartedAt.Add(time.Duration(status.DrainTimeoutSeconds) * time.Second))
 }
 
 // ApplyPending updates observed with the deletion or retire reason that the manager has written to

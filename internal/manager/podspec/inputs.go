@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 )
 
 // Defaults for unset fields. Default values are omitted from digests, so changing any of them
@@ -113,7 +114,7 @@ func ResolveServer(network *v1alpha1.Network, group *v1alpha1.ServerGroup) Input
 		flavor:       cmp.Or(server.Flavor, v1alpha1.FlavorPaper),
 		dataDir:      cmp.Or(server.DataDir, defaultDataDir),
 		port:         cmp.Or(server.Port, defaultGamePort),
-		forwarding:   cmp.Or(server.Forwarding, v1alpha1.ForwardingVelocity),
+		forwarding:   forwardingOf(group),
 		acceptEULA:   isTrue(server.AcceptEULA),
 		properties:   maps.Clone(server.Properties),
 		template:     resolveTemplate(group),
@@ -173,7 +174,7 @@ func resolveShared(
 		scheduling:       normalizeScheduling(*cmp.Or(scheduling, defaults.Scheduling, &v1alpha1.Scheduling{}).DeepCopy()),
 		forwardingSecret: secret,
 		metadata:         resolveMetadata(metadata),
-		onlineMode:       *cmp.Or(network.Status.OnlineMode, network.Spec.OnlineMode, new(true)),
+		onlineMode:       authentication.IsOnline(network),
 	}
 	for _, reference := range defaults.ImagePullSecrets {
 		result.imagePullSecrets = append(result.imagePullSecrets, corev1.LocalObjectReference{Name: reference.Name})

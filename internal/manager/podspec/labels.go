@@ -30,6 +30,8 @@ const (
 	LabelRole = prefix + "role"
 	// LabelOccupied is set only on pods that have players.
 	LabelOccupied = prefix + "occupied"
+	// LabelGameLogin is set only on the pod of a game that logs its players in, to "online" or "offline".
+	LabelGameLogin = prefix + "game-login"
 )
 
 const (

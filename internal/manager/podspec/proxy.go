@@ -11,6 +11,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 )
 
 const (
@@ -47,6 +48,17 @@ func ProxyDrainSeconds(group *v1alpha1.ProxyGroup) int32 {
 		defaultValue = v1alpha1.DefaultTransferDrainSeconds
 	}
 	return cmp.Or(group.Spec.Drain.TimeoutSeconds, defaultValue)
+}
+
+// WithDrainFor returns the group, or a copy with the long drain timeout as its default if it passes players
+// through to one of the ServerGroups. Those players cannot be transferred.
+func WithDrainFor(group *v1alpha1.ProxyGroup, serverGroups []v1alpha1.ServerGroup) *v1alpha1.ProxyGroup {
+	if len(authentication.PassedGroups(group, serverGroups)) == 0 {
+		return group
+	}
+	patient := group.DeepCopy()
+	patient.Spec.Drain.TimeoutSeconds = cmp.Or(group.Spec.Drain.TimeoutSeconds, v1alpha1.DefaultProxyDrainSeconds)
+	return patient
 }
 
 // ProxyTransfer returns the group's transfer mode or its default.

@@ -158,6 +158,7 @@ func (p serverPod) render() *corev1.Pod {
 	p.applyExistingClaim(pod)
 	p.followConfigMaps(pod)
 	p.useServiceAccount(&pod.Spec)
+	p.markOwnLogin(pod)
 	return pod
 }
 

@@ -20,11 +20,14 @@ func ServerServiceName(group string) string { return group + "-" + string(RoleSe
 // group has none. It refers to the pods' ports by name, because old and new pods can have different
 // port numbers during a rollout.
 func BuildServerService(group *v1alpha1.ServerGroup) *corev1.Service {
-	configured := group.Spec.Service
-	if len(configured.Ports) == 0 {
+	if len(group.Spec.Service.Ports) == 0 {
 		return nil
 	}
-	meta := ownedMeta(KindServerGroup, group, ServerServiceName(group.Name))
+	return buildService(group, ServerServiceName(group.Name), group.Spec.Service)
+}
+
+func buildService(group *v1alpha1.ServerGroup, name string, configured v1alpha1.ServerService) *corev1.Service {
+	meta := ownedMeta(KindServerGroup, group, name)
 	meta.Labels = groupLabels(RoleServer, group.Spec.NetworkRef.Name, group.Name)
 	meta.Annotations = copiedAnnotations(configured.Annotations)
 	service := &corev1.Service{ObjectMeta: meta, Spec: corev1.ServiceSpec{

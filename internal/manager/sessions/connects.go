@@ -106,6 +106,9 @@ func (s *Store) planConnect(request Request) (*pendingConnect, *agentv1alpha1.An
 	if !dir.hasTarget(to) {
 		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, unknownTarget(to))
 	}
+	if refusal := dir.refuseOwnLogin(from); refusal != nil {
+		return nil, refusal
+	}
 	entry := s.index.findPlayer(request.Pod.network(), spec.GetPlayer())
 	// requester is nil if the pod was deleted in the meantime.
 	current, requester := entry.serverName(), s.servers[request.Pod.UID]
@@ -126,6 +129,14 @@ func (s *Store) planConnect(request Request) (*pendingConnect, *agentv1alpha1.An
 		requester.moves.add(pending.order, s.clock.Now())
 	}
 	return pending, nil
+}
+
+// refuseOwnLogin returns the response to a request that would move players off a game that logs them in, or nil.
+func (d *directory) refuseOwnLogin(from string) *agentv1alpha1.Answer {
+	if !d.entry(from).GetGameAuthenticates() {
+		return nil
+	}
+	return newAnswer(agentv1alpha1.Verdict_VERDICT_REFUSED, from+" has server.authentication: Game, so no proxy can move its players")
 }
 
 // refuseConnect says why the proxy cannot move a player between two servers, or returns "".

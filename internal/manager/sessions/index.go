@@ -33,6 +33,8 @@ type namespace struct {
 	shared sets.Set[*player]
 	// viewers are the servers that must be woken when their network view changes.
 	viewers sets.Set[*server]
+	// passed counts the connections that the proxies pass through, by Server name.
+	passed map[string]int
 }
 
 // place is what all reports say about the Server with one name.
@@ -61,7 +63,7 @@ func (x *index) getOrCreateNamespace(name string) *namespace {
 	if !ok {
 		found = &namespace{
 			name: name, places: map[string]*place{}, players: map[string]*player{},
-			shared: sets.New[*player](), viewers: sets.New[*server](),
+			shared: sets.New[*player](), viewers: sets.New[*server](), passed: map[string]int{},
 		}
 		x.namespaces[name] = found
 	}

@@ -13,7 +13,10 @@ import (
 
 // ProxyAccess is what one proxy reports about its way to the servers. Callers must not modify it.
 type ProxyAccess struct {
-	Name string
+	// Name is that of the pod, and Group that of its ProxyGroup.
+	Name, Group string
+	// PassesThrough is false for a proxy that is too old for games that log their players in.
+	PassesThrough bool
 	// Protocols and Releases are the clients that the proxy admits. An older proxy reports none.
 	Protocols   []int32
 	Releases    []string
@@ -27,7 +30,10 @@ func (s *Store) ProxiesOf(group types.NamespacedName) []ProxyAccess {
 	var list []ProxyAccess
 	for _, p := range s.index.proxiesIn(group.Namespace) {
 		if p.isFresh(s.clock.Now()) && p.scope().hasGroup(group.Name) {
-			list = append(list, ProxyAccess{p.pod.Pod.Name, p.report.GetProtocols(), p.report.GetReleases(), p.report.GetUnreachable()})
+			list = append(list, ProxyAccess{
+				Name: p.pod.Pod.Name, Group: p.pod.Group, PassesThrough: p.supports(agentv1alpha1.CapabilityPassThrough),
+				Protocols: p.report.GetProtocols(), Releases: p.report.GetReleases(), Unreachable: p.report.GetUnreachable(),
+			})
 		}
 	}
 	slices.SortFunc(list, func(a, b ProxyAccess) int { return strings.Compare(a.Name, b.Name) })

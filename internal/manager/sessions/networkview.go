@@ -48,7 +48,7 @@ func (x *index) countProxies(network types.NamespacedName) []*agentv1alpha1.Dire
 			groups[p.pod.Group] = group
 		}
 		group.Proxies++
-		group.Players += int32(p.roster.size())
+		group.Players += int32(p.players())
 	}
 	var all []*agentv1alpha1.DirectoryProxies
 	for _, name := range slices.Sorted(maps.Keys(groups)) {

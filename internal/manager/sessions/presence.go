@@ -18,6 +18,9 @@ func (s *Store) Presence(server types.NamespacedName) Presence {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	all := s.index.findPlace(server).presence()
+	if ns := s.index.namespaces[server.Namespace]; ns != nil {
+		all.Incoming += ns.passed[server.Name]
+	}
 	if _, expected := s.transfers[server]; expected {
 		all.Incoming = max(all.Incoming, 1)
 	}
@@ -94,7 +97,7 @@ func (s *Store) NetworkPlayers(network types.NamespacedName) int {
 	players := 0
 	for _, p := range ns.proxies {
 		if counts(p) {
-			players += p.roster.size()
+			players += p.players()
 		}
 	}
 	for pl := range ns.shared {

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -84,38 +83,3 @@ func (p *proxy) lacksPrivateWorlds(dir *directory, target string) bool {
 }
 
 func (p *proxy) tooOldForPrivateWorlds() string { return p.tooOld("for private worlds") }
-
-// closePrivateWorlds changes an order for a proxy that would send anybody to a private world. That proxy
-// sees a group that is scaled to zero, and servers that it can drain but cannot connect to.
-func closePrivateWorlds(order *agentv1alpha1.Directory) {
-	private := map[string]bool{}
-	groups := slices.Clone(order.GetGroups())
-	for i, group := range groups {
-		if group.GetPrivateWorlds() {
-			private[group.GetName()] = true
-			groups[i] = &agentv1alpha1.DirectoryGroup{Name: group.GetName(), DisplayName: group.GetDisplayName(), Type: group.GetType(), PrivateWorlds: true}
-		}
-	}
-	if len(private) == 0 {
-		return
-	}
-	order.Groups, order.Servers = groups, slices.Clone(order.GetServers())
-	for i, server := range order.GetServers() {
-		if private[server.GetGroup()] {
-			closed := proto.CloneOf(server)
-			closed.Address, closed.SeatAddress, closed.Phase = "", "", ""
-			if closed.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_MOVING {
-				closed.Door = agentv1alpha1.DoorState_DOOR_STATE_CLOSED
-			}
-			order.Servers[i] = closed
-		}
-	}
-}
-
-// changesPrivacy reports whether a group has become private or public between two directories. A delta
-// would then leave an old proxy with the wrong entries for the servers that have not changed.
-func changesPrivacy(before, after *directory) bool {
-	return before != nil && before != after && slices.ContainsFunc(after.groups, func(group *agentv1alpha1.DirectoryGroup) bool {
-		return group.GetPrivateWorlds() != before.isPrivate(group.GetName())
-	})
-}

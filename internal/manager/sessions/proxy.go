@@ -29,8 +29,8 @@ type ProxyState struct {
 	Capabilities []string
 	// Freshness indicates whether the report that the fields below come from is recent.
 	Freshness Freshness
-	// Players is the number of authenticated players. It is 0 when the last report is older than
-	// RosterTTL.
+	// Players is the number of authenticated players and passed connections. It is 0 when the last report
+	// is older than RosterTTL.
 	Players int
 	// HasDirectory is true if the proxy has confirmed a full directory since it connected.
 	HasDirectory bool
@@ -44,7 +44,8 @@ type ProxyState struct {
 type Presence struct {
 	// Online is the number of players on the server.
 	Online int
-	// Incoming is the number of players that are connecting to the server.
+	// Incoming is the number of players that are connecting to the server. It includes the passed
+	// connections, of which only the game knows whether they have joined.
 	Incoming int
 }
 
@@ -72,8 +73,10 @@ type proxy struct {
 	roster    proxyRoster
 	deltas    deltaState
 	// waiting holds the held players by group, and notes holds the notes by server.
-	waiting  map[string][]*nameList
-	notes    map[string]serverNote
+	waiting map[string][]*nameList
+	notes   map[string]serverNote
+	// passed is the sum of the passed connections in notes.
+	passed   int
 	settings *agentv1alpha1.ProxySettings
 	// fullRevision is the revision of the first full directory sent since the proxy connected.
 	fullRevision uint64
@@ -115,6 +118,8 @@ func (p *proxy) isPeerOf(other *proxy) bool {
 	return p != other && p.connected() && p.pod.network() == other.pod.network()
 }
 
+func (p *proxy) players() int { return p.roster.size() + p.passed }
+
 func (p *proxy) hasDirectory() bool {
 	return p.fullRevision != 0 && p.report.GetDirectoryRevision() >= p.fullRevision
 }
@@ -138,7 +143,7 @@ func (s *Store) OpenProxy(pod ProxyPod, hello *agentv1alpha1.Hello) *ProxySessio
 	}
 	session.proxy.open(session.connection, hello)
 	s.triggers.forProxy(pod)
-	s.triggers.forSleepingGroups(pod.Pod.Namespace, s.networks[pod.network()].directory)
+	s.triggers.forDependentGroups(pod.Pod.Namespace, s.networks[pod.network()].directory)
 	return session
 }
 
@@ -249,16 +254,13 @@ func (s *ProxySession) pickDirectory(now time.Time) (*agentv1alpha1.Directory, t
 	if wanted == nil {
 		return nil, ResyncInterval
 	}
-	tooOld := !s.proxy.supports(agentv1alpha1.CapabilityPrivateWorlds)
-	if tooOld && changesPrivacy(s.directory.sent, wanted) {
+	if !s.proxy.supports(agentv1alpha1.CapabilityPrivateWorlds) && changesPrivacy(s.directory.sent, wanted) {
 		s.directory = directoryCursor{}
 	}
 	before := s.directory.sent
 	order, wait := s.directory.advance(wanted, minDeltaInterval, now)
 	s.scope.filterDirectory(order, before)
-	if tooOld {
-		closePrivateWorlds(order)
-	}
+	s.proxy.hideUnsupported(order)
 	if order.GetFull() && s.proxy.fullRevision == 0 {
 		s.proxy.fullRevision = wanted.revision
 		if s.proxy.hasDirectory() {
@@ -334,7 +336,7 @@ func (s *Store) Proxy(uid types.UID) ProxyState {
 		Pod: p.pod, Connected: p.connected(), Since: p.since,
 		Version: p.version, Capabilities: p.capabilities,
 		Freshness: freshness(p.sampledAt, s.clock.Now()),
-		Players:   p.roster.size(), Cordoned: p.report.GetWithdrawn(),
+		Players:   p.players(), Cordoned: p.report.GetWithdrawn(),
 		HasDirectory: p.hasDirectory(),
 		Report:       p.report,
 	}

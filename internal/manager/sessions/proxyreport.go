@@ -167,18 +167,20 @@ func (l *nameList) holds(held *agentv1alpha1.WaitingPlayers) bool {
 		slices.EqualFunc(l.players, held.GetNames(), (*player).hasName)
 }
 
-// serverNote is what a proxy reports about a server that drains, or that it does not or cannot use.
+// serverNote is what a proxy reports about a server that drains, has passed connections, or that it does not or
+// cannot use.
 type serverNote struct {
 	moving  bool
 	move    MoveProgress
 	problem agentv1alpha1.ForwardingState
 	// blockedPort is a port of the server that the proxy cannot reach, or 0.
 	blockedPort int32
+	passed      int
 }
 
 // setServerNotes stores a report's notes, and triggers the servers for which they changed.
 func (s *Store) setServerNotes(p *proxy, report *agentv1alpha1.ProxyReport) {
-	if len(p.notes)+len(report.GetMoves())+len(report.GetForwardingProblems())+len(report.GetUnreachable()) == 0 {
+	if len(p.notes)+len(report.GetMoves())+len(report.GetForwardingProblems())+len(report.GetUnreachable())+len(report.GetPassed()) == 0 {
 		return
 	}
 	notes := map[string]serverNote{}
@@ -197,6 +199,12 @@ func (s *Store) setServerNotes(p *proxy, report *agentv1alpha1.ProxyReport) {
 		note.blockedPort = unreachable.GetPort()
 		notes[unreachable.GetServer()] = note
 	}
+	for _, passed := range report.GetPassed() {
+		note := notes[passed.GetServer()]
+		note.passed = max(int(passed.GetConnections()), 0)
+		notes[passed.GetServer()] = note
+	}
+	s.countPassed(p, notes)
 	for _, named := range []map[string]serverNote{p.notes, notes} {
 		for name := range named {
 			if p.notes[name] != notes[name] {
@@ -206,4 +214,20 @@ func (s *Store) setServerNotes(p *proxy, report *agentv1alpha1.ProxyReport) {
 		}
 	}
 	p.notes = notes
+}
+
+// countPassed replaces the passed connections in a proxy's notes with those in its next notes.
+func (s *Store) countPassed(p *proxy, next map[string]serverNote) {
+	before, counts := p.passed, p.namespace.passed
+	for sign, notes := range map[int]map[string]serverNote{-1: p.notes, 1: next} {
+		for server, note := range notes {
+			p.passed += sign * note.passed
+			if counts[server] += sign * note.passed; counts[server] == 0 {
+				delete(counts, server)
+			}
+		}
+	}
+	if p.passed != before {
+		s.triggers.forProxy(p.pod)
+	}
 }

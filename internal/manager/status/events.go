@@ -54,7 +54,7 @@ func IsProblem(condition metav1.Condition) bool {
 	case v1alpha1.ConditionChannelDegraded, v1alpha1.ConditionClientAddressHidden, v1alpha1.ConditionNodeDraining, v1alpha1.ConditionFieldsIgnored:
 		return condition.Status == metav1.ConditionTrue
 	case v1alpha1.ConditionProgressing, v1alpha1.ConditionAvailable:
-		return condition.Reason == v1alpha1.ReasonAgentOutdated || condition.Reason == v1alpha1.ReasonVersionHeld
+		return condition.Reason == v1alpha1.ReasonAgentOutdated || IsHold(condition.Reason)
 	case v1alpha1.ConditionForwardingSecretRotating, v1alpha1.ConditionForwardingSecretCurrent, v1alpha1.ConditionConfigMapsCurrent:
 		return slices.Contains([]string{v1alpha1.ReasonSecretMismatch, v1alpha1.ReasonSecretMissing, v1alpha1.ReasonConfigMapIncomplete}, condition.Reason)
 	case v1alpha1.ConditionBackedUp:

@@ -32,7 +32,12 @@ func (s *Conditions) Stalled(cause metav1.Condition) {
 var passingReasons = []string{
 	v1alpha1.ReasonNetworkNotFound, v1alpha1.ReasonNetworkNotAccepted, v1alpha1.ReasonNamespaceNotPrepared,
 	v1alpha1.ReasonUnschedulable, v1alpha1.ReasonClaimNotBound, v1alpha1.ReasonVolumesNotMounted, v1alpha1.ReasonServerNotAccepted,
-	v1alpha1.ReasonNodeNotReady, v1alpha1.ReasonUnreachable, v1alpha1.ReasonAddressNotResolved,
+	v1alpha1.ReasonNodeNotReady, v1alpha1.ReasonUnreachable, v1alpha1.ReasonAddressNotResolved, v1alpha1.ReasonNoRoute,
+}
+
+// IsHold reports whether a reason of the condition Progressing means that a change waits for a confirmation.
+func IsHold(reason string) bool {
+	return reason == v1alpha1.ReasonVersionHeld || reason == v1alpha1.ReasonAuthenticationHeld
 }
 
 // GroupProgress holds the facts about a group that its conditions do not show.
@@ -61,7 +66,7 @@ func (s *Conditions) SummarizeGroup(progress GroupProgress) {
 			degraded.Message += ". Cause: " + blocked.Message
 		}
 		s.Stalled(degraded)
-	case progressing.Reason == v1alpha1.ReasonVersionHeld:
+	case IsHold(progressing.Reason):
 		s.Stalled(progressing)
 	case joinable.Status == metav1.ConditionFalse && !progress.AwaitsRollout:
 		s.SummarizeProblem(joinable)

@@ -69,10 +69,15 @@ func startExternal() {
 // directoryOfOldProxy returns what a new session of a proxy without any capability is sent.
 func directoryOfOldProxy() *agentv1alpha1.Directory {
 	GinkgoHelper()
+	return directoryOfProxyWith()
+}
+
+func directoryOfProxyWith(capabilities ...string) *agentv1alpha1.Directory {
+	GinkgoHelper()
 	f.reconcileUntilStable(networkKind, "production")
 	uid := uuid.NewUUID()
 	defer f.store.Forget(uid)
-	proxy := f.proxies.open("front-old", uid, &agentv1alpha1.Hello{})
+	proxy := f.proxies.open("front-old", uid, &agentv1alpha1.Hello{Capabilities: capabilities})
 	for {
 		order, err := proxy.Next(f.ctx)
 		Expect(err).NotTo(HaveOccurred())

@@ -93,6 +93,7 @@ func networkConditions() []Entry {
 		isFalse(v1alpha1.ReasonTooManyRules, "The JoinRules exceed the limit of a network. The message names the rules that are not enforced."),
 		isFalse(v1alpha1.ReasonInvalidRule, "Some JoinRules have a field that is missing, is malformed or has no effect. The message names the rule and the field. All else is enforced."),
 		isFalse(v1alpha1.ReasonGroupNotFound, "Some JoinRules name a ServerGroup that is not in this Network. All other rules are enforced."),
+		isFalse(v1alpha1.ReasonRuleBypassed, "Some JoinRules do not reach the players of a game that logs them in. The message names the rules and the remedy."),
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionChannelDegraded,
 		isTrue(v1alpha1.ReasonAgentsSilent, "Most agents in ready pods have stopped reporting. Meanwhile, no servers are created, deleted or retired."),
@@ -188,7 +189,7 @@ func serverGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonVersionHeld, "A change of `VERSION` is held, and other settings of the pods have changed too. Running servers are kept, and no world starts."),
 		isFalse(v1alpha1.ReasonServerNameTaken, "A Server of another group already has the name that an ordinal needs. The message names that Server."),
 		isFalse(v1alpha1.ReasonBudgetRefused, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
-		isFalse(v1alpha1.ReasonServiceRefused, "The Service of spec.service could not be written. The servers keep running. The message gives the cause."),
+		isFalse(v1alpha1.ReasonServiceRefused, "The Service of spec.service or spec.expose could not be written. The servers keep running. The message gives the cause."),
 		isFalse(v1alpha1.ReasonPolicyRefused, "The NetworkPolicy could not be created, so clients other than the proxies may reach the servers. The message gives the cause."),
 		isFalse(v1alpha1.ReasonQuotaExceeded, "A Server would exceed a ResourceQuota of the namespace."),
 		isFalse(v1alpha1.ReasonNamespaceTerminating, "The namespace is being deleted, so no objects can be created in it."),
@@ -212,6 +213,7 @@ func serverGroupConditions() []Entry {
 	)...)
 	rows = append(rows, boostsScheduled(kind)...)
 	rows = append(rows, fieldsIgnored(kind)...)
+	rows = append(rows, gameAuthentication(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionBackingOff,
 		isTrue(v1alpha1.ReasonCrashLoopBackoff, "A server failed to start. The message gives the time of the next attempt."),
 		isFalse(v1alpha1.ReasonNoRecentFailures, "No failed start is delaying the next start."),
@@ -287,6 +289,7 @@ func serverConditions() []Entry {
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionDrainProgressing,
 		isTrue(v1alpha1.ReasonPlayersMoving, "Players are being moved to other servers."),
+		isTrue(v1alpha1.ReasonPlayersWarned, "The game logs its players in, so they cannot be moved. They are warned, and disconnected when the drain ends."),
 		isFalse(v1alpha1.ReasonNoFallbackSeat, "The drain is waiting, because no server in the fallback groups has a free seat."),
 	)...)
 }

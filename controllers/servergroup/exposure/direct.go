@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package exposure
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// Members is what Direct needs to know about a group.
+type Members struct {
+	Now   time.Time
+	Group *v1alpha1.ServerGroup
+	// Network is nil unless it is accepted.
+	Network *v1alpha1.Network
+	Pods    map[types.UID]*corev1.Pod
+}
+
+// Direct reconciles the Service and the NetworkPolicy of spec.expose. A problem is reported and does not block
+// servers. Without an accepted Network, both objects are kept.
+func (r Reconciler) Direct(ctx context.Context, m Members) result.Outcome {
+	if m.Network == nil {
+		return result.Continue()
+	}
+	login, closed := r.decideLogin(ctx, m)
+	if closed.Err != nil {
+		return closed
+	}
+	name := podspec.ExposedName(m.Group.Name)
+	var pods []*corev1.Pod
+	if login != podspec.NoLogin {
+		pods = slices.Collect(maps.Values(m.Pods))
+	}
+	return result.Join(
+		closed,
+		kube.OutcomeOfWrite(r.syncService(ctx, m.Group, name, podspec.BuildExposedService(m.Group, login)), v1alpha1.ReasonServiceRefused),
+		kube.OutcomeOfWrite(r.syncPolicy(ctx, m.Group, name, podspec.BuildExposedPolicy(m.Network, m.Group, login, pods...)), v1alpha1.ReasonPolicyRefused),
+	)
+}
+
+// decideLogin returns which pods direct players may reach, and the problem to report.
+func (r Reconciler) decideLogin(ctx context.Context, m Members) (podspec.Login, result.Outcome) {
+	if !authentication.IsExposed(m.Group) {
+		return podspec.NoLogin, result.Continue()
+	}
+	rules, err := kube.ListJoinRules(ctx, r.Client, m.Network.Namespace, m.Network.Name)
+	if err != nil {
+		return podspec.NoLogin, result.Retry(err)
+	}
+	guards := authentication.Guards{Offline: !authentication.IsOnline(m.Network), Allowlist: slices.ContainsFunc(rules, func(rule v1alpha1.JoinRule) bool {
+		return rule.Spec.Type == v1alpha1.JoinRuleAllowlistOnly && rule.InEffect(m.Now)
+	})}
+	if closure := authentication.CheckExposure(m.Group, guards); closure.Reason != "" {
+		return podspec.NoLogin, result.Block(closure.Reason, closure.Message)
+	}
+	if err := podspec.ValidateExposedPorts(m.Group); err != nil {
+		return podspec.LoginIn(m.Network), result.Block(v1alpha1.ReasonServiceRefused, err.Error())
+	}
+	return podspec.LoginIn(m.Network), result.Continue()
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package authentication
+
+import (
+	"fmt"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+// PassesTo reports whether the proxies of a group pass clients through to a world: whether its group is the
+// first of a forced host, or the first fallback group. Behind Velocity, they pass none through.
+func PassesTo(proxies *v1alpha1.ProxyGroup, group string) bool {
+	routing := &proxies.Spec.Routing
+	isFirst := func(groups []string) bool { return slices.Index(routing.Allowed(groups), group) == 0 }
+	return len(proxies.Spec.Upstream.TrustedCIDRs) == 0 && (isFirst(routing.FallbackGroups) ||
+		slices.ContainsFunc(routing.ForcedHosts, func(host v1alpha1.ForcedHost) bool { return isFirst(host.Groups) }))
+}
+
+// PassedGroups returns the names of the groups, among those of all Networks, to which proxies pass clients through.
+func PassedGroups(proxies *v1alpha1.ProxyGroup, groups []v1alpha1.ServerGroup) []string {
+	var names []string
+	for i := range groups {
+		if group := &groups[i]; group.Spec.NetworkRef == proxies.Spec.NetworkRef && ByGame(InEffect(group)) && PassesTo(proxies, group.Name) {
+			names = append(names, group.Name)
+		}
+	}
+	return names
+}
+
+// IsExposed reports whether a group asks for a Service for direct players.
+func IsExposed(group *v1alpha1.ServerGroup) bool { return group.Spec.Expose.Type != "" }
+
+// Guards are the settings of a Network that direct players bypass.
+type Guards struct {
+	Offline, Allowlist bool
+}
+
+// Closure says why the Service of spec.expose leads nowhere. The zero value means that it is open.
+type Closure struct {
+	// Reason is a reason of the condition Accepted.
+	Reason, Message string
+}
+
+// CheckExposure decides whether direct players may reach a group. group is the result of InEffect.
+func CheckExposure(group *v1alpha1.ServerGroup, guards Guards) Closure {
+	var risk string
+	switch {
+	case !ByGame(group):
+		return Closure{
+			v1alpha1.ReasonAuthenticationUnsupported,
+			"spec.expose admits no player unless server.authentication: Game is in effect. Set that field, or remove spec.expose",
+		}
+	case ptr.Deref(group.Spec.Expose.ConfirmBypass, false):
+		return Closure{}
+	case guards.Offline:
+		risk = "the Network is in offline mode, so direct players could use any name"
+	case guards.Allowlist:
+		risk = "direct players would bypass the Network's allowlist"
+	case group.Sleeps():
+		risk = "direct players could not wake the world from spec.sleep"
+	default:
+		return Closure{}
+	}
+	return Closure{v1alpha1.ReasonConfirmationRequired, fmt.Sprintf("spec.expose admits no player, because %s. Remove spec.expose, or accept this with: "+
+		`kubectl patch servergroup %s -n %s --type merge -p '{"spec":{"expose":{"confirmBypass":true}}}'`, risk, group.Name, group.Namespace)}
+}
