@@ -17,7 +17,7 @@ func TestInitWritesWhatTheFlagsSelect(t *testing.T) {
 		"an older version needs Java 21":  {"--version 1.21", []string{`value: "1.21"`, "2026.8.1-java21"}},
 		"Fabric needs two mods":           {"--type Fabric", []string{"flavor: Fabric", `"fabric-api,fabricproxy-lite"`}},
 		"Folia has no management server":  {"--type folia", []string{"value: FOLIA", "managementServer: Disabled"}},
-		"vanilla has no forwarding":       {"--type vanilla", []string{"forwarding: None", "warning: vanilla has no forwarding"}},
+		"vanilla has no forwarding":       {"--type vanilla --authentication proxy", []string{"kind: ProxyGroup", "forwarding: None", "warning: vanilla has no forwarding"}},
 		"a load balancer":                 {"--load-balancer", []string{"type: LoadBalancer"}},
 		"an unusual node port":            {"--node-port 25565", []string{"port: 25565", "warning: most clusters allow only"}},
 		"offline mode":                    {"--offline", []string{"onlineMode: false"}},
@@ -38,19 +38,48 @@ func TestInitWritesWhatTheFlagsSelect(t *testing.T) {
 	}
 }
 
+func TestInitWritesOneServer(t *testing.T) {
+	for flags, wanted := range map[string][]string{
+		"--type vanilla":                      {"note: the manifest has one server", "flavor: Vanilla", "forwarding: None", "nodePort: 30565"},
+		"--type forge --version 1.12.2":       {"value: FORGE", "flavor: Custom", "-java8"},
+		"--type modrinth --version 1.20.1":    {"-java17", "add MODRINTH_MODPACK to spec.env"},
+		"--version latest --load-balancer":    {"only for the releases from 1.20.5", `value: "LATEST"`, "-java25", "type: LoadBalancer"},
+		"--version 26.4":                      {`value: "26.4"`},
+		"--type fabric --authentication Game": {"flavor: Fabric"},
+		"--authentication game --offline":     {"confirmBypass: true", "warning: everyone who reaches the server"},
+	} {
+		t.Run(flags, func(t *testing.T) {
+			printed, err := runCommand(t, "init --accept-eula "+flags, "")
+			if err != nil || strings.Count(printed, "\nkind: ") != 2 || strings.Contains(printed, "fabricproxy-lite") {
+				t.Fatalf("error = %v, want a Network and one ServerGroup without forwarding:\n%s", err, printed)
+			}
+			for _, want := range append(wanted, "authentication: Game", "expose:") {
+				if !strings.Contains(printed, want) {
+					t.Errorf("the output does not contain %q:\n%s", want, printed)
+				}
+			}
+		})
+	}
+}
+
 func TestInitRefusesInvalidFlags(t *testing.T) {
 	for name, row := range map[string]struct{ flags, want string }{
-		"no EULA":               {"--accept-eula=false", "read https://aka.ms/MinecraftEULA, then add --accept-eula"},
-		"an unknown type":       {"--type spigot", `--type "spigot" is unknown; use one of fabric, folia, paper, purpur, vanilla`},
-		"an old version":        {"--version 1.20.4", `--version "1.20.4" is not supported; use a release from 1.20.5 to `},
-		"a moving version":      {"--version latest", `--version "latest" is not supported`},
-		"a name in upper case":  {"--name MyNet", `--name "MyNet" is not a valid name`},
-		"a name that is long":   {"--name " + strings.Repeat("a", 60), "the flags give an invalid Network: the name must be"},
-		"an invalid namespace":  {"-n my_net", `--namespace "my_net" is not a valid name`},
-		"memory without a unit": {"--memory 4096", `--memory is "4096"; give at least 256Mi, with a unit such as 4Gi`},
-		"an unknown unit":       {"--world-size 10GB", `--world-size is "10GB"`},
-		"no port":               {"--node-port 0", "--node-port is 0"},
-		"two ways to expose":    {"--node-port 30001 --load-balancer", "none of the others can be"},
+		"no EULA":                {"--accept-eula=false", "read https://aka.ms/MinecraftEULA, then add --accept-eula"},
+		"an unknown type":        {"--type spgiot", `--type "spgiot" is unknown; use one of arclight, `},
+		"an old version":         {"--version 1.6.4", `--version "1.6.4" is not supported; use a version from 1.7 on`},
+		"no version":             {"--version newest", `--version "newest" is not supported`},
+		"a proxy for an old one": {"--version 1.20.4 --authentication proxy", "only for the releases from 1.20.5 to "},
+		"a proxy for Forge":      {"--type forge --authentication proxy", "no forwarding for the type forge; use --authentication game"},
+		"an unknown mode":        {"--authentication mojang", "use proxy or game"},
+		"a modpack's version":    {"--type modrinth", "--type modrinth needs --version"},
+		"a moving version":       {"--version latest --authentication proxy", "--authentication proxy does not work"},
+		"a name in upper case":   {"--name MyNet", `--name "MyNet" is not a valid name`},
+		"a name that is long":    {"--name " + strings.Repeat("a", 60), "the flags give an invalid Network: the name must be"},
+		"an invalid namespace":   {"-n my_net", `--namespace "my_net" is not a valid name`},
+		"memory without a unit":  {"--memory 4096", `--memory is "4096"; give at least 256Mi, with a unit such as 4Gi`},
+		"an unknown unit":        {"--world-size 10GB", `--world-size is "10GB"`},
+		"no port":                {"--node-port 0", "--node-port is 0"},
+		"two ways to expose":     {"--node-port 30001 --load-balancer", "none of the others can be"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			printed, err := runCommand(t, "init --accept-eula "+row.flags, "")

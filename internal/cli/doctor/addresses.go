@@ -11,34 +11,51 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 func checkAddresses(_ *Facts, namespace *Namespace, found *findings) {
 	checkExternals(namespace, found)
-	if len(namespace.ProxyGroups) == 0 {
+	exposed := slices.DeleteFunc(slices.Clone(namespace.ServerGroups), func(group v1alpha1.ServerGroup) bool { return !authentication.IsExposed(&group) })
+	if len(namespace.ProxyGroups)+len(exposed) == 0 {
 		found.warn(named("Namespace", "", namespace.Name), "It has no ProxyGroup, so players cannot connect.", "Create a ProxyGroup.")
 		return
 	}
 	if found.skip(namespace.Services.Gap) {
 		return
 	}
-	services := namespace.Services.Items
 	for i := range namespace.ProxyGroups {
 		group := &namespace.ProxyGroups[i]
-		name := podspec.ProxyServiceName(group.Name)
-		object := named("Service", group.Namespace, name)
-		conditions := fmt.Sprintf("The group's conditions name the cause: kubectl describe proxygroup %s -n %s", group.Name, group.Namespace)
-		switch at := slices.IndexFunc(services, func(service corev1.Service) bool { return service.Name == name }); {
-		case at < 0:
-			found.fail(object, "The manager has not created it, so players cannot connect.", conditions)
-		case services[at].Spec.Type == corev1.ServiceTypeLoadBalancer && len(services[at].Status.LoadBalancer.Ingress) == 0:
-			found.fail(object, "Its load balancer has no address, so players cannot connect.",
-				"A cloud needs a few minutes for that. If the cluster has no load balancers, install one or use expose.type NodePort.")
-		case group.Status.Address == "":
-			found.warn(describe("ProxyGroup", group), "It has no address, which it gets when a proxy is ready.", conditions)
+		remedy := seeConditions("proxygroup", group)
+		if checkService(namespace, podspec.ProxyServiceName(group.Name), remedy, found) && group.Status.Address == "" {
+			found.warn(describe("ProxyGroup", group), "It has no address, which it gets when a proxy is ready.", remedy)
 		}
 	}
+	for i := range exposed {
+		checkService(namespace, podspec.ExposedName(exposed[i].Name), seeConditions("servergroup", &exposed[i]), found)
+	}
+}
+
+func seeConditions(resource string, group metav1.Object) string {
+	return fmt.Sprintf("The group's conditions name the cause: kubectl describe %s %s -n %s", resource, group.GetName(), group.GetNamespace())
+}
+
+// checkService reports whether players can reach a Service.
+func checkService(namespace *Namespace, name, remedy string, found *findings) bool {
+	services, object := namespace.Services.Items, named("Service", namespace.Name, name)
+	switch at := slices.IndexFunc(services, func(service corev1.Service) bool { return service.Name == name }); {
+	case at < 0:
+		found.fail(object, "The manager has not created it, so players cannot connect.", remedy)
+	case services[at].Spec.Selector[podspec.LabelGameLogin] == string(podspec.NoLogin):
+		found.fail(object, "The manager keeps it closed, so players cannot connect.", remedy)
+	case services[at].Spec.Type == corev1.ServiceTypeLoadBalancer && len(services[at].Status.LoadBalancer.Ingress) == 0:
+		found.fail(object, "Its load balancer has no address, so players cannot connect.",
+			"A cloud needs a few minutes for that. If the cluster has no load balancers, install one or use expose.type NodePort.")
+	default:
+		return true
+	}
+	return false
 }
 
 // checkExternals only warns, because the rest of the network works without such a server.

@@ -27,7 +27,7 @@ var checks = []struct {
 	{"storage", perNamespace(checkStorage), "No world lacks a storage class or a volume."},
 	{"quotas", perNamespace(checkQuotas), "No quota refuses the next pod of a group."},
 	{"pod-security", perNamespace(checkAdmission), "The API server admits the pods of every group."},
-	{"addresses", perNamespace(checkAddresses), "Every ProxyGroup has a Service and an address."},
+	{"addresses", perNamespace(checkAddresses), "Every ProxyGroup and every exposed world has a Service and an address."},
 	{"games", perNamespace(checkGames), "No game follows LATEST, or is reported as unsupported or unreachable."},
 	{"platform", perNamespace(checkPlatform), "No setting is known to be missing for this platform."},
 	{"velocity", checkVelocity, "velocity.toml leads to the proxies and to each entry."},

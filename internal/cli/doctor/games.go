@@ -11,15 +11,25 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
+
+const seeAuthentication = "See docs/guides/authentication.md."
 
 func checkGames(_ *Facts, namespace *Namespace, found *findings) {
 	for i := range namespace.ServerGroups {
 		group := &namespace.ServerGroups[i]
 		object := describe("ServerGroup", group)
 		checkJoinable(object, group.Status.Conditions, found)
-		if followsNewest(group) {
+		if hold := authentication.DescribeHold(group); hold != "" {
+			found.warn(object, "The manager reports that "+hold, seeAuthentication)
+		}
+		if takesOtherUUIDs(group, namespace.Networks) {
+			found.warn(object, "It runs an existing world with forwarding: None. If that world comes from a server in online mode, "+
+				"its players get other UUIDs, and seem to lose their inventories.", "Set server.authentication: Game. "+seeAuthentication)
+		}
+		if followsNewest(group) && !group.GameAuthenticates() {
 			found.warn(object, "Each start installs the newest Minecraft, even if no proxy admits it. That converts a world for good.",
 				"Set VERSION in spec.env to "+cmp.Or(group.Status.Game.Version, "the version that the servers run now")+".")
 		}
@@ -27,6 +37,12 @@ func checkGames(_ *Facts, namespace *Namespace, found *findings) {
 	for i := range namespace.Externals {
 		checkJoinable(describe("ExternalServer", &namespace.Externals[i]), namespace.Externals[i].Status.Conditions, found)
 	}
+}
+
+func takesOtherUUIDs(group *v1alpha1.ServerGroup, networks []v1alpha1.Network) bool {
+	return len(group.Spec.Storage.ExistingClaims) > 0 && slices.ContainsFunc(networks, func(network v1alpha1.Network) bool {
+		return network.Name == group.Spec.NetworkRef.Name && authentication.Record(group, &network) == v1alpha1.IdentityFromName
+	})
 }
 
 func checkJoinable(object string, conditions []metav1.Condition, found *findings) {

@@ -82,6 +82,7 @@ func rollingOut(conditions []metav1.Condition) bool {
 // rolloutWaits describes the reasons of a rollout that waits on purpose.
 var rolloutWaits = map[string]string{
 	v1alpha1.ReasonUpdateDeferred: "update deferred", v1alpha1.ReasonRolloutQueued: "rollout queued", v1alpha1.ReasonVersionHeld: "rollout held",
+	v1alpha1.ReasonAuthenticationHeld: "rollout held",
 }
 
 func rolloutWait(conditions []metav1.Condition) string {

@@ -10,10 +10,12 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 const (
@@ -24,9 +26,10 @@ const (
 // options holds the flags of the init command.
 type options struct {
 	network
-	serverType string
-	file       string
-	acceptEULA bool
+	serverType     string
+	authentication string
+	file           string
+	acceptEULA     bool
 }
 
 // NewCommand returns the init command.
@@ -38,9 +41,13 @@ func NewCommand() *cobra.Command {
 		Long: `Writes a Network with a proxy, a lobby and a survival world. It needs no cluster and applies nothing.
 The namespace is minecraft, unless you set -n.
 
+With --authentication game, it writes one server that logs its players in, and no proxy. That works with any
+type and version, and is the default where the proxy cannot forward who a player is.
+
 The manifest has no Namespace, so that deleting it with kubectl keeps the world.`,
 		Example: `  kubectl spawnery init --accept-eula -f network.yaml
-  kubectl spawnery init --accept-eula --type fabric --version 1.21.11 --load-balancer`,
+  kubectl spawnery init --accept-eula --type fabric --version 1.21.11 --load-balancer
+  kubectl spawnery init --accept-eula --type forge --version 1.20.1 --memory 8Gi`,
 		Args: cluster.Arguments(),
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd) },
 	}
@@ -48,19 +55,21 @@ The manifest has no Namespace, so that deleting it with kubectl keeps the world.
 	flags.SortFlags = false
 	flags.BoolVar(&o.acceptEULA, "accept-eula", false, "accept the Minecraft EULA, https://aka.ms/MinecraftEULA")
 	flags.StringVarP(&o.file, "filename", "f", "", "new file to write; the default is stdout")
-	flags.StringVar(&o.serverType, "type", "paper", "server software: paper, purpur, folia, fabric or vanilla")
+	flags.StringVar(&o.serverType, "type", "paper", "server software: paper, purpur, folia, fabric, vanilla, or another TYPE of itzg/minecraft-server")
 	flags.StringVar(&o.Version, "version", defaultVersion, "Minecraft version of the servers and their players")
+	flags.StringVar(&o.authentication, "authentication", "", "who logs players in: proxy for a network, or game for one server; the default is proxy where it works")
 	flags.StringVar(&o.Image, "image", "", "image of the servers; the default is itzg/minecraft-server with the Java that the version needs")
 	flags.StringVar(&o.Name, "name", "production", "name of the Network")
 	flags.StringVar(&o.Memory, "memory", "4Gi", "memory limit of each server")
 	flags.StringVar(&o.WorldSize, "world-size", "10Gi", "size of the survival world's claim")
 	flags.IntVar(&o.NodePort, "node-port", 30565, "port of the nodes that players connect to")
-	flags.BoolVar(&o.LoadBalancer, "load-balancer", false, "expose the proxies with a load balancer instead of a node port")
+	flags.BoolVar(&o.LoadBalancer, "load-balancer", false, "give players a load balancer instead of a node port")
 	flags.BoolVar(&o.Offline, "offline", false, "do not check players' accounts; only for tests")
 	cmd.MarkFlagsMutuallyExclusive("node-port", "load-balancer")
 	cobra.CheckErr(errors.Join(
 		cmd.RegisterFlagCompletionFunc("type", cobra.FixedCompletions(serverTypeNames(), cobra.ShellCompDirectiveNoFileComp)),
 		cmd.RegisterFlagCompletionFunc("version", completeVersions),
+		cmd.RegisterFlagCompletionFunc("authentication", cobra.FixedCompletions([]string{"proxy", "game"}, cobra.ShellCompDirectiveNoFileComp)),
 	))
 	return cmd
 }
@@ -80,12 +89,28 @@ func (o *options) run(cmd *cobra.Command) error {
 	if o.Software, err = softwareOf(o.serverType); err != nil {
 		return err
 	}
+	if err := checkVersion(o.Version); err != nil {
+		return err
+	}
+	if o.Software.selectedBy != "" && !cmd.Flags().Changed("version") {
+		return fmt.Errorf("--type %s needs --version, which selects Java; give the Minecraft version of your modpack or jar", o.serverType)
+	}
+	if isMoving(o.Version) {
+		o.Version = strings.ToUpper(o.Version)
+	}
+	note, err := o.chooseAuthentication(o.authentication)
+	if err != nil {
+		return err
+	}
 	manifest, err := o.render(cmd.Context())
 	if err != nil {
 		return err
 	}
 	if !o.acceptEULA {
 		return errors.New("a server starts only if you accept the Minecraft EULA; read https://aka.ms/MinecraftEULA, then add --accept-eula")
+	}
+	if note != "" {
+		cmd.PrintErrln("note:", note)
 	}
 	for _, warning := range o.warnings() {
 		cmd.PrintErrln("warning:", warning)
@@ -103,6 +128,9 @@ func (o *options) run(cmd *cobra.Command) error {
   kubectl apply -f %[1]s
   kubectl spawnery status -n %[2]s --watch
 `, o.file, o.Namespace)
+	if o.OneServer {
+		steps += fmt.Sprintf("\nPlayers join through this Service:\n\n  kubectl get service %s -n %s\n", podspec.ExposedName("survival"), o.Namespace)
+	}
 	_, err = io.WriteString(cmd.OutOrStdout(), cluster.HintsOf(cmd.Flags()).Complete(steps))
 	return err
 }

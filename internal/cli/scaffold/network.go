@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/yaml"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/crdschema"
 )
 
@@ -36,15 +37,13 @@ type network struct {
 	NodePort          int
 	LoadBalancer      bool
 	Offline           bool
+	// OneServer selects a single world whose game logs its players in, without a proxy.
+	OneServer bool
 }
 
 // render returns the manifest. It has passed the validation of the CRDs.
 func (n network) render(ctx context.Context) (string, error) {
-	image, err := imageFor(n.Version)
-	if err != nil {
-		return "", err
-	}
-	n.Image = cmp.Or(n.Image, image)
+	n.Image = cmp.Or(n.Image, imageFor(n.Version))
 	if err := cmp.Or(
 		checkName("--name", n.Name), checkName("--namespace", n.Namespace), checkPort(n.NodePort),
 		checkSize("--memory", n.Memory, smallestMemory), checkSize("--world-size", n.WorldSize, smallestWorld),
@@ -62,8 +61,14 @@ func (n network) render(ctx context.Context) (string, error) {
 // warnings returns what the user must know before they apply the manifest.
 func (n network) warnings() []string {
 	var warnings []string
-	if n.Software.warning != "" {
-		warnings = append(warnings, n.Software.warning)
+	switch {
+	case !n.OneServer && n.Software.Forwarding == v1alpha1.ForwardingNone:
+		warnings = append(warnings, "vanilla has no forwarding: its servers accept any name, and players get offline UUIDs and no skins")
+	case n.OneServer && n.Offline:
+		warnings = append(warnings, "everyone who reaches the server can join under any name, also that of an operator")
+	}
+	if n.Software.selectedBy != "" {
+		warnings = append(warnings, "the server starts only after you add "+n.Software.selectedBy+" to spec.env")
 	}
 	if n.NodePort < 30000 || n.NodePort > 32767 {
 		warnings = append(warnings, "most clusters allow only node ports from 30000 to 32767; --load-balancer gives players the port 25565")

@@ -3,10 +3,13 @@
 package scaffold
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -24,21 +27,29 @@ type software struct {
 	ManagementServer v1alpha1.ManagementServer
 	// Mods are the projects that the image downloads from Modrinth.
 	Mods string
-	// warning is what the user must know before they apply the manifest.
-	warning string
+	// forwards is set if the proxy can tell the game who a player is.
+	forwards bool
+	// selectedBy names the variables that only the user can set.
+	selectedBy string
 }
 
 // serverTypes follows scripts/start-configuration of itzg/docker-minecraft-server f61f721. The image
 // downloads no dependencies by default, and FabricProxy-Lite 3ac45af depends on Fabric API.
 var serverTypes = map[string]software{
-	"paper":  {Type: "PAPER", Flavor: v1alpha1.FlavorPaper},
-	"purpur": {Type: "PURPUR", Flavor: v1alpha1.FlavorPaper},
-	"folia":  {Type: "FOLIA", Flavor: v1alpha1.FlavorPaper, ManagementServer: v1alpha1.ManagementServerDisabled},
-	"fabric": {Type: "FABRIC", Flavor: v1alpha1.FlavorFabric, Mods: "fabric-api,fabricproxy-lite"},
-	"vanilla": {
-		Type: "VANILLA", Flavor: v1alpha1.FlavorVanilla, Forwarding: v1alpha1.ForwardingNone,
-		warning: "vanilla has no forwarding: its servers accept any name, and players get offline UUIDs and no skins",
-	},
+	"paper":   {Flavor: v1alpha1.FlavorPaper, forwards: true},
+	"purpur":  {Flavor: v1alpha1.FlavorPaper, forwards: true},
+	"folia":   {Flavor: v1alpha1.FlavorPaper, forwards: true, ManagementServer: v1alpha1.ManagementServerDisabled},
+	"fabric":  {Flavor: v1alpha1.FlavorFabric, forwards: true, Mods: "fabric-api,fabricproxy-lite"},
+	"vanilla": {Flavor: v1alpha1.FlavorVanilla, Forwarding: v1alpha1.ForwardingNone},
+
+	"auto_curseforge": {selectedBy: "CF_API_KEY and CF_SLUG"},
+	"curseforge":      {selectedBy: "CF_SERVER_MOD"},
+	"custom":          {selectedBy: "CUSTOM_SERVER"},
+	"ftba":            {selectedBy: "FTB_MODPACK_ID"},
+	"modrinth":        {selectedBy: "MODRINTH_MODPACK"},
+
+	"arclight": {}, "banner": {}, "bukkit": {}, "crucible": {}, "forge": {}, "gtnh": {}, "ketting": {}, "leaf": {}, "magma": {},
+	"magma_maintained": {}, "mohist": {}, "neoforge": {}, "pufferfish": {}, "quilt": {}, "spigot": {}, "spongevanilla": {}, "youer": {},
 }
 
 func serverTypeNames() []string { return slices.Sorted(maps.Keys(serverTypes)) }
@@ -48,6 +59,7 @@ func softwareOf(serverType string) (software, error) {
 	if !ok {
 		return software{}, fmt.Errorf("--type %q is unknown; use one of %s", serverType, strings.Join(serverTypeNames(), ", "))
 	}
+	found.Type, found.Flavor = strings.ToUpper(serverType), cmp.Or(found.Flavor, v1alpha1.FlavorCustom)
 	return found, nil
 }
 
@@ -60,19 +72,31 @@ func releases() (protocol.Releases, error) {
 	return table.Releases(), nil
 }
 
-// imageFor returns the default image for a Minecraft version that the proxy supports.
-func imageFor(version string) (string, error) {
-	supported, err := releases()
-	if err != nil {
-		return "", err
+// checkVersion accepts what the image's variable VERSION takes, from Minecraft 1.7 on.
+func checkVersion(name string) error {
+	if !isMoving(name) && protocol.FindVersion(name) != name || name == "" || isBefore(name, "1.7") {
+		return fmt.Errorf("--version %q is not supported; use a version from 1.7 on, such as %s, or latest", name, defaultVersion)
 	}
-	if !supported.Has(version) {
-		return "", fmt.Errorf("--version %q is not supported; use a release from %s to %s, such as %s",
-			version, supported[0], supported[len(supported)-1], defaultVersion)
+	return nil
+}
+
+func isMoving(name string) bool {
+	return strings.EqualFold(name, "LATEST") || strings.EqualFold(name, "SNAPSHOT")
+}
+
+// isBefore returns false for a name without numbers, such as LATEST.
+func isBefore(name, release string) bool {
+	parsed, err := version.ParseGeneric(name)
+	return err == nil && parsed.LessThan(version.MustParseGeneric(release))
+}
+
+// imageFor returns the default image for a Minecraft version. PaperMC/docs 9bca0c0 recommends these versions of
+// Java from 1.17 on. Older Forge needs Java 8 (itzg/docker-minecraft-server f61f721, docs/versions/java.md).
+func imageFor(name string) string {
+	for _, row := range []struct{ before, tag string }{{"1.17", "java8"}, {"1.20.5", "java17"}, {"26.0", "java21"}} {
+		if isBefore(name, row.before) {
+			return imageRelease + "-" + row.tag
+		}
 	}
-	// PaperMC/docs 9bca0c0 recommends Java 21 for 1.20 to 1.21.11, and Java 25 from 26.1 on.
-	if strings.HasPrefix(version, "1.") {
-		return imageRelease + "-java21", nil
-	}
-	return imageRelease + "-java25", nil
+	return imageRelease + "-java25"
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -35,9 +36,13 @@ func (e *explainer) explainProxyGroup(object *v1alpha1.ProxyGroup) {
 	if len(routing.AllowedGroups) > 0 {
 		e.reason("Its players can join and see only these groups: %s (spec.routing.allowedGroups).", strings.Join(routing.AllowedGroups, ", "))
 	}
+	if passed := authentication.PassedGroups(object, e.objects.ServerGroups.Items); len(passed) > 0 {
+		e.reason("It passes players through to these groups, and cannot move or transfer them: %s (server.authentication: Game).", strings.Join(passed, ", "))
+	}
 	if e.held(group.State, object.Status.Conditions) {
 		return
 	}
+	object = podspec.WithDrainFor(object, e.objects.ServerGroups.Items)
 	if object.Scales() {
 		e.change("Change spec.scaling to run more or fewer proxies.")
 		e.change("A proxy that must go is cordoned first, and is deleted when it is empty. After %d s (spec.drain.timeoutSeconds), "+

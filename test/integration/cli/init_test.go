@@ -16,12 +16,12 @@ import (
 )
 
 var _ = DescribeTable("The API server accepts what init writes, with the defaults that the plugin applies",
-	func(ctx SpecContext, serverType string) {
+	func(ctx SpecContext, serverType string, count int) {
 		manifest, err := spawnery(ctx, env.Namespace(GinkgoTB()), "init", "--accept-eula", "--type", serverType)
 		Expect(err).NotTo(HaveOccurred())
 		objects, err := testenv.ParseManifests([]byte(manifest))
 		Expect(err).NotTo(HaveOccurred())
-		Expect(objects).To(HaveLen(4))
+		Expect(objects).To(HaveLen(count))
 		for _, object := range objects {
 			// A round trip turns whole numbers into integers, as the API server's decoder does.
 			content, err := object.MarshalJSON()
@@ -35,5 +35,5 @@ var _ = DescribeTable("The API server accepts what init writes, with the default
 			Expect(json.Marshal(local.Object["spec"])).To(MatchJSON(stored))
 		}
 	},
-	Entry(nil, "paper"), Entry(nil, "purpur"), Entry(nil, "folia"), Entry(nil, "fabric"), Entry(nil, "vanilla"),
+	Entry(nil, "paper", 4), Entry(nil, "purpur", 4), Entry(nil, "folia", 4), Entry(nil, "fabric", 4), Entry(nil, "vanilla", 2), Entry(nil, "forge", 2),
 )
