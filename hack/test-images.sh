@@ -57,8 +57,7 @@ inputs=$({
 	node --version
 } | sha256sum)
 if [[ $(cat "$bin/npm.inputs" 2>/dev/null) != "$inputs" || ! -f $folder/npm-server.tar || ! -f $folder/flying-squid.tar ]]; then
-	node $peers/pack.js "$work/app" 1.21.4
-	node $peers/pack.js "$work/app" 26.1
+	node $peers/pack.js "$work/app" 1.12.2 1.18.2 1.21.4 26.1
 	node_image() {
 		local name=$1 digest
 		digest=$(hack/image-node.sh "$folder/$name.tar" "spawnery.test/$name:dev" "$work/app" "${@:2}")

@@ -115,9 +115,8 @@ var _ = Describe("A proxy rollout with transfers", Label("proxy", "network"), or
 	})
 })
 
-// startFakeSessionServer starts a fake of Mojang's session server on this machine, and passes its
-// URL to the manager. Proxies that are created before the spec ends use it.
-func startFakeSessionServer(ctx context.Context) *mctest.SessionServer {
+// listenAsSessionServer starts a fake of Mojang's session server on this machine.
+func listenAsSessionServer(ctx context.Context) *mctest.SessionServer {
 	GinkgoHelper()
 	// Dialing UDP sends nothing. It only selects the local address that the nodes can reach.
 	probe, err := net.Dial("udp", net.JoinHostPort(proxyPods(ctx)[0].Status.HostIP, "1"))
@@ -127,7 +126,14 @@ func startFakeSessionServer(ctx context.Context) *mctest.SessionServer {
 	Expect(err).NotTo(HaveOccurred())
 	server, err := mctest.StartSessionServerAt(ctx, net.JoinHostPort(host, "0"))
 	Expect(err).NotTo(HaveOccurred())
+	return server
+}
 
+// startFakeSessionServer also passes the URL to the manager. Proxies that are created before the spec
+// ends use it.
+func startFakeSessionServer(ctx context.Context) *mctest.SessionServer {
+	GinkgoHelper()
+	server := listenAsSessionServer(ctx)
 	const firstArg = `"path":"/spec/template/spec/containers/0/args/0"`
 	patchManager(ctx, `[{"op":"add",`+firstArg+`,"value":"--session-server=`+server.URL()+`"}]`)
 	DeferCleanup(patchManager, `[{"op":"remove",`+firstArg+`}]`)

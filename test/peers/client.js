@@ -8,7 +8,7 @@
 //   node client.js HOST PORT VERSION NAME
 //
 // In online mode it needs SESSION_SERVER, ACCESS_TOKEN and PROFILE_ID in its
-// environment.
+// environment. FORCED_HOST replaces the host in its handshake.
 
 'use strict'
 
@@ -18,7 +18,7 @@ const nbt = require('prismarine-nbt')
 const { plain } = require('./text')
 
 const [host, port, version, username] = process.argv.slice(2)
-const { SESSION_SERVER: sessionServer, ACCESS_TOKEN: accessToken, PROFILE_ID: id } = process.env
+const { SESSION_SERVER: sessionServer, ACCESS_TOKEN: accessToken, PROFILE_ID: id, FORCED_HOST: fakeHost } = process.env
 
 const began = Date.now()
 function say (event, more) {
@@ -50,6 +50,7 @@ function connect (address, intent) {
     ...address,
     version,
     username,
+    fakeHost,
     hideErrors: true,
     ...(accessToken ? { sessionServer, auth: online } : { auth: 'offline' })
   }
@@ -68,6 +69,7 @@ function report (client) {
   client.on('login', () => say('login', { uuid: client.uuid, username: client.username }))
   client.on('start_configuration', () => say('start_configuration'))
   client.on('system_chat', p => say('chat', { text: plain(p.content), overlay: Boolean(p.isActionBar) }))
+  client.on('chat', p => say('chat', { text: plain(p.message) })) // before 1.19
   client.on('disconnect', p => say('disconnect', { reason: plain(p.reason) }))
   client.on('kick_disconnect', p => say('disconnect', { reason: plain(p.reason) }))
   client.on('registry_data', p => say('registry', { id: p.id, entries: p.entries?.length }))

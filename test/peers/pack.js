@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Copies these programs and their packages for an image, with the game data of
-// one version: node pack.js FOLDER VERSION. All versions are half a gigabyte.
+// some versions: node pack.js FOLDER VERSION... All versions are half a gigabyte.
 
 'use strict'
 
 const fs = require('fs')
 const path = require('path')
 
-const [folder, version] = process.argv.slice(2)
+const [folder, ...versions] = process.argv.slice(2)
 const dataFolder = path.join(__dirname, 'node_modules/minecraft-data/minecraft-data/data')
-const paths = require(path.join(dataFolder, 'dataPaths.json')).pc[version]
+const paths = require(path.join(dataFolder, 'dataPaths.json')).pc
 // common is read whatever the version.
-const needed = new Set(['pc/common', 'bedrock/common', ...Object.values(paths)])
+const needed = new Set(['pc/common', 'bedrock/common', ...versions.flatMap(version => Object.values(paths[version]))])
 
 // wanted leaves out the data of other versions, and what is only for people.
 function wanted (source) {

@@ -39,8 +39,7 @@ final class GameServer {
     private final String name = Settings.text("SPAWNERY_SERVER", "minestom");
     private final int port = Settings.number("SERVER_PORT", 25565, 0);
 
-    // The proxies authenticate players and sign their identity with this secret.
-    private final MinecraftServer minestom = MinecraftServer.init(new Auth.Velocity(Settings.forwardingSecret()));
+    private final MinecraftServer minestom = MinecraftServer.init(authentication());
     private final InstanceContainer world = MinecraftServer.getInstanceManager().createInstanceContainer();
     private final AtomicBoolean agentAnswers = new AtomicBoolean(true);
 
@@ -53,6 +52,12 @@ final class GameServer {
                     event.getPlayer().setRespawnPoint(SPAWN);
                 })
                 .addListener(PlayerSpawnEvent.class, event -> welcome(event.getPlayer()));
+    }
+
+    /** The operator sets ONLINE_MODE to true only if the game logs its players in. Otherwise the proxies sign their identity. */
+    private static Auth authentication() {
+        boolean online = Settings.text("ONLINE_MODE", "false").equalsIgnoreCase("true");
+        return online ? new Auth.Online() : new Auth.Velocity(Settings.forwardingSecret());
     }
 
     InstanceContainer world() {
