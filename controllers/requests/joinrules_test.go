@@ -204,3 +204,31 @@ func TestRefusedRuleSaysWhy(t *testing.T) {
 		t.Errorf("%d rules, want only the user's", got)
 	}
 }
+
+func TestAllowlistIsNeverOnAndEmpty(t *testing.T) {
+	on, bob := &agentv1alpha1.RuleChange{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOWLIST_ONLY},
+		&agentv1alpha1.RuleChange{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOW, Player: "Bob"}
+	f := newRuleFixture(t, nil)
+	if response := f.handle(adding(on)); !strings.Contains(response.GetDetail(), "run /cloud allowlist add PLAYER and") || len(f.rules()) > 0 {
+		t.Fatalf("response = %v, want a refusal and no rule", response)
+	}
+	f.handle(adding(bob))
+	f.handle(adding(on))
+	response := f.handle(&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RemoveRule{RemoveRule: bob}})
+	if response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || !strings.Contains(response.GetDetail(), "run /cloud allowlist off and") || len(f.rules()) != 2 {
+		t.Errorf("response = %v with %d rules, want a refusal and both rules", response, len(f.rules()))
+	}
+}
+
+func TestLoadBalancerOfAnotherProxyGroupIsNotBanned(t *testing.T) {
+	f := newRuleFixture(t, nil)
+	group := &v1alpha1.ProxyGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "one", Name: "second"}}
+	group.Spec.Config.ProxyProtocol.TrustedCIDRs = []string{"203.0.113.0/28"}
+	if err := f.handler.Client.Create(t.Context(), group); err != nil {
+		t.Fatal(err)
+	}
+	response := f.handle(adding(&agentv1alpha1.RuleChange{Type: addressType, Address: "203.0.113.7"}))
+	if !strings.Contains(response.GetDetail(), "trustedCIDRs of ProxyGroup second") || len(f.rules()) > 0 {
+		t.Errorf("response = %v, want a refusal and no rule", response)
+	}
+}

@@ -6,7 +6,6 @@ package iprange
 import (
 	"errors"
 	"net/netip"
-	"slices"
 )
 
 // The shortest prefixes that a ban may have. Anything wider is a typing error.
@@ -44,9 +43,6 @@ func Parse(text string) (netip.Prefix, error) {
 	return prefix.Masked(), nil
 }
 
-// NeedsManifest reports whether a range is too wide for a command: wider than /16, or /32 for IPv6.
-func NeedsManifest(prefix netip.Prefix) bool { return widerThan(prefix, 16, 32) }
-
 // widerThan reports whether a range has fewer bits than the number for its family.
 func widerThan(prefix netip.Prefix, bits4, bits6 int) bool {
 	if prefix.Addr().Is4() {
@@ -61,26 +57,4 @@ func Format(prefix netip.Prefix) string {
 		return prefix.Addr().String()
 	}
 	return prefix.String()
-}
-
-// internalRanges are the private, shared, loopback, link-local and unspecified addresses.
-var internalRanges = []netip.Prefix{
-	netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("172.16.0.0/12"), netip.MustParsePrefix("192.168.0.0/16"),
-	netip.MustParsePrefix("100.64.0.0/10"), netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("169.254.0.0/16"),
-	netip.MustParsePrefix("0.0.0.0/8"), netip.MustParsePrefix("::/127"), netip.MustParsePrefix("fc00::/7"), netip.MustParsePrefix("fe80::/10"),
-}
-
-// IsInternal reports whether a range has addresses that are not public. Such an address probably
-// belongs to a node or a load balancer that forwards the connections of many players.
-func IsInternal(prefix netip.Prefix) bool {
-	return slices.ContainsFunc(internalRanges, prefix.Overlaps)
-}
-
-// OverlapsAny reports whether a range shares an address with one of the others. It skips those that
-// Parse refuses, because a trusted range such as 0.0.0.0/0 identifies no machine.
-func OverlapsAny(prefix netip.Prefix, others []string) bool {
-	return slices.ContainsFunc(others, func(text string) bool {
-		other, err := Parse(text)
-		return err == nil && other.Overlaps(prefix)
-	})
 }

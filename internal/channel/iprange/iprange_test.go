@@ -4,6 +4,7 @@ package iprange
 
 import (
 	"errors"
+	"slices"
 	"testing"
 )
 
@@ -13,7 +14,7 @@ func TestEachRangeHasOneForm(t *testing.T) {
 		"::ffff:203.0.113.7": "203.0.113.7", "::FFFF:cb00:7107/120": "203.0.113.0/24",
 		"2001:DB8:0:0:0:0:0:1": "2001:db8::1", "2001:db8::1%eth0": "2001:db8::1", "2001:db8:1:2::9/48": "2001:db8:1::/48",
 	} {
-		if got, err := Parse(text); err != nil || Format(got) != want || IsInternal(got) {
+		if got, err := Parse(text); err != nil || Format(got) != want || slices.ContainsFunc(internalRanges, got.Overlaps) {
 			t.Errorf("Parse(%q) = %v, %v, want the public range %s", text, got, err, want)
 		}
 	}
@@ -34,7 +35,7 @@ func TestMistakesAreRefused(t *testing.T) {
 
 func TestInternalRanges(t *testing.T) {
 	for _, text := range []string{"10.1.2.3", "172.0.0.0/8", "::ffff:192.168.0.1", "100.64.0.1", "127.0.0.1", "::1", "fd00::/64"} {
-		if got, err := Parse(text); err != nil || !IsInternal(got) {
+		if got, err := Parse(text); err != nil || !slices.ContainsFunc(internalRanges, got.Overlaps) || CheckBan(got, nil) == nil {
 			t.Errorf("Parse(%q) = %v, %v, want an internal range", text, got, err)
 		}
 	}

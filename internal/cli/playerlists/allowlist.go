@@ -20,8 +20,8 @@ func NewAllowlistCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "allowlist on|off|add PLAYER|remove PLAYER [--for DURATION] [--reason TEXT]",
 		Short: "Switch the allowlist, or add or remove a player",
 		Long: "Creates or deletes a JoinRule of the type AllowlistOnly or Allow. While the allowlist is on,\n" +
-			"other players are disconnected after a warning. An empty allowlist cannot be switched on. A rule\n" +
-			"from a manifest is kept. The command then names it, and fails.",
+			"other players are disconnected after a warning. It cannot be on and empty, so its last player\n" +
+			"cannot be removed. A rule from a manifest is kept. The command then names it, and fails.",
 		Example: "  kubectl spawnery allowlist add Ada\n  kubectl spawnery allowlist on --reason 'The beta is closed.'",
 		Args: func(cmd *cobra.Command, args []string) error {
 			const first = "on, off, add or remove"
@@ -34,16 +34,16 @@ func NewAllowlistCommand(connection *cluster.Connection) *cobra.Command {
 }
 
 func (r *ruleChange) changeAllowlist(ctx context.Context, args []string) error {
-	r.kind = v1alpha1.JoinRuleAllowlistOnly
+	r.Kind = v1alpha1.JoinRuleAllowlistOnly
 	if len(args) > 1 {
-		r.kind = v1alpha1.JoinRuleAllow
+		r.Kind = v1alpha1.JoinRuleAllow
 		if err := r.setPlayer(args[1]); err != nil {
 			return err
 		}
 	}
 	switch args[0] {
 	case "on", "add":
-		return r.add(ctx, args[1:])
+		return r.add(ctx)
 	case "off", "remove":
 		if r.duration+r.reason != "" {
 			return errors.New("--for and --reason are only for on and add; leave them out")

@@ -6,7 +6,6 @@ package playerlists
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -28,7 +27,7 @@ import (
 )
 
 const (
-	// maxShown limits the notes and the problems that are printed.
+	// maxShown limits the problems that are printed.
 	maxShown = 20
 	// progressStep is the number of created rules between two lines of progress.
 	progressStep = 500
@@ -45,10 +44,11 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import FILE...",
 		Short: "Import the bans and the whitelist of a Minecraft server",
-		Long: "Creates a JoinRule for each entry of banned-players.json, banned-ips.json and whitelist.json,\n" +
-			"or of the older .txt files. It skips expired bans and entries that a rule already covers, so\n" +
-			"you can repeat it. It never changes or deletes a rule. If an entry is invalid, it imports nothing.",
-		Example: "  kubectl spawnery import banned-players.json banned-ips.json whitelist.json\n" +
+		Long: "Creates a JoinRule for each entry of banned-players.json, banned-ips.json, whitelist.json and\n" +
+			"ops.json, or of the older .txt files. Operators join the allowlist. A note names each difference\n" +
+			"from the game. It skips expired bans and entries that a rule already covers, so you can repeat\n" +
+			"it. It never changes or deletes a rule. If an entry is invalid, it imports nothing.",
+		Example: "  kubectl spawnery import banned-players.json banned-ips.json whitelist.json ops.json\n" +
 			"  kubectl spawnery import banned-players.json --print --network production > bans.yaml",
 		Args: func(cmd *cobra.Command, args []string) error {
 			return cluster.Arguments("FILE")(cmd, args[:min(len(args), 1)])
@@ -77,37 +77,53 @@ func (o *options) check() error {
 	return nil
 }
 
+// flags returns those that the import of another file should repeat.
+func (o *options) flags() []string {
+	var flags []string
+	if o.network != "" {
+		flags = append(flags, "--network="+o.network)
+	}
+	for flag, isSet := range map[string]bool{"--print": o.print, "--dry-run": o.dryRun, "--uuid-only": o.uuidOnly} {
+		if isSet {
+			flags = append(flags, flag)
+		}
+	}
+	slices.Sort(flags)
+	return flags
+}
+
 func (o *options) run(cmd *cobra.Command, connection *cluster.Connection, paths []string) error {
 	if err := o.check(); err != nil {
 		return err
 	}
-	lists := &converter{now: time.Now(), uuidOnly: o.uuidOnly}
+	var lists serverLists
 	for _, path := range paths {
-		if err := o.read(cmd.InOrStdin(), path, lists); err != nil {
+		if err := o.read(cmd.InOrStdin(), path, &lists); err != nil {
 			return err
 		}
 	}
 	if len(lists.problems) > 0 {
 		return fmt.Errorf("nothing was imported, because of these entries:\n  %s", strings.Join(shorten.List(lists.problems, maxShown), "\n  "))
 	}
-	for _, note := range lists.allNotes() {
-		_, _ = fmt.Fprintln(cmd.ErrOrStderr(), "note: "+terminal.Clean(note))
+	if who, path := lists.missingOperators(); who != "" {
+		lists.notes = append(lists.notes, "the game also admits "+who+"; to add them to the allowlist, run: "+commandLine(cmd, o.flags(), "import", path))
 	}
 	if o.print {
-		return o.printManifests(cmd, lists.rules)
+		return o.printManifests(cmd, &lists)
 	}
 	c, err := connection.Connect()
 	if err != nil {
 		return err
 	}
-	return o.apply(cmd, c, lists)
+	return o.apply(cmd, c, &lists)
 }
 
-func (o *options) read(stdin io.Reader, path string, lists *converter) error {
+func (o *options) read(stdin io.Reader, path string, lists *serverLists) error {
 	implied := typeOf(path)
 	listType := cmp.Or(o.listType, implied)
 	if listType == "" {
-		return fmt.Errorf("%s is not named banned-players.json, banned-ips.json or whitelist.json; give those files, or add --type bans or --type whitelist", path)
+		return fmt.Errorf("%s is not named banned-players.json, banned-ips.json, whitelist.json or ops.json; "+
+			"give those files, or add --type bans or --type whitelist", path)
 	}
 	if implied != "" && implied != listType {
 		return fmt.Errorf("the name of %s contradicts --type %s; leave out --type, or rename the file", path, listType)
@@ -117,111 +133,79 @@ func (o *options) read(stdin io.Reader, path string, lists *converter) error {
 		return fmt.Errorf("reading the list: %w", err)
 	}
 	records, err := decode(path, content)
-	if err == nil && len(records) == 0 {
-		lists.notes = append(lists.notes, path+" has no entries")
-	}
-	for _, r := range records {
-		lists.add(r, listType)
+	if err == nil {
+		lists.addFile(path, listType, records)
 	}
 	return err
 }
 
-func (c *converter) allNotes() []string {
-	notes := shorten.List(c.notes, maxShown)
-	if c.expired > 0 {
-		notes = append(notes, "skipped "+english.Plural(c.expired, "expired ban", ""))
+// plan also prints the notes. They are not shortened, because each can be about another player.
+func (o *options) plan(cmd *cobra.Command, lists *serverLists, into *network) (joinrules.ImportPlan, error) {
+	plan, notes, err := planImport(lists, into, o.uuidOnly)
+	if err != nil {
+		return plan, fmt.Errorf("nothing was imported, because %w; remove entries or JoinRules, or use --uuid-only to count one entry for each player", err)
 	}
-	if c.namesBesideUUIDs {
-		notes = append(notes, "the rules match names as well as UUIDs, so they also apply to a player who has taken over a name; --uuid-only leaves the names out")
+	for _, note := range notes {
+		cmd.PrintErrln("note: " + terminal.Clean(note))
 	}
-	return notes
+	return plan, nil
 }
 
-func (o *options) printManifests(cmd *cobra.Command, wanted []v1alpha1.JoinRule) error {
-	rules, err := missingRules(o.network, wanted, nil)
+func (o *options) printManifests(cmd *cobra.Command, lists *serverLists) error {
+	into := &network{State: joinrules.State{Namespace: cmd.Flag("namespace").Value.String(), Network: o.network, Now: time.Now()}}
+	into.unchecked = "the nodes and load balancers, because --print does not contact the cluster"
+	plan, err := o.plan(cmd, lists, into)
 	if err != nil {
 		return err
 	}
+	if lists.has(v1alpha1.JoinRuleAllow) {
+		cmd.PrintErrln("note: the manifests do not switch the allowlist on; that needs a JoinRule of the type AllowlistOnly")
+	}
 	format := terminal.YAML
-	for i := range rules {
-		rules[i].Namespace = cmd.Flag("namespace").Value.String()
+	for i := range plan.Create {
 		if _, err := io.WriteString(cmd.OutOrStdout(), "---\n"); err != nil {
 			return err
 		}
-		if err := format.Print(cmd.OutOrStdout(), &rules[i], nil); err != nil {
+		if err := format.Print(cmd.OutOrStdout(), &plan.Create[i], nil); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (o *options) apply(cmd *cobra.Command, c *cluster.Client, lists *converter) error {
-	network, err := o.findNetwork(cmd.Context(), c)
+func (o *options) apply(cmd *cobra.Command, c *cluster.Client, lists *serverLists) error {
+	into, err := readNetwork(cmd.Context(), c, o.network)
+	if err == nil && lists.has(v1alpha1.JoinRuleBanAddress) {
+		err = into.readForwarders(cmd.Context(), c)
+	}
 	if err != nil {
 		return err
 	}
-	existing, err := listInEffect(cmd.Context(), c, network, lists.now)
-	if err != nil {
-		return err
-	}
-	missing, err := missingRules(network, lists.rules, existing)
+	plan, err := o.plan(cmd, lists, into)
 	if err != nil {
 		return err
 	}
 	verb := "This was a dry run. It would create"
 	if !o.dryRun {
-		if err := create(cmd, c, missing); err != nil {
+		if err := create(cmd, c, plan.Create); err != nil {
 			return err
 		}
 		verb = "Created"
 	}
-	text := fmt.Sprintf("%s %s for network %s.\n", verb, english.Plural(len(missing), "JoinRule", ""), network)
-	if covered := len(lists.rules) - len(missing); covered > 0 {
-		text += "Skipped " + english.Plural(covered, "entry", "") + " that another rule covers for at least as long.\n"
+	text := fmt.Sprintf("%s %s for network %s.\n", verb, english.Plural(len(plan.Create), "JoinRule", ""), into.Network)
+	if plan.Covered > 0 {
+		text += "Skipped " + english.Plural(plan.Covered, "entry", "") + " that another rule covers for at least as long.\n"
 	}
-	if hasKind(lists.rules, v1alpha1.JoinRuleAllow) && !hasKind(existing, v1alpha1.JoinRuleAllowlistOnly) {
-		text += "The allowlist is off, so any player can join. To switch it on: " + cluster.Hint(cmd, "allowlist", "on") + "\n"
+	if lists.has(v1alpha1.JoinRuleAllow) && !into.AllowlistIsOn() {
+		text += "The allowlist is off, so any player can join. To switch it on: " + commandLine(cmd, into.flags, "allowlist", "on") + "\n"
 	}
 	_, err = io.WriteString(cmd.OutOrStdout(), text+"To check that the proxies enforce the rules: "+cluster.Hint(cmd, "status")+"\n")
 	return err
 }
 
-func hasKind(rules []v1alpha1.JoinRule, kind v1alpha1.JoinRuleType) bool {
-	return slices.ContainsFunc(rules, func(rule v1alpha1.JoinRule) bool { return joinrules.Kind(&rule.Spec) == kind })
-}
-
-func (o *options) findNetwork(ctx context.Context, c *cluster.Client) (string, error) {
-	var list v1alpha1.NetworkList
-	if err := c.List(ctx, &list, client.InNamespace(c.Namespace)); err != nil {
-		return "", fmt.Errorf("listing the networks: %w", cluster.NameRole(cluster.Explain(err), "spawnery-admin"))
-	}
-	var names []string
-	for i := range list.Items {
-		names = append(names, list.Items[i].Name)
-	}
-	switch {
-	case len(names) == 0:
-		return "", fmt.Errorf("namespace %s has no Network; create it first, or select another namespace with -n", c.Namespace)
-	case o.network == "" && len(names) == 1:
-		return names[0], nil
-	case !slices.Contains(names, o.network):
-		return "", fmt.Errorf("set --network to a Network of namespace %s: %s", c.Namespace, strings.Join(names, " or "))
-	}
-	return o.network, nil
-}
-
-func listInEffect(ctx context.Context, c *cluster.Client, network string, now time.Time) ([]v1alpha1.JoinRule, error) {
-	var list v1alpha1.JoinRuleList
-	if err := c.List(ctx, &list, client.InNamespace(c.Namespace)); err != nil {
-		return nil, fmt.Errorf("listing the JoinRules: %w", cluster.NameRole(cluster.Explain(err), "spawnery-admin"))
-	}
-	return slices.DeleteFunc(list.Items, func(rule v1alpha1.JoinRule) bool { return rule.Spec.NetworkRef.Name != network || !rule.InEffect(now) }), nil
-}
-
 func create(cmd *cobra.Command, c *cluster.Client, rules []v1alpha1.JoinRule) error {
 	for i := range rules {
 		rule := &rules[i]
-		rule.Namespace = c.Namespace
 		// Without strict validation, an older CRD would drop the field names and keep the rest.
 		if err := c.Create(cmd.Context(), rule, client.FieldValidation("Strict")); err != nil {
 			remedy := "run the command again to create the rest"

@@ -36,6 +36,8 @@ const (
     "reason": "Gr\u00fcn \u003c3"
   }
 ]`
+	ownersID  = "22222222-2222-4222-8222-222222222222"
+	operators = `[{"uuid": "` + ownersID + `", "name": "Owner", "level": 4, "bypassesPlayerLimit": false}]`
 	ruleOfEve = "Ban [Eve " + evesID + "] 2131-09-19T21:00:00Z Grün <3"
 )
 
@@ -43,9 +45,20 @@ const (
 func printRules(t *testing.T, file, content string, flags ...string) ([]string, string, error) {
 	t.Helper()
 	t.Chdir(t.TempDir())
+	write(t, file, content)
+	return printRulesHere(t, file, content, flags...)
+}
+
+func write(t *testing.T, file, content string) {
+	t.Helper()
 	if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// printRulesHere is like printRules, for files that exist. content is the standard input.
+func printRulesHere(t *testing.T, file, content string, flags ...string) ([]string, string, error) {
+	t.Helper()
 	var out, notes bytes.Buffer
 	root, connection := &cobra.Command{SilenceErrors: true, SilenceUsage: true}, cluster.NewConnection()
 	connection.AddFlags(root)
@@ -104,7 +117,7 @@ func TestListsBecomeRules(t *testing.T) {
 		},
 		"addresses": {
 			file: "banned-ips.json", content: `[{"ip": "2001:db8:0:0:0:0:0:7", "expires": "forever"},` + "\n" + `{"ip": "10.0.0.1"}]`,
-			want: []string{"BanAddress [2001:db8::7] forever"}, note: "banned-ips.json:2: skipped 10.0.0.1",
+			want: []string{"BanAddress [2001:db8::7] forever"}, note: "banned-ips.json:2: skipped a ban, because 10.0.0.1 is not public",
 		},
 		"a whitelist": {
 			file: "whitelist.json", content: `[{"uuid": "069A79F444E94726A5BEFCA90E38AAF5", "name": "*Bedrock"}, {"uuid": "00000000-0000-0000-0009-01f64f65c7c3", "name": "two words"}]`,
@@ -114,8 +127,37 @@ func TestListsBecomeRules(t *testing.T) {
 			file: "banned-players.txt", content: "# victim name | ban date\r\n\r\neve|2013-01-01 10:00:00 +0000|Ada|Forever|spam|\rbob\r\n",
 			want: []string{"Ban [eve] forever spam", "Ban [bob] forever"},
 		},
-		"old addresses":    {file: "banned-ips.txt", content: "203.0.113.7\n", want: []string{"BanAddress [203.0.113.7] forever"}},
-		"an old whitelist": {file: "white-list.txt", content: "no\n123", want: []string{"Allow [no] forever", "Allow [123] forever"}},
+		"operators":     {file: "ops.json", content: operators, want: []string{"Allow [Owner " + ownersID + "] forever"}},
+		"old operators": {file: "ops.txt", content: "owner\n", want: []string{"Allow [owner] forever"}},
+		"an operator who may join a full server": {
+			file: "ops (1).json", content: strings.Replace(operators, "false", "true", 1),
+			want: []string{"Allow [Owner " + ownersID + "] forever"}, note: "spawnery.join.full",
+		},
+		"Floodgate's placeholder": {
+			file: "whitelist.json", content: `[{"uuid": "00000000-0000-0000-0009-000000000001", "name": "unknown"}]`,
+			want: []string{"Allow [00000000-0000-0000-0009-000000000001] forever"}, note: `the name "unknown" is a placeholder`,
+		},
+		"one name with two UUIDs": {
+			file: bannedFile, content: `[{"uuid": "` + evesID + `", "name": "Eve"}, {"uuid": "` + ownersID + `", "name": "EVE"}]`,
+			want: []string{"Ban [" + evesID + "] forever", "Ban [" + ownersID + "] forever"}, note: `the name "EVE" also belongs to another UUID`,
+		},
+		"a name without a UUID": {file: "whitelist.json", content: `[{"uuid": "", "name": "Ada"}]`, want: []string{"Allow [Ada] forever"}, note: "any player with the name Ada"},
+		"a UUID without a name": {file: "whitelist.json", content: `[{"uuid": "` + evesID + `"}]`, want: []string{"Allow [" + evesID + "] forever"}, note: "the game ignores an entry without a name"},
+		"addresses that ban nobody": {
+			file: "banned-ips.json", content: `[{"ip": "", "created": "2020-01-02 03:04:05 +0000", "source": "Server", "expires": "forever"},` + "\n" +
+				`{"ip": null}, {"ip": " "}, {"ip": "<unknown>"}, {"ip": "198.51.100.*"}, {"ip": "198.51.100.4"}]`,
+			want: []string{"BanAddress [198.51.100.4] forever"}, note: "banned-ips.json:1: skipped an entry that matches no player",
+		},
+		"players who cannot log in": {
+			file: bannedFile, content: `[{"uuid": "", "name": ""}, {"uuid": "00000000-0000-0000-0000-000000000000", "name": "two words"}, {"name": "Eve"}]`,
+			want: []string{"Ban [Eve] forever"}, note: `matches no player: name "two words" cannot log in`,
+		},
+		"an old ban of a mistyped name": {file: "banned-players.txt", content: "a_name_that_is_too_long|\neve", want: []string{"Ban [eve] forever"}, note: "txt:1: skipped"},
+		"a range":                       {file: "banned-ips.json", content: `[{"ip": "203.0.113.0/24"}]`, want: []string{"BanAddress [203.0.113.0/24] forever"}, note: "the game ignores a range"},
+		"a range that ban-ip refuses":   {file: "banned-ips.json", content: `[{"ip": "203.0.0.0/12"}]`, note: "skipped a ban, because 203.0.0.0/12 is wider than /16"},
+		"addresses without a cluster":   {file: "banned-ips.txt", content: "203.0.113.7", want: []string{"BanAddress [203.0.113.7] forever"}, note: "were not compared with the nodes"},
+		"old addresses":                 {file: "banned-ips.txt", content: "203.0.113.7\n", want: []string{"BanAddress [203.0.113.7] forever"}},
+		"an old whitelist":              {file: "white-list.txt", content: "no\n123", want: []string{"Allow [no] forever", "Allow [123] forever"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, notes, err := printRules(t, tt.file, tt.content, strings.Fields(tt.flags)...)
@@ -143,12 +185,45 @@ func TestBadInputIsNamedAndNothingIsImported(t *testing.T) {
 		`json:1: ip "0.0.0.0/0" is wider than /8`:                    {file: "banned-ips.json", content: `[{"ip": "0.0.0.0/0"}]`},
 		"does not start with [":                                      {file: bannedFile, content: "Eve"},
 		"json:2: this is a ban, but the file is read as a whitelist": {file: "whitelist.json", content: banOfEve},
-		"ops.json is not named banned-players.json":                  {file: "ops.json", content: "[]"},
+		"devops.json is not named banned-players.json":               {file: "devops.json", content: "[]"},
+		"the name of ops.json contradicts --type bans":               {file: "ops.json", content: "[]", flags: "--type bans"},
+		"-:1: this is an operator":                                   {file: "-", content: operators, flags: "--type bans"},
 		"contradicts --type bans":                                    {file: "whitelist.json", content: "[]", flags: "--type bans"},
 		"1 of the 20001 rules would exceed the limit":                {file: "banned-players.txt", content: strings.Join(many, "\n")},
 	} {
 		if got, _, err := printRules(t, tt.file, tt.content, strings.Fields(tt.flags)...); err == nil || !strings.Contains(err.Error(), want) || len(got) > 0 {
 			t.Errorf("error = %v with %d rules, want %q and none", err, len(got), want)
 		}
+	}
+}
+
+func TestWhitelistPointsToTheOperators(t *testing.T) {
+	const ada, command = `[{"uuid": "` + evesID + `", "name": "Ada"}]`, "run: kubectl spawnery import ops.json --network=production --print\n"
+	for name, tt := range map[string]struct{ whitelist, operators, args, want string }{
+		"an operator is missing":  {ada, operators, "", "leaves out Owner; to add them to the allowlist, " + command},
+		"the whitelist is empty":  {"[]", operators, "", "leaves out Owner"},
+		"their file is elsewhere": {ada, "", "", "the operators in the server's ops.json; to add them to the allowlist, " + command},
+		"their file is invalid":   {ada, "[7]", "", "the operators in the server's ops.json"},
+		"all are whitelisted":     {`[{"uuid": "` + ownersID + `", "name": "OldName"}]`, operators, "", ""},
+		"both files are imported": {ada, operators, "ops.json", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			write(t, "whitelist.json", tt.whitelist)
+			if tt.operators != "" {
+				write(t, "ops.json", tt.operators)
+			}
+			_, notes, err := printRulesHere(t, "whitelist.json", "", strings.Fields(tt.args)...)
+			if err != nil || !strings.Contains(notes, tt.want) || strings.Contains(notes, "operators") != (tt.want != "") {
+				t.Errorf("error = %v and notes = %q, want %q", err, notes, tt.want)
+			}
+		})
+	}
+}
+
+func TestEverySkippedEntryIsNamed(t *testing.T) {
+	_, notes, err := printRules(t, "banned-ips.txt", strings.Repeat("10.0.0.1\n", 2*maxShown))
+	if got := strings.Count(notes, "skipped"); err != nil || got != 2*maxShown {
+		t.Errorf("error = %v with %d notes, want %d", err, got, 2*maxShown)
 	}
 }

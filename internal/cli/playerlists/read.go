@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"golang.org/x/text/encoding/unicode"
@@ -33,12 +34,27 @@ type record struct {
 	Source  string `json:"source"`
 	Expires string `json:"expires"`
 	Reason  string `json:"reason"`
+	// Only an operator has these fields (ServerOpListEntry).
+	Level               json.RawMessage `json:"level"`
+	BypassesPlayerLimit json.RawMessage `json:"bypassesPlayerLimit"`
 
+	// asServersWrite is true for a line of a .txt file, and for an entry with the key uuid or ip. A server
+	// can write such an entry although it matches no player.
+	asServersWrite bool
+	// lacksName is true for an entry without the key name, which the game ignores in a whitelist.
+	lacksName bool
+	// isLine is true for a line of a .txt file, which has no UUID.
+	isLine bool
 	// place is the file and the line.
 	place string
 	// err is set if the entry could not be decoded.
 	err error
 }
+
+// operatorsFile matches ops.json and ops.txt, also with a prefix or as a second download.
+var operatorsFile = regexp.MustCompile(`(?i)(^|[-_. ])ops( \(\d+\))?\.(json|txt)$`)
+
+func listsOperators(path string) bool { return operatorsFile.MatchString(filepath.Base(path)) }
 
 // typeOf returns the type of list that a file's name implies, or "".
 func typeOf(path string) string {
@@ -46,7 +62,7 @@ func typeOf(path string) string {
 	switch {
 	case strings.Contains(name, "banned-"):
 		return typeBans
-	case strings.Contains(name, "whitelist"), strings.Contains(name, "white-list"):
+	case strings.Contains(name, "whitelist"), strings.Contains(name, "white-list"), listsOperators(path):
 		return typeWhitelist
 	}
 	return ""
@@ -95,7 +111,9 @@ func decodeJSON(path string, content []byte) ([]record, error) {
 }
 
 func decodeItem(item []byte, place string) record {
-	r := record{place: place}
+	var keys struct{ UUID, IP, Name json.RawMessage }
+	r := record{place: place, asServersWrite: json.Unmarshal(item, &keys) == nil && len(keys.UUID)+len(keys.IP) > 0}
+	r.lacksName = keys.Name == nil
 	err := json.Unmarshal(item, &r)
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Field != "" {
 		r.err = fmt.Errorf("%s is a JSON %s; write it as a text in double quotes", wrong.Field, wrong.Value)
@@ -116,6 +134,7 @@ func decodeLines(path, content string) []record {
 		}
 		parts := append(strings.Split(line, "|"), make([]string, fields)...)
 		r := record{Name: parts[0], Source: parts[2], Expires: parts[3], Reason: parts[4], place: fmt.Sprintf("%s:%d", path, i+1)}
+		r.asServersWrite, r.isLine = true, true
 		if _, err := iprange.Parse(r.Name); err == nil || strings.Contains(strings.ToLower(filepath.Base(path)), "banned-ips") {
 			r.Name, r.IP = "", r.Name
 		}

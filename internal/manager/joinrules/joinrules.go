@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package joinrules converts JoinRules to the list that the proxies receive, and limits its size.
+// Package joinrules plans what commands do to JoinRules, and converts the rules to the list that the
+// proxies receive.
 package joinrules
 
 import (

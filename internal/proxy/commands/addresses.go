@@ -62,10 +62,10 @@ func (c *ruleCommands) banAddressOf(ctx context.Context, caller Caller, change *
 func (c *ruleCommands) banRange(caller Caller, change *agentv1alpha1.RuleChange, prefix netip.Prefix) Reply {
 	change.Address = iprange.Format(prefix)
 	shown := protocol.Plain(change.GetAddress())
-	switch {
-	case iprange.NeedsManifest(prefix):
+	switch err := iprange.CheckBan(prefix, forwardersOf(c.store.Settings())); {
+	case errors.Is(err, iprange.ErrNeedsManifest):
 		return refuse(messages.CommandBanIPWide, shown)
-	case iprange.IsInternal(prefix) || forwardsPlayers(c.store.Settings(), prefix):
+	case err != nil:
 		return refuse(messages.CommandBanIPShared, shown)
 	case prefix.Contains(caller.Address().WithZone("")):
 		return refuse(messages.CommandBanIPSelf, shown)
@@ -73,10 +73,10 @@ func (c *ruleCommands) banRange(caller Caller, change *agentv1alpha1.RuleChange,
 	return c.addRule(caller, change, messages.Text(messages.CommandBanned, shown), "/cloud unban-ip "+change.GetAddress())
 }
 
-// forwardsPlayers reports whether a range includes a node, a pod, a load balancer or the upstream proxy.
-func forwardsPlayers(settings *agentv1alpha1.ProxySettings, prefix netip.Prefix) bool {
+// forwardersOf returns the nodes, the pods, the load balancers and the upstream proxy.
+func forwardersOf(settings *agentv1alpha1.ProxySettings) []iprange.Forwarder {
 	known := slices.Concat(settings.GetClusterCidrs(), settings.GetProxyProtocol().GetTrustedCidrs(), settings.GetUpstream().GetTrustedCidrs())
-	return iprange.OverlapsAny(prefix, known)
+	return []iprange.Forwarder{{Name: "the addresses in the proxy's settings", Ranges: known}}
 }
 
 func (c *ruleCommands) unbanAddress(caller Caller, arguments []string) Reply {

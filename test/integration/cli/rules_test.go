@@ -6,6 +6,8 @@ package cli
 
 import (
 	"context"
+	"os"
+	"path/filepath"
 	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -53,6 +55,12 @@ var _ = Describe("the commands for JoinRules", func() {
 		Expect(rules(ctx)).To(ConsistOf(HaveField("Name", "griefers")))
 	})
 
+	It("names the Network in its hints if the namespace has several", func(ctx SpecContext) {
+		Expect(env.Client.Create(ctx, &v1alpha1.Network{ObjectMeta: n.meta("staging"), Spec: v1alpha1.NetworkSpec{OnlineMode: new(true)}})).To(Succeed())
+		Expect(n.as(ctx, "admin", "ban", "Mallory", "--network=staging")).To(ContainSubstring("To undo: kubectl spawnery unban Mallory --network=staging -n"))
+		Expect(n.as(ctx, "admin", "unban", "Mallory", "--network=staging")).To(ContainSubstring("has ended"))
+	})
+
 	It("closes a group and the network apart from each other", func(ctx SpecContext) {
 		Expect(n.as(ctx, "admin", "maintenance", "on", "survival", "--for=2h")).To(ContainSubstring("maintenance off survival"))
 		Expect(n.as(ctx, "admin", "maintenance", "on")).To(ContainSubstring("The maintenance of network production lasts"))
@@ -82,6 +90,9 @@ var _ = Describe("the commands for JoinRules", func() {
 		Expect(n.refusal(ctx, "admin", "ban-ip", "192.0.2.3")).To(ContainSubstring("overlaps the trustedCIDRs of ProxyGroup edge"))
 		_, err := spawnery(ctx, n.namespace, "ban-ip", "198.51.100.0/24")
 		Expect(err).To(MatchError(ContainSubstring("overlaps the addresses of node " + node.Name)))
+		file := filepath.Join(GinkgoT().TempDir(), "banned-ips.json")
+		Expect(os.WriteFile(file, []byte(`[{"ip": "192.0.2.3"}, {"ip": "198.51.100.7"}, {"ip": ""}]`), 0o600)).To(Succeed())
+		Expect(spawnery(ctx, n.namespace, "import", file)).To(HavePrefix("Created 0 JoinRules for network production.\nTo check"))
 		Expect(rules(ctx)).To(BeEmpty())
 
 		Expect(spawnery(ctx, n.namespace, "ban-ip", "198.51.100.8")).Error().NotTo(HaveOccurred())
@@ -92,6 +103,9 @@ var _ = Describe("the commands for JoinRules", func() {
 		Expect(n.as(ctx, "admin", "allowlist", "add", "max-m")).To(ContainSubstring("To undo: kubectl spawnery allowlist remove max-m"))
 		Expect(n.as(ctx, "admin", "allowlist", "on")).To(ContainSubstring("To undo: kubectl spawnery allowlist off"))
 		Expect(rules(ctx)).To(ConsistOf(HaveField("Spec.Type", v1alpha1.JoinRuleAllowName), HaveField("Spec.Type", v1alpha1.JoinRuleAllowlistOnly)))
+		Expect(n.refusal(ctx, "admin", "allowlist", "remove", "max-m")).To(And(
+			HavePrefix("max-m is the last player on the allowlist"), ContainSubstring("first run: kubectl spawnery allowlist off -n")))
+		Expect(rules(ctx)).To(HaveLen(2))
 		Expect(n.as(ctx, "admin", "allowlist", "off")).To(ContainSubstring("has ended"))
 		Expect(n.as(ctx, "admin", "allowlist", "remove", "MAX-M")).To(ContainSubstring("has ended"))
 		Expect(rules(ctx)).To(BeEmpty())

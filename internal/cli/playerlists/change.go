@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package playerlists
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// add gives the subject a rule with the terms of the flags.
+func (r *ruleChange) add(ctx context.Context) error {
+	length, ok := requestrules.ParseDuration(r.duration)
+	if !ok && r.duration != "" {
+		return fmt.Errorf("--for is %q; use a duration such as 90m, 3h or 7d", r.duration)
+	}
+	wanted := joinrules.Addition{Subject: r.Subject, UUID: r.uuid, Reason: r.reason, Seconds: int64(length / time.Second)}
+	// The name leaves out the player, because logs and bug reports contain the names of objects.
+	wanted.Name = strings.ToLower(string(r.Kind)) + "-" + podspec.ShortDigest(uuid.NewString())
+	if err := joinrules.CheckTerms(wanted.Reason, wanted.Seconds); err != nil {
+		return err
+	}
+	var err error
+	if r.current, err = readNetwork(ctx, r.api, r.network); err == nil && r.Kind == v1alpha1.JoinRuleBanAddress {
+		err = r.current.readForwarders(ctx, r.api)
+	}
+	if err != nil {
+		return err
+	}
+	plan := r.current.PlanAddition(wanted)
+	if err := r.carryOut(ctx, plan); err != nil {
+		return err
+	}
+	if r.current.unchecked != "" {
+		r.cmd.PrintErrln("note: " + r.current.uncheckedNote())
+	}
+	r.say("The %s lasts %s (JoinRule %s). To undo: %s", r.describe(), endOf(plan.Rule), plan.Rule.Name, r.command(r.Undo()))
+	for _, kept := range plan.Kept {
+		r.say("JoinRule %s also applies.", kept.Name)
+	}
+	return nil
+}
+
+// remove deletes the subject's rules. It fails if another rule still applies to the subject.
+func (r *ruleChange) remove(ctx context.Context) error {
+	var err error
+	if r.current, err = readNetwork(ctx, r.api, r.network); err != nil {
+		return err
+	}
+	plan := r.current.PlanRemoval(r.Subject)
+	if err := r.carryOut(ctx, plan); err != nil {
+		return err
+	}
+	for i := range plan.Delete {
+		r.say("Deleted JoinRule %s.", plan.Delete[i].Name)
+	}
+	switch {
+	case len(plan.Kept) > 0:
+		return fmt.Errorf("the %s goes on because of %s", r.describe(), r.describeKept(plan.Kept))
+	case len(plan.Delete) == 0:
+		r.say("There is no %s.", r.describe())
+	default:
+		r.say("The %s has ended.", r.describe())
+	}
+	return nil
+}
+
+// carryOut makes the changes of a plan, or returns its refusal.
+func (r *ruleChange) carryOut(ctx context.Context, plan joinrules.Plan) error {
+	switch refusal := plan.Refusal; {
+	case refusal != nil && refusal.First != nil:
+		return fmt.Errorf("%s, first run: %s", refusal.Message, r.command(refusal.First))
+	case refusal != nil:
+		return errors.New(refusal.Message)
+	case plan.Create:
+		// Without strict validation, an older CRD would drop the field names and keep the rest.
+		if err := r.api.Create(ctx, plan.Rule, client.FieldValidation(metav1.FieldValidationStrict)); err != nil {
+			return fmt.Errorf("creating the JoinRule: %w", cluster.NameRole(err, "spawnery-admin"))
+		}
+	}
+	for i := range plan.Delete {
+		rule := &plan.Delete[i]
+		if err := r.api.Delete(ctx, rule, client.Preconditions{UID: &rule.UID}); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("deleting JoinRule %s: %w", rule.Name, cluster.NameRole(err, "spawnery-admin"))
+		}
+	}
+	return nil
+}
+
+// describe names the subject. Unlike an event, the terminal may show an address.
+func (r *ruleChange) describe() string {
+	return map[v1alpha1.JoinRuleType]string{
+		v1alpha1.JoinRuleBan: "ban of " + r.Entry, v1alpha1.JoinRuleBanAddress: "ban of " + r.Entry,
+		v1alpha1.JoinRuleAllow: "allowlist entry of " + r.Entry, v1alpha1.JoinRuleAllowlistOnly: "allowlist of network " + r.current.Network,
+		v1alpha1.JoinRuleMaintenance: "maintenance of " + cmp.Or(r.Group, "network "+r.current.Network),
+	}[r.Kind]
+}
+
+// describeKept names the rules, and says how to end the first.
+func (r *ruleChange) describeKept(kept []joinrules.Kept) string {
+	names := make([]string, 0, len(kept))
+	for _, rule := range kept {
+		names = append(names, rule.Name)
+	}
+	remedy := "change " + names[0] + " at its source, or delete it"
+	if undo := kept[0].Undo; undo != nil {
+		remedy = "to delete " + names[0] + ", run: " + r.command(undo)
+	}
+	return "JoinRule " + strings.Join(names, " and ") + "; " + remedy
+}
+
+func endOf(rule *v1alpha1.JoinRule) string {
+	if rule.Spec.ExpiresAt == nil {
+		return "until it is ended"
+	}
+	return "until " + model.FormatTime(rule.Spec.ExpiresAt.Time)
+}
+
+func (r *ruleChange) command(args []string) string {
+	return commandLine(r.cmd, r.current.flags, args...)
+}
+
+func (r *ruleChange) say(format string, args ...any) {
+	_, _ = fmt.Fprintln(r.cmd.OutOrStdout(), terminal.Clean(fmt.Sprintf(format, args...)))
+}
