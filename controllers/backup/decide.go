@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/gitops"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -129,12 +130,8 @@ func decideStarted(o *observation) backuprun.Decision {
 	decision := o.FollowPod(timeout)
 	switch {
 	case decision.Phase == v1alpha1.RunSucceeded:
-		warning := decision.Message
-		decision.Message = fmt.Sprintf("claim %s is saved as %s", o.Claim, backuprun.Describe(decision.Result))
-		if warning != "" {
-			// The group quotes everything after the first sentence.
-			decision.Message += ". " + warning
-		}
+		saved := fmt.Sprintf("claim %s is saved as %s", o.Claim, backuprun.Describe(decision.Result))
+		decision.Message = backups.SuccessMessage(saved, decision.Message)
 	case decision.Phase == v1alpha1.RunFailed || o.Pod == nil:
 	case o.serverChanged():
 		// The pod is deleted, so that it does not hold the volume on this node.

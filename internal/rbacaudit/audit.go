@@ -46,7 +46,10 @@ type Grant struct {
 }
 
 // String formats the grant with the resource in kubectl's notation.
-func (g Grant) String() string {
+func (g Grant) String() string { return fmt.Sprintf("%s: %s", g.Scope, g.Action()) }
+
+// Action describes the grant without its scope.
+func (g Grant) Action() string {
 	resource := g.Resource
 	if g.Group != "" {
 		resource += "." + g.Group
@@ -54,7 +57,7 @@ func (g Grant) String() string {
 	if g.Name != "" {
 		resource += " " + g.Name
 	}
-	return fmt.Sprintf("%s: %s %s", g.Scope, g.Verb, resource)
+	return g.Verb + " " + resource
 }
 
 // Grants expands permissions into a sorted list of unique grants.

@@ -11,7 +11,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -224,8 +223,7 @@ func backupOf(object *v1alpha1.Backup, server string) backups.Backup {
 	if condition := apimeta.FindStatusCondition(object.Status.Conditions, v1alpha1.ConditionSucceeded); condition != nil {
 		backup.Reason, backup.Message = condition.Reason, condition.Reason+": "+condition.Message
 		if backup.Phase == v1alpha1.RunSucceeded {
-			// The first sentence describes the snapshot.
-			_, backup.Warning, _ = strings.Cut(condition.Message, ". ")
+			backup.Warning = backups.WarningIn(condition.Message)
 		}
 	}
 	return backup

@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -86,10 +87,10 @@ func arrange(list *v1alpha1.BackupList) {
 	}
 }
 
-func (o *listOptions) table(backups []v1alpha1.Backup, now time.Time) string {
+func (o *listOptions) table(listed []v1alpha1.Backup, now time.Time) string {
 	rows := [][]string{{"NAMESPACE", "NAME", "WORLD", "AGE", "PHASE", "SIZE", "SNAPSHOT", "CAUSE"}}
-	for i := range backups {
-		backup, s := &backups[i], summarizeBackup(&backups[i])
+	for i := range listed {
+		backup, s := &listed[i], summarizeBackup(&listed[i])
 		world := withTitle(worldOf(&backup.Spec), backup.Annotations[v1alpha1.AnnotationWorldTitle])
 		rows = append(rows, []string{backup.Namespace, s.Name, world, duration.HumanDuration(now.Sub(s.Time)), s.Phase, s.Size, s.Snapshot, s.Cause})
 	}
@@ -107,10 +108,11 @@ func isRemoved(backup *v1alpha1.Backup) bool {
 	return succeeded != nil && succeeded.Reason == v1alpha1.ReasonSnapshotRemoved
 }
 
-// warningIn returns what follows the first sentence in the message of a successful Backup, or "".
-func warningIn(message string) string {
-	if _, warning, found := strings.Cut(message, ". "); found {
-		return "Warning: " + warning
+// warningOf returns the warning of a successful Backup, or "".
+func warningOf(backup *v1alpha1.Backup) string {
+	succeeded := apimeta.FindStatusCondition(backup.Status.Conditions, v1alpha1.ConditionSucceeded)
+	if warning := backups.WarningIn(ptr.Deref(succeeded, metav1.Condition{}).Message); warning != "" {
+		return "Warning: " + terminal.Clean(warning)
 	}
 	return ""
 }

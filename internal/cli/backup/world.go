@@ -92,7 +92,7 @@ func summarizeBackup(backup *v1alpha1.Backup) Summary {
 	case isRemoved(backup):
 		summary.Phase, summary.Snapshot = "Removed", ""
 	case status.Phase == v1alpha1.RunSucceeded:
-		summary.Size, summary.Cause = describeSize(status.SizeBytes), warningIn(summary.Cause)
+		summary.Size, summary.Cause = describeSize(status.SizeBytes), warningOf(backup)
 	}
 	return summary
 }

@@ -21,12 +21,20 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 )
 
-// createOptions holds the flags of boost and pin.
+// DefaultDuration is the default of --for.
+const DefaultDuration = "1h"
+
+// Order is a boost or a pin, with its arguments as the user typed them.
+type Order struct {
+	Mode                     v1alpha1.BoostMode
+	Group, Servers, Duration string
+}
+
+// createOptions holds the arguments and the flags of boost and pin.
 type createOptions struct {
-	mode     v1alpha1.BoostMode
-	duration string
-	dryRun   bool
-	format   terminal.Format
+	Order
+	dryRun bool
+	format terminal.Format
 }
 
 // NewBoostCommand returns the boost command.
@@ -53,31 +61,44 @@ func NewPinCommand(connection *cluster.Connection) *cobra.Command {
 }
 
 func newCreateCommand(connection *cluster.Connection, mode v1alpha1.BoostMode, cmd *cobra.Command) *cobra.Command {
-	o := createOptions{mode: mode}
+	o := createOptions{Order: Order{Mode: mode}}
 	cmd.Args = cluster.Arguments("GROUP", "SERVERS")
 	cmd.ValidArgsFunction = connection.CompleteNames(0, cluster.ServerGroup)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args) }
-	cmd.Flags().StringVar(&o.duration, "for", "1h", "how long it lasts, such as 90m, 3h or 2d; at most 7d")
+	cmd.Flags().StringVar(&o.Duration, "for", DefaultDuration, "how long it lasts, such as 90m, 3h or 2d; at most 7d")
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "check the request and show its effect, but create nothing")
 	o.format.AddFlag(cmd)
 	return cmd
 }
 
-func (o *createOptions) parse(servers string) (request, error) {
-	replicas, err := strconv.ParseInt(servers, 10, 32)
+func (o Order) parse() (request, error) {
+	replicas, err := strconv.ParseInt(o.Servers, 10, 32)
 	if err != nil {
-		return request{}, fmt.Errorf("SERVERS is %q; use a whole number, such as 2", servers)
+		return request{}, fmt.Errorf("SERVERS is %q; use a whole number, such as 2", o.Servers)
 	}
-	duration, ok := requestrules.ParseDuration(o.duration)
+	duration, ok := requestrules.ParseDuration(o.Duration)
 	if !ok {
-		return request{}, fmt.Errorf("--for is %q; use a duration such as 90m, 3h or 2d", o.duration)
+		return request{}, fmt.Errorf("--for is %q; use a duration such as 90m, 3h or 2d", o.Duration)
 	}
-	return request{mode: o.mode, replicas: int(replicas), duration: duration, now: time.Now()}, nil
+	return request{mode: o.Mode, replicas: int(replicas), duration: duration, now: time.Now()}, nil
+}
+
+// Preview checks the order in a dry run, and returns its effect in lines.
+func (o Order) Preview(ctx context.Context, c *cluster.Client) (string, error) {
+	wanted, err := o.parse()
+	if err != nil {
+		return "", err
+	}
+	boost, err := wanted.create(ctx, c, client.NewDryRunClient(c), o.Group)
+	if err != nil {
+		return "", err
+	}
+	return wanted.describe(boost), nil
 }
 
 func (o *createOptions) run(cmd *cobra.Command, connection *cluster.Connection, args []string) error {
-	ctx := cmd.Context()
-	wanted, err := o.parse(args[1])
+	o.Group, o.Servers = args[0], args[1]
+	wanted, err := o.parse()
 	if err != nil {
 		return err
 	}
@@ -85,29 +106,38 @@ func (o *createOptions) run(cmd *cobra.Command, connection *cluster.Connection, 
 	if err != nil {
 		return err
 	}
-	object, err := c.Find(ctx, args[0], cluster.ServerGroup)
+	boost, err := wanted.create(cmd.Context(), c, writerOf(c, o.dryRun), o.Group)
 	if err != nil {
 		return err
 	}
-	wanted.group, _ = object.(*v1alpha1.ServerGroup)
-	if wanted.active, err = listActive(ctx, c, object.GetName(), wanted.now); err != nil {
-		return err
-	}
-	boost, err := wanted.build()
-	if err != nil {
-		return err
-	}
-	if err := writerOf(c, o.dryRun).Create(ctx, boost); err != nil {
-		return fmt.Errorf("creating the boost: %w", cluster.NameRole(err, "spawnery-booster"))
-	}
-	boost.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(string(cluster.ScaleBoost)))
-	boost.ManagedFields = nil
 	return o.format.Print(cmd.OutOrStdout(), boost, func() string {
 		if o.dryRun {
 			return wanted.describe(boost) + "This was a dry run. No boost was created.\n"
 		}
 		return fmt.Sprintf("%sCreated boost %s. To undo: %s\n", wanted.describe(boost), boost.Name, cluster.Hint(cmd, "unboost", boost.Name))
 	})
+}
+
+// create reads the group and its boosts into the request, and writes the new boost.
+func (r *request) create(ctx context.Context, c *cluster.Client, writer client.Writer, group string) (*v1alpha1.ScaleBoost, error) {
+	object, err := c.Find(ctx, group, cluster.ServerGroup)
+	if err != nil {
+		return nil, err
+	}
+	r.group, _ = object.(*v1alpha1.ServerGroup)
+	if r.active, err = listActive(ctx, c, object.GetName(), r.now); err != nil {
+		return nil, err
+	}
+	boost, err := r.build()
+	if err != nil {
+		return nil, err
+	}
+	if err := writer.Create(ctx, boost); err != nil {
+		return nil, fmt.Errorf("creating the boost: %w", cluster.NameRole(err, "spawnery-booster"))
+	}
+	boost.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(string(cluster.ScaleBoost)))
+	boost.ManagedFields = nil
+	return boost, nil
 }
 
 // writerOf returns a client that changes nothing in a dry run.

@@ -32,7 +32,7 @@ type request struct {
 }
 
 // facts returns what the limits of /cloud need to know about the group.
-func (r request) facts() requestrules.Group {
+func (r *request) facts() requestrules.Group {
 	scaling := r.group.Spec.Scaling
 	facts := requestrules.Group{Name: r.group.Name, Min: int(ptr.Deref(scaling.MinReplicas, 0)), Max: int(scaling.MaxReplicas)}
 	if !r.group.IsEphemeral() {
@@ -47,7 +47,7 @@ func (r request) facts() requestrules.Group {
 }
 
 // build returns the ScaleBoost, or the reason why the request is refused.
-func (r request) build() (*v1alpha1.ScaleBoost, error) {
+func (r *request) build() (*v1alpha1.ScaleBoost, error) {
 	admit := requestrules.Boost{Replicas: r.replicas, Duration: r.duration}.Admit
 	if r.mode == v1alpha1.BoostExact {
 		admit = requestrules.Pin{Replicas: r.replicas, Duration: r.duration}.Admit
@@ -74,7 +74,7 @@ func (r request) build() (*v1alpha1.ScaleBoost, error) {
 }
 
 // describe returns the effect of the boost, in lines.
-func (r request) describe(boost *v1alpha1.ScaleBoost) string {
+func (r *request) describe(boost *v1alpha1.ScaleBoost) string {
 	facts, until := r.facts(), formatTime(boost.Spec.ExpiresAt.Time)
 	pin := effectOf(r.active, r.now).Pin
 	if r.mode == v1alpha1.BoostAdd {

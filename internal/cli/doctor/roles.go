@@ -30,7 +30,7 @@ type access struct {
 }
 
 func (a access) String() string {
-	text := strings.TrimPrefix(a.Grant.String(), string(a.Scope)+": ")
+	text := a.Action()
 	if a.namespace != "" {
 		text += " in namespace " + a.namespace
 	}

@@ -25,7 +25,10 @@ func (n *Network) Describe() string {
 }
 
 // Describe returns the state of the group in a few words.
-func (g *ProxyGroup) Describe() string {
+func (g *ProxyGroup) Describe() string { return phrases(string(g.Phase), g.Details()) }
+
+// Details returns the description without the phase.
+func (g *ProxyGroup) Details() string {
 	if g.Phase == "" {
 		return g.State.describe()
 	}
@@ -33,22 +36,28 @@ func (g *ProxyGroup) Describe() string {
 	if g.Address != "" {
 		address = "address " + g.Address
 	}
-	return phrases(string(g.Phase), g.State.describe(), when(g.RollingOut, "rolling out"),
+	return phrases(g.State.describe(), when(g.RollingOut, "rolling out"),
 		describeReady(g.ReadyReplicas, &g.Replicas, "proxies"), describeCount(g.Players, "player"), address)
 }
 
 // Describe returns the state of the group in a few words.
-func (g *ServerGroup) Describe() string {
+func (g *ServerGroup) Describe() string { return phrases(string(g.Phase), g.Details()) }
+
+// Details returns the description without the phase.
+func (g *ServerGroup) Details() string {
 	if g.Phase == "" {
 		return g.State.describe()
 	}
-	return phrases(string(g.Phase), g.State.describe(), when(g.RollingOut, "rolling out"), rolloutWaits[g.RolloutWait], when(g.Maintenance, "under maintenance"),
+	return phrases(g.State.describe(), when(g.RollingOut, "rolling out"), rolloutWaits[g.RolloutWait], when(g.Maintenance, "under maintenance"),
 		when(g.Unjoinable, "not joinable"), describeReady(g.ReadyReplicas, g.Replicas, "servers"), g.describeWorlds(v1alpha1.WorldAsleep, "asleep"), g.describeWorlds(v1alpha1.WorldStopped, "stopped"),
 		g.describe(), describeCount(g.FreeSeats, "free seat"), when(g.GameVersion != "", "Minecraft "+g.GameVersion))
 }
 
 // Describe returns the state of the server in a few words.
-func (s *Server) Describe() string {
+func (s *Server) Describe() string { return phrases(string(s.Phase), s.Details()) }
+
+// Details returns the description without the phase.
+func (s *Server) Details() string {
 	var players string
 	switch {
 	case s.Uncounted:
@@ -59,7 +68,7 @@ func (s *Server) Describe() string {
 		players = describeCount(s.Players, "player")
 	}
 	closed := s.Phase == v1alpha1.ServerReady && !ptr.Deref(s.JoinsOpen, true)
-	return phrases(string(s.Phase), s.Problem, players, describeDisk(s.Disk), when(closed, "door closed"),
+	return phrases(s.Problem, players, describeDisk(s.Disk), when(closed, "door closed"),
 		when(s.RetireReason != v1alpha1.RetireNone, "retired ("+string(s.RetireReason)+")"), agentv1alpha1.FormatLabels(s.Labels))
 }
 

@@ -36,14 +36,16 @@ func (n *Network) External(name string) *ExternalServer {
 
 // Describe returns the state of the server in a few words.
 func (e *ExternalServer) Describe() string {
-	readiness, players := "not ready", ""
-	if e.Ready {
-		readiness = "Ready"
-	}
+	return phrases(when(e.Ready, "Ready"), when(!e.Ready, "not ready"), e.Details())
+}
+
+// Details returns the description without the readiness.
+func (e *ExternalServer) Details() string {
+	var players string
 	if e.Players != nil {
 		players = fmt.Sprintf("%d/%d players", *e.Players, e.Slots)
 	}
-	return phrases(readiness, e.State.describe(), e.Problem, when(e.Maintenance, "under maintenance"), players, "address "+e.Address)
+	return phrases(e.State.describe(), e.Problem, when(e.Maintenance, "under maintenance"), players, "address "+e.Address)
 }
 
 func (b *builder) addExternal(object *v1alpha1.ExternalServer) {

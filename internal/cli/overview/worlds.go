@@ -46,12 +46,15 @@ var delays = map[v1alpha1.WakeDelay]string{
 }
 
 // Describe returns the state of a world without a Server in a few words.
-func (w *World) Describe() string {
+func (w *World) Describe() string { return phrases(string(w.State), w.Details()) }
+
+// Details returns the description without the state.
+func (w *World) Details() string {
 	var since string
 	if w.IsAtRest() && w.StoppedAt != nil {
 		since = "has not run since " + model.FormatTime(w.StoppedAt.Time)
 	}
-	return phrases(string(w.State), when(w.Title != "", "title "+w.Title), delays[w.Delay], when(w.FailedAt != nil && w.Delay == "", "its last server failed"), since,
+	return phrases(when(w.Title != "", "title "+w.Title), delays[w.Delay], when(w.FailedAt != nil && w.Delay == "", "its last server failed"), since,
 		claimStates[w.Claim], describeDisk(v1alpha1.DiskUsage{UsedPercent: w.DiskUsedPercent}))
 }
 

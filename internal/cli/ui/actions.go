@@ -3,6 +3,7 @@
 package ui
 
 import (
+	"context"
 	"fmt"
 	"net/url"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/backup"
 	"github.com/spawnery/spawnery-operator/internal/cli/boost"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
@@ -60,8 +62,8 @@ type action struct {
 	needs  []permission
 	// effect says what happens to the target's players. It is empty if nothing does.
 	effect string
-	// previews is true if the command has --dry-run.
-	previews bool
+	// preview returns what the command would do. It is nil for a command without a dry run.
+	preview func(context.Context, *cluster.Client, request) (string, error)
 }
 
 // field is an input of a form. A name that starts with "--" is a flag, which is left out if it is empty.
@@ -97,11 +99,11 @@ const (
 
 var actions = map[string]action{
 	"boost": {
-		Label: "Boost", Help: "Adds servers to the group for a while.", command: boost.NewBoostCommand, words: "boost", needs: mayBoost, previews: true,
+		Label: "Boost", Help: "Adds servers to the group for a while.", command: boost.NewBoostCommand, words: "boost", needs: mayBoost, preview: previewBoost(v1alpha1.BoostAdd),
 		Fields: []field{{Name: "servers", Label: "Servers to add", Default: "1", Type: "number"}, lasting},
 	},
 	"pin": {
-		Label: "Pin", Help: "Holds the group at an exact size for a while.", command: boost.NewPinCommand, words: "pin", needs: mayBoost, previews: true,
+		Label: "Pin", Help: "Holds the group at an exact size for a while.", command: boost.NewPinCommand, words: "pin", needs: mayBoost, preview: previewBoost(v1alpha1.BoostExact),
 		Fields: []field{{Name: "servers", Label: "Servers", Default: "1", Type: "number"}, lasting},
 		effect: "They keep playing, but servers above that size take no new players.",
 	},
@@ -252,8 +254,8 @@ func (r request) Value(f field) string {
 }
 
 // arguments returns the command line. No value of the form can become a flag of its own.
-func (r request) arguments(s *snapshot, flags ...string) []string {
-	var values []string
+func (r request) arguments(s *snapshot) []string {
+	var values, flags []string
 	if r.Target.Kind == kindPlayer || r.Target.Kind == kindAddress || r.Target.Kind == kindBackup {
 		values = append(values, r.Target.Name)
 	} else if r.Target.Kind != kindNetwork {

@@ -3,6 +3,7 @@
 package ui
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -12,6 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/boost"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/lifecycle"
 	"github.com/spawnery/spawnery-operator/internal/cli/logs"
@@ -57,16 +60,21 @@ func (c *console) serveDialog(w http.ResponseWriter, r *http.Request, wanted req
 			d.Destinations = append(d.Destinations, external.Name)
 		}
 	}
-	if wanted.previews && s.failure == nil {
-		var out strings.Builder
-		if err := c.execute(r.Context(), wanted.command, wanted.arguments(s, "--dry-run"), &out); err != nil {
+	if wanted.preview != nil && s.failure == nil {
+		outcome, err := wanted.preview(r.Context(), c.api, wanted)
+		if d.Outcome = c.explain(strings.TrimSpace(outcome)); err != nil {
 			d.Refusal = c.explain(err.Error())
 		}
-		// The last line only says that this was a dry run.
-		text := strings.TrimSpace(out.String())
-		d.Outcome = c.explain(text[:max(0, strings.LastIndex(text, "\n"))])
 	}
 	respond(w, "dialog", d)
+}
+
+// previewBoost returns the preview of a form whose fields are the servers and the duration.
+func previewBoost(mode v1alpha1.BoostMode) func(context.Context, *cluster.Client, request) (string, error) {
+	return func(ctx context.Context, api *cluster.Client, r request) (string, error) {
+		duration := cmp.Or(r.Value(r.Fields[1]), boost.DefaultDuration)
+		return boost.Order{Mode: mode, Group: r.Target.Name, Servers: r.Value(r.Fields[0]), Duration: duration}.Preview(ctx, api)
+	}
 }
 
 // message is a part of a command's output. The last one has End.

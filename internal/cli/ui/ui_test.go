@@ -129,7 +129,7 @@ func TestEveryFormFitsItsCommand(t *testing.T) {
 		err := (&console{}).execute(t.Context(), func(connection *cluster.Connection) *cobra.Command {
 			cmd := a.command(connection)
 			cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-				ran = !a.previews || cmd.Flag("dry-run") != nil
+				ran = a.preview == nil || cmd.Flag("dry-run") != nil
 				return nil
 			}
 			return cmd

@@ -121,11 +121,6 @@ func (t *tile) texts() []string {
 	return texts
 }
 
-// without returns a description without its first phrase, which a pill shows.
-func without(description, first string) string {
-	return strings.TrimPrefix(strings.TrimPrefix(description, first), ", ")
-}
-
 func serverTile(server overview.Server) tile {
 	t := tile{Name: server.Name, Link: link("server", server.Name), Labels: server.Labels, health: server.Health()}
 	t.State = pill{string(server.Phase), tones[t.health]}
@@ -136,7 +131,7 @@ func serverTile(server overview.Server) tile {
 		t.Seats = &bar{server.Players, server.Slots}
 	}
 	server.Players, server.Uncounted, server.Labels = nil, false, nil
-	t.Notes = without(server.Describe(), t.State.Text)
+	t.Notes = server.Details()
 	return t
 }
 
@@ -148,7 +143,7 @@ func worldTile(world overview.World) tile {
 		t.State.Tone, t.health, world.StoppedAt = "rest", overview.Healthy+1, nil
 	}
 	world.Title = ""
-	t.Notes = without(world.Describe(), t.State.Text)
+	t.Notes = world.Details()
 	return t
 }
 
@@ -174,7 +169,7 @@ func membersOf(group *overview.ServerGroup) []tile {
 func groupTile(group *overview.ServerGroup) tile {
 	return tile{
 		Name: group.Name, Link: link("group", group.Name), State: phasePill(string(group.Phase)),
-		Notes: without(group.Describe(), string(group.Phase)), Seats: new(seatsOf(group)),
+		Notes: group.Details(), Seats: new(seatsOf(group)),
 	}
 }
 
@@ -182,7 +177,7 @@ func groupTile(group *overview.ServerGroup) tile {
 func proxiesTile(group *overview.ProxyGroup, object *v1alpha1.ProxyGroup) tile {
 	t := tile{
 		Name: group.Name, Link: link("proxies", group.Name), State: phasePill(string(group.Phase)),
-		Notes: without(group.Describe(), string(group.Phase)), Seats: &bar{group.Players, &object.Spec.Config.PlayerLimit},
+		Notes: group.Details(), Seats: &bar{group.Players, &object.Spec.Config.PlayerLimit},
 	}
 	if group.Scaling != nil {
 		t.Notes += "; scaling: " + group.Scaling.Describe()
@@ -196,7 +191,7 @@ func externalTile(external overview.ExternalServer) tile {
 		t.State = pill{"Ready", "good"}
 	}
 	external.Players = nil
-	t.Notes = "outside the cluster, " + without(external.Describe(), t.State.Text)
+	t.Notes = "outside the cluster, " + external.Details()
 	return t
 }
 
@@ -248,11 +243,11 @@ func paginate[T any](items []T, texts func(*T) []string, query url.Values, param
 type toolbar []button
 
 // Denied returns the labels of the disabled buttons, by the permission that they lack.
-func (t toolbar) Denied() map[string]string {
-	denied := map[string]string{}
+func (t toolbar) Denied() map[string][]string {
+	denied := map[string][]string{}
 	for _, b := range t {
-		if b.Missing != "" && !slices.Contains(strings.Split(denied[b.Missing], ", "), b.Label) {
-			denied[b.Missing] = strings.TrimPrefix(denied[b.Missing]+", "+b.Label, ", ")
+		if b.Missing != "" && !slices.Contains(denied[b.Missing], b.Label) {
+			denied[b.Missing] = append(denied[b.Missing], b.Label)
 		}
 	}
 	return denied

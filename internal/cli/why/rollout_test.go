@@ -17,6 +17,10 @@ func TestWaitingRollout(t *testing.T) {
 			want:    []string{"update deferred", "until it is empty", "has been deferred since", "Remove spec.deferUpdate"},
 			wantNot: []string{"rolling out", "Problems"},
 		},
+		"the progress comes from the counts, whatever the message says": {
+			group: `status: {updatedReplicas: 1, conditions: [{type: Progressing, status: "True", reason: RollingOut, message: "other; words"}]}`,
+			want:  []string{"A rollout is in progress: 1 of 3 servers are up to date."},
+		},
 		"queued": {
 			group:   `status: {conditions: [{type: Progressing, status: "True", reason: RolloutQueued, message: "0 of 1"}]}`,
 			want:    []string{"rollout queued", "Raise spec.maxConcurrentRollouts of Network production"},

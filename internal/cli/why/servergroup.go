@@ -5,7 +5,6 @@ package why
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/dustin/go-humanize/english"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -70,7 +69,7 @@ func (g groupExplainer) explainDecision() {
 
 func (g groupExplainer) explainOrdinals() {
 	replicas := ptr.Deref(g.object.Spec.Replicas, 0)
-	g.reason("Last decision: %s", sentence(strings.TrimPrefix(g.object.Status.LastDecision, fmt.Sprintf("replicas %d: ", replicas))))
+	g.reason("Last decision: %s", sentence(g.object.Status.LastDecision))
 	switch {
 	case replicas == 0:
 		g.reason("The group needs no server, because spec.replicas is 0.")
@@ -82,9 +81,9 @@ func (g groupExplainer) explainOrdinals() {
 		g.reason("The group needs one server for each ordinal from 0 to %d, because spec.replicas is %d.", replicas-1, replicas)
 	}
 	g.explainWorlds()
-	// The numbers in the message are followed by the ordinals that are not ready.
-	if _, unready, found := strings.Cut(conditionOf(g.object.Status.Conditions, v1alpha1.ConditionAvailable).Message, "; "); found {
-		g.reason("Not ready: %s", sentence(unready))
+	available, status := conditionOf(g.object.Status.Conditions, v1alpha1.ConditionAvailable), &g.object.Status
+	if available.Message != "" && (available.Status == metav1.ConditionFalse || ptr.Deref(status.ReadyReplicas, 0) < ptr.Deref(status.Replicas, 0)) {
+		g.reason("Not every server is ready (%s).", available.Message)
 	}
 	if len(g.group.Boosts) > 0 {
 		g.reason("Players, boosts and pins do not change the size of a Persistent group.")
@@ -92,10 +91,12 @@ func (g groupExplainer) explainOrdinals() {
 }
 
 func (g groupExplainer) explainProgress() {
-	if g.group.RollingOut {
-		// The rest of the message is in the last decision.
-		progress, _, _ := strings.Cut(conditionOf(g.object.Status.Conditions, v1alpha1.ConditionProgressing).Message, "; ")
-		g.reason("A rollout is in progress: %s", sentence(progress))
+	switch status := &g.object.Status; {
+	case !g.group.RollingOut:
+	case status.UpdatedReplicas == nil || status.Replicas == nil:
+		g.reason("A rollout is in progress.")
+	default:
+		g.reason("A rollout is in progress: %d of %d servers are up to date.", *status.UpdatedReplicas, *status.Replicas)
 	}
 	if failures := ptr.Deref(g.object.Status.ConsecutiveFailures, 0); failures > 0 && g.object.Status.LastFailureAt != nil {
 		g.reason("%s failed in a row, the last at %s.",

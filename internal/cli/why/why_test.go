@@ -140,7 +140,7 @@ func TestServerGroup(t *testing.T) {
 			want:  []string{"no such image", "cannot start until the cause above is fixed"},
 		},
 		"a rollout": {
-			group: `status: {conditions: [{type: Progressing, status: "True", reason: RollingOut, message: "1 of 3 servers are up to date; waiting"}]}`,
+			group: `status: {updatedReplicas: 1, conditions: [{type: Progressing, status: "True", reason: RollingOut, message: "1 of 3 servers are up to date; waiting"}]}`,
 			want:  []string{"rolling out", "in progress: 1 of 3 servers are up to date.", "Set spec.update.maxStaleSeconds", "up to 1 server at a time"},
 		},
 		"the channel is degraded": {
@@ -160,7 +160,7 @@ func TestServerGroup(t *testing.T) {
 		"a Persistent group": {
 			group: `spec: {type: Persistent, replicas: 3}, status: {lastDecision: "replicas 3: create ordinals [2]", conditions: [
 				{type: Available, status: "False", reason: MinimumReplicasUnready, message: "ready servers: 2, minimum: 3; ordinal 2 is being created"}]}`,
-			want:    []string{"Last decision: create ordinals [2].", "each ordinal from 0 to 2", "Not ready: ordinal 2 is being created.", "claims are kept"},
+			want:    []string{"Last decision: replicas 3: create ordinals [2].", "each ordinal from 0 to 2", "is ready (ready servers: 2, minimum: 3; ordinal 2 is being created).", "claims are kept"},
 			wantNot: []string{"floor", boost},
 		},
 	})
