@@ -177,8 +177,9 @@ func rulesCanBeEdited(s scene) {
 	s.open(s.startConsole("admin").url + "rules")
 	for _, step := range []struct{ scope, button, name, preview, confirm, output, after string }{
 		{"#bans", "Ban an address", "10.0.0.1", "an unknown number of players", "Ban", "is not public", ""},
-		{"#bans", "Ban an address", "203.0.113.7/24", "ban-ip 203.0.113.7/24", "Ban", "Done.", "203.0.113.0/24"},
-		{"#bans", "Unban 203.0.113.0/24", "", "unban-ip 203.0.113.0/24", "Unban", "has ended", ""},
+		{"#bans", "Ban an address", "203.0.113.7/24", "ban-ip 203.0.113.7/24", "Ban", "overlaps the address of ProxyGroup edge", ""},
+		{"#bans", "Ban an address", "192.0.2.7/24", "ban-ip 192.0.2.7/24", "Ban", "Done.", "192.0.2.0/24"},
+		{"#bans", "Unban 192.0.2.0/24", "", "unban-ip 192.0.2.0/24", "Unban", "has ended", ""},
 		{"#allowlist", "Add a player", "Ken", "allowlist add Ken", "Add", "Done.", "Ken"},
 		{"#allowlist", "Switch on", "", "This affects 176 players.", "Switch on", "Done.", "Only these players"},
 		{"#allowlist", "Remove Ken", "", "This affects 1 player.", "Remove", "has ended", ""},
