@@ -5,7 +5,6 @@ package network
 import (
 	"slices"
 
-	"github.com/google/uuid"
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -38,50 +37,14 @@ func directPlayers(servers []observedServer) int32 {
 	return players
 }
 
-// bypassedRules names the JoinRules that do not reach all players of games that log them in.
-type bypassedRules struct {
-	// direct do not reach the players of spec.expose, byUUID list players without their names, and queues
-	// are for such a game.
-	direct, byUUID, queues []string
-}
-
-func findBypassedRules(network *v1alpha1.Network, observed observation) bypassedRules {
-	var own, exposed []string
-	for i := range observed.serverGroups {
-		if group := &observed.serverGroups[i]; gameAuthenticates(group, observed.servers) {
-			if own = append(own, group.Name); authentication.IsExposed(group) {
-				exposed = append(exposed, group.Name)
-			}
-		}
-	}
-	var found bypassedRules
-	for i := 0; len(own) > 0 && i < len(observed.rules); i++ {
-		switch rule := &observed.rules[i]; {
-		case rule.Spec.Type == v1alpha1.JoinRuleQueue && slices.Contains(own, rule.Spec.GroupRef.Name):
-			found.queues = append(found.queues, rule.Name)
-		case keepsOut(&rule.Spec, exposed):
-			found.direct = append(found.direct, rule.Name)
-		case authentication.IsOnline(network) && lacksNames(&rule.Spec):
-			found.byUUID = append(found.byUUID, rule.Name)
+// findBypassedRules names the JoinRules that do not reach all players of games that log them in.
+func findBypassedRules(network *v1alpha1.Network, observed observation) map[joinrules.Bypass][]string {
+	own := slices.DeleteFunc(slices.Clone(observed.serverGroups), func(group v1alpha1.ServerGroup) bool { return !gameAuthenticates(&group, observed.servers) })
+	found := map[joinrules.Bypass][]string{}
+	for i := range observed.rules {
+		if bypass := joinrules.BypassOf(&observed.rules[i].Spec, own, authentication.IsOnline(network)); bypass != "" {
+			found[bypass] = append(found[bypass], observed.rules[i].Name)
 		}
 	}
 	return found
-}
-
-// keepsOut reports whether a rule keeps players out of one of the groups. An allowlist is left out, because
-// it closes spec.expose until the owner confirms the bypass.
-func keepsOut(spec *v1alpha1.JoinRuleSpec, groups []string) bool {
-	kinds := []v1alpha1.JoinRuleType{v1alpha1.JoinRuleBan, v1alpha1.JoinRuleBanAddress, v1alpha1.JoinRuleMaintenance}
-	return slices.Contains(kinds, joinrules.Kind(spec)) && len(groups) > 0 && (spec.GroupRef.Name == "" || slices.Contains(groups, spec.GroupRef.Name))
-}
-
-// lacksNames reports whether a rule lists more UUIDs than names.
-func lacksNames(spec *v1alpha1.JoinRuleSpec) bool {
-	ids := 0
-	for _, player := range spec.Players {
-		if uuid.Validate(player) == nil {
-			ids++
-		}
-	}
-	return 2*ids > len(spec.Players)
 }

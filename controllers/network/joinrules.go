@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -64,12 +65,9 @@ func reportRules(conditions *status.Conditions, network *v1alpha1.Network, obser
 	report(v1alpha1.ReasonGroupNotFound, rulesWithoutGroup(observed),
 		"some JoinRules name a ServerGroup that is not in this Network (%s); correct spec.groupRef, or delete them")
 	bypassed := findBypassedRules(network, observed)
-	report(v1alpha1.ReasonRuleBypassed, bypassed.direct,
-		"some JoinRules do not reach the players who join through spec.expose of a ServerGroup (%s); use the game's own ban and whitelist commands, or remove spec.expose")
-	report(v1alpha1.ReasonRuleBypassed, bypassed.byUUID,
-		"some JoinRules list players only by UUID (%s), which the proxies cannot verify for a world with server.authentication: Game; add their names")
-	report(v1alpha1.ReasonRuleBypassed, bypassed.queues,
-		"some JoinRules are queues for a world with server.authentication: Game (%s), whose players cannot wait; delete them")
+	for _, bypass := range slices.Sorted(maps.Keys(bypassed)) {
+		report(v1alpha1.ReasonRuleBypassed, bypassed[bypass], string(bypass))
+	}
 	if len(problems) == 0 {
 		conditions.True(v1alpha1.ConditionJoinRulesEnforced, v1alpha1.ReasonRulesSent, "all JoinRules are sent to the connected proxies")
 		return

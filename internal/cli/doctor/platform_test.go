@@ -43,6 +43,9 @@ func TestGamesAndPlatforms(t *testing.T) {
 		"a version from a ConfigMap": {fill(itzg, "{name: VERSION, valueFrom: {}}"), nil},
 		"an unreachable server":      {"externals: [{status: {conditions: [{type: Joinable, status: 'False', message: blocked}]}}]", []string{"blocked"}},
 		"a held version":             {"servergroups: [{status: {conditions: [{reason: VersionHeld, message: held}]}}]", []string{"held"}},
+		"latest in the mode Game":    {"servergroups: [{spec: {image: itzg/minecraft-server, server: {authentication: Game}}}]", nil},
+		"a held mode":                {"servergroups: [{spec: {server: {authentication: Game, forwarding: None}}, status: {firstRegisteredAt: '2026-01-01T00:00:00Z'}}]", []string{"new UUID"}},
+		"a world without forwarding": {"networks: [{}]\nservergroups: [{spec: {server: {forwarding: None}, storage: {existingClaims: [{}]}}}]", []string{"other UUIDs"}},
 		"a mesh":                     {"pods: {items: [{spec: {initContainers: [{name: istio-proxy}]}}]}", []string{"istio-proxy"}},
 		"Bottlerocket":               {backedUp, []string{"SELinux keeps a backup"}},
 		"Bottlerocket with a level":  {backedUp + level, nil},
@@ -65,6 +68,24 @@ func TestGamesAndPlatforms(t *testing.T) {
 		checkPlatform(facts, &namespace, &found)
 		if !slices.EqualFunc(found, tc.want, func(got Finding, want string) bool { return strings.Contains(got.Message, want) }) {
 			t.Errorf("%s: found %v, want messages with %q", name, found, tc.want)
+		}
+	}
+}
+
+func TestAnExposedWorldNeedsNoProxy(t *testing.T) {
+	const exposed = "servergroups: [{metadata: {name: world}, spec: {expose: {type: NodePort}}}]\n"
+	const service = exposed + "services: {items: [{metadata: {name: world-game}, spec: {selector: {spawnery.cloud/game-login: "
+	for text, want := range map[string][]string{
+		service + "online}}}]}": nil, service + "closed}}}]}": {"keeps it closed"}, exposed: {"has not created it"}, "servergroups: [{}]": {"no ProxyGroup"},
+	} {
+		var namespace Namespace
+		if err := yaml.UnmarshalStrict([]byte(text), &namespace); err != nil {
+			t.Fatal(err)
+		}
+		var found findings
+		checkAddresses(&Facts{}, &namespace, &found)
+		if !slices.EqualFunc(found, want, func(got Finding, want string) bool { return strings.Contains(got.Message, want) }) {
+			t.Errorf("%s: found %v, want messages with %q", text, found, want)
 		}
 	}
 }

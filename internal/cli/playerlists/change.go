@@ -53,6 +53,9 @@ func (r *ruleChange) add(ctx context.Context) error {
 	for _, kept := range plan.Kept {
 		r.say("JoinRule %s also applies.", kept.Name)
 	}
+	if bypass := r.current.bypassOf(ctx, r.api, plan.Rule); bypass != "" {
+		r.say("But "+string(bypass)+".", plan.Rule.Name)
+	}
 	return nil
 }
 

@@ -13,11 +13,13 @@ import (
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/nodes"
 )
@@ -97,6 +99,19 @@ func (n *network) readForwarders(ctx context.Context, c *cluster.Client) error {
 		n.unchecked = strings.Join(forbidden, " and ") + ", because you may not list them"
 	}
 	return nil
+}
+
+// bypassOf says which players a rule does not reach. If the groups cannot be read, only the Network's
+// condition says so.
+func (n *network) bypassOf(ctx context.Context, c *cluster.Client, rule *v1alpha1.JoinRule) joinrules.Bypass {
+	var groups v1alpha1.ServerGroupList
+	if c.List(ctx, &groups, client.InNamespace(c.Namespace)) != nil {
+		return ""
+	}
+	own := slices.DeleteFunc(groups.Items, func(group v1alpha1.ServerGroup) bool {
+		return group.Spec.NetworkRef.Name != n.Network || !authentication.InEffect(&group).GameAuthenticates()
+	})
+	return joinrules.BypassOf(&rule.Spec, own, ptr.Deref(n.onlineMode, true))
 }
 
 // uncheckedNote returns the note for a ban of addresses. It is only valid if unchecked is set.

@@ -30,6 +30,9 @@ func (e *explainer) explainServerGroup(object *v1alpha1.ServerGroup) {
 	g.explainDecision()
 	g.explainSchedules()
 	g.explainProgress()
+	if object.GameAuthenticates() {
+		e.reason("Its game logs its players in, so they cannot be moved to or from it (spec.server.authentication).")
+	}
 	if e.held(g.group.State, object.Status.Conditions) || g.channelDegraded() {
 		return
 	}

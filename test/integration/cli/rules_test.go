@@ -48,6 +48,11 @@ var _ = Describe("the commands for JoinRules", func() {
 		Expect(n.as(ctx, "admin", "unban", "Mallory")).To(Equal("There is no ban of Mallory.\n"))
 	})
 
+	It("warns that a ban does not reach the direct players of a world", func(ctx SpecContext) {
+		n.patchSurvival(ctx, `{"spec":{"server":{"authentication":"Game"},"expose":{"type":"NodePort"}}}`)
+		Expect(n.as(ctx, "admin", "ban", "Mallory")).To(ContainSubstring("But some JoinRules do not reach the players who join through spec.expose"))
+	})
+
 	It("keeps a rule from a manifest, and says that the ban goes on", func(ctx SpecContext) {
 		Expect(env.Client.Create(ctx, &v1alpha1.JoinRule{ObjectMeta: n.meta("griefers"), Spec: joinrules.NewSpec("production", v1alpha1.JoinRuleBan, []string{id})})).To(Succeed())
 		Expect(n.as(ctx, "admin", "ban", "Mallory", "--uuid", id)).Error().NotTo(HaveOccurred())
