@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -42,6 +43,7 @@ func (r *Reconciler) act(ctx context.Context, group *v1alpha1.ProxyGroup, observ
 	errs := []error{
 		r.setCordonAnnotation(ctx, group, observed, decided.cordon, cordonedEvent, new(observed.now.UTC().Format(time.RFC3339))),
 		r.setCordonAnnotation(ctx, group, observed, decided.uncordon, uncordonedEvent, nil),
+		r.recordDrainStarts(ctx, observed, decided),
 		r.remove(ctx, group, observed, decided.remove),
 	}
 	if decided.rollout.state != settled && decided.create+len(decided.cordon) > 0 {
@@ -73,6 +75,8 @@ func (r *Reconciler) sendSettings(group *v1alpha1.ProxyGroup, observed observati
 		if slices.Contains(decided.spared, pod.Name) {
 			// The proxy would otherwise warn its players of a disconnect that never comes.
 			settings.DrainSeconds = math.MaxInt32
+		} else if running, ok := decided.drains[pod.Name]; ok {
+			settings.DrainSeconds = int32(running.sinceCordon / time.Second)
 		}
 		if settings.Upstream != nil {
 			settings.Upstream.Entries = entries
@@ -200,6 +204,23 @@ func (r *Reconciler) setCordonAnnotation(
 			continue
 		}
 		event.Record(ctx, r.Events, group, pod, target.note)
+	}
+	return errors.Join(errs...)
+}
+
+// recordDrainStarts writes the start of each drain to its pod, so that a new manager keeps the deadline.
+func (r *Reconciler) recordDrainStarts(ctx context.Context, observed observation, decided plan) error {
+	var errs []error
+	for _, pod := range observed.pods {
+		var start *string
+		if running, ok := decided.drains[pod.Name]; ok {
+			start = new(running.start.UTC().Format(time.RFC3339))
+		}
+		if pod.Annotations[podspec.AnnotationDrainStartedAt] == ptr.Deref(start, "") {
+			continue
+		}
+		patch := kube.MergePatch{"metadata": map[string]any{"uid": pod.UID, "annotations": map[string]*string{podspec.AnnotationDrainStartedAt: start}}}
+		errs = append(errs, kube.Wrap(kube.IgnoreStale(r.Client.Patch(ctx, pod.DeepCopy(), patch, fieldOwner)), "annotate pod %s", pod.Name))
 	}
 	return errors.Join(errs...)
 }

@@ -59,6 +59,8 @@ type proxy struct {
 	players    int
 	createdAt  time.Time
 	cordonedAt time.Time
+	// drainStartedAt is the recorded start of the drain timeout. It is zero while the proxy is spared.
+	drainStartedAt time.Time
 }
 
 // portMode determines whether two proxies of a group can share a node.
@@ -114,6 +116,8 @@ type plan struct {
 	remove     []action
 	// spared names the cordoned proxies that keep their players for as long as it takes.
 	spared []string
+	// drains holds the proxies whose drain timeout runs.
+	drains map[string]drain
 	// size is the zero value unless the group scales.
 	size size
 	// rollout is the progress of the rollout.
@@ -121,6 +125,14 @@ type plan struct {
 	// recheck is the time at which the plan must be computed again, because a deadline expires. It
 	// is zero if no deadline is pending.
 	recheck time.Time
+}
+
+// drain is the time that the players of a cordoned proxy have left. It starts at the cordon, or when the
+// proxy stops being spared.
+type drain struct {
+	start time.Time
+	// sinceCordon is the time from the cordon, from which the proxy itself counts, to the deadline.
+	sinceCordon time.Duration
 }
 
 // cordons reports whether the plan cordons the named proxy.
@@ -159,8 +171,24 @@ func decide(g groupState) plan {
 	}
 	p.scaleUp(g, &sets)
 	p.replace(g, sets)
+	p.timeDrains(g)
 	p.deleteDrained(g, sets.cordoned)
 	return p
+}
+
+// timeDrains finds the proxies that are cordoned after this plan, and not spared.
+func (p *plan) timeDrains(g groupState) {
+	p.drains = map[string]drain{}
+	for _, member := range g.proxies {
+		if p.cordons(member.name) {
+			member.state, member.cordonedAt, member.drainStartedAt = stateCordoned, g.now, g.now
+		}
+		returns := slices.ContainsFunc(p.uncordon, func(target action) bool { return target.name == member.name })
+		if member.state != stateServing && !member.cordonedAt.IsZero() && !returns && !g.spares(member) {
+			start := cmp.Or(member.drainStartedAt, g.now)
+			p.drains[member.name] = drain{start, max(0, start.Sub(member.cordonedAt)) + g.drainTimeout}
+		}
+	}
 }
 
 // scaleUp adds the missing proxies. It first uncordons proxies that are up to date, starting with
@@ -199,7 +227,7 @@ func (p *plan) cordonSurplus(g groupState, sets proxySets, surplus int) {
 // deleteDrained deletes the cordoned proxies that are empty, or past their drain deadline and not spared.
 func (p *plan) deleteDrained(g groupState, cordoned []proxy) {
 	for _, member := range cordoned {
-		deadline := member.cordonedAt.Add(g.drainTimeout)
+		deadline := cmp.Or(p.drains[member.name].start, member.cordonedAt).Add(g.drainTimeout)
 		switch {
 		case g.spares(member) && g.now.Before(member.cordonedAt.Add(g.withdrawTime)):
 			// A player who still reached a deleted proxy would be disconnected at the end of its drain.

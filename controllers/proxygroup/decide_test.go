@@ -13,7 +13,8 @@ import (
 var now = time.Date(2026, 9, 18, 20, 0, 0, 0, time.UTC)
 
 func pod(name string, at podState, players int) proxy {
-	return proxy{name: name, state: at, players: players, createdAt: now.Add(-time.Hour), cordonedAt: now.Add(-time.Minute)}
+	cordonedAt := now.Add(-time.Minute)
+	return proxy{name: name, state: at, players: players, createdAt: now.Add(-time.Hour), cordonedAt: cordonedAt, drainStartedAt: cordonedAt}
 }
 
 func names(actions []action) []string {

@@ -210,14 +210,16 @@ func (o observation) proxyOf(pod observedPod) proxy {
 	}
 	member.unschedulableSince, member.schedulerMessage = unschedulable(pod.Pod)
 	_, deleted := o.pending.Deletes[pod.UID]
-	since, err := time.Parse(time.RFC3339, pod.Annotations[podspec.AnnotationWithdrawnAt])
+	// A missing or malformed time is zero.
+	member.cordonedAt, _ = time.Parse(time.RFC3339, pod.Annotations[podspec.AnnotationWithdrawnAt])
+	member.drainStartedAt, _ = time.Parse(time.RFC3339, pod.Annotations[podspec.AnnotationDrainStartedAt])
 	switch {
 	case deleted || pod.DeletionTimestamp != nil:
 		member.state = stateTerminating
 	case podstatus.Finished(pod.Pod):
 		member.state = stateStopped
-	case err == nil:
-		member.state, member.cordonedAt = stateCordoned, since
+	case !member.cordonedAt.IsZero():
+		member.state = stateCordoned
 	}
 	return member
 }

@@ -187,7 +187,7 @@ func (g *simulatedGroup) apply(t *rapid.T, p plan) {
 		return member.state == stateTerminating && rapid.Bool().Draw(t, "ends")
 	})
 	for _, name := range names(p.cordon) {
-		g.find(name).state, g.find(name).cordonedAt = stateCordoned, g.now
+		g.find(name).state, g.find(name).cordonedAt, g.find(name).drainStartedAt = stateCordoned, g.now, g.now
 	}
 	for _, name := range names(p.uncordon) {
 		g.find(name).state = stateServing

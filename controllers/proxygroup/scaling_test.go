@@ -119,6 +119,27 @@ func TestEmptySurplusProxyStaysUntilLoadBalancersHaveNoticed(t *testing.T) {
 	}
 }
 
+func TestDrainStartsWhenAProxyStopsBeingSpared(t *testing.T) {
+	for name, change := range map[string]func(*groupState){
+		"a rollout":            func(g *groupState) { g.proxies[0].reason, g.proxies[1].reason = outdatedSpec, outdatedSpec },
+		"a node drain":         func(g *groupState) { g.proxies[1].reason = onLeavingNode },
+		"spec.scaling is gone": func(g *groupState) { g.scaling = v1alpha1.ProxyScaling{} },
+		"the pod is deleted":   func(g *groupState) { g.proxies[1].state = stateTerminating },
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := scalingGroup(5, 5)
+			g.replicas, g.proxies[1].state, g.proxies[1].cordonedAt, g.proxies[1].drainStartedAt = 1, stateCordoned, now.Add(-time.Hour), time.Time{}
+			if spared := decide(g); len(spared.drains) > 0 {
+				t.Errorf("drains of a spared proxy = %v, want none", spared.drains)
+			}
+			change(&g)
+			if p, want := decide(g), (drain{now, time.Hour + g.drainTimeout}); len(p.remove) > 0 || p.drains["p1"] != want {
+				t.Errorf("plan = %+v, want no deletion and the drain %+v", p, want)
+			}
+		})
+	}
+}
+
 // Players come and go at random, and nobody is transferred.
 func TestScalingNeverDeletesAProxyWithPlayers(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

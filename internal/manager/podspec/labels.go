@@ -50,6 +50,9 @@ const (
 	AnnotationCopiedKeys = prefix + "chosen-annotations"
 	// AnnotationWithdrawnAt holds the time at which a proxy pod was cordoned, in RFC 3339 format.
 	AnnotationWithdrawnAt = prefix + "withdrawn-at"
+	// AnnotationDrainStartedAt holds the time from which the drain timeout of a cordoned proxy counts. A
+	// proxy that a scale-down has cordoned has no timeout.
+	AnnotationDrainStartedAt = prefix + "drain-started-at"
 	// AnnotationStandby marks a Server that was created while no node could run it, so that a node
 	// autoscaler sees a Pending pod.
 	AnnotationStandby = prefix + "standby"

@@ -97,6 +97,23 @@ var _ = Describe("A ProxyGroup that scales", Label("proxygroup"), func() {
 		Expect(f.get.proxyGroupStatus()).To(decision(2, v1alpha1.ProxyScalingStabilizing))
 	})
 
+	It("gives the players of a surplus proxy the whole drain time when a rollout starts", func() {
+		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Update.Transfer = v1alpha1.TransferDisabled })
+		f.runProxies()
+		few := map[string]int{first: 3, second: 2}
+		after(0, few)
+		after(5*time.Minute, few)
+		after(50*time.Minute, few)
+		Expect(isProxyCordoned(second)).To(BeTrue())
+
+		changeProxyImage()
+		after(59*time.Minute, few)
+		Expect(f.isDeleted(&corev1.Pod{}, second)).To(BeFalse())
+		Expect(f.proxies.lastSettings(second).GetDrainSeconds()).To(BeEquivalentTo((50+60)*60), "the proxy counts from the cordon")
+		after(time.Minute, few)
+		Expect(f.isDeleted(&corev1.Pod{}, second)).To(BeTrue())
+	})
+
 	It("does not hold up the rollout of another group with a surplus proxy", func() {
 		f.runProxies()
 		few := map[string]int{first: 3, second: 2}
