@@ -106,6 +106,7 @@ func (s *setup) addServer(ctx context.Context) error {
 		LeaderSince:     s.leaderSince,
 		DrainTaints:     s.DrainTaints,
 		NewStopToken:    uuid.NewString,
+		Externals:       s.externals,
 		ClaimLocks:      &s.claimLocks,
 		Metrics:         &s.recorder,
 	}).SetupWithManager(ctx, s.mgr, s.wakeups.sourceFor(sessions.Server))

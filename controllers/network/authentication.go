@@ -5,25 +5,22 @@ package network
 import (
 	"slices"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/listing"
 )
 
-// gameAuthenticates reports whether the proxies pass a group's players through. A joinable server decides,
-// because it may keep an old spec for long.
 func gameAuthenticates(group *v1alpha1.ServerGroup, servers []observedServer) bool {
-	if !group.IsEphemeral() {
-		name := podspec.PersistentServerName(group.Name, 0)
-		at := slices.IndexFunc(servers, func(server observedServer) bool { return server.Name == name })
-		if at >= 0 && ptr.Deref(servers[at].Status.Registered, false) {
-			return servers[at].Status.Authentication == v1alpha1.AuthenticationGame
-		}
+	return listing.GameAuthenticates(group, func(name string) *v1alpha1.Server { return findServer(servers, name) })
+}
+
+// findServer returns the Server with a name, or nil.
+func findServer(servers []observedServer, name string) *v1alpha1.Server {
+	if at := slices.IndexFunc(servers, func(server observedServer) bool { return server.Name == name }); at >= 0 {
+		return servers[at].Server
 	}
-	return authentication.ByGame(authentication.InEffect(group))
+	return nil
 }
 
 // directPlayers counts the players of games that log them in, apart from those whom the proxies count.

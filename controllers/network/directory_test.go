@@ -3,7 +3,6 @@
 package network
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -74,25 +73,5 @@ func TestServerEntryChangesArePrompt(t *testing.T) {
 				t.Error("Delete() = false for a registered server, want true")
 			}
 		})
-	}
-}
-
-func TestGroupProblemIsTruncated(t *testing.T) {
-	var group v1alpha1.ServerGroup
-	withCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, strings.Repeat("ä", 2*maxProblemLength))(&group)
-	if got, want := buildGroupEntry(&group).GetTrouble(), strings.Repeat("ä", maxProblemLength)+"…"; got != want {
-		t.Errorf("trouble = %q, want %q", got, want)
-	}
-}
-
-func TestOnlyDrainingServersHaveDeadline(t *testing.T) {
-	status := v1alpha1.ServerStatus{Phase: v1alpha1.ServerRetiring, DrainTimeoutSeconds: 60}
-	if got := drainDeadline(&status); got != nil {
-		t.Errorf("deadline of a retiring server = %v, want none", got)
-	}
-	status.Phase, status.DrainStartedAt = v1alpha1.ServerDraining, new(metav1.NewTime(now))
-	entry := buildServerEntry(observedServer{Server: &v1alpha1.Server{Status: status}}, nil)
-	if got, want := entry.GetDrainDeadline().AsTime(), now.Add(time.Minute); !got.Equal(want) {
-		t.Errorf("deadline of a draining server = %v, want %v", got, want)
 	}
 }

@@ -11,12 +11,12 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/listing"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -47,7 +47,9 @@ func addExternals(directory *sessions.Directory, observed observation) {
 		external := &observed.externals[i]
 		if external.DeletionTimestamp == nil && observe.NameHolder(external.Name, observed.serverGroups, observed.externals, isServer) == "" {
 			listed[external.Name] = external
-			directory.Groups = append(directory.Groups, buildExternalGroup(external, observed.rules))
+			entry := listing.External(external)
+			entry.MaxQueueLength = maxQueueLength(observed.rules, external.Name)
+			directory.Groups = append(directory.Groups, entry)
 		}
 	}
 	slices.SortFunc(directory.Groups, func(a, b *agentv1alpha1.DirectoryGroup) int { return cmp.Compare(a.GetName(), b.GetName()) })
@@ -56,24 +58,12 @@ func addExternals(directory *sessions.Directory, observed observation) {
 	}
 }
 
-func buildExternalGroup(external *v1alpha1.ExternalServer, rules []v1alpha1.JoinRule) *agentv1alpha1.DirectoryGroup {
-	entry := &agentv1alpha1.DirectoryGroup{
-		Name: external.Name, DisplayName: cmp.Or(external.Spec.DisplayName, external.Name), Type: sessions.TypeExternal, MinServers: 1, MaxServers: 1,
-		JoinPermission: joinPermissionOf(external.Name, external.Spec.JoinPermission), MaxQueueLength: maxQueueLength(rules, external.Name),
-	}
-	// The message has the address, which game servers are not sent.
-	if ready := apimeta.FindStatusCondition(external.Status.Conditions, v1alpha1.ConditionReady); ready != nil && ready.Status != metav1.ConditionTrue {
-		entry.Trouble = "the external server is not ready; kubectl spawnery why " + external.Name + " gives the cause"
-	}
-	return entry
-}
-
 // buildRelayEntry builds the entry of an ExternalServer's pod. external is nil if it is not listed.
 func buildRelayEntry(relay observedRelay, external *v1alpha1.ExternalServer) *agentv1alpha1.DirectoryServer {
 	pod := relay.pod
 	address := net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(serverspec.RelayPort))
 	entry := &agentv1alpha1.DirectoryServer{
-		Name: pod.Name, Group: podspec.ExternalOf(pod), Address: address, SeatAddress: seatAddress(address),
+		Name: pod.Name, Group: podspec.ExternalOf(pod), Address: address, SeatAddress: listing.SeatAddress(address),
 		// The agent always asks the proxy for forwarding, even if the server does not.
 		Forwarding: true, Door: agentv1alpha1.DoorState_DOOR_STATE_CLOSED, Phase: string(v1alpha1.ServerStarting),
 	}

@@ -20,6 +20,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/listing"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
@@ -61,7 +62,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 // boost or a scaling problem.
 func directoryEntryChanged() predicate.Predicate {
 	return kube.Changed(func(before, after *v1alpha1.ServerGroup) bool {
-		return !proto.Equal(buildGroupEntry(before), buildGroupEntry(after)) || gameAuthenticates(before, nil) != gameAuthenticates(after, nil)
+		return !proto.Equal(listing.Group(before), listing.Group(after)) || gameAuthenticates(before, nil) != gameAuthenticates(after, nil)
 	})
 }
 

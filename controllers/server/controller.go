@@ -81,6 +81,8 @@ type Reconciler struct {
 	NewStopToken func() string
 	// Assignments reads the WorldAssignments.
 	Assignments kube.Assignments
+	// Externals reads the ExternalServers.
+	Externals kube.ExternalServers
 	// ClaimLocks is shared with the controllers of Backups and Restores.
 	ClaimLocks *claims.Locks
 	// CountInterval replaces throttle.CountInterval, unless it is zero. SetupWithManager reads it.
@@ -97,6 +99,7 @@ type Reconciler struct {
 }
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch;patch;delete
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=externalservers;joinrules,verbs=get;list;watch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers/status,verbs=get;patch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups;networks,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;create;delete

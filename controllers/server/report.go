@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dustin/go-humanize/english"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/ptr"
@@ -46,7 +45,7 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	if authenticationOf(rs) != v1alpha1.AuthenticationGame {
 		reportCounts(conditions, rs.observed.counts)
 	}
-	r.reportDrain(conditions, rs)
+	r.reportDrain(ctx, conditions, rs)
 	status := buildStatus(rs)
 	status.Conditions = conditions.List()
 	if equality.Semantic.DeepEqual(previous, status) {
@@ -201,27 +200,5 @@ func reportCounts(conditions *status.Conditions, counts sessions.CountComparison
 		conditions.False(v1alpha1.ConditionCountsAgree, v1alpha1.ReasonRosterDisagrees, fmt.Sprintf(
 			"the proxies report %d players and the game server reports %d. A plugin may be hiding players, or "+
 				"the game server keeps abandoned connections open. The operator uses %d, so the server does not count as empty", counts.Proxies, counts.Game, counts.Proxies))
-	}
-}
-
-// reportDrain sets the DrainProgressing condition while players are being moved.
-func (r *Reconciler) reportDrain(conditions *status.Conditions, rs *reconcileState) {
-	if !rs.decision.Effects.Has(phase.MovePlayers) {
-		return
-	}
-	move, reported := r.Sessions.MoveProgress(client.ObjectKeyFromObject(rs.server))
-	switch {
-	case authenticationOf(rs) == v1alpha1.AuthenticationGame:
-		conditions.True(v1alpha1.ConditionDrainProgressing, v1alpha1.ReasonPlayersWarned,
-			"the game logs its players in, so they cannot be moved; they are warned, and disconnected after drain.timeoutSeconds")
-	case reported && move.WithoutSeat > 0:
-		conditions.False(v1alpha1.ConditionDrainProgressing, v1alpha1.ReasonNoFallbackSeat, fmt.Sprintf(
-			"%d of %d players are waiting for a free seat in the fallback groups; raise maxReplicas of those groups, or drain.timeoutSeconds",
-			move.WithoutSeat, move.Remaining))
-	case reported:
-		conditions.True(v1alpha1.ConditionDrainProgressing, v1alpha1.ReasonPlayersMoving,
-			english.Plural(move.Remaining, "player is", "players are")+" still to be moved")
-	default:
-		conditions.True(v1alpha1.ConditionDrainProgressing, v1alpha1.ReasonPlayersMoving, "waiting for the proxies to move the players")
 	}
 }

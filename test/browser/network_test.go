@@ -98,7 +98,7 @@ func (n network) addServer(name, spec, status string) {
 }
 
 func ready(players, slots int) string {
-	return fmt.Sprintf("phase: Ready, players: %d, slots: %d, readySince: %s, conditions: [%s]", players, slots, ago(time.Hour),
+	return fmt.Sprintf("phase: Ready, registered: true, players: %d, slots: %d, readySince: %s, conditions: [%s]", players, slots, ago(time.Hour),
 		condition("Ready", "True", "GameReady", "The game accepts players."))
 }
 

@@ -50,7 +50,7 @@ func (o *operation) startDrain(ctx context.Context, server *v1alpha1.Server) err
 	if err := o.Client.Delete(ctx, server, client.Preconditions{UID: &server.UID}); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("deleting server %s: %w", server.Name, cluster.NameRole(err, "spawnery-admin"))
 	}
-	o.Say("Draining %s. Its players are moved to the fallback groups, and then it stops.", server.Name)
+	o.Say("Draining %s. Its players are %s, and then it stops.", server.Name, fateOfPlayers(server))
 	return nil
 }
 

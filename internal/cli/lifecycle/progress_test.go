@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/fallback"
 )
 
 func TestRolloutProgress(t *testing.T) {
@@ -45,8 +46,8 @@ func TestRolloutProgress(t *testing.T) {
 	}
 }
 
-func serving(name string, count int32) v1alpha1.Server {
-	server := v1alpha1.Server{Status: v1alpha1.ServerStatus{Phase: v1alpha1.ServerReady, Players: &count, Slots: new(int32(10))}}
+func serving(name string) v1alpha1.Server {
+	server := v1alpha1.Server{Status: v1alpha1.ServerStatus{Phase: v1alpha1.ServerReady, Players: new(int32(0)), Slots: new(int32(10))}}
 	server.Name = name
 	server.Spec.GroupRef.Name, _, _ = strings.Cut(name, "-")
 	return server
@@ -54,8 +55,8 @@ func serving(name string, count int32) v1alpha1.Server {
 
 func TestRestartOfWorldWaitsForThatWorld(t *testing.T) {
 	group := &v1alpha1.ServerGroup{Spec: v1alpha1.ServerGroupSpec{Type: v1alpha1.GroupPersistent, Replicas: new(int32(1))}}
-	world := serving("survival-0", 0)
-	if got := replacementProgress(&world, group, []v1alpha1.Server{serving("survival-1", 0)}); got.stage != running {
+	world := serving("survival-0")
+	if got := replacementProgress(&world, group, []v1alpha1.Server{serving("survival-1")}); got.stage != running {
 		t.Errorf("progress with another world = %+v, want running", got)
 	}
 	if got := replacementProgress(&world, group, []v1alpha1.Server{world}); got.stage != done {
@@ -65,26 +66,33 @@ func TestRestartOfWorldWaitsForThatWorld(t *testing.T) {
 
 func TestDrainIsRiskyOnlyWithoutSeats(t *testing.T) {
 	for name, tt := range map[string]struct {
-		change    func(drained, other *v1alpha1.Server)
+		players   *int32
+		free      int
 		wantRisky bool
 	}{
-		"just enough seats":        {func(_, _ *v1alpha1.Server) {}, false},
-		"one seat too few":         {func(_, other *v1alpha1.Server) { *other.Status.Players++ }, true},
-		"seats that do not count":  {func(_, other *v1alpha1.Server) { other.Status.PlayableSlots = new(int32(8)) }, true},
-		"a closed door":            {func(_, other *v1alpha1.Server) { other.Status.JoinsOpen = new(false) }, true},
-		"a retired server":         {func(_, other *v1alpha1.Server) { other.Spec.RetireReason = v1alpha1.RetirePin }, true},
-		"no fallback group":        {func(_, other *v1alpha1.Server) { other.Spec.GroupRef.Name = "duels" }, true},
-		"no players and no seats":  {func(drained, other *v1alpha1.Server) { *drained.Status.Players, *other.Status.Players = 0, 10 }, false},
-		"unknown counts, no seats": {func(drained, other *v1alpha1.Server) { drained.Status.Players, other.Status.Players = nil, nil }, true},
+		"just enough seats":        {new(int32(3)), 3, false},
+		"one seat too few":         {new(int32(3)), 2, true},
+		"no players and no seats":  {new(int32(0)), 0, false},
+		"unknown counts, no seats": {nil, 0, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var n network
-			n.proxies.Items = []v1alpha1.ProxyGroup{{Spec: v1alpha1.ProxyGroupSpec{Routing: v1alpha1.Routing{FallbackGroups: []string{"hub"}}}}}
-			n.servers.Items = []v1alpha1.Server{serving("hub-a", 3), serving("hub-b", 7)}
-			tt.change(&n.servers.Items[0], &n.servers.Items[1])
-			if got := n.drainRisk(&n.servers.Items[0]); (got != "") != tt.wantRisky {
+			server := serving("hub-a")
+			server.Status.Players = tt.players
+			if got := drainRisk(&server, []fallback.Outlook{{FreeSeats: 100}, {FreeSeats: tt.free}}); (got != "") != tt.wantRisky {
 				t.Errorf("risk = %q, want a risk: %t", got, tt.wantRisky)
 			}
 		})
+	}
+}
+
+func TestDrainOfAGameThatLogsItsPlayersInIsRiskyDespiteSeats(t *testing.T) {
+	server := serving("solo-0")
+	server.Status.Authentication = v1alpha1.AuthenticationGame
+	if got := drainRisk(&server, nil); got != "" {
+		t.Errorf("risk without players = %q, want none", got)
+	}
+	server.Status.Players = new(int32(2))
+	if got := drainRisk(&server, []fallback.Outlook{{FreeSeats: 100}}); !strings.Contains(got, "2 players, who cannot be moved") {
+		t.Errorf("risk = %q, want that the players cannot be moved", got)
 	}
 }

@@ -8,104 +8,79 @@ import (
 	"slices"
 
 	"github.com/dustin/go-humanize/english"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
-	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/fallback"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// network holds the objects that determine where players can be moved.
-type network struct {
-	proxies   v1alpha1.ProxyGroupList
-	groups    v1alpha1.ServerGroupList
-	servers   v1alpha1.ServerList
-	externals v1alpha1.ExternalServerList
-}
-
 // confirmDrains asks for a confirmation if the players of one of the servers have nowhere to go.
-// The servers are drained one at a time.
+// The servers belong to one group, and are drained one at a time.
 func (o *operation) confirmDrains(ctx context.Context, drained ...v1alpha1.Server) error {
-	if o.yes {
+	if o.yes || len(drained) == 0 {
 		return nil
 	}
-	var n network
-	for _, list := range []client.ObjectList{&n.proxies, &n.groups, &n.servers} {
-		if err := o.Client.List(ctx, list, client.InNamespace(o.Client.Namespace)); err != nil {
-			return fmt.Errorf("counting the free seats: %w", err)
-		}
-	}
-	if err := o.Client.List(ctx, &n.externals, client.InNamespace(o.Client.Namespace)); err != nil && !overview.CanOmit(overview.KindExternalServer, err) {
+	objects, err := o.readNetwork(ctx, drained[0].Spec.NetworkRef)
+	if err != nil {
 		return fmt.Errorf("counting the free seats: %w", err)
 	}
+	predictor := fallback.New(objects, clock.RealClock{})
 	for i := range drained {
-		if risk := n.drainRisk(&drained[i]); risk != "" {
+		if risk := drainRisk(&drained[i], predictor.Leaving(&drained[i])); risk != "" {
 			return o.confirm(ctx, risk)
 		}
 	}
 	return nil
 }
 
+func (o *operation) readNetwork(ctx context.Context, network v1alpha1.NetworkReference) (fallback.Objects, error) {
+	all, err := overview.Read(ctx, o.Client, o.Client.Namespace)
+	if err != nil {
+		return fallback.Objects{}, err
+	}
+	return fallback.Objects{
+		Proxies:   slices.DeleteFunc(all.ProxyGroups.Items, func(item v1alpha1.ProxyGroup) bool { return item.Spec.NetworkRef != network }),
+		Groups:    slices.DeleteFunc(all.ServerGroups.Items, func(item v1alpha1.ServerGroup) bool { return item.Spec.NetworkRef != network }),
+		Servers:   slices.DeleteFunc(all.Servers.Items, func(item v1alpha1.Server) bool { return item.Spec.NetworkRef != network }),
+		Externals: slices.DeleteFunc(all.Externals.Items, func(item v1alpha1.ExternalServer) bool { return item.Spec.NetworkRef != network }),
+		Rules:     slices.DeleteFunc(all.JoinRules.Items, func(item v1alpha1.JoinRule) bool { return item.Spec.NetworkRef != network }),
+	}, nil
+}
+
 // drainRisk says why a drain may disconnect players. It returns "" if all of them have a free seat.
-// The status does not show which proxy a player uses, so every ProxyGroup must have enough seats.
-func (n *network) drainRisk(server *v1alpha1.Server) string {
+func drainRisk(server *v1alpha1.Server, outlooks []fallback.Outlook) string {
 	status := &server.Status
 	affected, subject := int(ptr.Deref(status.Players, 0)), players(int(ptr.Deref(status.Players, 0)))
 	if status.Players == nil && (status.Phase == v1alpha1.ServerReady || status.Phase == v1alpha1.ServerRetiring) {
 		affected, subject = 1, "an unknown number of players"
 	}
-	for i := range n.proxies.Items {
-		proxies := &n.proxies.Items[i]
-		if proxies.Spec.NetworkRef != server.Spec.NetworkRef {
-			continue
-		}
-		if free := n.freeSeats(proxies.Spec.Routing.Allowed(proxies.Spec.Routing.FallbackGroups), server.Name); free < affected {
-			return fmt.Sprintf("%s has %s, and the fallback groups of %s have %s elsewhere. Players who get no seat within %d seconds are disconnected.",
-				server.Name, subject, proxies.Name, english.Plural(free, "free seat", ""), status.DrainTimeoutSeconds)
+	if affected > 0 && !movesPlayers(server) {
+		return fmt.Sprintf("%s has %s, who cannot be moved (server.authentication: Game). They are warned, and disconnected after %d seconds.",
+			server.Name, subject, status.DrainTimeoutSeconds)
+	}
+	for _, outlook := range outlooks {
+		if outlook.FreeSeats < affected {
+			return fmt.Sprintf("%s has %s, and the fallback groups of %s have %s elsewhere: %s. Players who get no seat within %d seconds are disconnected.",
+				server.Name, subject, outlook.ProxyGroup, english.Plural(outlook.FreeSeats, "free seat", ""), fallback.Explain(outlook), status.DrainTimeoutSeconds)
 		}
 	}
 	return ""
 }
 
-// freeSeats counts the seats in the groups that a proxy could send a player to now, except on one server.
-func (n *network) freeSeats(groups []string, except string) int {
-	playable := map[string]int32{}
-	for i := range n.groups.Items {
-		playable[n.groups.Items[i].Name] = n.groups.Items[i].Spec.PlayableSlots
-	}
-	free := n.freeExternalSeats(groups)
-	for i := range n.servers.Items {
-		server := &n.servers.Items[i]
-		status, group := &server.Status, server.Spec.GroupRef.Name
-		if server.Name == except || !slices.Contains(groups, group) || !isJoinable(server) {
-			continue
-		}
-		seats := model.NewSeats(model.SeatLimits{
-			Plugin: int(ptr.Deref(status.PlayableSlots, 0)), Group: int(playable[group]), Slots: int(ptr.Deref(status.Slots, 0)),
-		})
-		free += max(0, seats.Playable-int(*status.Players))
-	}
-	return free
+// movesPlayers is false if the game logs its players in.
+func movesPlayers(server *v1alpha1.Server) bool {
+	return server.Status.Authentication != v1alpha1.AuthenticationGame
 }
 
-func (n *network) freeExternalSeats(groups []string) int {
-	var free int
-	for i := range n.externals.Items {
-		external := &n.externals.Items[i]
-		ready := apimeta.IsStatusConditionTrue(external.Status.Conditions, v1alpha1.ConditionReady)
-		if ready && external.Status.Players != nil && slices.Contains(groups, external.Name) {
-			free += int(max(0, external.Spec.MaxPlayers-*external.Status.Players))
-		}
+// fateOfPlayers says what a drain does to the players of a server.
+func fateOfPlayers(server *v1alpha1.Server) string {
+	if movesPlayers(server) {
+		return "moved to the fallback groups"
 	}
-	return free
-}
-
-func isJoinable(server *v1alpha1.Server) bool {
-	return isReady(server) && server.Spec.RetireReason == v1alpha1.RetireNone &&
-		ptr.Deref(server.Status.JoinsOpen, true) && server.Status.Players != nil
+	return "warned and disconnected"
 }
 
 // proxyRisk says why a restart of proxies may disconnect players, or returns "".

@@ -75,7 +75,7 @@ func (o *operation) confirmStop(ctx context.Context, world cluster.World) (strin
 	}
 	var note string
 	if online := int(ptr.Deref(server.Status.Players, 0)); online > 0 {
-		note = " " + players(online) + " will be moved to the fallback groups."
+		note = " " + players(online) + " will be " + fateOfPlayers(server) + "."
 	}
 	return note, o.confirmDrains(ctx, *server)
 }

@@ -33,7 +33,7 @@ func (c worldCase) view(t *testing.T) worldsView {
 		}
 	}
 	if c.phase != "" {
-		server := serving("survival-0", 0)
+		server := serving("survival-0")
 		server.Status.Phase, view.servers[server.Name] = c.phase, &server
 	}
 	return view
@@ -106,7 +106,7 @@ func TestStartEndsWhenTheWorldIsReadyOrAsleep(t *testing.T) {
 }
 
 func TestRestartDoesNotWaitForRestingWorlds(t *testing.T) {
-	drained := serving("survival-0", 0)
+	drained := serving("survival-0")
 	checkProgress(t, func(v worldsView) progress { return replacementProgress(&drained, v.group, nil) }, map[string]worldCase{
 		"it falls asleep":     {firstWorld("state: Asleep"), "", progress{done, "is asleep"}},
 		"it is stopped":       {listed + firstWorld("state: Stopped"), "", progress{undone, "kubectl spawnery start survival-0"}},

@@ -9,7 +9,9 @@ import (
 	"slices"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/seats"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
 )
 
 // View is a snapshot of the network. It is shared and must not be modified.
@@ -99,6 +101,21 @@ func (v *View) directory() *agentv1alpha1.Directory {
 // Joinable reports whether players can join a server, at least by name.
 func Joinable(s *agentv1alpha1.DirectoryServer) bool {
 	return s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_OPEN || s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME
+}
+
+// ForRouting converts a joinable server to the input of routing.Rank.
+func ForRouting(s *agentv1alpha1.DirectoryServer) routing.Server {
+	server := routing.Server{
+		Name: s.GetName(), Seats: seats.Seats{Slots: int(s.GetSlots()), Playable: int(s.GetPlayableSlots())},
+		Players: int(s.GetPlayers()), Counts: seats.CountsFresh,
+	}
+	if s.Players == nil {
+		server.Counts = seats.CountsUnknown
+	}
+	if s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME {
+		server.Door = seats.DoorClosed
+	}
+	return server
 }
 
 // typeEphemeral is the type of the groups that grow when players wait for a seat.

@@ -49,20 +49,10 @@ func admitsPlayers(s *agentv1alpha1.DirectoryServer) bool {
 }
 
 func (f *Finder) toRoutingServer(s *agentv1alpha1.DirectoryServer, r Request) routing.Server {
-	server := routing.Server{
-		Name:    s.GetName(),
-		Seats:   seats.Seats{Slots: int(s.GetSlots()), Playable: int(s.GetPlayableSlots())},
-		Players: f.estimates.players(s),
-		Counts:  seats.CountsFresh,
-	}
-	if s.Players == nil {
-		server.Counts = seats.CountsUnknown
-	}
+	server := directory.ForRouting(s)
+	server.Players = f.estimates.players(s)
 	if r.HasTurn && server.Players >= server.Seats.Playable {
 		server.Players, server.Counts = 0, seats.CountsUnknown
-	}
-	if s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME {
-		server.Door = seats.DoorClosed
 	}
 	return server
 }

@@ -80,7 +80,7 @@ func (n actionNetwork) addServer(ctx context.Context, group, name string, player
 		server.Spec.Ordinal = &ordinal
 	}
 	Expect(env.Client.Create(ctx, server)).To(Succeed())
-	server.Status = v1alpha1.ServerStatus{Phase: v1alpha1.ServerReady, Players: &players, Slots: new(int32(10)), DrainTimeoutSeconds: 60}
+	server.Status = v1alpha1.ServerStatus{Phase: v1alpha1.ServerReady, Registered: new(true), Players: &players, Slots: new(int32(10)), DrainTimeoutSeconds: 60}
 	Expect(env.Client.Status().Update(ctx, server)).To(Succeed())
 }
 
@@ -221,6 +221,18 @@ var _ = Describe("retire, drain and restart", func() {
 		n.addServer(ctx, "hub", "hub-b", 7)
 		Expect(n.refusal(ctx, "admin", "drain", "hub-a", "--timeout", "50ms")).To(ContainSubstring("the drain of hub-a starts when it does"))
 		Expect(n.hubA(ctx).DeletionTimestamp).NotTo(BeNil())
+	})
+
+	It("ask if the fallback group has seats, but is under maintenance", func(ctx SpecContext) {
+		n.addServer(ctx, "survival", "survival-0", 1)
+		Expect(env.Client.Create(ctx, &v1alpha1.Network{ObjectMeta: n.meta("production")})).To(Succeed())
+		Expect(n.as(ctx, "admin", "maintenance", "on", "hub")).Error().NotTo(HaveOccurred())
+		for _, command := range []string{"drain", "stop", "restart"} {
+			Expect(n.refusal(ctx, "admin", command, "survival-0")).To(And(
+				ContainSubstring("have 0 free seats elsewhere: hub is under maintenance"), HaveSuffix("add --yes to go on anyway")))
+		}
+		Expect(n.as(ctx, "admin", "maintenance", "off", "hub")).Error().NotTo(HaveOccurred())
+		Expect(n.as(ctx, "admin", "drain", "survival-0", "--wait=false")).To(HavePrefix("Draining survival-0."))
 	})
 
 	It("go on after Ctrl-C, and say so", func(ctx SpecContext) {

@@ -150,7 +150,16 @@ var _ = Describe("A Server", Label("server"), func() {
 		f.proxies.reportMoveProgress(proxy, &agentv1alpha1.MoveProgress{Server: "survival-0", Remaining: 3, WithoutSeat: 2})
 		f.reconcileUntilStable(serverKind, "survival-0")
 		Expect(f.get.serverCondition("survival-0", "DrainProgressing")).To(And(
-			HavePrefix("False NoFallbackSeat: 2 of 3 players"), ContainSubstring("maxReplicas")))
+			HavePrefix("False NoFallbackSeat: 2 of 3 players"), ContainSubstring("hub is not a group of this Network")))
+		f.createGroup(newEphemeralGroup())
+		f.reconcileUntilStable(serverKind, "survival-0")
+		Expect(f.get.serverCondition("survival-0", "DrainProgressing")).To(ContainSubstring("maxReplicas"))
+		f.create(&v1alpha1.JoinRule{ObjectMeta: metav1.ObjectMeta{Name: "closed"}, Spec: v1alpha1.JoinRuleSpec{
+			NetworkRef: v1alpha1.NetworkReference{Name: "production"}, Type: v1alpha1.JoinRuleMaintenance, GroupRef: v1alpha1.GroupReference{Name: "hub"},
+		}})
+		f.reconcileUntilStable(serverKind, "survival-0")
+		Expect(f.get.serverCondition("survival-0", "DrainProgressing")).To(And(
+			ContainSubstring("hub is under maintenance"), Not(ContainSubstring("maxReplicas"))))
 		f.proxies.reportMoveProgress(proxy, &agentv1alpha1.MoveProgress{Server: "survival-0", Remaining: 1})
 		f.reconcileAndExpect(serverKind, "survival-0", "DrainProgressing", "True PlayersMoving: 1 player")
 	})

@@ -290,7 +290,7 @@ func serverConditions() []Entry {
 	return append(rows, entries(kind, v1alpha1.ConditionDrainProgressing,
 		isTrue(v1alpha1.ReasonPlayersMoving, "Players are being moved to other servers."),
 		isTrue(v1alpha1.ReasonPlayersWarned, "The game logs its players in, so they cannot be moved. They are warned, and disconnected when the drain ends."),
-		isFalse(v1alpha1.ReasonNoFallbackSeat, "The drain is waiting, because no server in the fallback groups has a free seat."),
+		isFalse(v1alpha1.ReasonNoFallbackSeat, "The drain is waiting, because the fallback groups are full or closed. The message gives the limit of each."),
 	)...)
 }
 

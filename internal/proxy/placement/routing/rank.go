@@ -142,6 +142,25 @@ func Rank(r Request) Ranking {
 	return ranking
 }
 
+// FreeSeats returns how many players could make the request before Rank finds no candidate.
+func FreeSeats(r Request) int {
+	free := 0
+	for i := range r.Groups {
+		group := &r.Groups[i]
+		for j := range group.Servers {
+			if s := &group.Servers[j]; r.suits(s) {
+				free += max(0, r.seatLimit(group, s)-s.load())
+			}
+		}
+	}
+	return free
+}
+
+// suits reports whether the request may use a server that has a seat.
+func (r *Request) suits(s *Server) bool {
+	return (s.Door != seats.DoorClosed || r.Kind == ByName) && !slices.Contains(r.Exclude, s.Name)
+}
+
 // rankedServer is a server with a free seat, and its sort keys.
 type rankedServer struct {
 	server string
@@ -186,7 +205,7 @@ func (r *Request) appendAvailable(group *Group, found []rankedServer) ([]rankedS
 	found = slices.Grow(found, len(group.Servers))
 	for i := range group.Servers {
 		s := &group.Servers[i]
-		if (s.Door == seats.DoorClosed && r.Kind != ByName) || slices.Contains(r.Exclude, s.Name) {
+		if !r.suits(s) {
 			continue
 		}
 		hasServers = true

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package network
+package listing
 
 import (
 	"slices"
@@ -33,12 +33,4 @@ func describeWorlds(entry *agentv1alpha1.DirectoryGroup, group *v1alpha1.ServerG
 			entry.DelayedWorlds = append(entry.DelayedWorlds, &agentv1alpha1.DelayedWorld{Ordinal: ordinal, Delay: delay})
 		}
 	}
-}
-
-// wakes reports whether a Server starts a world of a group with spec.sleep. It is listed with a closed
-// door before its registration, so that the proxies can tell a starting world from a sleeping one. The
-// group is nil if it was deleted.
-func wakes(server *v1alpha1.Server, group *v1alpha1.ServerGroup) bool {
-	starting := slices.Contains([]v1alpha1.ServerPhase{"", v1alpha1.ServerPending, v1alpha1.ServerStarting}, server.Status.Phase)
-	return starting && server.DeletionTimestamp == nil && group != nil && group.Sleeps()
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package network
+package listing
 
 import (
 	"testing"
@@ -28,7 +28,7 @@ func TestOnlyPersistentGroupsHaveWorldsInTheDirectory(t *testing.T) {
 		},
 	} {
 		group.Spec.Type = kind
-		if diff := cmp.Diff(want, buildGroupEntry(group), protocmp.Transform()); diff != "" {
+		if diff := cmp.Diff(want, Group(group), protocmp.Transform()); diff != "" {
 			t.Errorf("the entry of a group of type %s differs (-want +got):\n%s", kind, diff)
 		}
 	}
