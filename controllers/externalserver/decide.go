@@ -48,13 +48,13 @@ func decide(observed observation) plan {
 
 // decidePod keeps a pod whose Network is missing, because the proxies keep their players too.
 func decidePod(observed observation) step {
-	pod, accepted := observed.pod, observed.Network != nil && observed.nameHolder == ""
+	pod, accepted := observed.pod, observed.Network != nil && !observed.rival.Holds
 	switch {
 	case pod == nil && accepted:
 		return create
 	case pod == nil:
 		return keep
-	case !observed.owns(pod), observed.nameHolder != "", podstatus.Finished(pod):
+	case !observed.owns(pod), observed.rival.Holds, podstatus.Finished(pod):
 		return remove
 	case accepted && pod.Annotations[podspec.AnnotationPodHash] != podspec.ExternalDigest(observed.Network, observed.external):
 		return remove

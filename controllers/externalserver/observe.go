@@ -26,8 +26,7 @@ type observation struct {
 	now time.Time
 	// external is nil if the ExternalServer is deleted or being deleted.
 	external *v1alpha1.ExternalServer
-	// nameHolder describes the object that has the same name, or is empty.
-	nameHolder string
+	rival    observe.NameRival
 	// pod and policy are nil unless they were built for an ExternalServer of this name.
 	pod     *corev1.Pod
 	policy  *networkingv1.NetworkPolicy
@@ -52,9 +51,10 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (obs
 	groups, groupsErr := kube.ListServerGroups(ctx, r.Client, network.Namespace, network.Name)
 	externals, externalsErr := r.Externals.List(ctx, r.Client, network.Namespace, network.Name)
 	server, serverErr := observe.Get[v1alpha1.Server](ctx, r.Client, "server", key)
-	observed.nameHolder = observe.NameHolder(key.Name, groups, externals, func(string) bool {
-		return server != nil && server.Spec.NetworkRef.Name == network.Name
-	})
+	if server != nil && server.Spec.NetworkRef.Name != network.Name {
+		server = nil
+	}
+	observed.rival = observe.Neighbours{Groups: groups, Externals: externals, Server: server}.RivalOf(external)
 	return observed, errors.Join(groupsErr, externalsErr, serverErr)
 }
 

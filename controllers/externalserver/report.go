@@ -63,9 +63,9 @@ func reportAccepted(conditions *status.Conditions, observed observation, outcome
 	const condition = v1alpha1.ConditionAccepted
 	network := observed.external.Spec.NetworkRef.Name
 	switch {
-	case observed.nameHolder != "":
+	case observed.rival.Holds:
 		conditions.False(condition, v1alpha1.ReasonNameTaken,
-			"the name is taken by "+observed.nameHolder+", so the proxies do not use this ExternalServer; delete it, or create it with another name")
+			"the name is taken by "+observed.rival.Description+", so the proxies do not use this ExternalServer; delete it, or create it with another name")
 	case observed.Unreadable != "":
 		conditions.False(condition, v1alpha1.ReasonPodRefused, observed.Unreadable)
 	case !observed.NetworkExists:
@@ -74,6 +74,9 @@ func reportAccepted(conditions *status.Conditions, observed observation, outcome
 		conditions.False(condition, v1alpha1.ReasonNetworkNotAccepted, "Network "+network+" is not accepted; see its condition Accepted")
 	case outcome.HasReason() && outcome.Reason != v1alpha1.ReasonNamespaceNotPrepared:
 		conditions.False(condition, v1alpha1.ReasonPodRefused, outcome.Message)
+	case observed.rival.Description != "":
+		conditions.True(condition, v1alpha1.ReasonAccepted, observed.rival.Description+
+			" takes this name as soon as it is ready for players; to hand the name over now, delete this ExternalServer")
 	default:
 		conditions.True(condition, v1alpha1.ReasonAccepted, "Network "+network+" is accepted")
 	}

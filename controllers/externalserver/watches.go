@@ -16,6 +16,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -25,15 +26,16 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 	ofChild := kube.EnqueueNamed(func(child client.Object) string { return podspec.ExternalOf(child) })
 	// Any of these objects may take or free a name.
 	neighbours := handler.EnqueueRequestsFromMapFunc(r.externalsInNamespace)
+	takesPlayers := kube.Changed(func(before, after client.Object) bool { return observe.TakesPlayers(before) != observe.TakesPlayers(after) })
 	err := ctrl.NewControllerManagedBy(mgr).
 		WatchesRawSource(r.Externals.Source(mgr.GetCache(), &handler.EnqueueRequestForObject{}, kube.SpecChanged())).
 		WatchesRawSource(r.Externals.Source(mgr.GetCache(), kube.RecheckStatus())).
-		WatchesRawSource(r.Externals.Source(mgr.GetCache(), neighbours, kube.CreatedOrDeleted())).
+		WatchesRawSource(r.Externals.Source(mgr.GetCache(), neighbours, takesPlayers)).
 		Watches(&corev1.Pod{}, ofChild).
 		Watches(&networkingv1.NetworkPolicy{}, ofChild).
 		Watches(&v1alpha1.Network{}, neighbours, builder.WithPredicates(kube.NetworkChanged())).
-		Watches(&v1alpha1.ServerGroup{}, neighbours, builder.WithPredicates(kube.CreatedOrDeleted())).
-		Watches(&v1alpha1.Server{}, neighbours, builder.WithPredicates(kube.CreatedOrDeleted())).
+		Watches(&v1alpha1.ServerGroup{}, neighbours, builder.WithPredicates(takesPlayers)).
+		Watches(&v1alpha1.Server{}, neighbours, builder.WithPredicates(takesPlayers)).
 		WatchesRawSource(wakes).
 		WithOptions(kube.ControllerOptions()).
 		Named("externalserver").

@@ -39,17 +39,13 @@ func (r *Reconciler) observeRelay(pod *corev1.Pod, observed *observation) {
 // addExternals lists each ExternalServer as a group with one server, whose address is that of its pod.
 // A proxy of any version therefore routes to it, and never learns the real address.
 func addExternals(directory *sessions.Directory, observed observation) {
-	isServer := func(name string) bool {
-		return slices.ContainsFunc(observed.servers, func(server observedServer) bool { return server.Name == name })
-	}
 	listed := map[string]*v1alpha1.ExternalServer{}
 	for i := range observed.externals {
 		external := &observed.externals[i]
-		if external.DeletionTimestamp == nil && observe.NameHolder(external.Name, observed.serverGroups, observed.externals, isServer) == "" {
+		neighbours := observe.Neighbours{Groups: observed.serverGroups, Externals: observed.externals, Server: findServer(observed.servers, external.Name)}
+		if external.DeletionTimestamp == nil && !neighbours.RivalOf(external).Holds {
 			listed[external.Name] = external
-			entry := listing.External(external)
-			entry.MaxQueueLength = maxQueueLength(observed.rules, external.Name)
-			directory.Groups = append(directory.Groups, entry)
+			listing.AddExternal(directory, external).MaxQueueLength = maxQueueLength(observed.rules, external.Name)
 		}
 	}
 	slices.SortFunc(directory.Groups, func(a, b *agentv1alpha1.DirectoryGroup) int { return cmp.Compare(a.GetName(), b.GetName()) })

@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/listing"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/access/entrance"
@@ -67,7 +68,7 @@ func New(objects Objects, clk clock.PassiveClock) Predictor {
 // directory leaves out the servers whose seats are not certain: those without a player count, and those
 // whose status does not show their retirement or deletion yet.
 func (o Objects) directory() *agentv1alpha1.Directory {
-	listed, groups := &agentv1alpha1.Directory{Full: true}, map[string]*v1alpha1.ServerGroup{}
+	listed, groups := &sessions.Directory{}, map[string]*v1alpha1.ServerGroup{}
 	for i := range o.Groups {
 		groups[o.Groups[i].Name] = &o.Groups[i]
 		entry := listing.Group(&o.Groups[i])
@@ -81,9 +82,10 @@ func (o Objects) directory() *agentv1alpha1.Directory {
 	}
 	for i := range o.Externals {
 		external := &o.Externals[i]
-		if groups[external.Name] == nil {
-			listed.Groups = append(listed.Groups, listing.External(external))
+		if (observe.Neighbours{Groups: o.Groups}).RivalOf(external).Holds {
+			continue
 		}
+		listing.AddExternal(listed, external)
 		if external.Status.Players != nil && apimeta.IsStatusConditionTrue(external.Status.Conditions, v1alpha1.ConditionReady) {
 			listed.Servers = append(listed.Servers, &agentv1alpha1.DirectoryServer{
 				Name: podspec.ExternalName(external.Name), Group: external.Name, Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN,
@@ -91,7 +93,7 @@ func (o Objects) directory() *agentv1alpha1.Directory {
 			})
 		}
 	}
-	return listed
+	return &agentv1alpha1.Directory{Full: true, Groups: listed.Groups, Servers: listed.Servers}
 }
 
 func (o Objects) findServer(name string) *v1alpha1.Server {

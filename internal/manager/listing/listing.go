@@ -6,6 +6,7 @@ package listing
 import (
 	"cmp"
 	"net"
+	"slices"
 	"strconv"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -51,8 +52,13 @@ func Group(group *v1alpha1.ServerGroup) *agentv1alpha1.DirectoryGroup {
 	return entry
 }
 
-// External builds the directory entry of the group that stands for an ExternalServer.
-func External(external *v1alpha1.ExternalServer) *agentv1alpha1.DirectoryGroup {
+// AddExternal lists the group that stands for an ExternalServer that has its name, and returns the entry.
+// It removes the group or the world that waits for that name.
+func AddExternal(directory *sessions.Directory, external *v1alpha1.ExternalServer) *agentv1alpha1.DirectoryGroup {
+	directory.Groups = slices.DeleteFunc(directory.Groups, func(group *agentv1alpha1.DirectoryGroup) bool { return group.GetName() == external.Name })
+	directory.Servers = slices.DeleteFunc(directory.Servers, func(server *agentv1alpha1.DirectoryServer) bool {
+		return server.GetGroup() == external.Name || server.GetName() == external.Name
+	})
 	entry := &agentv1alpha1.DirectoryGroup{
 		Name: external.Name, DisplayName: cmp.Or(external.Spec.DisplayName, external.Name), Type: sessions.TypeExternal, MinServers: 1, MaxServers: 1,
 		JoinPermission: joinPermissionOf(external.Name, external.Spec.JoinPermission),
@@ -61,6 +67,7 @@ func External(external *v1alpha1.ExternalServer) *agentv1alpha1.DirectoryGroup {
 	if ready := apimeta.FindStatusCondition(external.Status.Conditions, v1alpha1.ConditionReady); ready != nil && ready.Status != metav1.ConditionTrue {
 		entry.Trouble = "the external server is not ready; kubectl spawnery why " + external.Name + " gives the cause"
 	}
+	directory.Groups = append(directory.Groups, entry)
 	return entry
 }
 

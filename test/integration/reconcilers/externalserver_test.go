@@ -202,23 +202,50 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		Expect(f.isGone(&networkingv1.NetworkPolicy{}, moddedPod)).To(BeTrue())
 	})
 
-	It("leaves its name to a group, a world or a server", func() {
+	It("keeps its name and its players until a group of that name can take them, and does not take it back", func() {
 		startExternal()
-		group := newEphemeralGroup()
+		group := newPersistentGroup(1)
 		group.Name = modded
 		f.createGroup(group)
-		expect("Accepted", "False NameTaken: the name is taken by ServerGroup modded")
-		Expect(directoryOfOldProxy().GetGroups()).To(ConsistOf(HaveField("Type", "Ephemeral")))
-		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+		f.reconcileUntilStable(serverKind, "modded-0")
+		expect("Accepted", "True Accepted: ServerGroup modded takes this name as soon as it is ready")
+		Expect(directoryOfOldProxy().GetGroups()).To(ConsistOf(HaveField("Type", "External")))
+		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_OPEN)
 
+		f.startServer("modded-0", 0)
+		f.reconcileUntilStable(serverGroupKind, modded)
+		expect("Accepted", "False NameTaken: the name is taken by ServerGroup modded")
+		Expect(directoryOfOldProxy().GetServers()).To(ConsistOf(
+			And(HaveField("Name", "modded-0"), HaveField("Door", agentv1alpha1.DoorState_DOOR_STATE_OPEN)),
+			And(HaveField("Name", moddedPod), HaveField("Door", agentv1alpha1.DoorState_DOOR_STATE_MOVING))))
+
+		f.deleteServer("modded-0")
+		f.reconcileUntilStable(serverGroupKind, modded)
+		Expect(get[v1alpha1.ServerGroup](modded).Status.ReadyReplicas).To(HaveValue(BeZero()))
+		expect("Accepted", "False NameTaken")
+		Expect(directoryOfOldProxy().GetGroups()).To(ConsistOf(HaveField("Type", "Persistent")))
+	})
+
+	It("keeps the name of a world until that world is Ready", func() {
+		f.createNetwork()
+		createExternal("survival-0")
+		f.createGroup(newPersistentGroup(1))
+		f.reconcileAndExpect(externalKind, "survival-0", "Accepted", "True Accepted: a world of ServerGroup survival takes this name")
+		f.startServer("survival-0", 0)
+		f.reconcileAndExpect(externalKind, "survival-0", "Accepted", "False NameTaken")
+	})
+
+	It("does not get a name that a group, a world or a server has", func() {
+		startExternal()
+		f.createGroup(newEphemeralGroup())
 		server := f.get.serverNames()[0]
 		f.createGroup(newPersistentGroup(1))
-		for name, holder := range map[string]string{server: "Server " + server, "survival-5": "a world of ServerGroup survival", moddedPod: "the server of"} {
+		for name, holder := range map[string]string{"hub": "ServerGroup hub", server: "Server " + server, "survival-5": "a world of ServerGroup survival", moddedPod: "the server of"} {
 			createExternal(name)
 			f.reconcileAndExpect(externalKind, name, "Accepted", "False NameTaken: the name is taken by "+holder)
 			Expect(f.isGone(&corev1.Pod{}, podspec.ExternalName(name))).To(BeTrue())
 		}
-		Expect(directoryOfOldProxy().GetGroups()).To(HaveLen(2))
+		Expect(directoryOfOldProxy().GetGroups()).To(HaveLen(3))
 	})
 
 	It("waits for its Network and for room for its pod", func() {

@@ -12,11 +12,11 @@ func externalServerConditions() []Entry {
 	const kind = "ExternalServer"
 	return slices.Concat(
 		entries(kind, v1alpha1.ConditionAccepted,
-			isTrue(v1alpha1.ReasonAccepted, "The Network is accepted, and the name is free."),
+			isTrue(v1alpha1.ReasonAccepted, "The Network is accepted, and the ExternalServer has its name. The message names a group that will take the name when it is ready."),
 			isFalse(v1alpha1.ReasonNetworkNotFound, "The Network does not exist. A running pod is kept."),
 			isFalse(v1alpha1.ReasonNetworkNotAccepted, "The Network is not accepted. A running pod is kept."),
 			isFalse(v1alpha1.ReasonNameTaken, "A group, a world or a server has the name, and keeps it. The message names it."),
-			isFalse(v1alpha1.ReasonPodRefused, "The pod or its NetworkPolicy cannot be created. The message gives the cause."),
+			isFalse(v1alpha1.ReasonPodRefused, "The pod, its NetworkPolicy or its PodDisruptionBudget cannot be created. The message gives the cause."),
 		),
 		entries(kind, v1alpha1.ConditionReachable,
 			isTrue(v1alpha1.ReasonAnswering, "The server answers the agent's pings."),
@@ -37,7 +37,7 @@ func externalServerConditions() []Entry {
 		),
 		entries(kind, v1alpha1.ConditionReady,
 			isTrue(v1alpha1.ReasonGameReady, "The proxies send players to the server."),
-			isFalse(v1alpha1.ReasonGameNotReady, "The server is not reachable, or its forwarding is not verified."),
+			isFalse(v1alpha1.ReasonGameNotReady, "The server is not reachable, its forwarding is not verified, or logins fail."),
 			isFalse(v1alpha1.ReasonAgentNotRunning, "The pod does not exist, does not start, or has not reported yet. The message gives the cause."),
 			isFalse(v1alpha1.ReasonDraining, "The pod is stopping, and the proxies move its players. The server keeps running."),
 		),

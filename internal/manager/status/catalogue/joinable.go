@@ -8,6 +8,7 @@ import "github.com/spawnery/spawnery-operator/api/v1alpha1"
 func joinable(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionJoinable,
 		isFalse(v1alpha1.ReasonVersionUnsupported, "No proxy admits a client that the game accepts. The message names the versions. The condition is absent without a problem."),
-		isFalse(v1alpha1.ReasonUnreachable, "A proxy has failed three times in a row to connect to a Ready server. The message names the proxy, the server, the port and the likely causes."),
+		isFalse(v1alpha1.ReasonUnreachable, "A proxy has failed three times in a row to connect to a Ready server. The message names the proxy, the server, the port and the likely causes. "+
+			"For an ExternalServer, three logins in a row may also have broken off."),
 	)
 }
