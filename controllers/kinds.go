@@ -189,7 +189,7 @@ func (s *setup) addMetrics(ctx context.Context) error {
 	}
 	err := s.Metrics.Register(&metrics.Collector{
 		Context: ctx, Reader: s.mgr.GetClient(), Sessions: s.store, Recorder: &s.recorder, Expiry: s.authority.Expiry,
-		Elected: s.mgr.Elected(), Clock: s.Clock, Version: s.Version,
+		Elected: s.mgr.Elected(), Clock: s.Clock, Version: s.Version, Externals: s.externals,
 	})
 	return kube.Wrap(err, "register the metrics")
 }

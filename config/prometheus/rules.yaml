@@ -101,6 +101,26 @@ spec:
         summary: A proxy of {{ $labels.group }} in {{ $labels.namespace }} has recovered from a panic
         description: A bug ended a connection or a request at the proxy {{ $labels.pod }}. Other players are not affected.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryproxypanicked
+    # The metric falls when a pod ends, so it is compared with its lowest recent value.
+    - alert: SpawneryAgentPanicked
+      expr: max by (namespace, group) (spawnery_agent_panics - min_over_time(spawnery_agent_panics[15m])) > 0
+      labels:
+        severity: warning
+      annotations:
+        summary: An agent of {{ $labels.group }} in {{ $labels.namespace }} has recovered from a panic
+        description: A bug ended a connection or a request at an agent of {{ $labels.group }}. Other players are not affected.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryagentpanicked
+    - alert: SpawneryExternalServerDown
+      expr: max by (namespace, group) (spawnery_externalserver_joinable) == 0
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: Players cannot join the ExternalServer {{ $labels.group }} in {{ $labels.namespace }}
+        description: >-
+          The ExternalServer {{ $labels.group }} in namespace {{ $labels.namespace }} has taken no players for five minutes.
+          Its conditions Ready and Joinable give the cause.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryexternalserverdown
     # Where many worlds sleep, some player always waits for a wake. The second part leaves those players out.
     - alert: SpawneryPlayersWait
       expr: |

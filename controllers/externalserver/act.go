@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 
-	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -61,7 +60,7 @@ func (r *Reconciler) actOnPod(ctx context.Context, observed observation, next st
 	r.Sessions.SetServerSettings(observed.pod.UID, &agentv1alpha1.ServerSettings{
 		Server: observed.pod.Name, Group: observed.external.Name, MaxPlayers: observed.external.Spec.MaxPlayers,
 	})
-	return r.markOccupancy(ctx, observed)
+	return nil
 }
 
 func (r *Reconciler) createChild(ctx context.Context, noun string, child client.Object) error {
@@ -70,18 +69,4 @@ func (r *Reconciler) createChild(ctx context.Context, noun string, child client.
 		return fmt.Errorf("%s %s exists and does not belong to this ExternalServer; delete it: %w", noun, child.GetName(), kube.ErrNameTaken)
 	}
 	return err
-}
-
-// markOccupancy keeps node autoscalers from evicting a pod that relays players. It changes nothing
-// until the agent has reported.
-func (r *Reconciler) markOccupancy(ctx context.Context, observed observation) error {
-	occupancy := podspec.Vacant
-	if ptr.Deref(observed.players(), 0) > 0 {
-		occupancy = podspec.Occupied
-	}
-	marked := observed.pod.DeepCopy()
-	if observed.agent.Report == nil || !podspec.SetOccupancy(marked, occupancy) {
-		return nil
-	}
-	return kube.Wrap(kube.IgnoreStale(r.Client.Patch(ctx, marked, client.MergeFrom(observed.pod), fieldOwner)), "mark pod %s", marked.Name)
 }

@@ -19,6 +19,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -54,7 +55,8 @@ type Reconciler struct {
 	// CountInterval is the minimum time between two writes of the player count. Zero selects the default.
 	CountInterval time.Duration
 
-	pacer throttle.Pacer
+	pacer   throttle.Pacer
+	budgets pdb.Reconciler
 	// pods holds the last pod of each ExternalServer, so that its reports can be removed when it is gone.
 	pods syncmap.Map[types.NamespacedName, types.UID]
 }
@@ -63,6 +65,7 @@ type Reconciler struct {
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=externalservers/status,verbs=get;patch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=networks;servergroups;servers,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;create;patch;delete
+// +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=get;list;watch;create;patch
 // +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=get;list;watch;create;delete
 
 // Reconcile reads the state of one ExternalServer, applies the changes, and writes the status. It also
@@ -76,7 +79,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, err
 	}
 	decided := decide(observed)
-	outcome := r.act(ctx, observed, decided)
+	outcome := result.Join(r.act(ctx, observed, decided), r.protect(ctx, observed))
 	recheck := result.Until(decided.recheck, observed.now)
 	if observed.external != nil {
 		due, err := r.report(ctx, observed, decided, outcome)

@@ -95,6 +95,7 @@ func reportServer(conditions *status.Conditions, observed observation, decided p
 	case observed.agent.Connected && observed.agent.Report != nil:
 		reportAgent(conditions, observed.external, observed.agent.Report)
 		if report := observed.agent.Report; report.GetGameState() == agentv1alpha1.GameState_GAME_STATE_READY {
+			reportLogins(conditions, observed.external, report)
 			joinable.Report(conditions, observed.proxies, []joinable.Server{{Name: name, Game: joinable.GameOf(report), Reporting: true}})
 		}
 		return time.Time{}
@@ -115,6 +116,15 @@ func reportServer(conditions *status.Conditions, observed observation, decided p
 	}
 	reportReachable(conditions, observed.external, nil)
 	return time.Time{}
+}
+
+// reportLogins sets Joinable if the probe logs in, and players do not.
+func reportLogins(conditions *status.Conditions, external *v1alpha1.ExternalServer, report *agentv1alpha1.ServerReport) {
+	if cause := report.GetLoginFailure(); cause != "" {
+		conditions.False(v1alpha1.ConditionJoinable, v1alpha1.ReasonUnreachable, fmt.Sprintf(
+			"the latest logins of players to %s broke off (%s); read the server's log, and check its login plugins and any router in front of it",
+			external.Spec.Address, cause))
+	}
 }
 
 func goodForwarding(external *v1alpha1.ExternalServer) agentv1alpha1.ForwardingState {

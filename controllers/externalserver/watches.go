@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -26,13 +27,16 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 	ofChild := kube.EnqueueNamed(func(child client.Object) string { return podspec.ExternalOf(child) })
 	// Any of these objects may take or free a name.
 	neighbours := handler.EnqueueRequestsFromMapFunc(r.externalsInNamespace)
-	takesPlayers := kube.Changed(func(before, after client.Object) bool { return observe.TakesPlayers(before) != observe.TakesPlayers(after) })
+	takesPlayers := kube.Changed(func(before, after client.Object) bool {
+		return observe.TakesPlayers(before) != observe.TakesPlayers(after)
+	})
 	err := ctrl.NewControllerManagedBy(mgr).
 		WatchesRawSource(r.Externals.Source(mgr.GetCache(), &handler.EnqueueRequestForObject{}, kube.SpecChanged())).
 		WatchesRawSource(r.Externals.Source(mgr.GetCache(), kube.RecheckStatus())).
 		WatchesRawSource(r.Externals.Source(mgr.GetCache(), neighbours, takesPlayers)).
 		Watches(&corev1.Pod{}, ofChild).
 		Watches(&networkingv1.NetworkPolicy{}, ofChild).
+		Watches(&policyv1.PodDisruptionBudget{}, ofChild, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.Network{}, neighbours, builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&v1alpha1.ServerGroup{}, neighbours, builder.WithPredicates(takesPlayers)).
 		Watches(&v1alpha1.Server{}, neighbours, builder.WithPredicates(takesPlayers)).

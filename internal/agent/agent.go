@@ -160,7 +160,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	loops.Go(func() { a.warnPlayers(ctx) })
 	loops.Go(func() { _ = channel.RunServer(ctx, a.cfg.Channel, a.peer()) })
 	for _, e := range endpoints {
-		e.server.Handler = panics.Log(a.log).HTTP(e.server.Handler)
+		e.server.Handler = panics.Log(a.log).Then(a.countPanic).HTTP(e.server.Handler)
 		servers.Go(e.serve)
 	}
 
@@ -169,6 +169,8 @@ func (a *Agent) Run(ctx context.Context) error {
 	loops.Wait()
 	return servers.Wait()
 }
+
+func (a *Agent) countPanic() { a.updateState(func(s *state) { s.panics++ }) }
 
 // endpoint is an HTTP server with its listener.
 type endpoint struct {

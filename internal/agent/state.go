@@ -20,6 +20,8 @@ import (
 
 // state is the data from which readiness, seat limits and reports are derived.
 type state struct {
+	// panics counts the requests that a panic has ended.
+	panics int32
 	// secretDigest identifies the game's forwarding secret, and mountedDigest the secret that is
 	// mounted now.
 	secretDigest, mountedDigest string
@@ -231,6 +233,7 @@ func (s *state) report(pending int, admitted []seatrequest.Player) *agentv1alpha
 		Gated:        s.gated(),
 		Game:         s.version,
 		Disk:         s.disk,
+		Panics:       s.panics,
 	}
 	if s.overrides.PlayableSlots != nil {
 		report.PlayableSlots = new(int32(limits.Playable))

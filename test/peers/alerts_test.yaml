@@ -235,6 +235,41 @@ tests:
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryproxypanicked
   - {eval_time: 26m, alertname: SpawneryProxyPanicked}
 
+- name: a panic of an agent is an alert for 15 minutes, and the end of its pod is none
+  interval: 1m
+  input_series:
+  - series: spawnery_agent_panics{namespace="minecraft",group="hub",role="server"}
+    values: 0x9 2x20 1x10
+  alert_rule_test:
+  - {eval_time: 9m, alertname: SpawneryAgentPanicked}
+  - eval_time: 11m
+    alertname: SpawneryAgentPanicked
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: minecraft, group: hub}
+      exp_annotations:
+        summary: An agent of hub in minecraft has recovered from a panic
+        description: A bug ended a connection or a request at an agent of hub. Other players are not affected.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryagentpanicked
+  - {eval_time: 26m, alertname: SpawneryAgentPanicked}
+  - {eval_time: 33m, alertname: SpawneryAgentPanicked}
+
+- name: an ExternalServer that stays down is an alert, and its restart is not
+  interval: 1m
+  input_series:
+  - series: spawnery_externalserver_joinable{namespace="minecraft",group="modded"}
+    values: 1x2 0x2 1x3 0x10 1x5
+  alert_rule_test:
+  - {eval_time: 5m, alertname: SpawneryExternalServerDown}
+  - eval_time: 16m
+    alertname: SpawneryExternalServerDown
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: minecraft, group: modded}
+      exp_annotations:
+        summary: Players cannot join the ExternalServer modded in minecraft
+        description: The ExternalServer modded in namespace minecraft has taken no players for five minutes. Its conditions Ready and Joinable give the cause.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryexternalserverdown
+  - {eval_time: 23m, alertname: SpawneryExternalServerDown}
+
 - name: players who wait for long are told of, a moment's wait is not
   interval: 1m
   input_series:

@@ -2178,7 +2178,14 @@ type ServerReport struct {
 	// The version of the game. It is unset until the agent has asked the game.
 	Game *GameVersion `protobuf:"bytes,18,opt,name=game,proto3" json:"game,omitempty"`
 	// The file system that holds a persistent world. It is unset if the agent cannot measure it.
-	Disk          *DiskUsage `protobuf:"bytes,160,opt,name=disk,proto3" json:"disk,omitempty"`
+	Disk *DiskUsage `protobuf:"bytes,160,opt,name=disk,proto3" json:"disk,omitempty"`
+	// The number of panics that the agent has survived since it started.
+	Panics int32 `protobuf:"varint,60,opt,name=panics,proto3" json:"panics,omitempty"`
+	// Why the latest logins of players to the server outside the cluster broke off. It is empty if they
+	// did not.
+	LoginFailure string `protobuf:"bytes,61,opt,name=login_failure,json=loginFailure,proto3" json:"login_failure,omitempty"`
+	// The number of players whom the agent of an ExternalServer relays. An older agent does not set it.
+	Relayed       *int32 `protobuf:"varint,62,opt,name=relayed,proto3,oneof" json:"relayed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2400,6 +2407,27 @@ func (x *ServerReport) GetDisk() *DiskUsage {
 		return x.Disk
 	}
 	return nil
+}
+
+func (x *ServerReport) GetPanics() int32 {
+	if x != nil {
+		return x.Panics
+	}
+	return 0
+}
+
+func (x *ServerReport) GetLoginFailure() string {
+	if x != nil {
+		return x.LoginFailure
+	}
+	return ""
+}
+
+func (x *ServerReport) GetRelayed() int32 {
+	if x != nil && x.Relayed != nil {
+		return *x.Relayed
+	}
+	return 0
 }
 
 // DiskUsage describes how full a file system is.
@@ -8795,8 +8823,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\breplicas\x18\x02 \x01(\x05R\breplicas\x129\n" +
 	"\n" +
-	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xcc\n" +
-	"\n" +
+	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xb4\v\n" +
 	"\fServerReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12A\n" +
@@ -8832,11 +8859,16 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\freachability\x18\x96\x01 \x01(\x0e2%.spawnery.agent.v1alpha1.ReachabilityR\freachability\x12&\n" +
 	"\x0esecret_missing\x18\x97\x01 \x01(\bR\rsecretMissing\x128\n" +
 	"\x04game\x18\x12 \x01(\v2$.spawnery.agent.v1alpha1.GameVersionR\x04game\x127\n" +
-	"\x04disk\x18\xa0\x01 \x01(\v2\".spawnery.agent.v1alpha1.DiskUsageR\x04disk\x1a9\n" +
+	"\x04disk\x18\xa0\x01 \x01(\v2\".spawnery.agent.v1alpha1.DiskUsageR\x04disk\x12\x16\n" +
+	"\x06panics\x18< \x01(\x05R\x06panics\x12#\n" +
+	"\rlogin_failure\x18= \x01(\tR\floginFailure\x12\x1d\n" +
+	"\arelayed\x18> \x01(\x05H\x01R\arelayed\x88\x01\x01\x1a9\n" +
 	"\vLabelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x11\n" +
-	"\x0f_playable_slots\"M\n" +
+	"\x0f_playable_slotsB\n" +
+	"\n" +
+	"\b_relayed\"M\n" +
 	"\tDiskUsage\x12!\n" +
 	"\fused_percent\x18\x01 \x01(\x05R\vusedPercent\x12\x1d\n" +
 	"\n" +

@@ -99,7 +99,7 @@ func New(cfg Config) (*Agent, error) {
 func (a *Agent) Run(ctx context.Context) error {
 	working, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
-	onPanic := panics.Log(logr.FromContextOrDiscard(ctx))
+	onPanic := panics.Log(logr.FromContextOrDiscard(ctx)).Then(a.countPanic)
 	server := &http.Server{Handler: onPanic.HTTP(a.routes()), ReadTimeout: readTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes}
 	var loops, relaying sync.WaitGroup
 	served := make(chan error, 1)
@@ -122,6 +122,8 @@ func (a *Agent) Run(ctx context.Context) error {
 	loops.Wait()
 	return err
 }
+
+func (a *Agent) countPanic() { a.update(func(s *state) { s.panics++ }) }
 
 // watch checks the server until ctx ends, and logs each change of its state.
 func (a *Agent) watch(ctx context.Context) {

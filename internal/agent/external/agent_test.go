@@ -24,6 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/panics"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/backend"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
@@ -60,7 +61,7 @@ func newFixture(t *testing.T, forwarding serverspec.Forwarding, secret string) *
 		t.Fatal(err)
 	}
 	var relaying sync.WaitGroup
-	relaying.Go(func() { f.serveRelay(t.Context(), f.onPanic) })
+	relaying.Go(func() { f.serveRelay(t.Context(), panics.Handler(f.onPanic).Then(f.countPanic)) })
 	t.Cleanup(func() { _ = cfg.RelayListener.Close(); relaying.Wait() })
 	return f
 }
@@ -339,5 +340,8 @@ func TestPanicEndsOneLogin(t *testing.T) {
 	f.faulty.Store(true)
 	if first, second := f.logInAsProxy(networkSecret), f.logInAsProxy(networkSecret); first == nil || second != nil {
 		t.Errorf("logins = %v and %v, want only the first to fail", first, second)
+	}
+	if got := f.report().GetPanics(); got != 1 {
+		t.Errorf("reported panics = %d, want 1", got)
 	}
 }

@@ -42,6 +42,7 @@ func (a *Agent) check(ctx context.Context) {
 	status, err := a.ping(ctx)
 	var due bool
 	a.update(func(s *state) {
+		s.logins.expire(started)
 		if err != nil {
 			a.recordFailure(s, err)
 			return
@@ -132,7 +133,8 @@ func (a *Agent) probe(ctx context.Context, version int32) {
 		if result.misconfigured() {
 			s.probeAt = a.clock.Now().Add(probeMisconfiguredDelay)
 		}
-		if result.conclusive() || !s.forwarding.conclusive() {
+		// A probe without a result keeps the last one, unless players fail too.
+		if result.conclusive() || !s.forwarding.conclusive() || s.logins.count > 0 {
 			s.forwarding = result
 		}
 	})

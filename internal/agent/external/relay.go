@@ -74,10 +74,9 @@ func (a *Agent) relay(ctx context.Context, conn net.Conn, l *login) error {
 		return fmt.Errorf("identifying the player: %w", err)
 	}
 	l.handshake = a.readdress(l.handshake)
-	if err := a.logIn(ctx, l); err != nil {
-		if verdictOf(l, err).misconfigured() {
-			a.update(func(s *state) { s.probeAt = time.Time{} })
-		}
+	err := a.logIn(ctx, l)
+	a.update(func(s *state) { s.recordLogin(l, err, a.clock.Now()) })
+	if err != nil {
 		return fmt.Errorf("logging in to the server: %w", err)
 	}
 	defer l.server.Close()

@@ -34,12 +34,15 @@ type state struct {
 	// verified is true if the last probe login found nothing wrong. None follows until probeAt is reset.
 	verified bool
 
+	logins failedLogins
+
 	network networkSecrets
 	// secret is the server's own forwarding secret, or nil.
 	secret     []byte
 	relayed    map[*relayed]bool
 	maxPlayers int
 	stopping   bool
+	panics     int32
 }
 
 // verdict is what a login has shown about forwarding.
@@ -126,6 +129,7 @@ func (s *state) report(pending int) *agentv1alpha1.ServerReport {
 		GameState: agentv1alpha1.GameState_GAME_STATE_READY, Detail: s.problem(), Reachability: s.reachability,
 		Forwarding: s.forwarding.state, SecretMissing: s.forwarding.secretMissing,
 		Slots: int32(s.maxPlayers), JoinsOpen: true, SeatsPending: int32(pending),
+		Relayed: new(int32(len(s.relayed))), LoginFailure: s.logins.problem(), Panics: s.panics,
 	}
 	if report.GetDetail() != "" {
 		report.GameState = agentv1alpha1.GameState_GAME_STATE_STARTING

@@ -99,6 +99,15 @@ var (
 		"Finished drains of servers and proxies, including empty ones. A drain has timed out if players may have "+
 			"remained at its deadline, and is interrupted if the pod stopped first.", roleLabel, outcomeLabel)
 
+	agentPanicsMetric = perGroup(Gauge, "spawnery_agent_panics",
+		"Panics that the running agents of a ServerGroup or an ExternalServer have survived. Each ended one connection or one request.",
+		enum("role", podspec.RoleServer, podspec.RoleExternal))
+
+	externalJoinableMetric = perGroup(Gauge, "spawnery_externalserver_joinable",
+		"1 if the ExternalServer is Ready and its condition Joinable is not False, otherwise 0. One that has lost its name has no series.")
+	externalPlayersMetric = perGroup(Gauge, "spawnery_externalserver_players", "Players on the server, including those who did not come through the Network.")
+	externalSeatsMetric   = perGroup(Gauge, "spawnery_externalserver_seats", "The ExternalServer's spec.maxPlayers.")
+
 	proxyPlayersMetric = perGroup(Gauge, "spawnery_proxygroup_players", "Players who are connected to the group's proxies.")
 	proxiesMetric      = perGroup(Gauge, "spawnery_proxygroup_desired_proxies", "The group's spec.replicas, or the number that spec.scaling asks for.")
 	readyProxiesMetric = perGroup(Gauge, "spawnery_proxygroup_ready_proxies", "Proxies that accept players.")
@@ -146,6 +155,7 @@ var (
 func All() []*Metric {
 	return []*Metric{
 		leaderMetric, certificateMetric, networkPlayersMetric, channelDegradedMetric, rulesEnforcedMetric, peersMetric, drainsMetric,
+		agentPanicsMetric, externalJoinableMetric, externalPlayersMetric, externalSeatsMetric,
 		proxyPlayersMetric, proxiesMetric, readyProxiesMetric,
 		playersMetric, waitingPlayersMetric, queueLengthMetric, freeSeatsMetric, playableSeatsMetric, spareSeatsMetric,
 		serversMetric, floorMetric, ceilingMetric, withheldMetric, boostedMetric, pinnedMetric,

@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -46,6 +47,8 @@ type Collector struct {
 	Reader   client.Reader
 	Sessions Sessions
 	Recorder *Recorder
+	// Externals says whether that kind can be read.
+	Externals kube.ExternalServers
 	// Expiry returns when the channel's certificates expire, or false until they are loaded.
 	Expiry func() (certs.Expiry, bool)
 	// Elected is closed when this manager becomes the leader.
@@ -73,7 +76,7 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 	}
 	ctx, cancel := context.WithTimeout(c.Context, scrapeTimeout)
 	defer cancel()
-	for _, collect := range []func(context.Context, output) error{c.collectServerGroups, c.collectProxyGroups, c.collectNetworks} {
+	for _, collect := range []func(context.Context, output) error{c.collectServerGroups, c.collectProxyGroups, c.collectExternals, c.collectNetworks} {
 		if err := collect(ctx, out); err != nil {
 			ch <- prometheus.NewInvalidMetric(leaderMetric.desc, err)
 			return
@@ -136,6 +139,29 @@ func (c *Collector) collectProxyGroups(ctx context.Context, out output) error {
 		out.set(readyProxiesMetric, valueOf(group.Status.ReadyReplicas))
 		out.setEach(peersMetric, peers, string(podspec.RoleProxy))
 		out.setEach(drainsMetric, c.Recorder.snapshot(groupKey{podspec.RoleProxy, name}).drains, string(podspec.RoleProxy))
+	}
+	return nil
+}
+
+func (c *Collector) collectExternals(ctx context.Context, out output) error {
+	if !c.Externals.Available() {
+		return nil
+	}
+	var externals v1alpha1.ExternalServerList
+	if err := c.Reader.List(ctx, &externals, client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("listing external servers: %w", err)
+	}
+	for i := range externals.Items {
+		external := &externals.Items[i]
+		conditions := external.Status.Conditions
+		if accepted := apimeta.FindStatusCondition(conditions, v1alpha1.ConditionAccepted); accepted != nil && accepted.Reason == v1alpha1.ReasonNameTaken {
+			continue
+		}
+		out := out.forObject(client.ObjectKeyFromObject(external))
+		out.set(externalJoinableMetric, oneIf(observe.TakesPlayers(external)))
+		out.set(externalPlayersMetric, valueOf(external.Status.Players))
+		out.set(externalSeatsMetric, int64(external.Spec.MaxPlayers))
+		out.set(agentPanicsMetric, int64(c.Sessions.Server(types.UID(external.Status.PodUID)).Report.GetPanics()), string(podspec.RoleExternal))
 	}
 	return nil
 }

@@ -26,6 +26,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
@@ -68,6 +69,8 @@ func (fakeSessions) Server(pod types.UID) sessions.ServerState {
 	switch pod {
 	case stateReporting:
 		return sessions.ServerState{Connected: true, Freshness: sessions.Fresh}
+	case "panicked":
+		return sessions.ServerState{Report: &agentv1alpha1.ServerReport{Panics: 2}}
 	case stateSilent:
 		return sessions.ServerState{Connected: true, Freshness: sessions.Stale}
 	}
@@ -246,12 +249,12 @@ func TestWithheldServersHaveOneCause(t *testing.T) {
 
 // docs/reference/metrics.md gives these numbers.
 func TestNumberOfSeriesDependsOnlyOnGroups(t *testing.T) {
-	const want = 3 + 3 + 9 + 55 + 59 + 3 + 6 + 9 // the manager, the Network, edge, hub, survival, its schedules, its backups and its sleep
+	const want = 3 + 3 + 9 + 4 + 56 + 60 + 3 + 6 + 9 // the manager, the Network, edge, modded, hub, survival, its schedules, its backups and its sleep
 	for _, servers := range []int{0, 1, 100} {
 		survival := withSchedules()
 		survival.Status.Worlds = worldsIn(v1alpha1.WorldAsleep)
 		cluster := builder(t).WithObjects(hub(), survival,
-			&v1alpha1.Network{ObjectMeta: named("production")}, &v1alpha1.ProxyGroup{ObjectMeta: named("edge")})
+			&v1alpha1.Network{ObjectMeta: named("production")}, &v1alpha1.ProxyGroup{ObjectMeta: named("edge")}, &v1alpha1.ExternalServer{ObjectMeta: named("modded")})
 		recorder := &Recorder{}
 		recorder.RecordPlan(hubKey, Plan{})
 		recorder.RecordPlan(types.NamespacedName{Namespace: "minecraft", Name: "survival"}, Plan{})
@@ -314,4 +317,28 @@ func TestMeasuringServerAllocatesNothing(t *testing.T) {
 	if allocations := testing.AllocsPerRun(100, func() { totals.add(server, fakeSessions{}, now) }); allocations > 0 {
 		t.Errorf("a scrape allocates %g times for each server, want 0", allocations)
 	}
+}
+
+func TestExternalServersAndPanicsAreMeasured(t *testing.T) {
+	external := func(name string, conditions ...metav1.Condition) *v1alpha1.ExternalServer {
+		return &v1alpha1.ExternalServer{
+			ObjectMeta: named(name), Spec: v1alpha1.ExternalServerSpec{MaxPlayers: 40},
+			Status: v1alpha1.ExternalServerStatus{Conditions: conditions, Players: new(int32(3)), PodUID: name},
+		}
+	}
+	ready := metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue}
+	collector := newCollector(t, builder(t).WithObjects(
+		hub(), hubServer("a", v1alpha1.ServerStatus{PodUID: "panicked"}), hubServer("b", v1alpha1.ServerStatus{PodUID: "panicked"}),
+		external("panicked", ready), external("hub"),
+		external("broken", ready, metav1.Condition{Type: v1alpha1.ConditionJoinable, Status: metav1.ConditionFalse}),
+		external("moved", metav1.Condition{Type: v1alpha1.ConditionAccepted, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonNameTaken}),
+	).Build())
+	expect(t, collector, `externalserver_joinable|externalserver.*panicked|agent_panics.*`+nonZero,
+		`spawnery_externalserver_joinable{group="panicked",namespace="minecraft"} 1`,
+		`spawnery_externalserver_joinable{group="hub",namespace="minecraft"} 0`,
+		`spawnery_externalserver_joinable{group="broken",namespace="minecraft"} 0`,
+		`spawnery_externalserver_players{group="panicked",namespace="minecraft"} 3`,
+		`spawnery_externalserver_seats{group="panicked",namespace="minecraft"} 40`,
+		`spawnery_agent_panics{group="panicked",namespace="minecraft",role="external"} 2`,
+		`spawnery_agent_panics{group="hub",namespace="minecraft",role="server"} 4`)
 }

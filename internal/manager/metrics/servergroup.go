@@ -20,6 +20,7 @@ type serverTotals struct {
 	group             *v1alpha1.ServerGroup
 	phases, peers     map[string]int
 	playable, overdue int64
+	panics            int64
 	// fullestDisk is in percent.
 	fullestDisk int32
 }
@@ -33,6 +34,8 @@ func (t *serverTotals) add(object *v1alpha1.Server, reports Sessions, now time.T
 	server := observe.ServerOf(object, observe.Group{PlayableSlots: spec.PlayableSlots, MaxPlayers: spec.MaxPlayers}, model.PodObserved, model.Presence{})
 	t.phases[string(server.Phase)]++
 	t.fullestDisk = max(t.fullestDisk, server.Disk.UsedPercent)
+	agent := reports.Server(types.UID(object.Status.PodUID))
+	t.panics += int64(agent.Report.GetPanics())
 	switch server.Phase {
 	case v1alpha1.ServerPending, v1alpha1.ServerStarting, v1alpha1.ServerTerminating, v1alpha1.ServerFailed:
 		return
@@ -43,7 +46,6 @@ func (t *serverTotals) add(object *v1alpha1.Server, reports Sessions, now time.T
 		t.overdue += oneIf(!server.DrainStartedAt.IsZero() && now.After(deadline))
 	case v1alpha1.ServerRetiring:
 	}
-	agent := reports.Server(types.UID(object.Status.PodUID))
 	t.peers[peerState(agent.Connected, agent.Freshness)]++
 }
 
@@ -57,6 +59,7 @@ func (t *serverTotals) collect(out output, past record) {
 	out.set(boostedMetric, valueOf(status.BoostedReplicas))
 	out.set(pinnedMetric, oneIf(status.PinnedReplicas != nil))
 	out.set(overdueMetric, t.overdue)
+	out.set(agentPanicsMetric, t.panics, string(podspec.RoleServer))
 	out.set(failuresMetric, valueOf(status.ConsecutiveFailures), string(spec.Type))
 	out.set(degradedMetric, oneIf(apimeta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionDegraded)), string(spec.Type))
 	unjoinable := map[string]int{}

@@ -76,7 +76,8 @@ func TakesPlayers(object client.Object) bool {
 	case *v1alpha1.Server:
 		return typed != nil && typed.Status.Phase == v1alpha1.ServerReady
 	case *v1alpha1.ExternalServer:
-		return apimeta.IsStatusConditionTrue(typed.Status.Conditions, v1alpha1.ConditionReady)
+		return apimeta.IsStatusConditionTrue(typed.Status.Conditions, v1alpha1.ConditionReady) &&
+			!apimeta.IsStatusConditionFalse(typed.Status.Conditions, v1alpha1.ConditionJoinable)
 	}
 	return false
 }

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -17,7 +18,7 @@ import (
 )
 
 const (
-	// RoleExternal marks the pod and the NetworkPolicy of an ExternalServer. LabelGroup has its name.
+	// RoleExternal marks the pod, the NetworkPolicy and the budget of an ExternalServer. LabelGroup has its name.
 	RoleExternal Role = "external"
 	// ExternalDrainSeconds is the grace period of that pod, in which the proxies move its players.
 	ExternalDrainSeconds = 60
@@ -116,6 +117,11 @@ func BuildExternalPolicy(external *v1alpha1.ExternalServer) *networkingv1.Networ
 		PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
 		Ingress:     []networkingv1.NetworkPolicyIngressRule{proxyIngress(external.Spec.NetworkRef.Name, policyPort(corev1.ProtocolTCP, serverspec.RelayPort))},
 	}}
+}
+
+// BuildExternalBudget builds the PodDisruptionBudget for the pod of an ExternalServer.
+func BuildExternalBudget(external *v1alpha1.ExternalServer, occupied int32) *policyv1.PodDisruptionBudget {
+	return buildBudget(externalMeta(external), GroupPods(RoleExternal, external.Name), occupied)
 }
 
 func externalMeta(external *v1alpha1.ExternalServer) metav1.ObjectMeta {

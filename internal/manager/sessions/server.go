@@ -281,6 +281,9 @@ type decisionFields struct {
 	joinsOpen  bool
 	roundEnded bool
 	closing    int64
+	// relays and loginFailure are set by the agent of an ExternalServer.
+	relays       bool
+	loginFailure string
 	// secret and mountedSecret are digests.
 	secret, mountedSecret string
 	// changedConfigMaps and missingConfigMaps are joined, so that the fields can be compared.
@@ -296,6 +299,7 @@ func decisionFieldsOf(report *agentv1alpha1.ServerReport) decisionFields {
 		state: report.GetGameState(), forwarding: report.GetForwarding(), detail: report.GetDetail(),
 		slots: report.GetSlots(), playable: playable, joinsOpen: report.GetJoinsOpen(),
 		roundEnded: report.GetRoundEnded(), closing: report.GetClosing(), version: report.GetGame().GetVersion(),
+		relays: report.GetRelayed() > 0, loginFailure: report.GetLoginFailure(),
 		secret: report.GetSecretDigest(), mountedSecret: report.GetMountedSecretDigest(),
 		changedConfigMaps: strings.Join(report.GetChangedConfigMaps(), ","),
 		missingConfigMaps: strings.Join(report.GetMissingConfigMaps(), ","),
@@ -312,6 +316,7 @@ func clampServerReport(report *agentv1alpha1.ServerReport) {
 		report.PlayableSlots = new(max(report.GetPlayableSlots(), 0))
 	}
 	report.Detail = shorten.Runes(report.GetDetail(), maxDetailRunes)
+	report.LoginFailure = shorten.Runes(report.GetLoginFailure(), maxDetailRunes)
 	if agentv1alpha1.ValidateLabels(report.GetLabels()) != nil {
 		report.Labels = nil
 	}

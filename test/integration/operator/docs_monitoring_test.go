@@ -51,6 +51,8 @@ var _ = Describe(alertsPage, Label("docs"), func() {
 		By("running the commands for the other alerts")
 		expectKnownFlags(c, page.block("spawnery_proxy_logins_total"))
 		expectKnownFlags(c, page.block("recovered from a panic"))
+		expectKnownFlags(c, page.block("-c agent --tail=-1"))
+		c.shell.run(page.block("get externalservers"))
 		Expect(parseTable(c.shell.run(page.block("get servergroups")))).To(ContainElement(HaveKeyWithValue("NAME", "survival")))
 		Expect(c.shell.run(page.block("lastDecision"))).To(MatchRegexp(`\S`))
 		Expect(c.shell.run(page.block("describe servergroup"))).To(ContainSubstring("MinimumReplicas"))

@@ -14,7 +14,9 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/uuid"
 
@@ -187,6 +189,31 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		f.reconcileUntilStable(externalKind, modded)
 		Expect(podUID()).NotTo(Equal(before))
 		Expect(get[corev1.Pod](moddedPod).Spec.Containers).To(ConsistOf(HaveField("Env", ConsistOf(HaveField("Value", ContainSubstring("192.0.2.8"))))))
+	})
+
+	It("keeps a node drain from evicting its pod while that relays players", func() {
+		startExternal()
+		budget := func() *policyv1.PodDisruptionBudget { return get[policyv1.PodDisruptionBudget](moddedPod) }
+		Expect(budget().Spec.MinAvailable.IntVal).To(BeEquivalentTo(1), "an older agent reports only the server's count")
+		Expect(labels.SelectorFromSet(budget().Spec.Selector.MatchLabels).Matches(labels.Set(get[corev1.Pod](moddedPod).Labels))).To(BeTrue())
+
+		others := readyExternal(3)
+		others.Relayed = new(int32(0))
+		reportExternal(others)
+		Expect(f.get.occupiedPods(podspec.RoleExternal)).To(BeEmpty(), "the players did not come through the pod")
+		f.reconcileAfter(time.Minute, externalKind, modded)
+		Expect(budget().Spec.MinAvailable.IntVal).To(BeZero())
+	})
+
+	It("reports logins that break off although the probe passes", func() {
+		startExternal()
+		broken := readyExternal(0)
+		broken.LoginFailure = "EOF"
+		reportExternal(broken)
+		expect("Joinable", "False Unreachable: the latest logins of players to modded.example.org:25565 broke off (EOF)")
+		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+		reportExternal(readyExternal(1))
+		Expect(f.get.health(externalKind, modded)).To(HavePrefix("Current"))
 	})
 
 	It("moves its players when it is deleted", func() {
