@@ -37,10 +37,17 @@ func (c *Config) Names(target Target) bool {
 func (c *Config) Compare(target Target) []Problem {
 	k := &comparison{Target: target, config: c}
 	k.copyTables = fmt.Sprintf("Copy the lines from kubectl spawnery velocity %s -n %s", target.Group.Name, target.Group.Namespace)
+	// With an empty try, Velocity admits only the forced hosts (PaperMC/Velocity 69ee655d7, ConnectedPlayer).
+	onlyForcedHosts := len(c.try) == 0 && len(c.forcedHosts) > 0
+	if onlyForcedHosts {
+		k.copyTables += ", and keep try empty"
+	}
 	k.checkSettings()
 	k.checkEntries()
 	k.checkAddresses()
-	k.checkList("try", c.try)
+	if !onlyForcedHosts {
+		k.checkList("try", c.try)
+	}
 	for _, host := range slices.Sorted(maps.Keys(c.forcedHosts)) {
 		k.checkList("the forced host "+host, c.forcedHosts[host])
 	}
@@ -124,7 +131,8 @@ func (k *comparison) leadsTo(name string) (string, bool) {
 }
 
 // checkList checks the servers that Velocity tries after a disconnect. It takes the first one that the
-// player was not on, so the first two decide where a rollout of the proxies leads.
+// player was not on, so the first two decide where a rollout of the proxies leads. A player who waits
+// without a server uses up one more each time.
 func (k *comparison) checkList(list string, names []string) {
 	for _, name := range names {
 		if _, found := k.config.servers[name]; !found {
@@ -142,7 +150,25 @@ func (k *comparison) checkList(list string, names []string) {
 	}
 	if len(distinct) < 2 {
 		k.fail(fmt.Sprintf("The list of %s has no second server, so players are disconnected when a proxy is replaced.", list), k.copyTables)
+	} else if found := k.countFailovers(distinct); found < failoverServers {
+		k.warn(fmt.Sprintf("The list of %s starts with %d of the %d network- servers, so a waiting player can be lost when the proxies are replaced.",
+			list, found, failoverServers), k.copyTables)
 	}
+}
+
+// countFailovers counts the servers that lead to the main port, up to the first that does not lead to the proxies.
+func (k *comparison) countFailovers(names []string) int {
+	found := map[string]bool{}
+	for _, name := range names {
+		group, ours := k.leadsTo(name)
+		if !ours {
+			break
+		}
+		if group == "" {
+			found[name] = true
+		}
+	}
+	return len(found)
 }
 
 // checkForcedHosts finds the group's forced hosts whose logins arrive at the port of another group.
@@ -151,6 +177,10 @@ func (k *comparison) checkForcedHosts() {
 		names, listed := k.config.forcedHosts[forced.Host]
 		if !listed {
 			names = k.config.try
+		}
+		if !listed && len(names) == 0 {
+			k.warn(fmt.Sprintf("Velocity refuses the players of %s, because try is empty and [forced-hosts] lacks that name.", forced.Host),
+				"Add each host name to [forced-hosts], with the network- servers.")
 		}
 		groups := k.Group.Spec.Routing.Allowed(forced.Groups)
 		if len(names) == 0 || len(groups) == 0 {

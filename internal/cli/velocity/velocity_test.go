@@ -127,6 +127,10 @@ func TestCompare(t *testing.T) {
 		"the default of try":   {`try = `, `# `, "severe=true The list of try has no second server"},
 		"a short forced host":  {forced, `"SMP.example.org" = "survival"`, "severe=true The list of the forced host smp.example.org has no second server"},
 		"a skipped host":       {forced, "", "severe=false Velocity sends the players of smp.example.org to lobby"},
+		"two in try":           {`try = ["lobby", ` + failover, `try = ["network-1", "network-2"]`, "severe=false The list of try starts with 2 of the 10"},
+		"two in a forced host": {forced, `"smp.example.org" = ["survival", "network-1", "network-2", "network-1"]`, "severe=false The list of the forced host smp.example.org starts with 2 of the 10"},
+		"a limbo among them":   {`try = ["lobby", "network-1",`, "limbo = \"limbo:25565\"\ntry = [\"lobby\", \"network-1\", \"limbo\",", "severe=false The list of try starts with 1 of the 10"},
+		"only forced hosts":    {`try = ["lobby", ` + failover, `try = []`, ""},
 		"a limbo":              {`try = ["lobby",`, "limbo = \"limbo:25565\"\ntry = [\"lobby\", \"limbo\",", "severe=false The list of try has limbo near its start"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -136,6 +140,18 @@ func TestCompare(t *testing.T) {
 				t.Errorf("problems = %q, want only %q", got, tc.want)
 			}
 		})
+	}
+}
+
+func TestEmptyTryNeedsForcedHosts(t *testing.T) {
+	servers, _, _ := strings.Cut(settings+mustPrint(t, newTarget(), ""), "try = ")
+	for hosts, want := range map[string]string{
+		"":                                   "severe=true The list of try has no second server",
+		`"other.example.org" = [` + failover: "severe=false Velocity refuses the players of smp.example.org",
+	} {
+		if got := problemsOf(t, servers+"try = []\n[forced-hosts]\n"+hosts, newTarget()); len(got) == 0 || !strings.HasPrefix(got[0], want) {
+			t.Errorf("problems with the hosts %q = %q, want %q", hosts, got, want)
+		}
 	}
 }
 
