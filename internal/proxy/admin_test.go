@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands/adminsocket"
 )
@@ -73,4 +74,22 @@ func TestAdminListsButDoesNotSendHeldPlayer(t *testing.T) {
 	if got := n.askAdmin(p, admin.Request{Verb: admin.SendPlayer, Player: "Ben", To: "lobby-a"}); !strings.Contains(got.Error, "not on a server yet") {
 		t.Errorf("sending a held player = %+v, want a refusal", got)
 	}
+}
+
+func TestPlayerWhoMayJoinFullIsASpectatorOnlyBeyondThePlayableSeats(t *testing.T) {
+	n := newNetwork(t)
+	n.addServer("lobby-a", serverOptions{playable: 1, slots: 2})
+	p := n.startProxy()
+	n.configure(func(s *agentv1alpha1.ProxySettings) {
+		s.Permissions = []*agentv1alpha1.PermissionGroup{{Name: "staff", TrustOfflineNames: true, Players: []string{"Ada"}, Permissions: []string{"spawnery.*"}}}
+	})
+	n.eventually("the proxy has the grant", func() bool { return len(p.store.Settings().GetPermissions()) > 0 })
+	spectates := func() bool {
+		return n.askAdmin(p, admin.Request{Verb: admin.ListPlayers, Player: "Ada"}).Players[0].Spectator
+	}
+	n.join(p, "Ben", "lobby-a")
+	n.join(p, "Ada", "lobby-a")
+	n.eventually("Ada spectates", func() bool { n.publish(); return spectates() })
+	p.player("Ben").DisconnectForShutdown()
+	n.eventually("Ada plays", func() bool { n.publish(); return !spectates() })
 }

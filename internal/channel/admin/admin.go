@@ -72,7 +72,7 @@ type Player struct {
 	// QueuePosition is the player's place in the queue of WaitingFor. It starts at 1, and is 0 if the
 	// group has no queue or the place is not known yet.
 	QueuePosition int `json:"queuePosition,omitempty"`
-	// Spectator is set if the player takes no playable seat.
+	// Spectator is set if the player takes no playable seat, on a server with more players than those seats.
 	Spectator bool `json:"spectator,omitempty"`
 	// Passed is set if the game has logged the player in. The proxy cannot move them, and knows no UUID.
 	Passed bool `json:"passed,omitempty"`

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 // Kind is a kind of Spawnery's API that a command can take as an argument.
@@ -60,6 +61,16 @@ func (c *Client) Find(ctx context.Context, argument string, kinds ...Kind) (clie
 		return found, absent
 	}
 	return nil, fmt.Errorf("the name %q is ambiguous; use %s", name, strings.Join(choices, " or "))
+}
+
+// FindPlace is like Find, but also accepts an ExternalServer if no other kind has the name. The proxies
+// know a group and the ExternalServer that it replaces by one name, so that name is not ambiguous.
+func (c *Client) FindPlace(ctx context.Context, argument string, kinds ...Kind) (client.Object, error) {
+	object, err := c.Find(ctx, argument, kinds...)
+	if _, isWorld := AbsentWorld(err); err == nil || isWorld {
+		return object, err
+	}
+	return c.Find(ctx, argument, append(slices.Clip(kinds), ExternalServer)...)
 }
 
 func isAbsent(kind Kind, err error) bool {
@@ -116,6 +127,10 @@ func (c *Client) get(ctx context.Context, kind Kind, name string) (client.Object
 		if world, ok := c.worldNamed(ctx, name); ok && world.Exists() {
 			return nil, &NoServerError{world}
 		}
+	}
+	// Players are listed on the server of an ExternalServer, which has a longer name.
+	if external, cut := strings.CutSuffix(name, podspec.ExternalName("")); cut && kind == ExternalServer && apierrors.IsNotFound(err) {
+		err = c.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: external}, object)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("reading %s %s: %w", kind, name, err)

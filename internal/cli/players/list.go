@@ -47,6 +47,9 @@ type failure struct {
 type proxies struct {
 	names []string
 	run   podexec.Runner
+	// groups holds the name of each proxy's ProxyGroup, and barred the proxies that may not reach the
+	// destination of a move, with the reason.
+	groups, barred map[string]string
 }
 
 // findProxies returns the running proxies: those of a ProxyGroup, or all for any other scope.
@@ -59,10 +62,11 @@ func findProxies(ctx context.Context, c *cluster.Client, scope client.Object) (p
 	if err != nil {
 		return proxies{}, err
 	}
-	found := proxies{run: podexec.NewRunner(c)}
+	found := proxies{run: podexec.NewRunner(c), groups: map[string]string{}}
 	for i := range pods {
 		if podexec.IsRunning(&pods[i], podspec.ContainerProxy) {
 			found.names = append(found.names, pods[i].Name)
+			found.groups[pods[i].Name] = pods[i].Labels[podspec.LabelGroup]
 		}
 	}
 	if len(found.names) == 0 {
@@ -99,13 +103,13 @@ func (p proxies) list(ctx context.Context, request admin.Request) list {
 	return result
 }
 
-// keep limits the list to the players of one ServerGroup or Server, including those who wait for it
+// keep limits the list to the players of one group or server, including those who wait for it
 // or are connecting to it. For any other object, the list stays complete.
 func (l *list) keep(scope client.Object) {
 	l.Players = slices.DeleteFunc(l.Players, func(p player) bool {
 		switch scope := scope.(type) {
-		case *v1alpha1.ServerGroup:
-			return p.Group != scope.Name && p.WaitingFor != scope.Name
+		case *v1alpha1.ServerGroup, *v1alpha1.ExternalServer:
+			return p.Group != scope.GetName() && p.WaitingFor != scope.GetName()
 		case *v1alpha1.Server:
 			return !p.Uses(scope.Name)
 		}

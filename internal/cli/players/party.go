@@ -40,7 +40,7 @@ func (p proxies) sendParty(ctx context.Context, names []string, to string) sentP
 		err = fmt.Errorf("proxy %s reported on %d players", members[0].Proxy, len(after))
 	}
 	if err != nil {
-		return sentParty{err: errors.New(terminal.Clean(terminal.Plain(fmt.Sprintf("sending the party to %s: %v", to, err))))}
+		return sentParty{err: errors.New(terminal.Clean(terminal.Plain(fmt.Sprintf("sending the party to %s: %s", to, p.explain(err, members...)))))}
 	}
 	for i, result := range after {
 		if result.Server == "" {

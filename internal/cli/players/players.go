@@ -21,7 +21,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "players [GROUP|SERVER]",
 		Short: "List who is on which server, and who is waiting",
-		Long: `List the players of the network, of a ServerGroup, a Server or a ProxyGroup.
+		Long: `List the players of the network, of a ServerGroup, a Server, an ExternalServer or a ProxyGroup.
 The list of a ServerGroup includes the players who wait for a seat in it.
 
 The command asks every running proxy through pods/exec. If a proxy does not answer,
@@ -35,12 +35,15 @@ it prints the players of the others, names that proxy, and exits with code 1.`,
   # Find one player.
   kubectl spawnery players --name Ada`,
 		Args:              cobra.MaximumNArgs(1),
-		ValidArgsFunction: connection.CompleteNames(0, kinds...),
+		ValidArgsFunction: connection.CompleteNames(0, append(kinds, cluster.ExternalServer)...),
 		RunE: connection.Run(func(cmd *cobra.Command, c *cluster.Client, args []string) error {
 			var scope client.Object
 			var err error
 			if len(args) > 0 {
-				if scope, err = c.FindWithWorlds(cmd.Context(), args[0], kinds...); err != nil {
+				scope, err = c.FindPlace(cmd.Context(), args[0], kinds...)
+				if world, absent := cluster.AbsentWorld(err); absent {
+					scope = world.Placeholder()
+				} else if err != nil {
 					return err
 				}
 			}

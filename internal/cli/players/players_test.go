@@ -73,6 +73,7 @@ func TestScopeIncludesPlayersOnTheirWay(t *testing.T) {
 	for want, scope := range map[string]client.Object{
 		"352":   &v1alpha1.ServerGroup{ObjectMeta: metav1.ObjectMeta{Name: "duels"}},
 		"54":    &v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Name: "duels-a"}},
+		"124":   &v1alpha1.ExternalServer{ObjectMeta: metav1.ObjectMeta{Name: "hub"}},
 		"35124": &v1alpha1.ProxyGroup{ObjectMeta: metav1.ObjectMeta{Name: "edge"}},
 	} {
 		result := fakeProxies("edge-a", "edge-b").list(t.Context(), admin.Request{})
@@ -112,6 +113,24 @@ func TestSendReportsOutcome(t *testing.T) {
 		}
 		if !strings.HasPrefix(got, row.want) {
 			t.Errorf("%s: got %q, want %q", name, got, row.want)
+		}
+	}
+}
+
+func TestRefusalNamesAllowedGroups(t *testing.T) {
+	found, public := fakeProxies("edge-a", "edge-b"), v1alpha1.ProxyGroup{ObjectMeta: metav1.ObjectMeta{Name: "public"}}
+	found.groups, public.Spec.Routing.AllowedGroups = map[string]string{"edge-a": "staff", "edge-b": "public"}, []string{"hub"}
+	found.bar([]v1alpha1.ProxyGroup{public}, "full")
+	const cause = "Ada joined through ProxyGroup public, whose routing.allowedGroups do not include full"
+	_, ada := found.send(t.Context(), "Ada", "full")
+	_, ben := found.send(t.Context(), "ben", "full")
+	for want, err := range map[string]error{
+		"sending Ada to full: " + cause:            ada,
+		"sending ben to full: The server is full.": ben,
+		"sending the party to full: " + cause:      found.sendParty(t.Context(), []string{"ben", "Ada"}, "full").err,
+	} {
+		if fmt.Sprint(err) != want {
+			t.Errorf("error = %v, want %q", err, want)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -57,7 +58,7 @@ A party that fits nowhere waits until the group has started a server. A party ha
 			return connection.CompleteNames(len(args), cluster.Server, cluster.ServerGroup, cluster.ExternalServer, cluster.Worlds)(cmd, args, prefix)
 		},
 		RunE: connection.Run(func(cmd *cobra.Command, c *cluster.Client, args []string) error {
-			to, err := findDestination(cmd.Context(), c, args[len(args)-1])
+			to, group, err := findDestination(cmd.Context(), c, args[len(args)-1])
 			if err != nil {
 				return err
 			}
@@ -65,6 +66,7 @@ A party that fits nowhere waits until the group has started a server. A party ha
 			if err != nil {
 				return err
 			}
+			found.findBarred(cmd.Context(), c, group)
 			if len(args) > 2 {
 				return found.sendParty(cmd.Context(), args[:len(args)-1], to).print(cmd, format)
 			}
@@ -79,25 +81,54 @@ A party that fits nowhere waits until the group has started a server. A party ha
 	return cmd
 }
 
-// findDestination returns the name that a proxy knows the argument by.
-func findDestination(ctx context.Context, c *cluster.Client, argument string) (string, error) {
+// findDestination returns the name that a proxy knows the argument by, and the name of its group.
+func findDestination(ctx context.Context, c *cluster.Client, argument string) (string, string, error) {
 	if prefix, title, found := strings.Cut(argument, "/"); found && hasPrivateWorlds(ctx, c, prefix) {
 		// The proxies learn of a new title before the group's status shows it.
-		return argument, requestrules.CheckTitle(title)
+		return argument, prefix, requestrules.CheckTitle(title)
 	}
-	target, err := c.Find(ctx, argument, cluster.Server, cluster.ServerGroup, cluster.ExternalServer)
+	target, err := c.FindPlace(ctx, argument, cluster.Server, cluster.ServerGroup)
 	if world, absent := cluster.AbsentWorld(err); absent && !world.IsStopped() {
-		return world.Name(), nil
+		return world.Name(), world.Group.Name, nil
 	} else if err != nil {
-		return "", err
+		return "", "", err
 	}
-	if _, isGroup := target.(*v1alpha1.ServerGroup); isGroup {
+	switch typed := target.(type) {
+	case *v1alpha1.Server:
+		return typed.Name, typed.Spec.GroupRef.Name, nil
+	case *v1alpha1.ServerGroup:
 		// A proxy would choose the Server.
-		if _, err := c.FindWithWorlds(ctx, target.GetName(), cluster.Server); err == nil {
-			return "", fmt.Errorf("a Server has the same name as the group %s; name one of the group's servers instead", target.GetName())
+		if _, err := c.FindWithWorlds(ctx, typed.Name, cluster.Server); err == nil {
+			return "", "", fmt.Errorf("a Server has the same name as the group %s; name one of the group's servers instead", typed.Name)
 		}
 	}
-	return target.GetName(), nil
+	return target.GetName(), target.GetName(), nil
+}
+
+// findBarred notes the proxies that are not sent a group, and so answer that it does not exist. It only
+// improves an error, so it ignores its own.
+func (p *proxies) findBarred(ctx context.Context, c *cluster.Client, group string) {
+	var list v1alpha1.ProxyGroupList
+	_ = c.List(ctx, &list, client.InNamespace(c.Namespace))
+	p.bar(list.Items, group)
+}
+
+func (p *proxies) bar(proxyGroups []v1alpha1.ProxyGroup, group string) {
+	p.barred = map[string]string{}
+	for proxy, name := range p.groups {
+		if slices.ContainsFunc(proxyGroups, func(of v1alpha1.ProxyGroup) bool { return of.Name == name && !of.Spec.Routing.Allows(group) }) {
+			p.barred[proxy] = fmt.Sprintf("joined through ProxyGroup %s, whose routing.allowedGroups do not include %s", name, group)
+		}
+	}
+}
+
+// explain returns why players were not moved.
+func (p proxies) explain(err error, players ...player) string {
+	cause := err.Error()
+	if i := slices.IndexFunc(players, func(one player) bool { return p.barred[one.Proxy] != "" }); i >= 0 {
+		cause = players[i].Name + " " + p.barred[players[i].Proxy]
+	}
+	return cause
 }
 
 // hasPrivateWorlds tells GROUP/TITLE from KIND/NAME.
@@ -119,7 +150,7 @@ func (p proxies) send(ctx context.Context, name, to string) (player, error) {
 	before := found.Players[len(found.Players)-1]
 	after, err := p.run.AskProxy(ctx, before.Proxy, admin.Request{Verb: admin.SendPlayer, Player: before.UUID, To: to})
 	if err != nil {
-		return player{}, errors.New(terminal.Clean(terminal.Plain(fmt.Sprintf("sending %s to %s: %v", before.Name, to, err))))
+		return player{}, errors.New(terminal.Clean(terminal.Plain(fmt.Sprintf("sending %s to %s: %s", before.Name, to, p.explain(err, before)))))
 	}
 	if len(after) == 0 {
 		return player{}, fmt.Errorf("player %q left during the move", name)

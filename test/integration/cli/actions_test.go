@@ -235,6 +235,22 @@ var _ = Describe("retire, drain and restart", func() {
 		Expect(n.as(ctx, "admin", "drain", "survival-0", "--wait=false")).To(HavePrefix("Draining survival-0."))
 	})
 
+	It("know an ExternalServer by the name of its server, like send, players and why", func(ctx SpecContext) {
+		for _, name := range []string{"modded", "hub"} {
+			Expect(env.Client.Create(ctx, &v1alpha1.ExternalServer{ObjectMeta: n.meta(name), Spec: v1alpha1.ExternalServerSpec{
+				NetworkRef: v1alpha1.NetworkReference{Name: "production"}, Address: "192.0.2.7:25565", MaxPlayers: 4, Forwarding: v1alpha1.ForwardingNone,
+			}})).To(Succeed())
+		}
+		for _, name := range []string{"modded", "modded-external", "hub"} {
+			// The name is looked up before the proxies.
+			Expect(n.refusal(ctx, "admin", "send", "Ben", name)).To(ContainSubstring("found no running proxy"))
+			Expect(n.refusal(ctx, "admin", "players", name)).To(ContainSubstring("found no running proxy"))
+		}
+		Expect(n.refusal(ctx, "admin", "send", "Ben", "absent-external")).To(ContainSubstring("has no Server or ServerGroup or ExternalServer"))
+		Expect(n.as(ctx, "viewer", "why", "modded-external")).To(ContainSubstring("Pod modded-external grants its 4 seats"))
+		Expect(n.refusal(ctx, "admin", "drain", "modded-external")).To(ContainSubstring("that is an ExternalServer"))
+	})
+
 	It("go on after Ctrl-C, and say so", func(ctx SpecContext) {
 		interruptible, interrupt := context.WithCancel(ctx)
 		defer interrupt()

@@ -142,8 +142,10 @@ func (s *Server) listPlayers(request admin.Request) []admin.Player {
 		list[i] = admin.Player{
 			Name: p.Profile().Name, UUID: p.Profile().ID.String(),
 			Server: at.Server, Group: view.Server(at.Server).GetGroup(),
-			ConnectingTo: at.Destination, WaitingFor: cmp.Or(at.AwaitedGroup(), at.PartyGroup), Spectator: at.Spectator, Stuck: at.Stuck,
+			ConnectingTo: at.Destination, WaitingFor: cmp.Or(at.AwaitedGroup(), at.PartyGroup), Stuck: at.Stuck,
 		}
+		// A player who may join a full round just plays as long as a playable seat is left for them.
+		list[i].Spectator = at.Spectator && view.Server(at.Server).GetPlayers() > view.Server(at.Server).GetPlayableSlots()
 		if at.Queue != nil {
 			list[i].QueuePosition = at.Queue.Status().Position
 		}
