@@ -18,7 +18,9 @@ while IFS=: read -r file line; do
 	[[ "$package $target" =~ $wanted ]] || continue
 	count=$((count + 1))
 	printf '\n== %s %s\n' "$package" "$target"
-	go test -run '^$' -fuzz "^$target\$" -fuzztime "$time" -fuzzminimizetime 2s -parallel "${PARALLEL:-$(nproc)}" "$package" || failed+=("$package $target")
+	tags=$(sed -n 's|^//go:build restic$|restic|p' "$file")
+	[[ -z $tags ]] || hack/programs.sh restic
+	PATH=$PWD/bin:$PATH go test -tags "$tags" -run '^$' -fuzz "^$target\$" -fuzztime "$time" -fuzzminimizetime 2s -parallel "${PARALLEL:-$(nproc)}" "$package" || failed+=("$package $target")
 done < <(grep -rHo '^func Fuzz[A-Za-z0-9]*(' --include='*_test.go' internal | sort -u)
 
 printf '\n%d targets, %d failed\n' $count ${#failed[@]}

@@ -5,6 +5,7 @@ package occupancy
 import (
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 
@@ -37,6 +38,21 @@ func FuzzReadSeatRequest(f *testing.F) {
 			}
 		} else if !protocol.ValidName(request.Player.Name) || request.Way != seatrequest.ByChoice && request.Way != seatrequest.ByName || len(id) > maxSeatIDLength {
 			t.Fatalf("accepted the invalid request %+v", request)
+		}
+	})
+}
+
+func FuzzReadPartyRequest(f *testing.F) {
+	f.Add(`{"server":"arena-a","players":[{"name":"Ada"},{"name":"Ben"}],"way":"Choice"}`)
+	f.Add(`{"players":[{"name":"Ada"},{"name":"aDA"}],"way":"Named"}`)
+	f.Fuzz(func(t *testing.T, body string) {
+		request, err := readPartyRequest(httptest.NewRequestWithContext(t.Context(), http.MethodPost, seatrequest.PartyPath, strings.NewReader(body)))
+		if err != nil {
+			return
+		}
+		invalid := func(player seatrequest.Player) bool { return !protocol.ValidName(player.Name) }
+		if len(request.Players) == 0 || slices.ContainsFunc(request.Players, invalid) {
+			t.Errorf("accepted the invalid request %+v", request)
 		}
 	})
 }
