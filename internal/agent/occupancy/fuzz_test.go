@@ -30,7 +30,7 @@ func FuzzReadSeatRequest(f *testing.F) {
 			r.SetPathValue("id", id)
 			return r
 		}
-		request, err := readSeatRequest(newRequest())
+		request, err := Handler{}.readSeatRequest(newRequest())
 		if err != nil {
 			w := httptest.NewRecorder()
 			if (Handler{}).serveSeat(w, newRequest()); w.Code != http.StatusBadRequest {
