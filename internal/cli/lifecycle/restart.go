@@ -66,7 +66,7 @@ func (o *operation) restart(ctx context.Context, object client.Object) error {
 	case *v1alpha1.Server:
 		return o.restartServer(ctx, typed)
 	case *v1alpha1.ProxyGroup:
-		if err := o.confirm(ctx, proxyRisk(typed)); err != nil {
+		if err := o.confirmProxyRestart(ctx, typed); err != nil {
 			return err
 		}
 		return o.restartGroup(ctx, typed, o.readProxies)

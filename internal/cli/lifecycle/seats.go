@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/dustin/go-humanize/english"
 	"k8s.io/utils/clock"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/fallback"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -83,12 +85,24 @@ func fateOfPlayers(server *v1alpha1.Server) string {
 	return "warned and disconnected"
 }
 
-// proxyRisk says why a restart of proxies may disconnect players, or returns "".
-func proxyRisk(group *v1alpha1.ProxyGroup) string {
+// confirmProxyRestart asks for a confirmation if the proxies have players whom they cannot transfer.
+func (o *operation) confirmProxyRestart(ctx context.Context, group *v1alpha1.ProxyGroup) error {
 	connected := int(ptr.Deref(group.Status.ConnectedPlayers, 0))
-	if connected == 0 || podspec.ProxyTransfer(group) == v1alpha1.TransferEnabled {
-		return ""
+	if o.yes || connected == 0 {
+		return nil
 	}
-	return fmt.Sprintf("%s has %s, and does not transfer players to its new proxies (spec.update.transfer). "+
-		"Players who stay on an old proxy for %d seconds are disconnected.", group.Name, players(connected), podspec.ProxyDrainSeconds(group))
+	objects, err := o.readNetwork(ctx, group.Spec.NetworkRef)
+	if err != nil {
+		return fmt.Errorf("finding the players who cannot be transferred: %w", err)
+	}
+	obstacle := "does not transfer players to its new proxies (spec.update.transfer)"
+	if podspec.ProxyTransfer(group) == v1alpha1.TransferEnabled {
+		passed := authentication.PassedGroups(group, objects.Groups)
+		if len(passed) == 0 {
+			return nil
+		}
+		obstacle = "cannot transfer those of " + strings.Join(passed, ", ") + " (server.authentication: Game)"
+	}
+	return o.confirm(ctx, fmt.Sprintf("%s has %s, and %s. Players who stay on an old proxy for %d seconds are disconnected.",
+		group.Name, players(connected), obstacle, podspec.ProxyDrainSeconds(podspec.WithDrainFor(group, objects.Groups))))
 }

@@ -235,6 +235,20 @@ var _ = Describe("retire, drain and restart", func() {
 		Expect(n.as(ctx, "admin", "drain", "survival-0", "--wait=false")).To(HavePrefix("Draining survival-0."))
 	})
 
+	It("ask before they disconnect the players of a game that logs them in", func(ctx SpecContext) {
+		n.addServer(ctx, "survival", "survival-0", 2)
+		n.patchSurvival(ctx, `{"spec":{"replicas":1,"server":{"authentication":"Game"}}}`)
+		edge, server := &v1alpha1.ProxyGroup{ObjectMeta: n.meta("edge")}, &v1alpha1.Server{ObjectMeta: n.meta("survival-0")}
+		n.patch(ctx, edge, `{"spec":{"routing":{"fallbackGroups":["survival"]},"update":{"transfer":"Enabled"}}}`)
+		for object, status := range map[client.Object]string{edge: `{"connectedPlayers":2}`, server: `{"authentication":"Game"}`} {
+			Expect(env.Client.Status().Patch(ctx, object, client.RawPatch("application/merge-patch+json", []byte(`{"status":`+status+`}`)))).To(Succeed())
+		}
+		for _, command := range []string{"drain", "stop", "restart"} {
+			Expect(n.refusal(ctx, "admin", command, "survival-0")).To(ContainSubstring("has 2 players, who cannot be moved"))
+		}
+		Expect(n.refusal(ctx, "admin", "restart", "edge")).To(MatchRegexp("cannot transfer those of survival .* for 3600 seconds"))
+	})
+
 	It("know an ExternalServer by the name of its server, like send, players and why", func(ctx SpecContext) {
 		for _, name := range []string{"modded", "hub"} {
 			Expect(env.Client.Create(ctx, &v1alpha1.ExternalServer{ObjectMeta: n.meta(name), Spec: v1alpha1.ExternalServerSpec{
