@@ -15,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/boost"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/console"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert"
 	"github.com/spawnery/spawnery-operator/internal/cli/doctor"
 	"github.com/spawnery/spawnery-operator/internal/cli/lifecycle"
 	"github.com/spawnery/spawnery-operator/internal/cli/logs"
@@ -64,6 +65,7 @@ func NewCommand() *cobra.Command {
 func addCommands(root *cobra.Command, connection *cluster.Connection) {
 	addGroup(root, "Set up:",
 		scaffold.NewCommand(),
+		convert.NewCommand(),
 		playerlists.NewCommand(connection),
 		velocity.NewCommand(connection),
 		simulate.NewCommand(),

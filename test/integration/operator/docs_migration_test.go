@@ -14,87 +14,85 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-const migrationPage = "docs/guides/migration.md"
+const (
+	migrationPage   = "docs/guides/migration.md"
+	convertFixtures = "internal/cli/convert/translate/testdata/"
+)
 
-// formerRelease has the names and the metadata of the objects that Helm creates from the chart
-// itzg/minecraft-server-charts, minecraft 5.1.2. The StatefulSet is for the section on StatefulSets.
-const formerRelease = `
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: mc-minecraft-datadir
-  namespace: minecraft
-  labels: {release: mc, app.kubernetes.io/managed-by: Helm}
-  annotations: {meta.helm.sh/release-name: mc, meta.helm.sh/release-namespace: minecraft}
-spec:
-  accessModes: [ReadWriteOnce]
-  resources: {requests: {storage: 1Gi}}
----
-apiVersion: apps/v1
-kind: StatefulSet
-metadata: {name: mc, namespace: minecraft}
-spec:
-  persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Delete}
-  selector: {matchLabels: {app: mc}}
-  template:
-    metadata: {labels: {app: mc}}
-    spec:
-      containers: [{name: game, image: example.test/former}]
+// fakeHelm acts on the release in release.yaml as Helm does. The real one needs the chart.
+const fakeHelm = `helm() {
+  case "$*" in
+  "get manifest mc -n minecraft") cat release.yaml; kubectl get pvc -n minecraft -o yaml | grep resource-policy | sed 's/^/#/' ;;
+  upgrade*'persistence.annotations.helm\.sh/resource-policy=keep') kubectl annotate pvc --all -n minecraft helm.sh/resource-policy=keep ;;
+  "uninstall mc -n minecraft") kubectl delete deployment/mc-minecraft secret/mc-minecraft-curseforge -n minecraft ;;
+  *) return 1 ;;
+  esac
+}
 `
 
-// The specs run the commands of migrationPage. They do not run helm, which needs the chart, or
-// kubectl cp, which needs a kubelet and which an e2e spec covers.
+// The specs run the commands of migrationPage, and the steps that these print. The steps that need a
+// kubelet or a garbage collector are left to the e2e specs.
 var _ = Describe("Moving in, as the manual describes it,", Ordered, Label("docs", "import"), func() {
 	var (
 		c     *cluster
 		guide *page
 	)
-	mountedClaim := func() string {
-		var pod corev1.Pod
-		_ = c.Client.Get(ctx, c.key("survival-0"), &pod)
-		return podspec.WorldClaim(&pod)
+	// convert runs a block of the page, and returns the printed commands below a title.
+	convert := func(block, title string) []string {
+		GinkgoHelper()
+		_, part, _ := strings.Cut(c.shell.run(fakeHelm+"{\n"+guide.block(block)+"\n} 2>&1"), title)
+		part, _, _ = strings.Cut(part, "\n\n")
+		var commands []string
+		for line := range strings.Lines(part) {
+			if command, isCommand := strings.CutPrefix(line, "     "); isCommand {
+				commands = append(commands, command)
+			}
+		}
+		Expect(commands).NotTo(BeEmpty())
+		return commands
 	}
 
 	BeforeAll(func() {
 		c = startDocsCluster()
 		guide = c.page(migrationPage)
-		c.shell.applySamples("network.yaml")
-		c.shell.apply("release.yaml", formerRelease)
+		c.shell.installPlugin()
+		c.shell.apply("release.yaml", readProjectFile(convertFixtures+"release.yaml"))
+		c.shell.run("kubectl annotate -f release.yaml meta.helm.sh/release-name=mc")
 	})
 
-	It("waits until Helm keeps the claim and the user hands it over", func() {
-		Expect(c.shell.run(guide.block("-l release=mc"))).To(ContainSubstring("mc-minecraft-datadir"))
-		c.shell.apply("survival.yaml", guide.block("kind: ServerGroup"))
-		Eventually(func() string { out, _ := c.shell.tryRun(guide.block(showAccepted)); return out }).Should(HavePrefix("ClaimNotRetained: "))
-
-		Expect(guide.block("helm upgrade")).To(ContainSubstring(`persistence.annotations.helm\.sh/resource-policy=keep`))
-		c.shell.run("kubectl annotate pvc mc-minecraft-datadir -n minecraft helm.sh/resource-policy=keep")
-		guide.block("helm uninstall")
-		c.shell.run(guide.block("label pvc mc-minecraft-datadir"))
-		c.waitForSurvivalReady("1")
-		Expect(mountedClaim()).To(Equal("mc-minecraft-datadir"))
-		Expect(c.shell.run("kubectl get pvc -n minecraft -o name")).To(Equal("persistentvolumeclaim/mc-minecraft-datadir\n"))
+	It("gives a manifest for a Compose file that the API server accepts", func() {
+		c.shell.writeFile("compose.yaml", readProjectFile(convertFixtures+"router/compose.yaml"))
+		convert("convert compose.yaml", "To move in")
+		Expect(c.shell.run("kubectl apply --dry-run=server -f spawnery.yaml")).To(ContainSubstring("proxygroup.spawnery.cloud/town-edge created"))
 	})
 
-	It("makes a StatefulSet retain its claims", func() {
-		c.shell.run(guide.block("patch statefulset"))
-		Expect(c.shell.run("kubectl get statefulset mc -n minecraft -o jsonpath='{.spec.persistentVolumeClaimRetentionPolicy.*}'")).To(Equal("Retain Retain"))
-		Expect(c.shell.run(guide.block("ownerReferences"))).To(ContainSubstring("<none>"))
-		c.shell.run(guide.block("delete statefulset"))
+	It("gives the same steps for a release and for its objects in the cluster", func() {
+		Expect(convert("kubectl get deployment", "To move in")).To(Equal(convert("helm get manifest", "To move in")))
 	})
 
-	It("moves the ordinal to a claim that was filled with a directory", func() {
-		c.shell.run("kubectl create serviceaccount default -n minecraft")
-		c.shell.apply("copy.yaml", guide.block("kind: Pod"))
-		for line := range strings.Lines(guide.block("kubectl cp")) {
-			if !strings.HasPrefix(line, "kubectl cp") {
-				c.shell.run(line)
-			}
+	It("moves a release in, and keeps its claim, its passwords and its node port", func() {
+		finish := convert("helm get manifest", "To stay")
+		for _, command := range append(convert("helm get manifest", "To move in"), finish...) {
+			c.shell.run(fakeHelm + strings.Replace(command, "--timeout=15m", "--timeout="+timeout.String(), 1))
 		}
-		c.shell.run(guide.block("label pvc survival-import"))
-		c.shell.run(guide.block("patch servergroup"))
-		Eventually(mountedClaim).Should(Equal("survival-import"))
-		Eventually(c.orphanSeries).Should(MatchRegexp(`survival.* 1\b`), "the first claim is an orphan")
+		Eventually(func() string {
+			var pod corev1.Pod
+			_ = c.Client.Get(ctx, c.key("mc-minecraft-0"), &pod)
+			return podspec.WorldClaim(&pod)
+		}).Should(Equal("mc-minecraft-datadir"))
+		Expect(c.shell.run("kubectl get pvc -n minecraft -o name")).To(Equal("persistentvolumeclaim/mc-minecraft-datadir\n"))
+
+		var secret corev1.Secret
+		Expect(c.Client.Get(ctx, c.key("mc-minecraft-curseforge-copy"), &secret)).To(Succeed())
+		Expect(secret.Data).To(HaveKeyWithValue("cf-api-key", BeEquivalentTo("hunter2")))
+		Expect(secret.Annotations).NotTo(HaveKey("meta.helm.sh/release-name"))
+		Expect(c.Client.Get(ctx, c.key("mc-minecraft-passwords"), &secret)).To(Succeed())
+		Expect(secret.Data).To(HaveKeyWithValue("CFG_DB_PASSWORD", BeEquivalentTo("hunter2$")))
+
+		Eventually(func() string {
+			out, _ := c.shell.tryRun("kubectl get service mc-minecraft-game -n minecraft -o jsonpath='{.spec.ports[*].nodePort}'")
+			return out
+		}).Should(SatisfyAll(ContainSubstring("30123"), ContainSubstring("30132")))
 		guide.expectAllUsed()
 	})
 })

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package convert is the convert command, which prints the manifests for servers that run itzg's image.
+package convert
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+)
+
+var serviceTypes = []string{string(v1alpha1.ServiceLoadBalancer), string(v1alpha1.ServiceNodePort), string(v1alpha1.ServiceClusterIP)}
+
+// smallestSize catches a quantity without a unit, which means bytes.
+var smallestSize = resource.MustParse("16Mi")
+
+// options holds the flags of the convert command.
+type options struct {
+	input                    setup.Input
+	translation              translate.Options
+	onlineMode, expose, size string
+}
+
+// NewCommand returns the convert command.
+func NewCommand() *cobra.Command {
+	var o options
+	cmd := &cobra.Command{
+		Use:   "convert FILE",
+		Short: "Print the manifests for servers that run itzg's image",
+		Long: `Reads a Compose file, or Deployments and StatefulSets with their Services. FILE may be - for stdin.
+The manifest goes to stdout. Notes and the steps of the move go to stderr. It needs no cluster, applies
+nothing and prints no password.`,
+		Example: `  kubectl spawnery convert compose.yaml > spawnery.yaml
+  helm get manifest mc -n minecraft | kubectl spawnery convert - -n minecraft > spawnery.yaml`,
+		Args: cluster.Arguments("FILE"),
+		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd, args[0]) },
+	}
+	flags := cmd.Flags()
+	flags.SortFlags = false
+	flags.StringVar(&o.onlineMode, "online-mode", "", "true if players have the UUIDs of their accounts, otherwise false")
+	flags.StringSliceVar(&o.input.Only, "only", nil, "services or workloads to convert; the default is all with itzg's image")
+	flags.StringVar(&o.input.EnvFile, "env-file", "", "variables for the Compose file; the default is its .env")
+	flags.StringVar(&o.translation.Network, "network", "", "existing Network to join; the default is a new one")
+	flags.StringVar(&o.expose, "expose", "", "LoadBalancer, NodePort or ClusterIP; the default is the old type")
+	flags.StringVar(&o.translation.Version, "version", "", "Minecraft version to pin")
+	flags.StringVar(&o.translation.Image, "image", "", "image to use instead of the old one")
+	flags.StringVar(&o.translation.User, "user-id", "", "UID:GID of the game")
+	flags.StringVar(&o.translation.SubPath, "sub-path", "", "directory of the world on its existing claim")
+	flags.StringVar(&o.size, "size", "", "size of the world's claim; the default is the old size, or 10Gi")
+	flags.StringVar(&o.translation.StorageClass, "storage-class", "", "StorageClass of new claims")
+	cobra.CheckErr(errors.Join(
+		cmd.RegisterFlagCompletionFunc("online-mode", cobra.FixedCompletions([]string{"true", "false"}, cobra.ShellCompDirectiveNoFileComp)),
+		cmd.RegisterFlagCompletionFunc("expose", cobra.FixedCompletions(serviceTypes, cobra.ShellCompDirectiveNoFileComp)),
+	))
+	return cmd
+}
+
+func (o *options) parseFlags() error {
+	if o.onlineMode != "" {
+		online, err := strconv.ParseBool(o.onlineMode)
+		if err != nil {
+			return fmt.Errorf("--online-mode is %q; use true or false", o.onlineMode)
+		}
+		o.translation.OnlineMode = &online
+	}
+	if o.expose != "" {
+		at := slices.IndexFunc(serviceTypes, func(name string) bool { return strings.EqualFold(name, o.expose) })
+		if at < 0 {
+			return fmt.Errorf("--expose is %q; use one of %s", o.expose, strings.Join(serviceTypes, ", "))
+		}
+		o.translation.Expose = v1alpha1.ServiceType(serviceTypes[at])
+	}
+	if o.size != "" {
+		size, err := resource.ParseQuantity(o.size)
+		if err != nil || size.Cmp(smallestSize) < 0 {
+			return fmt.Errorf("--size is %q; give at least %s, with a unit such as 10Gi", o.size, &smallestSize)
+		}
+		o.translation.Size = &size
+	}
+	return nil
+}
+
+func (o *options) run(cmd *cobra.Command, file string) error {
+	if err := o.parseFlags(); err != nil {
+		return err
+	}
+	o.input.File, o.input.Stdin, o.input.Environment = file, cmd.InOrStdin(), os.Environ()
+	o.translation.Namespace = cmd.Flag("namespace").Value.String()
+	old, err := setup.Read(cmd.Context(), o.input)
+	if err != nil {
+		return errors.New(terminal.CleanLines(err.Error()))
+	}
+	result, err := translate.Translate(cmd.Context(), old, o.translation)
+	if err != nil {
+		return errors.New(terminal.CleanLines(err.Error()))
+	}
+	if _, err := io.WriteString(cmd.OutOrStdout(), result.Manifest); err != nil {
+		return err
+	}
+	cmd.PrintErr(result.Instructions(cluster.HintsOf(cmd.Flags()).Complete))
+	return nil
+}

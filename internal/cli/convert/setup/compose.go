@@ -1,0 +1,295 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package setup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/netip"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/compose-spec/compose-go/v2/types"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/utils/ptr"
+)
+
+// composeReader turns the services of a project into servers.
+type composeReader struct {
+	Setup
+	project *types.Project
+}
+
+func readCompose(ctx context.Context, in Input, documents []document) (*Setup, error) {
+	for _, d := range documents {
+		services, _ := d.fields["services"].(map[string]any)
+		if err := checkCount(len(services)); err != nil {
+			return nil, err
+		}
+	}
+	loader, err := newProjectLoader(in, documents)
+	if err != nil {
+		return nil, err
+	}
+	project, err := loader.loadSettled(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r := composeReader{Setup: Setup{Compose: Shell(loader.command...), Passwords: loader.passwords}, project: project}
+	if unset := loader.unset(); len(unset) > 0 {
+		r.notef("These variables are not set, and are taken as empty: %s. If they should have values, name their file with --env-file.",
+			strings.Join(unset, ", "))
+	}
+	var others []types.ServiceConfig
+	for _, name := range project.ServiceNames() {
+		if service := project.Services[name]; !in.isServer(name, service.Image) {
+			others = append(others, service)
+		} else if err := r.addServer(service); err != nil {
+			return nil, fmt.Errorf("service %s: %w", name, err)
+		}
+	}
+	r.addOthers(in, others)
+	return &r.Setup, in.checkServers(&r.Setup, project.ServiceNames())
+}
+
+func (r *composeReader) addOthers(in Input, services []types.ServiceConfig) {
+	var routerContainer *corev1.Container
+	for _, service := range services {
+		switch {
+		case lazymcImage.MatchString(service.Image) && r.addLazymc(service):
+		case backupImage.MatchString(service.Image) && r.addBackup(service):
+		case r.addFront(in, workloadOf(service), service.Image):
+			routerContainer = new(r.container(service))
+		}
+	}
+	router := routerOf(routerContainer)
+	for _, server := range r.Servers {
+		service := r.project.Services[server.Name]
+		// The labels are those of mc-router 442cdae.
+		if server.Hosts = splitList(service.Labels["mc-router.host"]); len(server.Hosts) > 0 {
+			server.Default = IsTrue(service.Labels["mc-router.default"])
+			server.SleepSeconds = cmp.Or(server.SleepSeconds, router.sleepSeconds(service.Labels["mc-router.auto-scale-down"]))
+		}
+		router.assign(server, addressesOf(service))
+	}
+	router.report(&r.Setup)
+}
+
+// addressesOf returns the names under which other services reach a service.
+func addressesOf(service types.ServiceConfig) []string {
+	addresses := []string{service.Name, service.ContainerName, service.Hostname}
+	for _, network := range service.Networks {
+		if network != nil {
+			addresses = append(append(addresses, network.Ipv4Address), network.Aliases...)
+		}
+	}
+	return addresses
+}
+
+func (r *composeReader) addServer(service types.ServiceConfig) error {
+	if strings.HasPrefix(service.Name, "-") {
+		return fmt.Errorf("docker compose would take the name %q for a flag; rename the service", service.Name)
+	}
+	if len(service.VolumesFrom) > 0 {
+		return fmt.Errorf("volumes_from hides where the world is; list the volumes of %s in this service", service.VolumesFrom[0])
+	}
+	server := &Server{Workload: workloadOf(service), Pod: corev1.PodSpec{Containers: []corev1.Container{r.container(service)}}}
+	if service.StopGracePeriod != nil {
+		server.Pod.TerminationGracePeriodSeconds = new(int64(time.Duration(*service.StopGracePeriod).Seconds()))
+	}
+	r.addFiles(server, service)
+	addFolders(server, service)
+	r.noteLeftOut(service, "ports", "secrets", "configs", "scale", "stop_grace_period")
+	slices.SortFunc(server.Folders, func(a, b Folder) int { return cmp.Compare(a.Target, b.Target) })
+	server.Properties = propertiesIn(server.Folders)
+	r.Servers = append(r.Servers, server)
+	return nil
+}
+
+// noteLeftOut names the fields of a service that neither its container nor the caller has converted.
+func (r *composeReader) noteLeftOut(service types.ServiceConfig, converted ...string) {
+	left := FieldsOf(service, append(converted, "image", "command", "entrypoint", "environment", "env_file", "volumes", "user",
+		"labels", "deploy", "cpus", "mem_limit", "mem_reservation", "networks")...)
+	for _, field := range FieldsOf(service.Deploy, "resources", "replicas") {
+		left = append(left, "deploy."+field)
+	}
+	for _, network := range slices.Sorted(maps.Keys(service.Networks)) {
+		if network != "default" {
+			left = append(left, "the network "+network)
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(service.Labels)) {
+		if !slices.Contains(convertedLabels, key) {
+			left = append(left, "the label "+key)
+		}
+	}
+	for _, volume := range service.Volumes {
+		if !isFolder(volume) {
+			left = append(left, "the mount "+volume.Target)
+		}
+	}
+	if len(left) > 0 {
+		r.notef("%s: left out: %s.", service.Name, strings.Join(left, ", "))
+	}
+}
+
+var convertedLabels = []string{
+	"mc-router.host", "mc-router.default", "mc-router.port", "mc-router.auto-scale-up", "mc-router.auto-scale-down",
+	"lazymc.enabled", "lazymc.group", "lazymc.port", "lazymc.server.address", "lazymc.time.sleep_after",
+}
+
+// systemPath matches the mounts that bring a part of the host's system into a container.
+var systemPath = regexp.MustCompile(`^/(etc/(localtime|timezone|machine-id)|(var/)?run/docker\.sock|dev|proc|sys|tmp)(/|$)`)
+
+// isFolder reports whether a mount holds files of the owner.
+func isFolder(volume types.ServiceVolumeConfig) bool {
+	return !systemPath.MatchString(volume.Target) && (volume.Type == types.VolumeTypeBind || volume.Type == types.VolumeTypeVolume)
+}
+
+func addFolders(server *Server, service types.ServiceConfig) {
+	for _, volume := range service.Volumes {
+		folder := Folder{Target: path.Clean(volume.Target)}
+		if volume.Type == types.VolumeTypeBind {
+			folder.Path = shortPath(volume.Source)
+		}
+		if isFolder(volume) {
+			server.Folders = append(server.Folders, folder)
+		}
+	}
+	// The image declares the data directory as a volume, so Docker always has one.
+	if !slices.ContainsFunc(server.Folders, func(f Folder) bool { return f.Target == DataDir }) {
+		server.Folders = append(server.Folders, Folder{Target: DataDir})
+	}
+}
+
+// addFiles adds a service's secrets and configs.
+func (r *composeReader) addFiles(server *Server, service types.ServiceConfig) {
+	for _, secret := range service.Secrets {
+		target := cmp.Or(secret.Target, secret.Source)
+		if !path.IsAbs(target) {
+			target = "/run/secrets/" + target
+		}
+		folder := Folder{Target: target}
+		if file := r.project.Secrets[secret.Source].File; file != "" {
+			folder.Path = shortPath(file)
+		}
+		server.SecretFiles = append(server.SecretFiles, folder)
+	}
+	for _, config := range service.Configs {
+		folder := Folder{Target: path.Join("/", cmp.Or(config.Target, config.Source))}
+		if file := r.project.Configs[config.Source].File; file != "" {
+			folder.Path = shortPath(file)
+		}
+		server.Folders = append(server.Folders, folder)
+	}
+}
+
+// propertiesIn reads the server.properties that the game sees, if it is on this machine.
+func propertiesIn(folders []Folder) map[string]string {
+	for _, folder := range slices.Backward(folders) {
+		rest, holds := strings.CutPrefix(DataDir+"/server.properties", folder.Target)
+		if !holds || rest != "" && rest[0] != '/' {
+			continue
+		}
+		if folder.Path != "" {
+			if content, err := readFile(filepath.Join(folder.Path, rest)); err == nil {
+				return ParseProperties(string(content))
+			}
+		}
+		break
+	}
+	return nil
+}
+
+func workloadOf(service types.ServiceConfig) Workload {
+	public := corev1.Service{Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeLoadBalancer, ExternalTrafficPolicy: corev1.ServiceExternalTrafficPolicyLocal}}
+	private := corev1.Service{Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeClusterIP}}
+	ports := service.Ports
+	if service.NetworkMode == "host" {
+		port, _ := strconv.ParseUint(service.Environment.ToMapping()["SERVER_PORT"], 10, 16)
+		ports = append(slices.Clone(ports), types.ServicePortConfig{Target: cmp.Or(uint32(port), GamePort)})
+	}
+	for _, port := range ports {
+		published, _ := strconv.ParseInt(port.Published, 10, 32)
+		into := &public
+		if address, err := netip.ParseAddr(port.HostIP); err == nil && address.IsLoopback() {
+			into = &private
+		}
+		into.Spec.Ports = append(into.Spec.Ports, corev1.ServicePort{
+			Protocol: corev1.Protocol(strings.ToUpper(port.Protocol)),
+			Port:     cmp.Or(int32(published), int32(port.Target)), TargetPort: intstr.FromInt32(int32(port.Target)),
+		})
+	}
+	return Workload{Kind: "service", Name: service.Name, Replicas: int32(service.GetScale()), Services: []corev1.Service{public, private}}
+}
+
+// literal keeps Kubernetes from expanding $(NAME) and $$ in a text.
+func literal(text string) string {
+	if strings.Contains(text, "$(") || strings.Contains(text, "$$") {
+		return strings.ReplaceAll(text, "$", "$$")
+	}
+	return text
+}
+
+func (r *composeReader) container(service types.ServiceConfig) corev1.Container {
+	container := corev1.Container{Name: service.Name, Image: service.Image, Resources: resourcesOf(service)}
+	for _, word := range service.Entrypoint {
+		container.Command = append(container.Command, literal(word))
+	}
+	for _, word := range service.Command {
+		container.Args = append(container.Args, literal(word))
+	}
+	for _, name := range slices.Sorted(maps.Keys(service.Environment)) {
+		switch value := service.Environment[name]; {
+		case !VariableName.MatchString(name):
+			// What follows the first word may be a password.
+			word := name[:len(name)-len(strings.TrimLeft(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_"))]
+			r.notef("%s: a variable that begins with %q is left out, because its name is not valid.", service.Name, word)
+		case value == nil:
+			r.notef("%s: %s is left out, because it has no value.", service.Name, name)
+		default:
+			container.Env = append(container.Env, corev1.EnvVar{Name: name, Value: literal(*value)})
+		}
+	}
+	if service.User != "" {
+		user, group, _ := strings.Cut(service.User, ":")
+		container.SecurityContext = &corev1.SecurityContext{RunAsUser: idOf(user), RunAsGroup: idOf(group)}
+	}
+	return container
+}
+
+// idOf returns the ID of a user or a group of the image, or -1 for an unknown name.
+func idOf(name string) *int64 {
+	if name == "" {
+		return nil
+	}
+	id, err := strconv.ParseInt(cmp.Or(map[string]string{"root": "0", "minecraft": "1000"}[name], name), 10, 64)
+	if err != nil {
+		id = -1
+	}
+	return &id
+}
+
+func resourcesOf(service types.ServiceConfig) corev1.ResourceRequirements {
+	list := func(deployed *types.Resource, cpus float32, memory types.UnitBytes) corev1.ResourceList {
+		resources, given := corev1.ResourceList{}, ptr.Deref(deployed, types.Resource{})
+		if cpus = cmp.Or(float32(given.NanoCPUs), cpus); cpus > 0 {
+			resources[corev1.ResourceCPU] = *resource.NewMilliQuantity(int64(cpus*1000+0.5), resource.DecimalSI)
+		}
+		if memory = cmp.Or(given.MemoryBytes, memory); memory > 0 {
+			resources[corev1.ResourceMemory] = *resource.NewQuantity(int64(memory), resource.BinarySI)
+		}
+		return resources
+	}
+	deployed := ptr.Deref(service.Deploy, types.DeployConfig{}).Resources
+	return corev1.ResourceRequirements{Limits: list(deployed.Limits, service.CPUS, service.MemLimit), Requests: list(deployed.Reservations, 0, service.MemReservation)}
+}

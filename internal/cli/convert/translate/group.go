@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package translate
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+)
+
+// Defaults of the game, the image and the ServerGroup.
+const (
+	defaultMaxPlayers   = 20
+	defaultGraceSeconds = 60
+	// defaultIdleSeconds is that of AUTOPAUSE_TIMEOUT_EST and AUTOSTOP_TIMEOUT_EST.
+	defaultIdleSeconds = 3600
+	// startupSeconds leaves time to pull the image and to install a modpack.
+	startupSeconds = 600
+)
+
+// group is one server on its way to a ServerGroup.
+type group struct {
+	*translation
+	old  *setup.Server
+	name string
+	spec v1alpha1.ServerGroupSpec
+	// settings are the game's variables, from all sources.
+	settings settings
+	// properties is the content of server.properties, or nil if it is unknown. hidesProperties is
+	// true if it comes from a ConfigMap that the input lacks.
+	properties      map[string]string
+	hidesProperties bool
+	// assumesOnline is true if only the world's server.properties can confirm the online mode.
+	assumesOnline bool
+	user          v1alpha1.ServerUser
+	world         world
+	// passwords and repository are the keys of the Secrets that the steps create.
+	passwords, repository []secretKey
+	// backupClaim names the new claim for the archives of mc-backup, if it needs one.
+	backupClaim string
+	// left names what the group lacks.
+	left []string
+}
+
+func (g *group) notef(format string, args ...any) {
+	g.translation.notef("%s: %s", g.old.Name, fmt.Sprintf(format, args...))
+}
+
+func (g *group) object() *v1alpha1.ServerGroup {
+	return &v1alpha1.ServerGroup{TypeMeta: typeMeta("ServerGroup"), ObjectMeta: g.objectMeta(g.name), Spec: g.spec}
+}
+
+func (g *group) translate() error {
+	game := g.old.Game()
+	g.settings, g.properties = g.settingsOf(*game), g.old.Properties
+	g.spec = v1alpha1.ServerGroupSpec{
+		NetworkRef: v1alpha1.NetworkReference{Name: g.network}, Type: v1alpha1.GroupPersistent, Replicas: new(int32(1)),
+		Image: cmp.Or(g.options.Image, game.Image), Command: game.Command, Args: game.Args,
+		Resources: resourcesOf(*game), StartupDeadlineSeconds: startupSeconds,
+	}
+	for _, part := range []func() error{g.checkWorkload, g.findWorld, g.findUser, g.addMounts, g.chooseSoftware, g.addContainers} {
+		if err := part(); err != nil {
+			return err
+		}
+	}
+	g.addVariables()
+	g.addSettings()
+	g.addSleep()
+	g.addPodSettings()
+	if err := podspec.ValidateMounts(g.object()); err != nil {
+		return fmt.Errorf("%w; copy the files of that mount into the world's directory, and remove the mount from the input", err)
+	}
+	if len(g.left) > 0 {
+		g.notef("left out: %s.", strings.Join(g.left, ", "))
+	}
+	return nil
+}
+
+func (g *group) checkWorkload() error {
+	switch game := g.old.Game(); {
+	case g.old.Replicas > 1:
+		return fmt.Errorf("it has %d replicas, and convert moves one world for each; convert it with one replica, "+
+			"and see docs/concepts/storage.md for the claims of the others", g.old.Replicas)
+	case g.spec.Image == "":
+		return errors.New("it has no image that a cluster can pull; push one, and name it with --image")
+	case slices.ContainsFunc(slices.Concat(game.Command, game.Args), func(word string) bool { return strings.Contains(word, "lazymc") }):
+		return errors.New("lazymc starts the game inside its container; remove that command from the input, and add spec.sleep to the result")
+	case g.old.Replicas == 0:
+		g.notef("it is scaled to 0. The new group starts the world.")
+	}
+	return g.checkCommand(*g.old.Game())
+}
+
+func (g *group) checkCommand(container corev1.Container) error {
+	if g.HoldsPassword(strings.Join(slices.Concat(container.Command, container.Args), " ")) {
+		return fmt.Errorf("the command of %s holds a password, which convert does not print; move it to a variable", container.Name)
+	}
+	return nil
+}
+
+// addSettings sets the fields that replace reserved variables.
+func (g *group) addSettings() {
+	if setup.IsTrue(g.settings.text("EULA")) {
+		g.spec.Server.AcceptEULA = new(true)
+	} else {
+		g.notef("the input does not accept the EULA. Unless the world's eula.txt does, read https://aka.ms/MinecraftEULA and set server.acceptEula.")
+	}
+	if port := g.gamePort(); port != setup.GamePort {
+		g.spec.Server.Port = port
+	}
+	if g.spec.MaxPlayers = number(g.property("MAX_PLAYERS", "max-players")); g.spec.MaxPlayers == 0 {
+		g.spec.MaxPlayers = defaultMaxPlayers
+		g.notef("maxPlayers is %d, because the input gives no number. It replaces max-players in server.properties.", defaultMaxPlayers)
+	}
+	grace := int32(ptr.Deref(g.old.Pod.TerminationGracePeriodSeconds, 0))
+	if stop := number(g.settings.text("STOP_DURATION")); stop > 0 {
+		grace = max(grace, stop+gameconfig.StopMarginSeconds)
+	}
+	if grace > defaultGraceSeconds {
+		g.spec.TerminationGracePeriodSeconds = grace
+	}
+}
+
+func (g *group) gamePort() int32 {
+	return cmp.Or(number(g.property("SERVER_PORT", "server-port")), setup.GamePort)
+}
+
+func (g *group) addSleep() {
+	seconds := g.old.SleepSeconds
+	for _, feature := range []string{"AUTOPAUSE", "AUTOSTOP"} {
+		if setup.IsTrue(g.settings.text("ENABLE_" + feature)) {
+			seconds = cmp.Or(seconds, number(g.settings.text(feature+"_TIMEOUT_EST")), defaultIdleSeconds)
+		}
+	}
+	if g.spec.Sleep.AfterSeconds = seconds; seconds > 0 {
+		g.notef("the world stops after %d seconds without players, and a player who joins through the proxy starts it. "+
+			"To keep strangers from waking it, import whitelist.json and turn the allowlist on: see docs/guides/bans-and-maintenance.md.", seconds)
+	}
+}
+
+func (g *group) addPodSettings() {
+	pod := g.old.Pod
+	scheduling := v1alpha1.Scheduling{
+		NodeSelector: pod.NodeSelector, Tolerations: pod.Tolerations, Affinity: pod.Affinity,
+		TopologySpreadConstraints: pod.TopologySpreadConstraints, PriorityClassName: pod.PriorityClassName,
+	}
+	if len(setup.FieldsOf(scheduling)) > 0 {
+		g.spec.Scheduling = &scheduling
+	}
+	metadata := v1alpha1.PodMetadata{Labels: map[string]v1alpha1.LabelValue{}, Annotations: g.ownAnnotations(g.old.Annotations)}
+	for key, value := range g.old.Labels {
+		metadata.Labels[key] = v1alpha1.LabelValue(value)
+	}
+	if len(metadata.Labels)+len(metadata.Annotations) > 0 {
+		g.spec.PodMetadata = &metadata
+	}
+	if account := pod.ServiceAccountName; account != "" && account != "default" {
+		g.left = append(g.left, "the ServiceAccount "+account)
+	}
+	if pod.DNSPolicy == corev1.DNSClusterFirst {
+		pod.DNSPolicy = ""
+	}
+	if pod.SchedulerName == corev1.DefaultSchedulerName {
+		pod.SchedulerName = ""
+	}
+	g.left = append(g.left, setup.FieldsOf(pod, "containers", "initContainers", "volumes", "securityContext", "imagePullSecrets",
+		"nodeSelector", "tolerations", "affinity", "topologySpreadConstraints", "priorityClassName", "terminationGracePeriodSeconds",
+		"serviceAccount", "serviceAccountName", "automountServiceAccountToken", "enableServiceLinks", "restartPolicy")...)
+	for _, field := range setup.FieldsOf(pod.SecurityContext, restrictedFields...) {
+		g.left = append(g.left, "securityContext."+field)
+	}
+	g.left = append(g.left, leftOf(*g.old.Game())...)
+}
+
+// ownAnnotations leaves out the annotations of tools, and those that the operator refuses or sets.
+func (g *group) ownAnnotations(all map[string]string) map[string]string {
+	own := setup.OwnKeys(all)
+	for _, key := range slices.Sorted(maps.Keys(own)) {
+		switch {
+		case strings.HasPrefix(key, setup.RouterPrefix):
+		case g.HoldsPassword(own[key]), strings.Contains(key, ".security."), strings.HasSuffix(key, "/safe-to-evict"), key == "karpenter.sh/do-not-disrupt":
+			g.notef("the annotation %s is left out.", key)
+		default:
+			continue
+		}
+		delete(own, key)
+	}
+	return own
+}
+
+// restrictedFields are the fields of a security context that the operator sets itself.
+var restrictedFields = []string{
+	"runAsUser", "runAsGroup", "runAsNonRoot", "fsGroup", "fsGroupChangePolicy", "seccompProfile", "allowPrivilegeEscalation", "capabilities",
+}
+
+// leftOf returns the fields of a container that have no counterpart.
+func leftOf(container corev1.Container, converted ...string) []string {
+	container.ImagePullPolicy = unless(container.ImagePullPolicy, defaultPullPolicy(container.Image))
+	left := setup.FieldsOf(container, append(converted, "name", "image", "command", "args", "env", "envFrom", "ports", "volumeMounts",
+		"resources", "securityContext", "terminationMessagePath", "terminationMessagePolicy")...)
+	for _, field := range setup.FieldsOf(container.SecurityContext, restrictedFields...) {
+		left = append(left, "securityContext."+field)
+	}
+	if security := container.SecurityContext; security != nil && security.Capabilities != nil && len(security.Capabilities.Add) > 0 {
+		left = append(left, "securityContext.capabilities.add")
+	}
+	return left
+}
+
+func resourcesOf(container corev1.Container) *corev1.ResourceRequirements {
+	if len(container.Resources.Limits)+len(container.Resources.Requests) == 0 {
+		return nil
+	}
+	return &corev1.ResourceRequirements{Limits: container.Resources.Limits, Requests: container.Resources.Requests}
+}
+
+// number returns 0 for a text that is no positive number.
+func number(text string) int32 {
+	value, _ := strconv.ParseInt(strings.TrimSpace(text), 10, 32)
+	return int32(max(0, value))
+}

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package translate
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+)
+
+// defaultID is the user and the group of the image, and of a ServerGroup.
+const defaultID = 1000
+
+// findUser follows scripts/start: a container that starts as root changes to UID and GID.
+func (g *group) findUser() error {
+	pod := ptr.Deref(g.old.Pod.SecurityContext, corev1.PodSecurityContext{})
+	own := ptr.Deref(g.old.Game().SecurityContext, corev1.SecurityContext{})
+	uid, gid := ptr.Deref(cmp.Or(own.RunAsUser, pod.RunAsUser), 0), ptr.Deref(cmp.Or(own.RunAsGroup, pod.RunAsGroup), defaultID)
+	if uid == 0 && !setup.IsTrue(g.settings.text("SKIP_SUDO")) {
+		uid, gid = g.settings.id("UID"), g.settings.id("GID")
+	}
+	fsGroup := cmp.Or(ptr.Deref(pod.FSGroup, 0), gid)
+	if g.options.User != "" {
+		user, group, _ := strings.Cut(g.options.User, ":")
+		if uid, gid = int64(number(user)), int64(number(group)); uid == 0 || gid == 0 {
+			return fmt.Errorf("--user-id is %q; give UID:GID, both above 0, such as 1000:1000", g.options.User)
+		}
+		fsGroup = cmp.Or(ptr.Deref(pod.FSGroup, 0), gid)
+	}
+	if uid <= 0 || gid <= 0 {
+		return errors.New("the game runs as root, or the input gives no number for its user, and a group never runs as root; " +
+			"name a user who can write the world's files with --user-id UID:GID")
+	}
+	g.user = v1alpha1.ServerUser{UID: uid, GID: gid, FSGroup: fsGroup}
+	if written := (v1alpha1.ServerUser{UID: unless(uid, defaultID), GID: unless(gid, defaultID), FSGroup: unless(fsGroup, defaultID)}); written != (v1alpha1.ServerUser{}) {
+		g.spec.Server.User = &written
+	}
+	return nil
+}
+
+// unless returns the zero value in place of a default.
+func unless[T comparable](value, standard T) T {
+	if value == standard {
+		var zero T
+		return zero
+	}
+	return value
+}
+
+// id returns the value of UID or GID, or -1 if it cannot be read.
+func (s settings) id(name string) int64 {
+	if value := s[name]; value.text == "" && !value.hidden {
+		return defaultID
+	}
+	id, err := strconv.ParseInt(s.text(name), 10, 32)
+	if err != nil {
+		return -1
+	}
+	return id
+}
+
+// flavor follows TYPE in scripts/start-configuration. A modpack brings its own server.
+func (g *group) flavor() v1alpha1.Flavor {
+	_, hasType := g.settings["TYPE"]
+	switch serverType := strings.ToUpper(g.settings.text("TYPE")); {
+	case g.isModpack():
+		return v1alpha1.FlavorCustom
+	case serverType == "VANILLA", !hasType && len(g.unreadSources()) == 0:
+		return v1alpha1.FlavorVanilla
+	case serverType == "FABRIC":
+		return v1alpha1.FlavorFabric
+	case slices.Contains([]string{"PAPER", "PURPUR", "FOLIA", "PUFFERFISH", "LEAF"}, serverType):
+		return v1alpha1.FlavorPaper
+	}
+	return v1alpha1.FlavorCustom
+}
+
+func (g *group) isModpack() bool {
+	return g.settings.text("MODPACK_PLATFORM")+g.settings.text("MOD_PLATFORM") != "" ||
+		slices.Contains([]string{"AUTO_CURSEFORGE", "MODRINTH", "CURSEFORGE", "FTB", "FTBA", "GTNH"}, strings.ToUpper(g.settings.text("TYPE")))
+}
+
+// chooseSoftware sets the flavor, and decides who logs the players in.
+func (g *group) chooseSoftware() error {
+	flavor, server := g.flavor(), &g.spec.Server
+	server.Flavor, server.Authentication = unless(flavor, v1alpha1.FlavorPaper), v1alpha1.AuthenticationGame
+	if flavor == v1alpha1.FlavorVanilla {
+		server.Forwarding = v1alpha1.ForwardingNone
+	}
+	if strings.EqualFold(g.settings.text("TYPE"), "FOLIA") {
+		server.ManagementServer = v1alpha1.ManagementServerDisabled
+	}
+	if version := strings.ToUpper(g.version()); !g.isModpack() && (version == "" || version == "LATEST" || version == "SNAPSHOT") {
+		g.notef("the input pins no VERSION, so a start may upgrade the world, and that cannot be undone. Pin the world's version with --version.")
+	}
+	proxied, err := g.findOnlineMode()
+	switch {
+	case err != nil || !proxied:
+		return err
+	case (flavor == v1alpha1.FlavorPaper || flavor == v1alpha1.FlavorFabric) && proxiesKnow(g.version()):
+		server.Authentication = ""
+		g.notef("Spawnery's proxy logs the players in, with a new forwarding secret. An old proxy can no longer reach this server.")
+	default:
+		g.notef("Spawnery's proxy cannot log players in to this software or version, so the game does, and /server does not reach it. " +
+			"Turn off the forwarding of its mods or of spigot.yml. See docs/guides/authentication.md.")
+	}
+	return nil
+}
+
+func (g *group) version() string { return cmp.Or(g.options.Version, g.settings.text("VERSION")) }
+
+var releaseNumber = regexp.MustCompile(`^\d+\.\d+`)
+
+// proxiesKnow is also true for a version that the input does not settle.
+func proxiesKnow(version string) bool {
+	table, err := protocol.DefaultTable()
+	return !releaseNumber.MatchString(version) || err == nil && table.Releases().Has(version)
+}
+
+// findOnlineMode reports whether the game stands behind a proxy that logs its players in.
+func (g *group) findOnlineMode() (bool, error) {
+	const choice = "if its players have the UUIDs of their accounts, as behind a Velocity in online mode, add --online-mode=true; " +
+		"if anyone can join under any name, add --online-mode=false"
+	mode, flag := g.property("ONLINE_MODE", "online-mode"), g.options.OnlineMode
+	proxied := g.isBehindProxy(mode)
+	switch {
+	case flag != nil:
+		return proxied || *flag && setup.IsFalse(mode), g.checkOnlineFlag(mode)
+	case proxied:
+		return false, errors.New("the input has a proxy, whose settings decide the players' UUIDs; " + choice)
+	case setup.IsFalse(mode):
+		return false, errors.New("online-mode is false, which does not settle the players' UUIDs; " + choice)
+	case !setup.IsTrue(mode) && g.hidesOnlineMode():
+		return false, errors.New("the input does not show the online mode; " + choice)
+	}
+	g.assumesOnline = mode == ""
+	return false, nil
+}
+
+// isBehindProxy reports whether the input's proxy may log in the game's players. A game in online
+// mode refuses a proxy, unless it has FabricProxy-Lite.
+func (g *group) isBehindProxy(mode string) bool {
+	return g.HasProxy && (!setup.IsTrue(mode) || g.flavor() == v1alpha1.FlavorFabric)
+}
+
+// checkOnlineFlag refuses a flag that contradicts the game's own mode.
+func (g *group) checkOnlineFlag(mode string) error {
+	isVanilla := g.flavor() == v1alpha1.FlavorVanilla
+	switch {
+	case !g.online && setup.IsTrue(mode) && !g.isBehindProxy(mode):
+		return errors.New("it runs in online mode, so --online-mode=false would give its players other UUIDs; convert it on its own, with --only")
+	case g.online && isVanilla && setup.IsFalse(mode):
+		return errors.New("vanilla has no forwarding, so its players have offline UUIDs even behind a proxy; use --online-mode=false")
+	}
+	g.assumesOnline = g.online && isVanilla && !setup.IsTrue(mode)
+	return nil
+}
+
+// hidesOnlineMode reports whether the mode is set somewhere that convert cannot read.
+func (g *group) hidesOnlineMode() bool {
+	mode := g.settings["ONLINE_MODE"]
+	return mode.hidden || mode.text != "" || g.hidesProperties || g.properties == nil && !g.writesProperties()
+}
+
+func (g *group) writesProperties() bool {
+	return !setup.IsFalse(g.settings.text("OVERRIDE_SERVER_PROPERTIES")) && !setup.IsTrue(g.settings.text("SKIP_SERVER_PROPERTIES"))
+}
+
+// property returns a key of server.properties as the game sees it, or "" if the input does not
+// show it. It follows scripts/start-setupServerProperties.
+func (g *group) property(variable, key string) string {
+	if !g.writesProperties() {
+		return g.properties[key]
+	}
+	if g.settings[variable].hidden {
+		return ""
+	}
+	return cmp.Or(setup.ParseProperties(g.settings.text("CUSTOM_SERVER_PROPERTIES"))[key], g.settings.text(variable), g.properties[key])
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package translate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+const (
+	defaultRCONPort = 25575
+	maxPorts        = 16
+)
+
+// addPorts converts the ports other than the game's. Those of the game's own public Service stay at
+// its address. The others share the Service <group>-server, which has the most public of their types.
+func (g *group) addPorts(gameService *corev1.Service) {
+	services := make([]*corev1.Service, len(g.old.Services))
+	for i := range services {
+		services[i] = &g.old.Services[i]
+	}
+	slices.SortStableFunc(services, func(a, b *corev1.Service) int { return reach(b) - reach(a) })
+	for _, service := range services {
+		for _, old := range service.Spec.Ports {
+			if port := g.addPort(old.Name, old.TargetPort.IntVal, old.Protocol); port != nil {
+				g.offer(port, entrance{service, old}, gameService)
+			}
+		}
+	}
+	for _, container := range slices.Concat(g.old.Pod.Containers, g.old.Pod.InitContainers) {
+		for _, old := range container.Ports {
+			g.addPort(old.Name, old.ContainerPort, old.Protocol)
+			if old.HostPort != 0 {
+				g.notef("the hostPort %d is left out. Use --expose, or a Service.", old.HostPort)
+			}
+		}
+	}
+}
+
+// addPort returns the new entry of spec.ports, or nil if the port needs none or cannot have one.
+func (g *group) addPort(name string, number int32, protocol corev1.Protocol) *v1alpha1.ServerPort {
+	port := v1alpha1.ServerPort{Name: name, Port: number, Protocol: unless(v1alpha1.Protocol(protocol), v1alpha1.ProtocolTCP)}
+	if port.Protocol == "" && !g.allowsTCP(number) ||
+		slices.ContainsFunc(g.spec.Ports, func(other v1alpha1.ServerPort) bool { return other.Port == number && other.Protocol == port.Protocol }) {
+		return nil
+	}
+	if len(g.spec.Ports) == maxPorts {
+		g.notef("the ports after the first %d are left out.", maxPorts)
+		return nil
+	}
+	if len(validation.IsValidPortName(name)) > 0 || name == "minecraft" || name == "agent" ||
+		slices.ContainsFunc(g.spec.Ports, func(other v1alpha1.ServerPort) bool { return other.Name == name }) {
+		port.Name = fmt.Sprintf("%s-%d", strings.ToLower(string(cmp.Or(port.Protocol, v1alpha1.ProtocolTCP))), number)
+	}
+	g.spec.Ports = append(g.spec.Ports, port)
+	return &g.spec.Ports[len(g.spec.Ports)-1]
+}
+
+func (g *group) allowsTCP(port int32) bool {
+	switch port {
+	case g.gamePort():
+	case cmp.Or(number(g.settings.text("RCON_PORT")), defaultRCONPort):
+		g.notef("the RCON port is left out. Use kubectl spawnery console, or add the port to spec.ports.")
+	case 25585:
+		g.notef("port 25585 is left out, because the operator uses it for the game's management server. " +
+			"If FabricExporter listens on it, first change server-port in its config/exporter.properties.")
+	case 9357, 9358, 25586:
+		g.notef("port %d is left out, because the operator uses it. Move the program that listens on it to another port first.", port)
+	default:
+		return true
+	}
+	return false
+}
+
+// offer puts a port into one of the group's two Services.
+func (g *group) offer(port *v1alpha1.ServerPort, old entrance, gameService *corev1.Service) {
+	kind := typeOf(old.service)
+	if kind != v1alpha1.ServiceClusterIP {
+		kind = cmp.Or(g.options.Expose, kind)
+	}
+	e := g.exposureOf(old, kind)
+	offered := v1alpha1.ServicePort{Name: port.Name, Port: unless(old.port.Port, port.Port), NodePort: e.nodePort}
+	isPublic, service := kind != v1alpha1.ServiceClusterIP, &g.spec.Service
+	switch {
+	case isPublic && old.service == gameService && g.spec.Expose.Type != "":
+		g.spec.Expose.Ports = append(g.spec.Expose.Ports, offered)
+	case len(service.Ports) == 0:
+		*service = v1alpha1.ServerService{
+			Type: unless(kind, v1alpha1.ServiceClusterIP), Ports: []v1alpha1.ServicePort{offered}, Annotations: e.annotations, ExternalTrafficPolicy: e.policy,
+		}
+		g.noteService(old.service == gameService)
+	case !isPublic && service.Type != "":
+		g.notef("port %d has no Service, because %s-server is public and its old Service was not.", port.Port, g.name)
+	default:
+		service.Ports = append(service.Ports, offered)
+	}
+	if isPublic {
+		port.From = v1alpha1.FromAnywhere
+	}
+}
+
+func (g *group) noteService(sharedWithGame bool) {
+	g.notef("further ports are in the Service %s-server, which has its own address.", g.name)
+	if sharedWithGame && len(g.spec.Service.Annotations) > 0 {
+		// They may ask for the address or the DNS name that the game keeps.
+		g.spec.Service.Annotations = nil
+	}
+	if g.spec.Sleep.AfterSeconds > 0 {
+		g.notef("traffic to these ports does not wake the world. That includes Bedrock players.")
+	}
+}

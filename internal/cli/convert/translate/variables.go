@@ -1,0 +1,284 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package translate
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig"
+)
+
+// setting is the value of a variable. It is hidden if its source is not in the input.
+type setting struct {
+	text   string
+	hidden bool
+}
+
+// settings holds a container's variables by name.
+type settings map[string]setting
+
+func (s settings) text(name string) string { return s[name].text }
+
+func sourceOf(source corev1.EnvFromSource) setup.Ref {
+	if source.SecretRef != nil {
+		return setup.Ref{Kind: setup.Secret, Name: source.SecretRef.Name}
+	}
+	return setup.Ref{Kind: setup.ConfigMap, Name: ptr.Deref(source.ConfigMapRef, corev1.ConfigMapEnvSource{}).Name}
+}
+
+func keyOf(source *corev1.EnvVarSource) (setup.Ref, string) {
+	switch {
+	case source.SecretKeyRef != nil:
+		return setup.Ref{Kind: setup.Secret, Name: source.SecretKeyRef.Name}, source.SecretKeyRef.Key
+	case source.ConfigMapKeyRef != nil:
+		return setup.Ref{Kind: setup.ConfigMap, Name: source.ConfigMapKeyRef.Name}, source.ConfigMapKeyRef.Key
+	}
+	return setup.Ref{}, ""
+}
+
+func (t *translation) settingsOf(container corev1.Container) settings {
+	found := settings{}
+	for _, source := range container.EnvFrom {
+		for key, value := range t.Objects[sourceOf(source)].Data {
+			found[source.Prefix+key] = setting{text: value}
+		}
+	}
+	for _, variable := range container.Env {
+		found[variable.Name] = setting{text: variable.Value}
+		if variable.ValueFrom != nil {
+			ref, key := keyOf(variable.ValueFrom)
+			value, known := t.Objects[ref].Data[key]
+			found[variable.Name] = setting{value, !known}
+		}
+	}
+	return found
+}
+
+// unreadSources returns the game's sources of variables that are not in the input.
+func (g *group) unreadSources() []string {
+	var names []string
+	for _, source := range g.old.Game().EnvFrom {
+		if _, known := g.Objects[sourceOf(source)]; !known {
+			names = append(names, sourceOf(source).Kind+"/"+sourceOf(source).Name)
+		}
+	}
+	return names
+}
+
+// keep returns the name under which a Secret or a ConfigMap outlives the old release. One that is
+// missing from the output of kubectl get may belong to the release too.
+func (g *group) keep(kind, name string) string {
+	ref := setup.Ref{Kind: kind, Name: name}
+	if object, known := g.Objects[ref]; object.OfRelease || !known && (g.mayOwn(name) || kind == setup.Secret && g.GeneratesSecrets) {
+		g.copies[ref] = name + "-copy"
+	}
+	return cmp.Or(g.copies[ref], name)
+}
+
+// mayOwn reports whether the server's release may have an object that the input lacks.
+func (g *group) mayOwn(name string) bool {
+	release := g.old.Release.Name
+	return release != "" && !g.Rendered && (strings.HasPrefix(name, release) || strings.HasPrefix(name, g.old.Name))
+}
+
+// replaced lists the variables that become fields.
+var replaced = []string{
+	"EULA", "SERVER_PORT", "ONLINE_MODE", "MAX_PLAYERS", "STOP_DURATION", "UID", "GID",
+	"ENABLE_AUTOPAUSE", "ENABLE_AUTOSTOP", "AUTOPAUSE_TIMEOUT_EST", "AUTOSTOP_TIMEOUT_EST",
+}
+
+// reserved returns why a name is reserved, or "".
+func reserved(keys []gameconfig.ReservedKey, name string) string {
+	for _, key := range keys {
+		if prefix, wildcard := strings.CutSuffix(key.Name, "*"); name == key.Name || wildcard && strings.HasPrefix(name, prefix) {
+			return key.Hint
+		}
+	}
+	return ""
+}
+
+// whyLeftOut returns why the game does not keep a variable, or "" if it does.
+func (g *group) whyLeftOut(name string) string {
+	switch {
+	case name == "ENABLE_RCON" && setup.IsFalse(g.settings.text(name)):
+		return "the console and backups need RCON, and the group's NetworkPolicy blocks its port"
+	case strings.HasPrefix(name, "AUTOPAUSE_"), strings.HasPrefix(name, "AUTOSTOP_"):
+		return "spec.sleep has only one timeout"
+	case strings.HasPrefix(name, "FABRIC_PROXY_SECRET"):
+		return "the Network has the forwarding secret"
+	}
+	return reserved(gameconfig.ReservedVariables(), name)
+}
+
+func (g *group) addVariables() {
+	game := g.old.Game()
+	inline, sources := g.splitSources(game.EnvFrom)
+	g.spec.EnvFrom = g.envFrom(sources)
+	variables := slices.Concat(inline, game.Env)
+	if g.options.Version != "" {
+		variables = append(variables, corev1.EnvVar{Name: "VERSION", Value: g.options.Version})
+	}
+	for _, variable := range lastOfEach(variables) {
+		if slices.Contains(replaced, variable.Name) {
+			continue
+		}
+		if why := g.whyLeftOut(variable.Name); why != "" {
+			g.notef("%s is left out: %s.", variable.Name, why)
+		} else if converted, ok := g.variable(*game, g.withoutReservedProperties(variable)); ok {
+			g.spec.Env = append(g.spec.Env, v1alpha1.EnvVar(converted))
+		}
+	}
+	if unread := g.unreadSources(); len(unread) > 0 {
+		g.notef("the input lacks %s, so the variables there are unknown. To convert them too, add the output of: %s",
+			strings.Join(unread, " and "), g.kubectl(append(append([]string{"get"}, unread...), "-o", "yaml")...))
+	}
+}
+
+// checkUnreadSources prints the keys that would keep the server from starting, and then fails.
+func (g *group) checkUnreadSources() []string {
+	names := []string{"(INIT_|MAX_)?MEMORY"}
+	for _, key := range gameconfig.ReservedVariables() {
+		names = append(names, strings.Replace(key.Name, "*", ".*", 1))
+	}
+	var commands []string
+	for _, source := range g.unreadSources() {
+		list := g.kubectl("get", source, "--ignore-not-found", "-o", `go-template={{range $key, $_ := .data}}{{println $key}}{{end}}`)
+		commands = append(commands, "! "+list+" | "+setup.Shell("grep", "-Ex", strings.Join(names, "|")))
+	}
+	return commands
+}
+
+// withoutReservedProperties keeps CUSTOM_SERVER_PROPERTIES from overriding the operator's keys.
+func (g *group) withoutReservedProperties(variable corev1.EnvVar) corev1.EnvVar {
+	if variable.Name != "CUSTOM_SERVER_PROPERTIES" {
+		return variable
+	}
+	variable.Value = strings.Join(slices.DeleteFunc(slices.Collect(strings.Lines(variable.Value)), func(line string) bool {
+		key, _, _ := strings.Cut(line, "=")
+		why := reserved(gameconfig.ReservedProperties(), strings.TrimSpace(key))
+		if why != "" {
+			g.notef("%s is left out of %s: %s.", strings.TrimSpace(key), variable.Name, why)
+		}
+		return why != ""
+	}), "")
+	return variable
+}
+
+// notInEnvFrom matches the variables that must be in env: the manager reads the version there, and
+// derives the heap unless it finds its settings there.
+var notInEnvFrom = regexp.MustCompile(`^(TYPE|VERSION|(INIT_|MAX_)?MEMORY|JVM_(XX_)?OPTS|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS)$`)
+
+// splitSources turns each source with a key that envFrom must not set into one variable for each key.
+func (g *group) splitSources(sources []corev1.EnvFromSource) ([]corev1.EnvVar, []corev1.EnvFromSource) {
+	var variables []corev1.EnvVar
+	var kept []corev1.EnvFromSource
+	for _, source := range sources {
+		ref := sourceOf(source)
+		keys := slices.Sorted(maps.Keys(g.Objects[ref].Data))
+		// A later source takes precedence, so it must follow an earlier one into env.
+		if len(keys) == 0 || len(variables) == 0 && !slices.ContainsFunc(keys, func(key string) bool {
+			return g.whyLeftOut(source.Prefix+key) != "" || notInEnvFrom.MatchString(source.Prefix+key)
+		}) {
+			kept = append(kept, source)
+			continue
+		}
+		for _, key := range keys {
+			variables = append(variables, g.variableFor(source.Prefix+key, ref, key))
+		}
+	}
+	return variables, kept
+}
+
+// variableFor repeats a plain value of a ConfigMap, and refers to any other.
+func (g *group) variableFor(name string, ref setup.Ref, key string) corev1.EnvVar {
+	object := corev1.LocalObjectReference{Name: ref.Name}
+	switch plain := (corev1.EnvVar{Name: name, Value: g.Objects[ref].Data[key]}); {
+	case ref.Kind == setup.Secret:
+		return corev1.EnvVar{Name: name, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{LocalObjectReference: object, Key: key}}}
+	case !g.isSecret(plain) && !strings.Contains(plain.Value, "$"):
+		return plain
+	}
+	return corev1.EnvVar{Name: name, ValueFrom: &corev1.EnvVarSource{ConfigMapKeyRef: &corev1.ConfigMapKeySelector{LocalObjectReference: object, Key: key}}}
+}
+
+// lastOfEach keeps the last value of each name, in the place of the first.
+func lastOfEach(variables []corev1.EnvVar) []corev1.EnvVar {
+	var unique []corev1.EnvVar
+	places := map[string]int{}
+	for _, variable := range variables {
+		if at, seen := places[variable.Name]; seen {
+			unique[at] = variable
+		} else {
+			places[variable.Name], unique = len(unique), append(unique, variable)
+		}
+	}
+	return unique
+}
+
+func (g *group) envFrom(sources []corev1.EnvFromSource) []v1alpha1.EnvFromSource {
+	var converted []v1alpha1.EnvFromSource
+	for _, source := range sources {
+		one, ref := v1alpha1.EnvFromSource{Prefix: source.Prefix}, sourceOf(source)
+		if source.SecretRef != nil {
+			one.SecretRef = v1alpha1.OptionalReference{Name: g.keep(ref.Kind, ref.Name), Optional: ifTrue(source.SecretRef.Optional)}
+		} else if source.ConfigMapRef != nil {
+			one.ConfigMapRef = v1alpha1.OptionalReference{Name: g.keep(ref.Kind, ref.Name), Optional: ifTrue(source.ConfigMapRef.Optional)}
+		}
+		converted = append(converted, one)
+	}
+	return converted
+}
+
+func ifTrue(flag *bool) *bool {
+	if ptr.Deref(flag, false) {
+		return flag
+	}
+	return nil
+}
+
+// noPassword matches the values that give nothing away: a switch, or a reference to a variable.
+var noPassword = regexp.MustCompile(`(?i)^(|true|false|\$\(\w+\))$`)
+
+func (t *translation) isSecret(variable corev1.EnvVar) bool {
+	return setup.IsSecretName(variable.Name) && !noPassword.MatchString(variable.Value) || t.HoldsPassword(variable.Value)
+}
+
+// variable converts a variable of a container. It moves a password to the group's Secret.
+func (g *group) variable(container corev1.Container, old corev1.EnvVar) (v1alpha1.ContainerEnvVar, bool) {
+	converted := v1alpha1.ContainerEnvVar{Name: old.Name}
+	switch from := old.ValueFrom; {
+	case from == nil && g.isSecret(old):
+		key := old.Name
+		if container.Name != g.old.Game().Name {
+			key = container.Name + "." + key
+		}
+		g.passwords = append(g.passwords, secretKey{key, g.printVariable(container, old)})
+		converted.ValueFrom = &v1alpha1.EnvVarSource{SecretKeyRef: v1alpha1.KeyReference{Name: g.name + passwordsSuffix, Key: key}}
+	case from == nil:
+		converted.Value = &old.Value
+	case from.SecretKeyRef != nil:
+		converted.ValueFrom = &v1alpha1.EnvVarSource{SecretKeyRef: g.keyReference(from, from.SecretKeyRef.Optional)}
+	case from.ConfigMapKeyRef != nil:
+		converted.ValueFrom = &v1alpha1.EnvVarSource{ConfigMapKeyRef: g.keyReference(from, from.ConfigMapKeyRef.Optional)}
+	case from.FieldRef != nil:
+		converted.FieldRef.FieldPath = from.FieldRef.FieldPath
+	default:
+		g.notef("%s is left out, because a group has no such valueFrom.", old.Name)
+		return converted, false
+	}
+	return converted, true
+}
+
+func (g *group) keyReference(from *corev1.EnvVarSource, optional *bool) v1alpha1.KeyReference {
+	ref, key := keyOf(from)
+	return v1alpha1.KeyReference{Name: g.keep(ref.Kind, ref.Name), Key: key, Optional: ifTrue(optional)}
+}

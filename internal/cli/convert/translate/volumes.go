@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package translate
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+)
+
+const (
+	// copiedSubPath is the world's directory on a new claim. The game's user may not own the claim's root.
+	copiedSubPath = "data"
+	// mountsDir holds, in the world's directory, the folders that Docker has mounted elsewhere.
+	mountsDir = ".mounts"
+)
+
+// world says where the game's directory is.
+type world struct {
+	claim, subPath string
+	// isCopied is true if the claim is new, and the steps fill it.
+	isCopied bool
+	// mount is the old mount of the directory. Its name is empty if there is none.
+	mount corev1.VolumeMount
+}
+
+func (g *group) volume(name string) corev1.Volume {
+	if at := slices.IndexFunc(g.old.Pod.Volumes, func(v corev1.Volume) bool { return v.Name == name }); at >= 0 {
+		return g.old.Pod.Volumes[at]
+	}
+	return corev1.Volume{}
+}
+
+func (g *group) findWorld() error {
+	g.world = world{claim: g.name + "-world", subPath: copiedSubPath, isCopied: true}
+	for _, mount := range g.old.Game().VolumeMounts {
+		if path.Clean(mount.MountPath) == setup.DataDir {
+			g.world.mount = mount
+		}
+	}
+	size := resource.MustParse("10Gi")
+	if claim := g.volume(g.world.mount.Name).PersistentVolumeClaim; claim != nil {
+		if g.world.mount.SubPathExpr != "" && g.options.SubPath == "" {
+			return errors.New("subPathExpr hides the world's directory on its claim; name that directory with --sub-path")
+		}
+		g.world.mount.SubPath = strings.Trim(path.Clean("/"+cmp.Or(g.options.SubPath, g.world.mount.SubPath)), "/")
+		g.world.claim, g.world.subPath, g.world.isCopied = claim.ClaimName, g.world.mount.SubPath, false
+		size = g.claimSize()
+	} else if g.options.StorageClass != "" {
+		g.spec.Storage.StorageClassName = &g.options.StorageClass
+	}
+	g.spec.Storage.Size = cmp.Or(g.options.Size, &size)
+	g.spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(0)), Name: g.world.claim, SubPath: g.world.subPath}}
+	return nil
+}
+
+// claimSize also keeps the claim's class, which a restore needs for a new claim.
+func (g *group) claimSize() resource.Quantity {
+	claim := g.Objects[setup.Ref{Kind: setup.Claim, Name: g.world.claim}].Claim
+	if class := cmp.Or(g.options.StorageClass, ptr.Deref(claim.StorageClassName, "")); class != "" {
+		g.spec.Storage.StorageClassName = &class
+	}
+	if size := claim.Resources.Requests.Storage(); !size.IsZero() {
+		return *size
+	}
+	if g.options.Size == nil {
+		g.notef("storage.size is 1Gi, because the input lacks the claim %s. Give its size with --size. A larger size expands the claim.", g.world.claim)
+	}
+	return resource.MustParse("1Gi")
+}
+
+func isBelow(target, directory string) bool { return strings.HasPrefix(target, directory+"/") }
+
+// placeOf returns the path of a Compose service's folder in the world's directory.
+func placeOf(folder setup.Folder) string {
+	if isBelow(folder.Target, setup.DataDir) {
+		return strings.TrimPrefix(folder.Target, setup.DataDir+"/")
+	}
+	return mountsDir + folder.Target
+}
+
+func (g *group) addMounts() error {
+	g.addFolders()
+	for _, mount := range g.old.Game().VolumeMounts {
+		if mount.MountPath = path.Clean(mount.MountPath); mount.MountPath == setup.DataDir || g.addOverlay(mount) {
+			continue
+		}
+		converted, err := g.mountsFor(mount)
+		switch {
+		case err != nil && isBelow(mount.MountPath, setup.DataDir) && !g.world.isCopied:
+			return fmt.Errorf("%w, and the world's directory would lack %s; copy its files onto the claim, and remove the mount from the input", err, mount.MountPath)
+		case err != nil:
+			g.notef("the mount %s is left out: %s.", mount.MountPath, err)
+		}
+		g.spec.VolumeMounts = append(g.spec.VolumeMounts, converted...)
+		g.addVolume(mount.Name, converted)
+	}
+	return nil
+}
+
+// addFolders mounts what the steps copy from Compose.
+func (g *group) addFolders() {
+	for _, folder := range g.old.Folders {
+		if folder.Target == setup.DataDir {
+			continue
+		}
+		g.notef("%s is copied into the world's directory, as %s. Later edits on the old host do not reach it.", folder.Target, placeOf(folder))
+		if !isBelow(folder.Target, setup.DataDir) {
+			g.spec.VolumeMounts = append(g.spec.VolumeMounts, v1alpha1.VolumeMount{Name: v1alpha1.DataVolume, MountPath: folder.Target, SubPath: placeOf(folder)})
+		}
+	}
+	for _, file := range g.old.SecretFiles {
+		key := label(file.Target, 100)
+		g.passwords = append(g.passwords, secretKey{key, g.printFile(file)})
+		g.spec.Mounts = append(g.spec.Mounts, v1alpha1.Mount{MountPath: file.Target, SubPath: key, Secret: v1alpha1.LocalReference{Name: g.name + passwordsSuffix}})
+	}
+}
+
+// addOverlay replaces the mount of a ConfigMap's key over a file that the operator prepares.
+func (g *group) addOverlay(mount corev1.VolumeMount) bool {
+	file, source := strings.TrimPrefix(mount.MountPath, setup.DataDir+"/"), g.volume(mount.Name).ConfigMap
+	if source == nil || mount.SubPath == "" || !slices.Contains([]string{"server.properties", "config/paper-global.yml", "config/FabricProxy-Lite.toml"}, file) {
+		return false
+	}
+	g.spec.ConfigOverlay = append(g.spec.ConfigOverlay, v1alpha1.ConfigOverlay{
+		ConfigMap: v1alpha1.LocalReference{Name: g.keep(setup.ConfigMap, source.Name)},
+		Items:     []v1alpha1.ConfigOverlayItem{{Key: keyFor(source.Items, mount.SubPath), Path: file}},
+	})
+	if file == "server.properties" {
+		content, known := g.Objects[setup.Ref{Kind: setup.ConfigMap, Name: source.Name}].Data[keyFor(source.Items, mount.SubPath)]
+		g.properties, g.hidesProperties = setup.ParseProperties(content), !known
+	}
+	g.notef("the mount %s becomes an overlay. The start fails if it gives one of the operator's keys another value: see docs/guides/server-files.md.", mount.MountPath)
+	return true
+}
+
+func keyFor(items []corev1.KeyToPath, file string) string {
+	if at := slices.IndexFunc(items, func(item corev1.KeyToPath) bool { return item.Path == file }); at >= 0 {
+		return items[at].Key
+	}
+	return file
+}
+
+// mountsFor converts a mount of any container. It returns none for one that is not needed.
+func (g *group) mountsFor(old corev1.VolumeMount) ([]v1alpha1.VolumeMount, error) {
+	mount := v1alpha1.VolumeMount{
+		Name: volumeName(old.Name), MountPath: path.Clean(old.MountPath), SubPath: old.SubPath, SubPathExpr: old.SubPathExpr, ReadOnly: ifTrue(&old.ReadOnly),
+	}
+	switch volume := g.volume(old.Name); {
+	case g.isWorld(volume, old.Name):
+		return g.worldMount(mount)
+	case volume.EmptyDir != nil && (mount.MountPath == "/tmp" || !g.isWritten(old.Name)):
+		return nil, nil
+	case volume.ConfigMap != nil:
+		return mountsOfItems(mount, volume.ConfigMap.Items), nil
+	case volume.Secret != nil:
+		return mountsOfItems(mount, volume.Secret.Items), nil
+	case volume.EmptyDir == nil && volume.PersistentVolumeClaim == nil:
+		return nil, fmt.Errorf("a group has no volume of the type %s", cmp.Or(strings.Join(setup.FieldsOf(volume.VolumeSource), ""), "that "+old.Name+" has"))
+	}
+	return []v1alpha1.VolumeMount{mount}, nil
+}
+
+func (g *group) isWorld(volume corev1.Volume, name string) bool {
+	claim := volume.PersistentVolumeClaim
+	return name == g.world.mount.Name || g.Compose != "" && name == v1alpha1.DataVolume || claim != nil && claim.ClaimName == g.world.claim
+}
+
+// worldMount makes a subPath relative to the world's directory, which is all that the volume data has.
+func (g *group) worldMount(mount v1alpha1.VolumeMount) ([]v1alpha1.VolumeMount, error) {
+	root, subPath := path.Join("/", g.world.mount.SubPath), path.Join("/", mount.SubPath)
+	switch {
+	case mount.SubPathExpr == g.world.mount.SubPathExpr && mount.SubPathExpr != "":
+		subPath, mount.SubPathExpr = root, ""
+	case subPath == "/" && mount.MountPath == setup.DataDir:
+		// itzg's chart 5.1.2 mounts the whole claim in mc-backup, even if the world has a subPath.
+		subPath = root
+	case root != "/" && subPath != root && !isBelow(subPath, root):
+		return nil, errors.New("a group mounts only the world's directory of its claim")
+	}
+	mount.Name, mount.SubPath = v1alpha1.DataVolume, strings.TrimPrefix(strings.TrimPrefix(subPath, root), "/")
+	return []v1alpha1.VolumeMount{mount}, nil
+}
+
+// isWritten reports whether any container can write to a volume.
+func (g *group) isWritten(name string) bool {
+	return slices.ContainsFunc(slices.Concat(g.old.Pod.Containers, g.old.Pod.InitContainers), func(container corev1.Container) bool {
+		return slices.ContainsFunc(container.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == name && !m.ReadOnly })
+	})
+}
+
+// mountsOfItems mounts each selected key on its own, because a group's volumes have no items.
+func mountsOfItems(mount v1alpha1.VolumeMount, items []corev1.KeyToPath) []v1alpha1.VolumeMount {
+	mount.ReadOnly = nil
+	if len(items) == 0 || mount.SubPath != "" {
+		mount.SubPath = keyFor(items, mount.SubPath)
+		return []v1alpha1.VolumeMount{mount}
+	}
+	var mounts []v1alpha1.VolumeMount
+	for _, item := range items {
+		mounts = append(mounts, v1alpha1.VolumeMount{Name: mount.Name, MountPath: path.Join(mount.MountPath, item.Path), SubPath: item.Key})
+	}
+	return mounts
+}
+
+var reservedVolume = regexp.MustCompile(`^(data|tmp|spawnery-.*|(mount|layer|overlay)-[0-9]+)$`)
+
+func volumeName(old string) string { return reservedVolume.ReplaceAllString(old, "old-$0") }
+
+// addVolume adds the volume that mountsFor has returned mounts for.
+func (g *group) addVolume(name string, mounts []v1alpha1.VolumeMount) {
+	if len(mounts) == 0 || mounts[0].Name == v1alpha1.DataVolume ||
+		slices.ContainsFunc(g.spec.Volumes, func(v v1alpha1.Volume) bool { return v.Name == mounts[0].Name }) {
+		return
+	}
+	volume := v1alpha1.Volume{Name: mounts[0].Name}
+	var mode *int32
+	switch old := g.volume(name); {
+	case old.EmptyDir != nil:
+		volume.EmptyDir = &v1alpha1.EmptyDirVolume{Medium: v1alpha1.StorageMedium(old.EmptyDir.Medium), SizeLimit: old.EmptyDir.SizeLimit}
+	case old.ConfigMap != nil:
+		volume.ConfigMap = v1alpha1.OptionalReference{Name: g.keep(setup.ConfigMap, old.ConfigMap.Name), Optional: ifTrue(old.ConfigMap.Optional)}
+		mode = old.ConfigMap.DefaultMode
+	case old.Secret != nil:
+		volume.Secret = v1alpha1.SecretVolume{SecretName: g.keep(setup.Secret, old.Secret.SecretName), Optional: ifTrue(old.Secret.Optional)}
+		mode = old.Secret.DefaultMode
+	case old.PersistentVolumeClaim.ClaimName == "":
+		g.backupClaim = g.name + "-backups"
+		volume.PersistentVolumeClaim.ClaimName = g.backupClaim
+	default:
+		volume.PersistentVolumeClaim = v1alpha1.ClaimVolume{ClaimName: old.PersistentVolumeClaim.ClaimName, ReadOnly: ifTrue(&old.PersistentVolumeClaim.ReadOnly)}
+	}
+	if ptr.Deref(mode, 0)&0o111 != 0 {
+		g.notef("the files of the volume %s are no longer executable. Run its scripts through their interpreter, as in sh FILE.", name)
+	}
+	g.spec.Volumes = append(g.spec.Volumes, volume)
+}

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
+	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
+	"github.com/spawnery/spawnery-operator/test/e2e/framework"
+)
+
+// oldProperties is what itzg's image would write for the variables of the old servers.
+const oldProperties = `online-mode=false\nwhite-list=false\nlevel-name=island\n`
+
+// oldStatefulSet runs the double in place of itzg's image, and its init container does the work of
+// the image's scripts. It deletes its claim when it is scaled down.
+const oldStatefulSet = `
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: old}
+spec:
+  persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Delete}
+  selector: {matchLabels: {app: old}}
+  template:
+    metadata: {labels: {app: old}}
+    spec:
+      securityContext: {runAsUser: 1234, runAsGroup: 3000, fsGroup: 2000}
+      initContainers:
+      - name: files
+        image: spawnery.test/busybox:1
+        command: [sh, -c, "cd /data; [ -e eula.txt ] || printf '` + oldProperties + `' > server.properties; echo eula=true > eula.txt"]
+        volumeMounts: [{name: world, mountPath: /data, subPath: server}]
+      containers:
+      - name: game
+        image: spawnery.test/double:dev
+        env:
+        - {name: EULA, value: "TRUE"}
+        - {name: ONLINE_MODE, value: "false"}
+        - {name: RCON_PASSWORD, value: a secret}
+        volumeMounts: [{name: world, mountPath: /data, subPath: server}]
+  volumeClaimTemplates:
+  - metadata: {name: world, annotations: {volumeType: local}}
+    spec:
+      accessModes: [ReadWriteOnce]
+      resources: {requests: {storage: 16Mi}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: old}
+spec:
+  type: NodePort
+  selector: {app: old}
+  ports: [{port: 25565, nodePort: 30593}]
+`
+
+const oldComposeFile = `
+services:
+  old:
+    image: spawnery.test/double:dev
+    environment: {EULA: "TRUE", ONLINE_MODE: "false", SERVER_PORT: %s, UID: 1234}
+    ports: ["25565:%[1]s"]
+    volumes: ["./my world:/data", "./plugins:/plugins"]
+`
+
+// move is an owner's terminal during a move.
+type move struct {
+	folder, namespace string
+	// instructions is what convert has printed on stderr.
+	instructions string
+}
+
+// newMove builds the plugin, and puts it on the PATH beside kubectl and a docker that only records its arguments.
+func newMove(ctx context.Context, namespace string) *move {
+	GinkgoHelper()
+	m := &move{folder: GinkgoT().TempDir(), namespace: namespace}
+	build := exec.CommandContext(ctx, "go", "build", "-o", m.folder, modulePath+"/cmd/kubectl-spawnery")
+	build.Stderr = GinkgoWriter
+	Expect(build.Run()).To(Succeed())
+	m.write("docker", "#!/bin/sh\necho \"$*\" >> docker.log\n")
+	DeferCleanup(func(ctx context.Context) {
+		kubectl(ctx, "delete", "servergroup,network", "--all", "-n", namespace, "--cascade=foreground", timeoutArg)
+		kubectl(ctx, "delete", "namespace", namespace, "--timeout=2m")
+	})
+	return m
+}
+
+func (m *move) write(name, content string) {
+	GinkgoHelper()
+	path := filepath.Join(m.folder, name)
+	Expect(os.MkdirAll(filepath.Dir(path), 0o750)).To(Succeed())
+	Expect(os.WriteFile(path, []byte(content), 0o750)).To(Succeed())
+}
+
+func (m *move) run(ctx context.Context, line string) string {
+	GinkgoHelper()
+	config, err := filepath.Abs(*kubeconfig)
+	Expect(err).NotTo(HaveOccurred())
+	programs, err := filepath.Abs(filepath.Dir(*kubectlPath))
+	Expect(err).NotTo(HaveOccurred())
+	command := exec.CommandContext(ctx, "sh", "-c", line)
+	command.Dir = m.folder
+	command.Env = append(os.Environ(), "KUBECONFIG="+config, "PATH="+m.folder+":"+programs+":"+os.Getenv("PATH"))
+	out, err := command.CombinedOutput()
+	GinkgoWriter.Printf("$ %s\n%s", line, out)
+	Expect(err).NotTo(HaveOccurred(), "%s\n%s", line, out)
+	return string(out)
+}
+
+// follow runs the printed commands below a title. The cluster has its own busybox, and a spec waits less long.
+func (m *move) follow(ctx context.Context, title string) {
+	GinkgoHelper()
+	By("following the steps: " + title)
+	_, part, found := strings.Cut(m.instructions, title)
+	Expect(found).To(BeTrue(), m.instructions)
+	part, _, _ = strings.Cut(part, "\n\n")
+	for line := range strings.Lines(strings.NewReplacer(translate.CopyImage, "spawnery.test/busybox:1", "--timeout=15m", timeoutArg).Replace(part)) {
+		if command, isCommand := strings.CutPrefix(line, "     "); isCommand {
+			m.run(ctx, command)
+		}
+	}
+}
+
+// nodeAddress returns the address of a node port on the node of the pod old-0.
+func (m *move) nodeAddress(ctx context.Context, service string) string {
+	GinkgoHelper()
+	return net.JoinHostPort(
+		kubectl(ctx, "get", "pod", "old-0", "-n", m.namespace, "-o", "jsonpath={.status.hostIP}"),
+		kubectl(ctx, "get", "service", service, "-n", m.namespace, "-o", "jsonpath={.spec.ports[0].nodePort}"))
+}
+
+// visit joins a server as soon as it answers, leaves again, and returns the world's join count.
+func visit(ctx context.Context, address string) int {
+	GinkgoHelper()
+	players := newPlayers(address)
+	defer players.Leave()
+	Eventually(ctx, func() error { return players.JoinBots(ctx, timeout, "Ida") }).WithTimeout(timeout).Should(Succeed())
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	joins := 0
+	Expect(errorOf(players.Bot("Ida").WaitLine(ctx, func(line string) bool {
+		_, err := fmt.Sscanf(line, framework.JoinCountFormat, &joins)
+		return err == nil
+	}))).To(Succeed())
+	return joins
+}
+
+// visitFolder runs the double on a folder for one visit, as Docker would.
+func visitFolder(ctx context.Context, folder, address string) int {
+	GinkgoHelper()
+	running, stop := context.WithCancel(ctx)
+	stopped := make(chan error, 1)
+	go func() {
+		stopped <- mctest.Program{Directory: folder, Getenv: os.Getenv, Name: "old", Console: strings.NewReader(""), Log: GinkgoWriter}.Run(running)
+	}()
+	defer func() {
+		stop()
+		Expect(<-stopped).To(Succeed())
+	}()
+	return visit(ctx, address)
+}
+
+var _ = Describe("The steps of kubectl spawnery convert", Label("import", slowLabel), func() {
+	It("move a StatefulSet in and back out", func(ctx SpecContext) {
+		m := newMove(ctx, "from-statefulset")
+		m.write("old.yaml", oldStatefulSet)
+		m.run(ctx, "kubectl create namespace from-statefulset && kubectl apply -n from-statefulset -f old.yaml")
+		kubectl(ctx, "rollout", "status", "statefulset/old", "-n", m.namespace, timeoutArg)
+		address := m.nodeAddress(ctx, "old")
+		Expect(visit(ctx, address)).To(Equal(1))
+
+		m.instructions = m.run(ctx, "kubectl get statefulset,service,pvc -n from-statefulset -o yaml | "+
+			"kubectl spawnery convert - --only old --online-mode=false > spawnery.yaml")
+		m.follow(ctx, "To move in")
+		Expect(visit(ctx, address)).To(Equal(2))
+		Expect(kubectl(ctx, "get", "pod", "old-0", "-n", m.namespace, "-o",
+			"jsonpath={.metadata.ownerReferences[0].kind} {.spec.securityContext.runAsUser}")).To(Equal("Server 1234"))
+
+		m.follow(ctx, "To go back")
+		Expect(visit(ctx, address)).To(Equal(3))
+	})
+
+	It("move a Compose file and a folder in and back out", func(ctx SpecContext) {
+		m := newMove(ctx, "from-compose")
+		folder, address := filepath.Join(m.folder, "my world"), loopback.Address()
+		host, port, err := net.SplitHostPort(address)
+		Expect(err).NotTo(HaveOccurred())
+		listen := func() {
+			m.run(ctx, fmt.Sprintf(`printf '\nserver-ip=%s\nserver-port=%s\nmanagement-server-enabled=false\n' >> 'my world/server.properties'`, host, port))
+		}
+		m.write("compose.yaml", fmt.Sprintf(oldComposeFile, port))
+		m.write("plugins/shop.txt", "prices")
+		m.write("my world/eula.txt", "eula=true\n")
+		m.run(ctx, "printf '"+oldProperties+"' > 'my world/server.properties'")
+		listen()
+		Expect(visitFolder(ctx, folder, address)).To(Equal(1))
+
+		m.instructions = m.run(ctx, "kubectl spawnery convert compose.yaml -n from-compose --only old --online-mode=false "+
+			"--expose NodePort --size 16Mi > spawnery.yaml")
+		m.follow(ctx, "To move in")
+		Expect(visit(ctx, m.nodeAddress(ctx, "old-game"))).To(Equal(2))
+
+		m.follow(ctx, "To go back")
+		// The operator has changed these keys, and the double must listen only on its own address.
+		listen()
+		Expect(visitFolder(ctx, folder, address)).To(Equal(3))
+		Expect(m.run(ctx, "cat docker.log 'my world/.mounts/plugins/shop.txt'")).
+			To(Equal("compose -f compose.yaml stop --timeout 300 old\ncompose -f compose.yaml start old\nprices"))
+	})
+})
