@@ -5,9 +5,9 @@ package proxy
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"io"
 	"net"
+	"strconv"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -75,7 +75,7 @@ func TestEveryVersionReachesItsGameUnchanged(t *testing.T) {
 		5000: {extra: "a new field", afterName: string(ada.ID[:]) + "a new field"},
 		5001: {afterName: "short"},
 	} {
-		t.Run(fmt.Sprint(version), func(t *testing.T) {
+		t.Run(strconv.Itoa(int(version)), func(t *testing.T) {
 			f := newPassFixture(newNetwork(t))
 			accept, client := f.listenAsWorld(), dial(t, f.proxy).NetConn()
 			hello := protocol.Handshake{Protocol: version, RawHost: survivalHost + row.suffix, Port: 25565, Intent: protocol.IntentLogin, Extra: row.extra}

@@ -42,14 +42,17 @@ var serverTypes = map[string]software{
 	"fabric":  {Flavor: v1alpha1.FlavorFabric, forwards: true, Mods: "fabric-api,fabricproxy-lite"},
 	"vanilla": {Flavor: v1alpha1.FlavorVanilla, Forwarding: v1alpha1.ForwardingNone},
 
+	"leaf":       {Flavor: v1alpha1.FlavorPaper, forwards: true},
+	"pufferfish": {Flavor: v1alpha1.FlavorPaper, forwards: true},
+
 	"auto_curseforge": {selectedBy: "CF_API_KEY and CF_SLUG"},
 	"curseforge":      {selectedBy: "CF_SERVER_MOD"},
 	"custom":          {selectedBy: "CUSTOM_SERVER"},
 	"ftba":            {selectedBy: "FTB_MODPACK_ID"},
 	"modrinth":        {selectedBy: "MODRINTH_MODPACK"},
 
-	"arclight": {}, "banner": {}, "bukkit": {}, "crucible": {}, "forge": {}, "gtnh": {}, "ketting": {}, "leaf": {}, "magma": {},
-	"magma_maintained": {}, "mohist": {}, "neoforge": {}, "pufferfish": {}, "quilt": {}, "spigot": {}, "spongevanilla": {}, "youer": {},
+	"arclight": {}, "banner": {}, "bukkit": {}, "crucible": {}, "forge": {}, "gtnh": {}, "ketting": {}, "magma": {},
+	"magma_maintained": {}, "mohist": {}, "neoforge": {}, "quilt": {}, "spigot": {}, "spongevanilla": {}, "youer": {},
 }
 
 func serverTypeNames() []string { return slices.Sorted(maps.Keys(serverTypes)) }

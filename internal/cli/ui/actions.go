@@ -93,7 +93,7 @@ var (
 )
 
 const (
-	movedAway            = "They are moved to the fallback groups."
+	movedAway            = "They are moved to the fallback groups. If the game logs them in itself, they are disconnected."
 	movedUnlessPermitted = "They are moved to a fallback group, unless they have that permission."
 )
 

@@ -113,8 +113,9 @@ func serverFieldChanges() map[string]fieldChange {
 		"server.flavor": podChange(func(s *v1alpha1.ServerGroupSpec) {
 			s.Server.Flavor = another(s.Server.Flavor, v1alpha1.FlavorFabric, v1alpha1.FlavorCustom)
 		}),
-		"server.dataDir": podChange(func(s *v1alpha1.ServerGroupSpec) { s.Server.DataDir = "/changed" }),
-		"server.port":    podChange(func(s *v1alpha1.ServerGroupSpec) { s.Server.Port = 4321 }),
+		"server.dataDir":        podChange(func(s *v1alpha1.ServerGroupSpec) { s.Server.DataDir = "/changed" }),
+		"server.port":           podChange(func(s *v1alpha1.ServerGroupSpec) { s.Server.Port = 4321 }),
+		"server.authentication": podChange(func(s *v1alpha1.ServerGroupSpec) { s.Server.Authentication = v1alpha1.AuthenticationGame }),
 		"server.forwarding": podChange(func(s *v1alpha1.ServerGroupSpec) {
 			s.Server.Forwarding = another(s.Server.Forwarding, v1alpha1.ForwardingNone, v1alpha1.ForwardingVelocity)
 		}),
@@ -140,6 +141,7 @@ func serverFieldChanges() map[string]fieldChange {
 			s.Env = append(s.Env, v1alpha1.EnvVar{Name: "CHANGED"})
 		}),
 		"service": runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Service.Ports = []v1alpha1.ServicePort{{Name: "changed"}} }),
+		"expose":  runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Expose.Type = v1alpha1.ServiceNodePort }),
 		"command": podChange(func(s *v1alpha1.ServerGroupSpec) { s.Command = []string{"changed"} }),
 		"args":    podChange(func(s *v1alpha1.ServerGroupSpec) { s.Args = []string{"changed"} }),
 		"envFrom": podChange(func(s *v1alpha1.ServerGroupSpec) { s.EnvFrom = []v1alpha1.EnvFromSource{{Prefix: "CHANGED"}} }),

@@ -15,9 +15,12 @@ import (
 // drain but cannot connect to.
 func (p *proxy) hideUnsupported(order *agentv1alpha1.Directory) {
 	noPrivate, noPassing := !p.supports(agentv1alpha1.CapabilityPrivateWorlds), !p.supports(agentv1alpha1.CapabilityPassThrough)
-	if order == nil || !noPrivate && !noPassing {
-		return
+	if order != nil && (noPrivate || noPassing) {
+		hideGroups(order, noPrivate, noPassing)
 	}
+}
+
+func hideGroups(order *agentv1alpha1.Directory, noPrivate, noPassing bool) {
 	private := map[string]bool{}
 	order.Groups, order.Servers = slices.Clone(order.GetGroups()), slices.Clone(order.GetServers())
 	for i, group := range order.GetGroups() {
