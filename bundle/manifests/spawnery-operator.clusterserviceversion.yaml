@@ -358,7 +358,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.4.0
-    createdAt: "2026-12-30T08:56:26Z"
+    createdAt: "2026-12-30T13:05:30Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1110,6 +1110,13 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
+          expose makes the operator create the Service <group>-game, through which players join without a
+          proxy. It needs server.authentication: Game. A change restarts no pods.
+        displayName: Expose without a proxy (Persistent)
+        path: expose
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
           failedRetentionSeconds is the number of seconds for which a failed server is kept for
           diagnosis. In a Persistent group, the server is not replaced during this time. Defaults to
           3600.
@@ -1382,6 +1389,11 @@ spec:
         displayName: Game
         path: game
       - description: |-
+          identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
+          between Name and Game needs a confirmation.
+        displayName: Source of UUIDs
+        path: identitySource
+      - description: |-
           lastDecision describes the latest scaling decision, with its reason and the numbers that it
           is based on. It is updated when the decision changes.
         displayName: Last decision
@@ -1514,6 +1526,10 @@ spec:
           the game.
         displayName: Address in the cluster
         path: address
+      - description: authentication is Game if the game in this server's pod logs
+          its players in. Otherwise it is unset.
+        displayName: Authentication
+        path: authentication
       - description: |-
           conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
           ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, DrainProgressing and SidecarsRunning.

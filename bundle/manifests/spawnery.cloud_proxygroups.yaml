@@ -319,8 +319,8 @@ spec:
                   timeoutSeconds:
                     description: |-
                       timeoutSeconds is the number of seconds that a draining proxy waits for its players to leave.
-                      The remaining players are then disconnected. Defaults to 300 if update.transfer is Enabled,
-                      and to 3600 otherwise.
+                      The remaining players are then disconnected. Defaults to 3600, or to 300 if update.transfer is
+                      Enabled and no route leads to a world with server.authentication: Game.
                     format: int32
                     maximum: 604800
                     minimum: 1

@@ -645,6 +645,103 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic
+              expose:
+                description: |-
+                  expose makes the operator create the Service <group>-game, through which players join without a
+                  proxy. It needs server.authentication: Game. A change restarts no pods.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: annotations are added to the Service.
+                    maxProperties: 32
+                    type: object
+                    x-kubernetes-validations:
+                    - message: an annotation has a qualified name as its key, and
+                        a value of at most 1024 characters
+                      rule: self.all(key, key.size() <= 317 && key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                        && self[key].size() <= 1024)
+                    - message: annotations of spawnery.cloud belong to the operator
+                      rule: '!self.exists(key, key.matches(''^([^/]*[.])?spawnery[.]cloud/''))'
+                  confirmBypass:
+                    description: |-
+                      confirmBypass accepts that direct players pass no allowlist, wake no world, and can use any name
+                      in an offline Network. Without it, the Service leads nowhere while one of these applies.
+                    type: boolean
+                  externalTrafficPolicy:
+                    description: |-
+                      externalTrafficPolicy is Local, which preserves the players' IP addresses, or Cluster. Defaults
+                      to Local.
+                    enum:
+                    - Local
+                    - Cluster
+                    type: string
+                  nodePort:
+                    description: nodePort is the game's port on every node. If unset,
+                      the cluster chooses one.
+                    format: int32
+                    maximum: 65535
+                    minimum: 1
+                    type: integer
+                  port:
+                    description: port is the Service's port for the game. Defaults
+                      to 25565.
+                    format: int32
+                    maximum: 65535
+                    minimum: 1
+                    type: integer
+                  ports:
+                    description: |-
+                      ports selects entries of the group's ports to offer at the same address, such as those of
+                      Geyser or voice chat. Each needs from: Anywhere.
+                    items:
+                      description: ServicePort is a port of a group's Service.
+                      properties:
+                        name:
+                          description: name is the name of an entry in the group's
+                            ports.
+                          maxLength: 15
+                          minLength: 1
+                          type: string
+                        nodePort:
+                          description: |-
+                            nodePort is the port to open on every node. It must be in the cluster's node port range. If
+                            unset, the cluster chooses one.
+                          format: int32
+                          maximum: 65535
+                          minimum: 1
+                          type: integer
+                        port:
+                          description: port is the port number of the Service. Defaults
+                            to the number in the group's ports.
+                          format: int32
+                          maximum: 65535
+                          minimum: 1
+                          type: integer
+                      required:
+                      - name
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                  type:
+                    description: type is ClusterIP, NodePort or LoadBalancer.
+                    enum:
+                    - ClusterIP
+                    - NodePort
+                    - LoadBalancer
+                    type: string
+                required:
+                - type
+                type: object
+                x-kubernetes-validations:
+                - message: externalTrafficPolicy and nodePort are only allowed with
+                    type NodePort or LoadBalancer
+                  rule: self.type != 'ClusterIP' || !(has(self.externalTrafficPolicy)
+                    || has(self.nodePort) || has(self.ports) && self.ports.exists(port,
+                    has(port.nodePort)))
               failedRetentionSeconds:
                 default: 3600
                 description: |-
@@ -1919,6 +2016,16 @@ spec:
                       your behalf. If it is false, the server starts only if its image accepts the agreement.
                       Defaults to false.
                     type: boolean
+                  authentication:
+                    description: |-
+                      authentication is Proxy or Game. With Game, the game logs its players in itself, so that any
+                      server software and version works. Players then cannot switch servers, and forwarding is ignored.
+                      Game needs a Persistent group with one world, and without privateWorlds or joinPermission. A
+                      change replaces the server. Defaults to Proxy.
+                    enum:
+                    - Proxy
+                    - Game
+                    type: string
                   dataDir:
                     default: /data
                     description: |-
@@ -3580,6 +3687,16 @@ spec:
                     minLength: 1
                     type: string
                 type: object
+              identitySource:
+                description: |-
+                  identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
+                  between Name and Game needs a confirmation.
+                enum:
+                - Forwarding
+                - Name
+                - Game
+                - OfflineNetwork
+                type: string
               lastDecision:
                 description: |-
                   lastDecision describes the latest scaling decision, with its reason and the numbers that it

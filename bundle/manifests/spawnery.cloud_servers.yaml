@@ -149,6 +149,13 @@ spec:
                 maxLength: 259
                 minLength: 1
                 type: string
+              authentication:
+                description: authentication is Game if the game in this server's pod
+                  logs its players in. Otherwise it is unset.
+                enum:
+                - Proxy
+                - Game
+                type: string
               conditions:
                 description: |-
                   conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,

@@ -756,6 +756,13 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
+          expose makes the operator create the Service <group>-game, through which players join without a
+          proxy. It needs server.authentication: Game. A change restarts no pods.
+        displayName: Expose without a proxy (Persistent)
+        path: expose
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
           failedRetentionSeconds is the number of seconds for which a failed server is kept for
           diagnosis. In a Persistent group, the server is not replaced during this time. Defaults to
           3600.
@@ -1028,6 +1035,11 @@ spec:
         displayName: Game
         path: game
       - description: |-
+          identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
+          between Name and Game needs a confirmation.
+        displayName: Source of UUIDs
+        path: identitySource
+      - description: |-
           lastDecision describes the latest scaling decision, with its reason and the numbers that it
           is based on. It is updated when the decision changes.
         displayName: Last decision
@@ -1160,6 +1172,10 @@ spec:
           the game.
         displayName: Address in the cluster
         path: address
+      - description: authentication is Game if the game in this server's pod logs
+          its players in. Otherwise it is unset.
+        displayName: Authentication
+        path: authentication
       - description: |-
           conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
           ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, DrainProgressing and SidecarsRunning.

@@ -59,7 +59,7 @@ func drainRisk(server *v1alpha1.Server, outlooks []fallback.Outlook) string {
 	if status.Players == nil && (status.Phase == v1alpha1.ServerReady || status.Phase == v1alpha1.ServerRetiring) {
 		affected, subject = 1, "an unknown number of players"
 	}
-	if affected > 0 && !movesPlayers(server) {
+	if affected > 0 && !MovesPlayers(server) {
 		return fmt.Sprintf("%s has %s, who cannot be moved (server.authentication: Game). They are warned, and disconnected after %d seconds.",
 			server.Name, subject, status.DrainTimeoutSeconds)
 	}
@@ -72,14 +72,14 @@ func drainRisk(server *v1alpha1.Server, outlooks []fallback.Outlook) string {
 	return ""
 }
 
-// movesPlayers is false if the game logs its players in.
-func movesPlayers(server *v1alpha1.Server) bool {
+// MovesPlayers is false if the game logs its players in.
+func MovesPlayers(server *v1alpha1.Server) bool {
 	return server.Status.Authentication != v1alpha1.AuthenticationGame
 }
 
 // fateOfPlayers says what a drain does to the players of a server.
 func fateOfPlayers(server *v1alpha1.Server) string {
-	if movesPlayers(server) {
+	if MovesPlayers(server) {
 		return "moved to the fallback groups"
 	}
 	return "warned and disconnected"

@@ -93,7 +93,7 @@ var (
 )
 
 const (
-	movedAway            = "They are moved to the fallback groups. If the game logs them in itself, they are disconnected."
+	movedAway            = "They are moved to the fallback groups."
 	movedUnlessPermitted = "They are moved to a fallback group, unless they have that permission."
 )
 
@@ -280,6 +280,11 @@ func (r request) arguments(s *snapshot) []string {
 // affected says how many players the action affects, and how. It is empty if it leaves players alone.
 func (r request) affected(s *snapshot) string {
 	count := s.playersOf(r.Target)
+	if r.effect == movedAway && slices.ContainsFunc(s.objects.Servers.Items, func(server v1alpha1.Server) bool {
+		return server.Name == r.Target.Name && !lifecycle.MovesPlayers(&server)
+	}) {
+		r.effect = "They are warned and disconnected."
+	}
 	switch {
 	case r.effect == "":
 		return ""
