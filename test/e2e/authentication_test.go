@@ -6,6 +6,7 @@ package e2e
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -71,8 +72,8 @@ var _ = Describe("A world whose game logs its players in", Label("authentication
 			settings := mctest.BotSettings{Address: address, Host: hostOf("world"), Protocol: framework.MinestomVersion.Protocol, Account: &account}
 			Eventually(ctx, identityIn).WithArguments(settings).Should(HaveField("ID", ada.ID))
 			settings.Account = &impostor
-			_, err := identityIn(ctx, settings)
-			Expect(err).To(MatchError(ContainSubstring("disconnected in login")))
+			// Minestom sends its refusal before it encrypts, so the bot cannot read it.
+			Expect(errorOf(identityIn(ctx, settings))).To(MatchError(Not(ContainSubstring("deadline"))))
 		}
 		log := kubectl(ctx, "logs", "world-0", "-n", ownLogin, "-c", podspec.ContainerServer)
 		Expect(strings.Count(log, fmt.Sprintf("Ada (%s) joined", ada.ID))).To(Equal(2), log)
@@ -81,7 +82,7 @@ var _ = Describe("A world whose game logs its players in", Label("authentication
 		By("removing the proxies and the lobby")
 		kubectl(ctx, "delete", "proxygroup/edge", "servergroup/hub", "-n", ownLogin, timeoutArg)
 		Eventually(ctx, spawnery).WithArguments("status", "-n", ownLogin, "-o", "json").Should(ContainSubstring(`"problems": []`))
-		Eventually(ctx, spawnery).WithArguments("doctor", "-n", ownLogin).ShouldNot(Or(ContainSubstring("world"), ContainSubstring("ProxyGroup")))
+		Eventually(ctx, spawnery).WithArguments("doctor", "-n", ownLogin).Should(ContainSubstring("Failed: 0, warnings: 0"))
 		Expect(identityIn(ctx, mctest.BotSettings{Address: addresses[1], Protocol: framework.MinestomVersion.Protocol, Account: &account})).To(HaveField("ID", ada.ID))
 	})
 
@@ -159,14 +160,15 @@ var _ = Describe("A world whose game logs its players in", Label("authentication
 		Expect(inLobby.Disconnected()).To(Succeed())
 
 		By("sending a protocol number that nobody knows")
-		first := firstAnswer(ctx, network.address, hostOf("classic"), 5000)
-		Expect(first).NotTo(BeNil())
-		Expect(first.Payload()).To(ContainSubstring("Wrong protocol version, expected: 340 and you are using: 5000"))
+		Expect(firstAnswer(ctx, network.address, hostOf(foyer), 5000)).To(HaveField("ID", protocol.LoginDisconnect))
+		// flying-squid goes on with any number.
+		Expect(firstAnswer(ctx, network.address, hostOf("classic"), 5000)).To(HaveField("ID", protocol.LoginCompression))
 	})
 
 	It("sleeps, is woken only by a player, and is backed up and restored", Label("backup"), func(ctx SpecContext) {
 		const group, world = "sleeper", "sleeper-0"
-		repository := createRepositoryClaim(ctx, "sleeper-repository")
+		repository, err := json.Marshal(createRepositoryClaim(ctx, "sleeper-repository"))
+		Expect(err).NotTo(HaveOccurred())
 		DeferCleanup(func(ctx context.Context) {
 			kubectl(ctx, "delete", "mcbackup,mcrestore,joinrule", "--all", inNetwork)
 			kubectl(ctx, "delete", "pvc", "-l", v1alpha1.LabelWorldOf+"="+group, inNetwork, "--wait=false")
@@ -174,7 +176,7 @@ var _ = Describe("A world whose game logs its players in", Label("authentication
 		network := startWorldNetwork(ctx, group, map[string]string{group: oneWorld + sleepsAtOnce + `
   image: spawnery.test/double:dev
   server: {acceptEula: true, authentication: Game}
-  backup: {repository: {claimName: ` + repository.ClaimName + `, secretRef: {name: ` + repository.SecretRef.Name + `}}}`})
+  backup: {repository: ` + string(repository) + `}`})
 		// visit returns the number of joins that the world has stored, with this one.
 		visit := func(name string, during func()) int {
 			GinkgoHelper()
