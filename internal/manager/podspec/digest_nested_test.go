@@ -34,8 +34,9 @@ func TestEveryNestedPodFieldChangesDigest(t *testing.T) {
 		before := podspec.Digest(podspec.ResolveServer(network, group))
 		assign(fieldByJSONName(parent, path[strings.LastIndex(path, ".")+1:]), 1)
 		changed := before != podspec.Digest(podspec.ResolveServer(network, group))
-		// ports.from only affects the NetworkPolicy.
-		if wanted := path != "ports.from"; changed != wanted {
+		// ports.from only affects the NetworkPolicy. Only the value Game of server.authentication changes the
+		// digest, which serverFieldChanges covers.
+		if wanted := path != "ports.from" && path != "server.authentication"; changed != wanted {
 			t.Errorf("a change of %s changes the digest: %t, want %t; see ResolveServer (inputs.go) and Digest (digest.go)", path, changed, wanted)
 		}
 	}
