@@ -97,7 +97,7 @@ func workloadPermissions() []Permission {
 		{
 			Scope: Cluster, Resource: "services", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "Each ProxyGroup has a Service that players connect to. Garbage collection deletes it with the group. " +
-				"A ServerGroup has a Service while spec.service is set, and the manager deletes it when that field is removed. " + adoption,
+				"A ServerGroup has a Service for spec.service and for spec.expose, and the manager deletes it when that field is removed. " + adoption,
 		},
 		{
 			Scope: Cluster, Group: "policy", Resource: "poddisruptionbudgets", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
@@ -107,7 +107,7 @@ func workloadPermissions() []Permission {
 		{
 			Scope: Cluster, Group: "networking.k8s.io", Resource: "networkpolicies",
 			Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
-			Reason: "Each ServerGroup has a NetworkPolicy that lets only its Network's proxies reach the game. The " +
+			Reason: "Each ServerGroup has a NetworkPolicy that lets only its Network's proxies reach the game, and one for spec.expose. The " +
 				"manager deletes it when the Network disables policies. Otherwise garbage collection deletes it with the group.",
 		},
 		{

@@ -57,6 +57,7 @@ func TestOnlyKnownMessagesBecomeLabels(t *testing.T) {
 		t.Fatal(err)
 	}
 	m := New(Sources{
+		Passed: func() int { return 0 },
 		Roster: fleet.NewRoster(), Manager: fleet.NewManager(clock.RealClock{}), Held: &player.HeldPlayers{},
 		Gate: guard.NewConnLimiter(guard.Limits{}), ConfigMaps: configMaps,
 	})
