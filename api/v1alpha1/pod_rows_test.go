@@ -195,10 +195,7 @@ func serviceRows() []podRow {
 		{annotated, "metallb.io/pool: a", "spawnery.cloud/a: b", "spec.service.annotations", "Invalid value: annotations of spawnery.cloud belong to the operator"},
 	}
 	for _, name := range []string{"port", "nodePort"} {
-		spec, field := ports+"service: {type: NodePort, ports: [{name: voice, "+name+": %s}]}", "spec.service.ports[0]."+name
-		rows = append(rows,
-			podRow{spec, "1", "0", field, "Invalid value: 0: %s in body should be greater than or equal to 1"},
-			podRow{spec, "65535", "65536", field, "Invalid value: 65536: %s in body should be less than or equal to 65535"})
+		rows = append(rows, portRangeRows(ports+"service: {type: NodePort, ports: [{name: voice, "+name+": %s}]}", "spec.service.ports[0]."+name)...)
 	}
 	return rows
 }
@@ -211,14 +208,25 @@ func exposeRows() []podRow {
 			"expose: {type: %s, nodePort: 30000, confirmBypass: true}", "NodePort", "ClusterIP", "spec.expose",
 			"Invalid value: externalTrafficPolicy and nodePort are only allowed with type NodePort or LoadBalancer",
 		},
+		{"expose: {type: %s}", "LoadBalancer", "HostPort", "spec.expose.type", `Unsupported value: "HostPort": supported values: "ClusterIP", "NodePort", "LoadBalancer"`},
+		{
+			"expose: {type: NodePort, externalTrafficPolicy: %s}", "Cluster", "Node", "spec.expose.externalTrafficPolicy",
+			`Unsupported value: "Node": supported values: "Local", "Cluster"`,
+		},
 		{annotated, "a: b c", "a b: c", "spec.expose.annotations", "Invalid value: an annotation has a qualified name as its key, and a value of at most 1024 characters"},
 		{annotated, "metallb.io/pool: a", "spawnery.cloud/a: b", "spec.expose.annotations", "Invalid value: annotations of spawnery.cloud belong to the operator"},
 	}
-	for _, name := range []string{"port", "nodePort"} {
-		spec, field := "expose: {type: NodePort, "+name+": %s}", "spec.expose."+name
-		rows = append(rows,
-			podRow{spec, "1", "0", field, "Invalid value: 0: %s in body should be greater than or equal to 1"},
-			podRow{spec, "65535", "65536", field, "Invalid value: 65536: %s in body should be less than or equal to 65535"})
+	for name, text := range map[string]string{
+		"port": "port: %s", "nodePort": "nodePort: %s", "ports[0].port": "ports: [{name: voice, port: %s}]", "ports[0].nodePort": "ports: [{name: voice, nodePort: %s}]",
+	} {
+		rows = append(rows, portRangeRows("expose: {type: NodePort, "+text+"}", "spec.expose."+name)...)
 	}
 	return rows
+}
+
+func portRangeRows(spec, field string) []podRow {
+	return []podRow{
+		{spec, "1", "0", field, "Invalid value: 0: %s in body should be greater than or equal to 1"},
+		{spec, "65535", "65536", field, "Invalid value: 65536: %s in body should be less than or equal to 65535"},
+	}
 }
