@@ -11,12 +11,12 @@ import (
 
 // chooseAuthentication decides between a network and one server. flag is the value of --authentication. If
 // it is empty and forwarding is impossible, the note says so.
-func (n *network) chooseAuthentication(flag string) (note string, err error) {
+func (n *network) chooseAuthentication(flag string) (string, error) {
 	supported, err := releases()
 	if err != nil {
 		return "", err
 	}
-	var obstacle string
+	var obstacle, note string
 	switch {
 	case !supported.Has(n.Version):
 		obstacle = fmt.Sprintf("the proxy logs players in only for the releases from %s to %s", supported[0], supported[len(supported)-1])
@@ -35,9 +35,6 @@ func (n *network) chooseAuthentication(flag string) (note string, err error) {
 		return "", fmt.Errorf("--authentication %q is unknown; use proxy or game", flag)
 	case obstacle != "":
 		n.OneServer, note = true, "the manifest has one server that logs its players in, and no proxy, because "+obstacle
-	}
-	if n.OneServer {
-		n.Software.Mods = ""
 	}
 	return note, nil
 }

@@ -85,20 +85,7 @@ func completeVersions(*cobra.Command, []string, string) ([]string, cobra.ShellCo
 func (o *options) run(cmd *cobra.Command) error {
 	// The kubeconfig's namespace is usually "default", which is no place for a network.
 	o.Namespace = cmp.Or(cmd.Flag("namespace").Value.String(), defaultNamespace)
-	var err error
-	if o.Software, err = softwareOf(o.serverType); err != nil {
-		return err
-	}
-	if err := checkVersion(o.Version); err != nil {
-		return err
-	}
-	if o.Software.selectedBy != "" && !cmd.Flags().Changed("version") {
-		return fmt.Errorf("--type %s needs --version, which selects Java; give the Minecraft version of your modpack or jar", o.serverType)
-	}
-	if isMoving(o.Version) {
-		o.Version = strings.ToUpper(o.Version)
-	}
-	note, err := o.chooseAuthentication(o.authentication)
+	note, err := o.chooseGame(cmd.Flags().Changed("version"))
 	if err != nil {
 		return err
 	}
@@ -133,6 +120,24 @@ func (o *options) run(cmd *cobra.Command) error {
 	}
 	_, err = io.WriteString(cmd.OutOrStdout(), cluster.HintsOf(cmd.Flags()).Complete(steps))
 	return err
+}
+
+// chooseGame sets the software and its mode, and returns a note for the user, or "".
+func (o *options) chooseGame(hasVersion bool) (string, error) {
+	var err error
+	if o.Software, err = softwareOf(o.serverType); err != nil {
+		return "", err
+	}
+	if err := checkVersion(o.Version); err != nil {
+		return "", err
+	}
+	if o.Software.selectedBy != "" && !hasVersion {
+		return "", fmt.Errorf("--type %s needs --version, which selects Java; give the Minecraft version of your modpack or jar", o.serverType)
+	}
+	if isMoving(o.Version) {
+		o.Version = strings.ToUpper(o.Version)
+	}
+	return o.chooseAuthentication(o.authentication)
 }
 
 func writeNewFile(path, content string) error {
