@@ -142,8 +142,7 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Allowed version"
 	AllowedVersion AllowedVersion `json:"allowedVersion,omitzero"`
 
-	// identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
-	// between Name and Game needs a confirmation.
+	// identitySource says from where a world has its players' UUIDs.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Source of UUIDs"

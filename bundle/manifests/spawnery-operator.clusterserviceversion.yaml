@@ -358,7 +358,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.4.0
-    createdAt: "2026-12-30T13:05:30Z"
+    createdAt: "2026-12-30T14:28:02Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1388,9 +1388,7 @@ spec:
           runs, it keeps its value until the spec changes.
         displayName: Game
         path: game
-      - description: |-
-          identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
-          between Name and Game needs a confirmation.
+      - description: identitySource says from where a world has its players' UUIDs.
         displayName: Source of UUIDs
         path: identitySource
       - description: |-

@@ -19,7 +19,7 @@ import (
 
 // embedded has the names of the fields whose types come from Kubernetes.
 var embedded = map[string]bool{
-	"affinity": true, "conditions": true, "resources": true,
+	"affinity": true, "agentResources": true, "conditions": true, "resources": true,
 	"tolerations": true, "topologySpreadConstraints": true,
 }
 

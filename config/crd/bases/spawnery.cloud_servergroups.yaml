@@ -97,28 +97,11 @@ spec:
                   128Mi. A change replaces the servers. Defaults to the Network's defaults.agentResources.
                 properties:
                   claims:
-                    description: |-
-                      Claims lists the names of resources, defined in spec.resourceClaims,
-                      that are used by this container.
-
-                      This field depends on the
-                      DynamicResourceAllocation feature gate.
-
-                      This field is immutable. It can only be set for containers.
                     items:
-                      description: ResourceClaim references one entry in PodSpec.ResourceClaims.
                       properties:
                         name:
-                          description: |-
-                            Name must match the name of one entry in pod.spec.resourceClaims of
-                            the Pod where this field is used. It makes that resource available
-                            inside a container.
                           type: string
                         request:
-                          description: |-
-                            Request is the name chosen for a request in the referenced claim.
-                            If empty, everything from the claim is made available, otherwise
-                            only the result of this request.
                           type: string
                       required:
                       - name
@@ -134,9 +117,6 @@ spec:
                       - type: string
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
-                    description: |-
-                      Limits describes the maximum amount of compute resources allowed.
-                      More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                     type: object
                   requests:
                     additionalProperties:
@@ -145,11 +125,6 @@ spec:
                       - type: string
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
-                    description: |-
-                      Requests describes the minimum amount of compute resources required.
-                      If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
-                      otherwise to an implementation-defined value. Requests cannot exceed Limits.
-                      More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                     type: object
                 type: object
                 x-kubernetes-validations:
@@ -678,8 +653,7 @@ spec:
                     - Cluster
                     type: string
                   nodePort:
-                    description: nodePort is the game's port on every node. If unset,
-                      the cluster chooses one.
+                    description: nodePort is the game's port on every node.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -692,9 +666,8 @@ spec:
                     minimum: 1
                     type: integer
                   ports:
-                    description: |-
-                      ports selects entries of the group's ports to offer at the same address, such as those of
-                      Geyser or voice chat. Each needs from: Anywhere.
+                    description: 'ports adds entries of the group''s ports with from:
+                      Anywhere.'
                     items:
                       description: ServicePort is a port of a group's Service.
                       properties:
@@ -2019,10 +1992,9 @@ spec:
                     type: boolean
                   authentication:
                     description: |-
-                      authentication is Proxy or Game. With Game, the game logs its players in itself, so that any
-                      server software and version works. Players then cannot switch servers, and forwarding is ignored.
-                      Game needs a Persistent group with one world, and without privateWorlds or joinPermission. A
-                      change replaces the server. Defaults to Proxy.
+                      authentication is Proxy or Game. With Game, the game logs its players in, so any software and
+                      version works, but they cannot switch servers. Game ignores forwarding, and needs a Persistent
+                      group with one world. A change replaces the server. Defaults to Proxy.
                     enum:
                     - Proxy
                     - Game
@@ -3689,9 +3661,8 @@ spec:
                     type: string
                 type: object
               identitySource:
-                description: |-
-                  identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
-                  between Name and Game needs a confirmation.
+                description: identitySource says from where a world has its players'
+                  UUIDs.
                 enum:
                 - Forwarding
                 - Name

@@ -1034,9 +1034,7 @@ spec:
           runs, it keeps its value until the spec changes.
         displayName: Game
         path: game
-      - description: |-
-          identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
-          between Name and Game needs a confirmation.
+      - description: identitySource says from where a world has its players' UUIDs.
         displayName: Source of UUIDs
         path: identitySource
       - description: |-

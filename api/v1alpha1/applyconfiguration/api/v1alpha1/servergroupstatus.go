@@ -62,8 +62,7 @@ type ServerGroupStatusApplyConfiguration struct {
 	Game *GameVersionApplyConfiguration `json:"game,omitempty"`
 	// allowedVersion is the variable VERSION with which the worlds of a Persistent group may start.
 	AllowedVersion *AllowedVersionApplyConfiguration `json:"allowedVersion,omitempty"`
-	// identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
-	// between Name and Game needs a confirmation.
+	// identitySource says from where a world has its players' UUIDs.
 	IdentitySource *apiv1alpha1.IdentitySource `json:"identitySource,omitempty"`
 	// backup summarizes the backups. It is unset unless spec.backup is set.
 	Backup *BackupPolicyStatusApplyConfiguration `json:"backup,omitempty"`
