@@ -178,8 +178,9 @@ func TestNewRuleClosesPassedConnection(t *testing.T) {
 		messageBanned + "\nReason: address": {Type: joinrules.BanAddress, Addresses: []string{"127.0.0.1"}, Reason: "address"},
 		messageNotAllowed:                   {Type: joinrules.AllowlistOnly},
 		"The network is under maintenance.": {Type: joinrules.Maintenance},
+		"survival is under maintenance.":    {Type: joinrules.Maintenance, Group: "survival"},
 	} {
-		t.Run(rule.GetType().String(), func(t *testing.T) {
+		t.Run(rule.GetType().String()+rule.GetGroup(), func(t *testing.T) {
 			f := newPassFixture(newNetwork(t))
 			f.startWorld(0)
 			b := f.play("Ada")

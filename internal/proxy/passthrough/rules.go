@@ -35,7 +35,7 @@ func (c *Connection) ban(view *directory.View) *protocol.Text {
 	return view.Rules.BanRefusal(player, c.client.From, c.relay.Clock.Now())
 }
 
-// closure returns why the allowlist or a maintenance of the network excludes the client, or nil.
+// closure returns why the allowlist or a maintenance excludes the client, or nil.
 func (c *Connection) closure(view *directory.View) *protocol.Text {
 	player, now := c.identity(view), c.relay.Clock.Now()
 	if reason := view.Rules.AllowlistRefusal(player, now); reason != nil {
@@ -44,7 +44,18 @@ func (c *Connection) closure(view *directory.View) *protocol.Text {
 	if reason := view.Rules.MaintenanceRefusal(now); reason != nil && !permissions.BypassesMaintenance(c.relay.Grants, player, "") {
 		return reason
 	}
+	// This runs every second, so it looks up permissions only during a maintenance.
+	if view.Rules.GroupMaintenance(c.client.Group, now) == nil {
+		return nil
+	}
+	if access := c.access(view); access.Obstacle == entrance.Maintenance {
+		return &access.Reason
+	}
 	return nil
+}
+
+func (c *Connection) access(view *directory.View) entrance.Access {
+	return entrance.Rules{View: view, Grants: c.relay.Grants, Clock: c.relay.Clock}.DecidePassed(c.identity(view), c.client.Group)
 }
 
 // refusal returns why the client may not join or wake its world, or nil.
@@ -53,7 +64,7 @@ func (c *Connection) refusal(view *directory.View) *protocol.Text {
 	if reason := cmp.Or(c.ban(view), c.closure(view)); reason != nil {
 		return reason
 	}
-	if access := (entrance.Rules{View: view, Grants: r.Grants, Clock: r.Clock}).DecidePassed(c.identity(view), group); !access.Granted() {
+	if access := c.access(view); !access.Granted() {
 		return &access.Reason
 	}
 	if reason := r.NetworkFull(r.Count()); reason != nil && !r.Grants.Has(c.identity(view), permissions.JoinLimit) {
@@ -74,7 +85,7 @@ func (c *Connection) refusal(view *directory.View) *protocol.Text {
 	return nil
 }
 
-// Enforce closes the connections that a JoinRule excludes from the network, until ctx ends. The proxy cannot
+// Enforce closes the connections that a JoinRule excludes, until ctx ends. The proxy cannot
 // write into a connection, so a player reads the reason at their next login.
 func (r *Relay) Enforce(ctx context.Context) {
 	ticker := r.Clock.NewTicker(joinrules.ClosureInterval)
