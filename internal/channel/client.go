@@ -15,6 +15,7 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/ruledelta"
 )
 
 // Config holds the manager's location and the client's identity.
@@ -107,12 +108,12 @@ func RunServer(ctx context.Context, cfg Config, peer ServerPeer) error {
 // RunProxy keeps a proxy's session open until ctx ends, and returns context.Cause(ctx). It sets
 // sent_at on every report and uses the logger in ctx. If cfg and the manager both have
 // CapabilityRosterDeltas, it replaces the roster of a report with the changes, so Peer.Report must
-// return a new message each time.
+// return a new message each time. Peer.OnOrder gets the whole JoinRules in place of a JoinRulesDelta.
 func RunProxy(ctx context.Context, cfg Config, peer ProxyPeer) error {
 	return run(ctx, cfg, peer, sessionKind[agentv1alpha1.ProxyMessage, agentv1alpha1.ProxyOrder]{
 		open: agentv1alpha1.ChannelClient.ProxySession, hello: proxyHello, stamp: stampProxy,
 		welcome:     (*agentv1alpha1.ProxyOrder).GetWelcome,
-		proxyReport: (*agentv1alpha1.ProxyMessage).GetReport, resendRoster: (*agentv1alpha1.ProxyOrder).GetResendRoster,
+		proxyReport: (*agentv1alpha1.ProxyMessage).GetReport, resendRoster: (*agentv1alpha1.ProxyOrder).GetResendRoster, newExpander: newRulesExpander,
 	})
 }
 
@@ -136,6 +137,21 @@ func stampProxy(message *agentv1alpha1.ProxyMessage, now time.Time) {
 	}
 }
 
+func newRulesExpander() func(*agentv1alpha1.ProxyOrder) error {
+	var rules *agentv1alpha1.JoinRules
+	return func(order *agentv1alpha1.ProxyOrder) error {
+		var err error
+		switch body := order.GetOrder().(type) {
+		case *agentv1alpha1.ProxyOrder_JoinRules:
+			rules = body.JoinRules
+		case *agentv1alpha1.ProxyOrder_JoinRulesDelta:
+			rules, err = ruledelta.Apply(rules, body.JoinRulesDelta)
+			order.Order = &agentv1alpha1.ProxyOrder_JoinRules{JoinRules: rules}
+		}
+		return err
+	}
+}
+
 type stream[Send, Receive any] = grpc.BidiStreamingClient[Send, Receive]
 
 // sessionKind holds the functions that differ between agent and proxy sessions.
@@ -149,6 +165,8 @@ type sessionKind[Send, Receive any] struct {
 	// proxyReport and resendRoster are nil for agents, which have no roster.
 	proxyReport  func(*Send) *agentv1alpha1.ProxyReport
 	resendRoster func(*Receive) *agentv1alpha1.ResendRoster
+	// newExpander returns a function that replaces the deltas among one session's orders. It is nil for agents.
+	newExpander func() func(*Receive) error
 }
 
 func run[Send, Receive any](ctx context.Context, cfg Config, peer Peer[Send, Receive], kind sessionKind[Send, Receive]) error {

@@ -23,6 +23,8 @@ type proxyStream = grpc.BidiStreamingServer[agentv1alpha1.ProxyMessage, agentv1a
 type proxySessions struct {
 	streams chan proxyStream
 	end     chan struct{}
+	// rules receives the JoinRules that the proxy is given.
+	rules chan *agentv1alpha1.JoinRules
 }
 
 func (m *proxySessions) serve(stream proxyStream) error {
@@ -37,7 +39,7 @@ func (m *proxySessions) serve(stream proxyStream) error {
 // startProxy connects a proxy with one player. It reports only when it is told to.
 func startProxy(t *testing.T, capabilities []string, changed chan struct{}) *proxySessions {
 	t.Helper()
-	m := &proxySessions{streams: make(chan proxyStream, 8), end: make(chan struct{})}
+	m := &proxySessions{streams: make(chan proxyStream, 8), end: make(chan struct{}), rules: make(chan *agentv1alpha1.JoinRules, 8)}
 	a := newTestClient(t, clock.RealClock{}, Timing{RetryMin: time.Millisecond, ReportSpacing: time.Millisecond, ReportInterval: time.Hour})
 	managertest.StartFor(t, a.cfg.Directory, managertest.Hooks{ProxySession: m.serve})
 	a.cfg.Capabilities = capabilities
@@ -49,7 +51,11 @@ func startProxy(t *testing.T, capabilities []string, changed chan struct{}) *pro
 					Roster: []*agentv1alpha1.RosterEntry{{Player: &agentv1alpha1.Player{Name: "Ada"}}},
 				}}}
 			},
-			Changed: changed, OnOrder: func(context.Context, *agentv1alpha1.ProxyOrder, func(*agentv1alpha1.ProxyMessage)) {},
+			Changed: changed, OnOrder: func(_ context.Context, order *agentv1alpha1.ProxyOrder, _ func(*agentv1alpha1.ProxyMessage)) {
+				if rules := order.GetJoinRules(); rules != nil {
+					m.rules <- rules
+				}
+			},
 		})
 	}()
 	t.Cleanup(func() {
@@ -82,6 +88,32 @@ func TestRosterDeltasNeedBothSides(t *testing.T) {
 				m.end <- struct{}{}
 			}
 		})
+	}
+}
+
+func TestProxyGetsWholeRulesAndADeltaNeedsAListOfItsSession(t *testing.T) {
+	m := startProxy(t, []string{agentv1alpha1.CapabilityRuleDeltas}, nil)
+	send := func(orders ...*agentv1alpha1.ProxyOrder) {
+		stream := <-m.streams
+		for _, order := range slices.Insert(orders, 0, &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Welcome{Welcome: &agentv1alpha1.Welcome{}}}) {
+			if err := stream.Send(order); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	ban := []*agentv1alpha1.JoinRule{{Name: "eve"}}
+	whole := &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_JoinRules{JoinRules: &agentv1alpha1.JoinRules{Rules: ban}}}
+	delta := &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_JoinRulesDelta{JoinRulesDelta: &agentv1alpha1.JoinRulesDelta{
+		RulesEdit: &agentv1alpha1.ListEdit{Inserted: []uint32{0}}, Rules: ban,
+	}}}
+	send(whole, delta)
+	got := []int{len((<-m.rules).GetRules()), len((<-m.rules).GetRules())}
+	m.end <- struct{}{}
+	// The proxy ends this session, and keeps its rules.
+	send(delta)
+	send(whole)
+	if got = append(got, len((<-m.rules).GetRules())); !slices.Equal(got, []int{1, 2, 1}) {
+		t.Errorf("the proxy got lists with %v rules, want 1, 2 and 1", got)
 	}
 }
 

@@ -129,8 +129,16 @@ func (s *session[Send, Receive]) end(cause error) {
 }
 
 func (s *session[Send, Receive]) read(ctx context.Context) {
+	expand := func(*Receive) error { return nil }
+	if s.connector.kind.newExpander != nil {
+		expand = s.connector.kind.newExpander()
+	}
 	for {
 		order, err := s.stream.Recv()
+		if err == nil {
+			// After an error, the next session begins with whole lists.
+			err = expand(order)
+		}
 		if err != nil {
 			s.cancel(fmt.Errorf("%w: %w", errLost, err))
 			return

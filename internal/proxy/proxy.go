@@ -153,7 +153,7 @@ func (p *Proxy) channelConfig() channel.Config {
 	config := p.config.Channel
 	config.Capabilities = []string{
 		agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityLabels, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
-		agentv1alpha1.CapabilityParties,
+		agentv1alpha1.CapabilityParties, agentv1alpha1.CapabilityRuleDeltas,
 		agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityJoinRules,
 		agentv1alpha1.CapabilityAddressBans, agentv1alpha1.CapabilityQueues, agentv1alpha1.CapabilitySleep,
 		agentv1alpha1.CapabilityEntries, agentv1alpha1.CapabilityPrivateWorlds, agentv1alpha1.CapabilityPassThrough,

@@ -39,6 +39,8 @@ const (
 	CapabilityCloud = "cloud"
 	// CapabilityJoinRules means that a proxy enforces JoinRules.
 	CapabilityJoinRules = "join-rules"
+	// CapabilityRuleDeltas means that a proxy accepts JoinRulesDelta.
+	CapabilityRuleDeltas = "rule-deltas"
 	// CapabilityAddressBans means that a proxy enforces JoinRules of the type BAN_ADDRESS.
 	CapabilityAddressBans = "address-bans"
 	// CapabilityTickets means that a manager accepts TicketUse.

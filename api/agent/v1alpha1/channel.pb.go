@@ -4807,7 +4807,7 @@ func (x *RuleChange) GetAddress() string {
 
 // JoinRules is the complete list of a network's JoinRules, and replaces the previous list. Rules of
 // one type are sorted oldest first. The manager sends the list before the first Directory of a
-// session, and then after each change.
+// session. After a change, it sends the list again, or a JoinRulesDelta.
 type JoinRules struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Rules []*JoinRule            `protobuf:"bytes,1,rep,name=rules,proto3" json:"rules,omitempty"`
@@ -4862,6 +4862,132 @@ func (x *JoinRules) GetPrivateWorlds() []*PrivateWorld {
 	return nil
 }
 
+// JoinRulesDelta changes the JoinRules that the same session has sent before.
+type JoinRulesDelta struct {
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	RulesEdit *ListEdit              `protobuf:"bytes,1,opt,name=rules_edit,json=rulesEdit,proto3" json:"rules_edit,omitempty"`
+	// One for each position in rules_edit.inserted.
+	Rules             []*JoinRule `protobuf:"bytes,2,rep,name=rules,proto3" json:"rules,omitempty"`
+	PrivateWorldsEdit *ListEdit   `protobuf:"bytes,3,opt,name=private_worlds_edit,json=privateWorldsEdit,proto3" json:"private_worlds_edit,omitempty"`
+	// One for each position in private_worlds_edit.inserted.
+	PrivateWorlds []*PrivateWorld `protobuf:"bytes,4,rep,name=private_worlds,json=privateWorlds,proto3" json:"private_worlds,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *JoinRulesDelta) Reset() {
+	*x = JoinRulesDelta{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JoinRulesDelta) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JoinRulesDelta) ProtoMessage() {}
+
+func (x *JoinRulesDelta) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use JoinRulesDelta.ProtoReflect.Descriptor instead.
+func (*JoinRulesDelta) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
+}
+
+func (x *JoinRulesDelta) GetRulesEdit() *ListEdit {
+	if x != nil {
+		return x.RulesEdit
+	}
+	return nil
+}
+
+func (x *JoinRulesDelta) GetRules() []*JoinRule {
+	if x != nil {
+		return x.Rules
+	}
+	return nil
+}
+
+func (x *JoinRulesDelta) GetPrivateWorldsEdit() *ListEdit {
+	if x != nil {
+		return x.PrivateWorldsEdit
+	}
+	return nil
+}
+
+func (x *JoinRulesDelta) GetPrivateWorlds() []*PrivateWorld {
+	if x != nil {
+		return x.PrivateWorlds
+	}
+	return nil
+}
+
+// ListEdit says which items leave and enter a list. A changed item does both. Positions start at 0, and ascend.
+type ListEdit struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Positions in the old list.
+	Removed []uint32 `protobuf:"varint,1,rep,packed,name=removed,proto3" json:"removed,omitempty"`
+	// Positions in the new list.
+	Inserted      []uint32 `protobuf:"varint,2,rep,packed,name=inserted,proto3" json:"inserted,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListEdit) Reset() {
+	*x = ListEdit{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListEdit) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListEdit) ProtoMessage() {}
+
+func (x *ListEdit) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListEdit.ProtoReflect.Descriptor instead.
+func (*ListEdit) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
+}
+
+func (x *ListEdit) GetRemoved() []uint32 {
+	if x != nil {
+		return x.Removed
+	}
+	return nil
+}
+
+func (x *ListEdit) GetInserted() []uint32 {
+	if x != nil {
+		return x.Inserted
+	}
+	return nil
+}
+
 // JoinRule holds the spec of a JoinRule.
 type JoinRule struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4884,7 +5010,7 @@ type JoinRule struct {
 
 func (x *JoinRule) Reset() {
 	*x = JoinRule{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4896,7 +5022,7 @@ func (x *JoinRule) String() string {
 func (*JoinRule) ProtoMessage() {}
 
 func (x *JoinRule) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4909,7 +5035,7 @@ func (x *JoinRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRule.ProtoReflect.Descriptor instead.
 func (*JoinRule) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *JoinRule) GetName() string {
@@ -4981,7 +5107,7 @@ type ScaleGroup struct {
 
 func (x *ScaleGroup) Reset() {
 	*x = ScaleGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4993,7 +5119,7 @@ func (x *ScaleGroup) String() string {
 func (*ScaleGroup) ProtoMessage() {}
 
 func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5006,7 +5132,7 @@ func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScaleGroup.ProtoReflect.Descriptor instead.
 func (*ScaleGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *ScaleGroup) GetGroup() string {
@@ -5040,7 +5166,7 @@ type GroupName struct {
 
 func (x *GroupName) Reset() {
 	*x = GroupName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5052,7 +5178,7 @@ func (x *GroupName) String() string {
 func (*GroupName) ProtoMessage() {}
 
 func (x *GroupName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5065,7 +5191,7 @@ func (x *GroupName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupName.ProtoReflect.Descriptor instead.
 func (*GroupName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *GroupName) GetGroup() string {
@@ -5085,7 +5211,7 @@ type ServerName struct {
 
 func (x *ServerName) Reset() {
 	*x = ServerName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5097,7 +5223,7 @@ func (x *ServerName) String() string {
 func (*ServerName) ProtoMessage() {}
 
 func (x *ServerName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5110,7 +5236,7 @@ func (x *ServerName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerName.ProtoReflect.Descriptor instead.
 func (*ServerName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ServerName) GetServer() string {
@@ -5139,7 +5265,7 @@ type MovePlayers struct {
 
 func (x *MovePlayers) Reset() {
 	*x = MovePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5151,7 +5277,7 @@ func (x *MovePlayers) String() string {
 func (*MovePlayers) ProtoMessage() {}
 
 func (x *MovePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5164,7 +5290,7 @@ func (x *MovePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MovePlayers.ProtoReflect.Descriptor instead.
 func (*MovePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *MovePlayers) GetWho() isMovePlayers_Who {
@@ -5258,7 +5384,7 @@ type Everybody struct {
 
 func (x *Everybody) Reset() {
 	*x = Everybody{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5270,7 +5396,7 @@ func (x *Everybody) String() string {
 func (*Everybody) ProtoMessage() {}
 
 func (x *Everybody) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5283,7 +5409,7 @@ func (x *Everybody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Everybody.ProtoReflect.Descriptor instead.
 func (*Everybody) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
 }
 
 // NamePlayers requests the list of players and their servers.
@@ -5295,7 +5421,7 @@ type NamePlayers struct {
 
 func (x *NamePlayers) Reset() {
 	*x = NamePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5307,7 +5433,7 @@ func (x *NamePlayers) String() string {
 func (*NamePlayers) ProtoMessage() {}
 
 func (x *NamePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5320,7 +5446,7 @@ func (x *NamePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NamePlayers.ProtoReflect.Descriptor instead.
 func (*NamePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
 }
 
 // CloudAnswer is the response to a CloudAsk.
@@ -5353,7 +5479,7 @@ type CloudAnswer struct {
 
 func (x *CloudAnswer) Reset() {
 	*x = CloudAnswer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5365,7 +5491,7 @@ func (x *CloudAnswer) String() string {
 func (*CloudAnswer) ProtoMessage() {}
 
 func (x *CloudAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5378,7 +5504,7 @@ func (x *CloudAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloudAnswer.ProtoReflect.Descriptor instead.
 func (*CloudAnswer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *CloudAnswer) GetId() string {
@@ -5481,7 +5607,7 @@ type ConnectResult struct {
 
 func (x *ConnectResult) Reset() {
 	*x = ConnectResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5493,7 +5619,7 @@ func (x *ConnectResult) String() string {
 func (*ConnectResult) ProtoMessage() {}
 
 func (x *ConnectResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5506,7 +5632,7 @@ func (x *ConnectResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectResult.ProtoReflect.Descriptor instead.
 func (*ConnectResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ConnectResult) GetId() string {
@@ -5554,7 +5680,7 @@ type PartySeats struct {
 
 func (x *PartySeats) Reset() {
 	*x = PartySeats{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5566,7 +5692,7 @@ func (x *PartySeats) String() string {
 func (*PartySeats) ProtoMessage() {}
 
 func (x *PartySeats) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5579,7 +5705,7 @@ func (x *PartySeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartySeats.ProtoReflect.Descriptor instead.
 func (*PartySeats) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *PartySeats) GetServer() string {
@@ -5663,7 +5789,7 @@ type ProxyReport struct {
 
 func (x *ProxyReport) Reset() {
 	*x = ProxyReport{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5675,7 +5801,7 @@ func (x *ProxyReport) String() string {
 func (*ProxyReport) ProtoMessage() {}
 
 func (x *ProxyReport) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5688,7 +5814,7 @@ func (x *ProxyReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyReport.ProtoReflect.Descriptor instead.
 func (*ProxyReport) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ProxyReport) GetSampledAt() *timestamppb.Timestamp {
@@ -5821,7 +5947,7 @@ type PassedConnections struct {
 
 func (x *PassedConnections) Reset() {
 	*x = PassedConnections{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5833,7 +5959,7 @@ func (x *PassedConnections) String() string {
 func (*PassedConnections) ProtoMessage() {}
 
 func (x *PassedConnections) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5846,7 +5972,7 @@ func (x *PassedConnections) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PassedConnections.ProtoReflect.Descriptor instead.
 func (*PassedConnections) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *PassedConnections) GetServer() string {
@@ -5875,7 +6001,7 @@ type UnreachableServer struct {
 
 func (x *UnreachableServer) Reset() {
 	*x = UnreachableServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5887,7 +6013,7 @@ func (x *UnreachableServer) String() string {
 func (*UnreachableServer) ProtoMessage() {}
 
 func (x *UnreachableServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5900,7 +6026,7 @@ func (x *UnreachableServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreachableServer.ProtoReflect.Descriptor instead.
 func (*UnreachableServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *UnreachableServer) GetServer() string {
@@ -5936,7 +6062,7 @@ type RosterDelta struct {
 
 func (x *RosterDelta) Reset() {
 	*x = RosterDelta{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5948,7 +6074,7 @@ func (x *RosterDelta) String() string {
 func (*RosterDelta) ProtoMessage() {}
 
 func (x *RosterDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5961,7 +6087,7 @@ func (x *RosterDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterDelta.ProtoReflect.Descriptor instead.
 func (*RosterDelta) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *RosterDelta) GetSequence() uint64 {
@@ -6001,7 +6127,7 @@ type ResendRoster struct {
 
 func (x *ResendRoster) Reset() {
 	*x = ResendRoster{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6013,7 +6139,7 @@ func (x *ResendRoster) String() string {
 func (*ResendRoster) ProtoMessage() {}
 
 func (x *ResendRoster) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6026,7 +6152,7 @@ func (x *ResendRoster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResendRoster.ProtoReflect.Descriptor instead.
 func (*ResendRoster) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
 }
 
 // LoginOrigins counts logins by their source address.
@@ -6044,7 +6170,7 @@ type LoginOrigins struct {
 
 func (x *LoginOrigins) Reset() {
 	*x = LoginOrigins{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6056,7 +6182,7 @@ func (x *LoginOrigins) String() string {
 func (*LoginOrigins) ProtoMessage() {}
 
 func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6069,7 +6195,7 @@ func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginOrigins.ProtoReflect.Descriptor instead.
 func (*LoginOrigins) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *LoginOrigins) GetLogins() int32 {
@@ -6105,7 +6231,7 @@ type LuckPermsStatus struct {
 
 func (x *LuckPermsStatus) Reset() {
 	*x = LuckPermsStatus{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6117,7 +6243,7 @@ func (x *LuckPermsStatus) String() string {
 func (*LuckPermsStatus) ProtoMessage() {}
 
 func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6130,7 +6256,7 @@ func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LuckPermsStatus.ProtoReflect.Descriptor instead.
 func (*LuckPermsStatus) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *LuckPermsStatus) GetState() LuckPermsState {
@@ -6162,7 +6288,7 @@ type ConfigProblem struct {
 
 func (x *ConfigProblem) Reset() {
 	*x = ConfigProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6174,7 +6300,7 @@ func (x *ConfigProblem) String() string {
 func (*ConfigProblem) ProtoMessage() {}
 
 func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6187,7 +6313,7 @@ func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigProblem.ProtoReflect.Descriptor instead.
 func (*ConfigProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ConfigProblem) GetPart() ConfigPart {
@@ -6230,7 +6356,7 @@ type RosterEntry struct {
 
 func (x *RosterEntry) Reset() {
 	*x = RosterEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6242,7 +6368,7 @@ func (x *RosterEntry) String() string {
 func (*RosterEntry) ProtoMessage() {}
 
 func (x *RosterEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6255,7 +6381,7 @@ func (x *RosterEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterEntry.ProtoReflect.Descriptor instead.
 func (*RosterEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *RosterEntry) GetPlayer() *Player {
@@ -6316,7 +6442,7 @@ type QueueEntry struct {
 
 func (x *QueueEntry) Reset() {
 	*x = QueueEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6328,7 +6454,7 @@ func (x *QueueEntry) String() string {
 func (*QueueEntry) ProtoMessage() {}
 
 func (x *QueueEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6341,7 +6467,7 @@ func (x *QueueEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueEntry.ProtoReflect.Descriptor instead.
 func (*QueueEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *QueueEntry) GetId() uint64 {
@@ -6398,7 +6524,7 @@ type Queues struct {
 
 func (x *Queues) Reset() {
 	*x = Queues{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6410,7 +6536,7 @@ func (x *Queues) String() string {
 func (*Queues) ProtoMessage() {}
 
 func (x *Queues) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6423,7 +6549,7 @@ func (x *Queues) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Queues.ProtoReflect.Descriptor instead.
 func (*Queues) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Queues) GetQueues() []*QueueState {
@@ -6450,7 +6576,7 @@ type QueueState struct {
 
 func (x *QueueState) Reset() {
 	*x = QueueState{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6462,7 +6588,7 @@ func (x *QueueState) String() string {
 func (*QueueState) ProtoMessage() {}
 
 func (x *QueueState) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6475,7 +6601,7 @@ func (x *QueueState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueState.ProtoReflect.Descriptor instead.
 func (*QueueState) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *QueueState) GetGroup() string {
@@ -6516,7 +6642,7 @@ type QueuePlace struct {
 
 func (x *QueuePlace) Reset() {
 	*x = QueuePlace{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6528,7 +6654,7 @@ func (x *QueuePlace) String() string {
 func (*QueuePlace) ProtoMessage() {}
 
 func (x *QueuePlace) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6541,7 +6667,7 @@ func (x *QueuePlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueuePlace.ProtoReflect.Descriptor instead.
 func (*QueuePlace) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *QueuePlace) GetId() uint64 {
@@ -6591,7 +6717,7 @@ type WaitingPlayers struct {
 
 func (x *WaitingPlayers) Reset() {
 	*x = WaitingPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6603,7 +6729,7 @@ func (x *WaitingPlayers) String() string {
 func (*WaitingPlayers) ProtoMessage() {}
 
 func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6616,7 +6742,7 @@ func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitingPlayers.ProtoReflect.Descriptor instead.
 func (*WaitingPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *WaitingPlayers) GetGroup() string {
@@ -6661,7 +6787,7 @@ type MoveProgress struct {
 
 func (x *MoveProgress) Reset() {
 	*x = MoveProgress{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6673,7 +6799,7 @@ func (x *MoveProgress) String() string {
 func (*MoveProgress) ProtoMessage() {}
 
 func (x *MoveProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6686,7 +6812,7 @@ func (x *MoveProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveProgress.ProtoReflect.Descriptor instead.
 func (*MoveProgress) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *MoveProgress) GetServer() string {
@@ -6723,7 +6849,7 @@ type ForwardingProblem struct {
 
 func (x *ForwardingProblem) Reset() {
 	*x = ForwardingProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6735,7 +6861,7 @@ func (x *ForwardingProblem) String() string {
 func (*ForwardingProblem) ProtoMessage() {}
 
 func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6748,7 +6874,7 @@ func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForwardingProblem.ProtoReflect.Descriptor instead.
 func (*ForwardingProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ForwardingProblem) GetServer() string {
@@ -6781,6 +6907,7 @@ type ProxyOrder struct {
 	//	*ProxyOrder_ErrandResult
 	//	*ProxyOrder_TicketAnswer
 	//	*ProxyOrder_JoinRules
+	//	*ProxyOrder_JoinRulesDelta
 	//	*ProxyOrder_HandoverAnswer
 	//	*ProxyOrder_ResendRoster
 	//	*ProxyOrder_Queues
@@ -6791,7 +6918,7 @@ type ProxyOrder struct {
 
 func (x *ProxyOrder) Reset() {
 	*x = ProxyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6803,7 +6930,7 @@ func (x *ProxyOrder) String() string {
 func (*ProxyOrder) ProtoMessage() {}
 
 func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6816,7 +6943,7 @@ func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyOrder.ProtoReflect.Descriptor instead.
 func (*ProxyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{74}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *ProxyOrder) GetOrder() isProxyOrder_Order {
@@ -6925,6 +7052,15 @@ func (x *ProxyOrder) GetJoinRules() *JoinRules {
 	return nil
 }
 
+func (x *ProxyOrder) GetJoinRulesDelta() *JoinRulesDelta {
+	if x != nil {
+		if x, ok := x.Order.(*ProxyOrder_JoinRulesDelta); ok {
+			return x.JoinRulesDelta
+		}
+	}
+	return nil
+}
+
 func (x *ProxyOrder) GetHandoverAnswer() *HandoverAnswer {
 	if x != nil {
 		if x, ok := x.Order.(*ProxyOrder_HandoverAnswer); ok {
@@ -7006,6 +7142,11 @@ type ProxyOrder_JoinRules struct {
 	JoinRules *JoinRules `protobuf:"bytes,70,opt,name=join_rules,json=joinRules,proto3,oneof"`
 }
 
+type ProxyOrder_JoinRulesDelta struct {
+	// Sent only to proxies that announced the capability "rule-deltas".
+	JoinRulesDelta *JoinRulesDelta `protobuf:"bytes,71,opt,name=join_rules_delta,json=joinRulesDelta,proto3,oneof"`
+}
+
 type ProxyOrder_HandoverAnswer struct {
 	HandoverAnswer *HandoverAnswer `protobuf:"bytes,50,opt,name=handover_answer,json=handoverAnswer,proto3,oneof"`
 }
@@ -7042,6 +7183,8 @@ func (*ProxyOrder_TicketAnswer) isProxyOrder_Order() {}
 
 func (*ProxyOrder_JoinRules) isProxyOrder_Order() {}
 
+func (*ProxyOrder_JoinRulesDelta) isProxyOrder_Order() {}
+
 func (*ProxyOrder_HandoverAnswer) isProxyOrder_Order() {}
 
 func (*ProxyOrder_ResendRoster) isProxyOrder_Order() {}
@@ -7074,7 +7217,7 @@ type ConnectOrder struct {
 
 func (x *ConnectOrder) Reset() {
 	*x = ConnectOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7086,7 +7229,7 @@ func (x *ConnectOrder) String() string {
 func (*ConnectOrder) ProtoMessage() {}
 
 func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7099,7 +7242,7 @@ func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectOrder.ProtoReflect.Descriptor instead.
 func (*ConnectOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{75}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ConnectOrder) GetId() string {
@@ -7170,7 +7313,7 @@ type PartyOrder struct {
 
 func (x *PartyOrder) Reset() {
 	*x = PartyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7182,7 +7325,7 @@ func (x *PartyOrder) String() string {
 func (*PartyOrder) ProtoMessage() {}
 
 func (x *PartyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7195,7 +7338,7 @@ func (x *PartyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartyOrder.ProtoReflect.Descriptor instead.
 func (*PartyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{76}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *PartyOrder) GetStep() PartyStep {
@@ -7303,7 +7446,7 @@ type ProxySettings struct {
 
 func (x *ProxySettings) Reset() {
 	*x = ProxySettings{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7315,7 +7458,7 @@ func (x *ProxySettings) String() string {
 func (*ProxySettings) ProtoMessage() {}
 
 func (x *ProxySettings) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7328,7 +7471,7 @@ func (x *ProxySettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxySettings.ProtoReflect.Descriptor instead.
 func (*ProxySettings) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ProxySettings) GetNetwork() string {
@@ -7512,7 +7655,7 @@ type Upstream struct {
 
 func (x *Upstream) Reset() {
 	*x = Upstream{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7524,7 +7667,7 @@ func (x *Upstream) String() string {
 func (*Upstream) ProtoMessage() {}
 
 func (x *Upstream) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7537,7 +7680,7 @@ func (x *Upstream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upstream.ProtoReflect.Descriptor instead.
 func (*Upstream) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Upstream) GetTrustedCidrs() []string {
@@ -7567,7 +7710,7 @@ type UpstreamEntry struct {
 
 func (x *UpstreamEntry) Reset() {
 	*x = UpstreamEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7579,7 +7722,7 @@ func (x *UpstreamEntry) String() string {
 func (*UpstreamEntry) ProtoMessage() {}
 
 func (x *UpstreamEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7592,7 +7735,7 @@ func (x *UpstreamEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpstreamEntry.ProtoReflect.Descriptor instead.
 func (*UpstreamEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{79}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *UpstreamEntry) GetName() string {
@@ -7629,7 +7772,7 @@ type SessionServerLimits struct {
 
 func (x *SessionServerLimits) Reset() {
 	*x = SessionServerLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7641,7 +7784,7 @@ func (x *SessionServerLimits) String() string {
 func (*SessionServerLimits) ProtoMessage() {}
 
 func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7654,7 +7797,7 @@ func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionServerLimits.ProtoReflect.Descriptor instead.
 func (*SessionServerLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{80}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *SessionServerLimits) GetRequestsPerMinute() int32 {
@@ -7693,7 +7836,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7705,7 +7848,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7718,7 +7861,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{81}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Transfer) GetAddress() string {
@@ -7767,7 +7910,7 @@ type RateLimits struct {
 
 func (x *RateLimits) Reset() {
 	*x = RateLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7779,7 +7922,7 @@ func (x *RateLimits) String() string {
 func (*RateLimits) ProtoMessage() {}
 
 func (x *RateLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7792,7 +7935,7 @@ func (x *RateLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RateLimits.ProtoReflect.Descriptor instead.
 func (*RateLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{82}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *RateLimits) GetLoginsPerSecond() int32 {
@@ -7840,7 +7983,7 @@ type Commands struct {
 
 func (x *Commands) Reset() {
 	*x = Commands{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7852,7 +7995,7 @@ func (x *Commands) String() string {
 func (*Commands) ProtoMessage() {}
 
 func (x *Commands) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7865,7 +8008,7 @@ func (x *Commands) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commands.ProtoReflect.Descriptor instead.
 func (*Commands) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{83}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Commands) GetNames() []string {
@@ -7886,7 +8029,7 @@ type ProxyProtocol struct {
 
 func (x *ProxyProtocol) Reset() {
 	*x = ProxyProtocol{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7898,7 +8041,7 @@ func (x *ProxyProtocol) String() string {
 func (*ProxyProtocol) ProtoMessage() {}
 
 func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7911,7 +8054,7 @@ func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyProtocol.ProtoReflect.Descriptor instead.
 func (*ProxyProtocol) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{84}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ProxyProtocol) GetTrustedCidrs() []string {
@@ -7934,7 +8077,7 @@ type ForcedHost struct {
 
 func (x *ForcedHost) Reset() {
 	*x = ForcedHost{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7946,7 +8089,7 @@ func (x *ForcedHost) String() string {
 func (*ForcedHost) ProtoMessage() {}
 
 func (x *ForcedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7959,7 +8102,7 @@ func (x *ForcedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForcedHost.ProtoReflect.Descriptor instead.
 func (*ForcedHost) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{85}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ForcedHost) GetHost() string {
@@ -7995,7 +8138,7 @@ type PermissionGroup struct {
 
 func (x *PermissionGroup) Reset() {
 	*x = PermissionGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8007,7 +8150,7 @@ func (x *PermissionGroup) String() string {
 func (*PermissionGroup) ProtoMessage() {}
 
 func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8020,7 +8163,7 @@ func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PermissionGroup.ProtoReflect.Descriptor instead.
 func (*PermissionGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{86}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *PermissionGroup) GetName() string {
@@ -8082,7 +8225,7 @@ type Directory struct {
 
 func (x *Directory) Reset() {
 	*x = Directory{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8094,7 +8237,7 @@ func (x *Directory) String() string {
 func (*Directory) ProtoMessage() {}
 
 func (x *Directory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8107,7 +8250,7 @@ func (x *Directory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directory.ProtoReflect.Descriptor instead.
 func (*Directory) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{87}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Directory) GetRevision() uint64 {
@@ -8173,7 +8316,7 @@ type DirectoryProxies struct {
 
 func (x *DirectoryProxies) Reset() {
 	*x = DirectoryProxies{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8185,7 +8328,7 @@ func (x *DirectoryProxies) String() string {
 func (*DirectoryProxies) ProtoMessage() {}
 
 func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8198,7 +8341,7 @@ func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryProxies.ProtoReflect.Descriptor instead.
 func (*DirectoryProxies) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{88}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *DirectoryProxies) GetGroup() string {
@@ -8288,7 +8431,7 @@ type DirectoryGroup struct {
 
 func (x *DirectoryGroup) Reset() {
 	*x = DirectoryGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8300,7 +8443,7 @@ func (x *DirectoryGroup) String() string {
 func (*DirectoryGroup) ProtoMessage() {}
 
 func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8313,7 +8456,7 @@ func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryGroup.ProtoReflect.Descriptor instead.
 func (*DirectoryGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{89}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *DirectoryGroup) GetName() string {
@@ -8495,7 +8638,7 @@ type DelayedWorld struct {
 
 func (x *DelayedWorld) Reset() {
 	*x = DelayedWorld{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8507,7 +8650,7 @@ func (x *DelayedWorld) String() string {
 func (*DelayedWorld) ProtoMessage() {}
 
 func (x *DelayedWorld) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8520,7 +8663,7 @@ func (x *DelayedWorld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelayedWorld.ProtoReflect.Descriptor instead.
 func (*DelayedWorld) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{90}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *DelayedWorld) GetOrdinal() int32 {
@@ -8550,7 +8693,7 @@ type JoinPermission struct {
 
 func (x *JoinPermission) Reset() {
 	*x = JoinPermission{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8562,7 +8705,7 @@ func (x *JoinPermission) String() string {
 func (*JoinPermission) ProtoMessage() {}
 
 func (x *JoinPermission) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8575,7 +8718,7 @@ func (x *JoinPermission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinPermission.ProtoReflect.Descriptor instead.
 func (*JoinPermission) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{91}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *JoinPermission) GetNode() string {
@@ -8625,7 +8768,7 @@ type DirectoryServer struct {
 
 func (x *DirectoryServer) Reset() {
 	*x = DirectoryServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8637,7 +8780,7 @@ func (x *DirectoryServer) String() string {
 func (*DirectoryServer) ProtoMessage() {}
 
 func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8650,7 +8793,7 @@ func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryServer.ProtoReflect.Descriptor instead.
 func (*DirectoryServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{92}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *DirectoryServer) GetName() string {
@@ -9031,7 +9174,16 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\aaddress\x18\x06 \x01(\tR\aaddress\"\x93\x01\n" +
 	"\tJoinRules\x127\n" +
 	"\x05rules\x18\x01 \x03(\v2!.spawnery.agent.v1alpha1.JoinRuleR\x05rules\x12M\n" +
-	"\x0eprivate_worlds\x18\x8c\x01 \x03(\v2%.spawnery.agent.v1alpha1.PrivateWorldR\rprivateWorlds\"\x8e\x02\n" +
+	"\x0eprivate_worlds\x18\x8c\x01 \x03(\v2%.spawnery.agent.v1alpha1.PrivateWorldR\rprivateWorlds\"\xac\x02\n" +
+	"\x0eJoinRulesDelta\x12@\n" +
+	"\n" +
+	"rules_edit\x18\x01 \x01(\v2!.spawnery.agent.v1alpha1.ListEditR\trulesEdit\x127\n" +
+	"\x05rules\x18\x02 \x03(\v2!.spawnery.agent.v1alpha1.JoinRuleR\x05rules\x12Q\n" +
+	"\x13private_worlds_edit\x18\x03 \x01(\v2!.spawnery.agent.v1alpha1.ListEditR\x11privateWorldsEdit\x12L\n" +
+	"\x0eprivate_worlds\x18\x04 \x03(\v2%.spawnery.agent.v1alpha1.PrivateWorldR\rprivateWorlds\"@\n" +
+	"\bListEdit\x12\x18\n" +
+	"\aremoved\x18\x01 \x03(\rR\aremoved\x12\x1a\n" +
+	"\binserted\x18\x02 \x03(\rR\binserted\"\x8e\x02\n" +
 	"\bJoinRule\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x129\n" +
 	"\x04type\x18\x02 \x01(\x0e2%.spawnery.agent.v1alpha1.JoinRuleTypeR\x04type\x12\x18\n" +
@@ -9167,7 +9319,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\fwithout_seat\x18\x03 \x01(\x05R\vwithoutSeat\"k\n" +
 	"\x11ForwardingProblem\x12\x16\n" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12>\n" +
-	"\x05state\x18\x02 \x01(\x0e2(.spawnery.agent.v1alpha1.ForwardingStateR\x05state\"\xf7\a\n" +
+	"\x05state\x18\x02 \x01(\x0e2(.spawnery.agent.v1alpha1.ForwardingStateR\x05state\"\xcc\b\n" +
 	"\n" +
 	"ProxyOrder\x12<\n" +
 	"\awelcome\x18\x01 \x01(\v2 .spawnery.agent.v1alpha1.WelcomeH\x00R\awelcome\x12D\n" +
@@ -9182,7 +9334,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\rerrand_result\x18\x15 \x01(\v2%.spawnery.agent.v1alpha1.ErrandResultH\x00R\ferrandResult\x12L\n" +
 	"\rticket_answer\x18\x1e \x01(\v2%.spawnery.agent.v1alpha1.TicketAnswerH\x00R\fticketAnswer\x12C\n" +
 	"\n" +
-	"join_rules\x18F \x01(\v2\".spawnery.agent.v1alpha1.JoinRulesH\x00R\tjoinRules\x12R\n" +
+	"join_rules\x18F \x01(\v2\".spawnery.agent.v1alpha1.JoinRulesH\x00R\tjoinRules\x12S\n" +
+	"\x10join_rules_delta\x18G \x01(\v2'.spawnery.agent.v1alpha1.JoinRulesDeltaH\x00R\x0ejoinRulesDelta\x12R\n" +
 	"\x0fhandover_answer\x182 \x01(\v2'.spawnery.agent.v1alpha1.HandoverAnswerH\x00R\x0ehandoverAnswer\x12L\n" +
 	"\rresend_roster\x18\x05 \x01(\v2%.spawnery.agent.v1alpha1.ResendRosterH\x00R\fresendRoster\x129\n" +
 	"\x06queues\x18P \x01(\v2\x1f.spawnery.agent.v1alpha1.QueuesH\x00R\x06queuesB\a\n" +
@@ -9452,7 +9605,7 @@ func file_api_agent_v1alpha1_channel_proto_rawDescGZIP() []byte {
 }
 
 var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 15)
-var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 97)
+var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 99)
 var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Verdict)(0),                  // 0: spawnery.agent.v1alpha1.Verdict
 	(GameState)(0),                // 1: spawnery.agent.v1alpha1.GameState
@@ -9517,56 +9670,58 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(*CloudAsk)(nil),              // 60: spawnery.agent.v1alpha1.CloudAsk
 	(*RuleChange)(nil),            // 61: spawnery.agent.v1alpha1.RuleChange
 	(*JoinRules)(nil),             // 62: spawnery.agent.v1alpha1.JoinRules
-	(*JoinRule)(nil),              // 63: spawnery.agent.v1alpha1.JoinRule
-	(*ScaleGroup)(nil),            // 64: spawnery.agent.v1alpha1.ScaleGroup
-	(*GroupName)(nil),             // 65: spawnery.agent.v1alpha1.GroupName
-	(*ServerName)(nil),            // 66: spawnery.agent.v1alpha1.ServerName
-	(*MovePlayers)(nil),           // 67: spawnery.agent.v1alpha1.MovePlayers
-	(*Everybody)(nil),             // 68: spawnery.agent.v1alpha1.Everybody
-	(*NamePlayers)(nil),           // 69: spawnery.agent.v1alpha1.NamePlayers
-	(*CloudAnswer)(nil),           // 70: spawnery.agent.v1alpha1.CloudAnswer
-	(*ConnectResult)(nil),         // 71: spawnery.agent.v1alpha1.ConnectResult
-	(*PartySeats)(nil),            // 72: spawnery.agent.v1alpha1.PartySeats
-	(*ProxyReport)(nil),           // 73: spawnery.agent.v1alpha1.ProxyReport
-	(*PassedConnections)(nil),     // 74: spawnery.agent.v1alpha1.PassedConnections
-	(*UnreachableServer)(nil),     // 75: spawnery.agent.v1alpha1.UnreachableServer
-	(*RosterDelta)(nil),           // 76: spawnery.agent.v1alpha1.RosterDelta
-	(*ResendRoster)(nil),          // 77: spawnery.agent.v1alpha1.ResendRoster
-	(*LoginOrigins)(nil),          // 78: spawnery.agent.v1alpha1.LoginOrigins
-	(*LuckPermsStatus)(nil),       // 79: spawnery.agent.v1alpha1.LuckPermsStatus
-	(*ConfigProblem)(nil),         // 80: spawnery.agent.v1alpha1.ConfigProblem
-	(*RosterEntry)(nil),           // 81: spawnery.agent.v1alpha1.RosterEntry
-	(*QueueEntry)(nil),            // 82: spawnery.agent.v1alpha1.QueueEntry
-	(*Queues)(nil),                // 83: spawnery.agent.v1alpha1.Queues
-	(*QueueState)(nil),            // 84: spawnery.agent.v1alpha1.QueueState
-	(*QueuePlace)(nil),            // 85: spawnery.agent.v1alpha1.QueuePlace
-	(*WaitingPlayers)(nil),        // 86: spawnery.agent.v1alpha1.WaitingPlayers
-	(*MoveProgress)(nil),          // 87: spawnery.agent.v1alpha1.MoveProgress
-	(*ForwardingProblem)(nil),     // 88: spawnery.agent.v1alpha1.ForwardingProblem
-	(*ProxyOrder)(nil),            // 89: spawnery.agent.v1alpha1.ProxyOrder
-	(*ConnectOrder)(nil),          // 90: spawnery.agent.v1alpha1.ConnectOrder
-	(*PartyOrder)(nil),            // 91: spawnery.agent.v1alpha1.PartyOrder
-	(*ProxySettings)(nil),         // 92: spawnery.agent.v1alpha1.ProxySettings
-	(*Upstream)(nil),              // 93: spawnery.agent.v1alpha1.Upstream
-	(*UpstreamEntry)(nil),         // 94: spawnery.agent.v1alpha1.UpstreamEntry
-	(*SessionServerLimits)(nil),   // 95: spawnery.agent.v1alpha1.SessionServerLimits
-	(*Transfer)(nil),              // 96: spawnery.agent.v1alpha1.Transfer
-	(*RateLimits)(nil),            // 97: spawnery.agent.v1alpha1.RateLimits
-	(*Commands)(nil),              // 98: spawnery.agent.v1alpha1.Commands
-	(*ProxyProtocol)(nil),         // 99: spawnery.agent.v1alpha1.ProxyProtocol
-	(*ForcedHost)(nil),            // 100: spawnery.agent.v1alpha1.ForcedHost
-	(*PermissionGroup)(nil),       // 101: spawnery.agent.v1alpha1.PermissionGroup
-	(*Directory)(nil),             // 102: spawnery.agent.v1alpha1.Directory
-	(*DirectoryProxies)(nil),      // 103: spawnery.agent.v1alpha1.DirectoryProxies
-	(*DirectoryGroup)(nil),        // 104: spawnery.agent.v1alpha1.DirectoryGroup
-	(*DelayedWorld)(nil),          // 105: spawnery.agent.v1alpha1.DelayedWorld
-	(*JoinPermission)(nil),        // 106: spawnery.agent.v1alpha1.JoinPermission
-	(*DirectoryServer)(nil),       // 107: spawnery.agent.v1alpha1.DirectoryServer
-	nil,                           // 108: spawnery.agent.v1alpha1.Connect.LabelsEntry
-	nil,                           // 109: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	nil,                           // 110: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	nil,                           // 111: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	(*timestamppb.Timestamp)(nil), // 112: google.protobuf.Timestamp
+	(*JoinRulesDelta)(nil),        // 63: spawnery.agent.v1alpha1.JoinRulesDelta
+	(*ListEdit)(nil),              // 64: spawnery.agent.v1alpha1.ListEdit
+	(*JoinRule)(nil),              // 65: spawnery.agent.v1alpha1.JoinRule
+	(*ScaleGroup)(nil),            // 66: spawnery.agent.v1alpha1.ScaleGroup
+	(*GroupName)(nil),             // 67: spawnery.agent.v1alpha1.GroupName
+	(*ServerName)(nil),            // 68: spawnery.agent.v1alpha1.ServerName
+	(*MovePlayers)(nil),           // 69: spawnery.agent.v1alpha1.MovePlayers
+	(*Everybody)(nil),             // 70: spawnery.agent.v1alpha1.Everybody
+	(*NamePlayers)(nil),           // 71: spawnery.agent.v1alpha1.NamePlayers
+	(*CloudAnswer)(nil),           // 72: spawnery.agent.v1alpha1.CloudAnswer
+	(*ConnectResult)(nil),         // 73: spawnery.agent.v1alpha1.ConnectResult
+	(*PartySeats)(nil),            // 74: spawnery.agent.v1alpha1.PartySeats
+	(*ProxyReport)(nil),           // 75: spawnery.agent.v1alpha1.ProxyReport
+	(*PassedConnections)(nil),     // 76: spawnery.agent.v1alpha1.PassedConnections
+	(*UnreachableServer)(nil),     // 77: spawnery.agent.v1alpha1.UnreachableServer
+	(*RosterDelta)(nil),           // 78: spawnery.agent.v1alpha1.RosterDelta
+	(*ResendRoster)(nil),          // 79: spawnery.agent.v1alpha1.ResendRoster
+	(*LoginOrigins)(nil),          // 80: spawnery.agent.v1alpha1.LoginOrigins
+	(*LuckPermsStatus)(nil),       // 81: spawnery.agent.v1alpha1.LuckPermsStatus
+	(*ConfigProblem)(nil),         // 82: spawnery.agent.v1alpha1.ConfigProblem
+	(*RosterEntry)(nil),           // 83: spawnery.agent.v1alpha1.RosterEntry
+	(*QueueEntry)(nil),            // 84: spawnery.agent.v1alpha1.QueueEntry
+	(*Queues)(nil),                // 85: spawnery.agent.v1alpha1.Queues
+	(*QueueState)(nil),            // 86: spawnery.agent.v1alpha1.QueueState
+	(*QueuePlace)(nil),            // 87: spawnery.agent.v1alpha1.QueuePlace
+	(*WaitingPlayers)(nil),        // 88: spawnery.agent.v1alpha1.WaitingPlayers
+	(*MoveProgress)(nil),          // 89: spawnery.agent.v1alpha1.MoveProgress
+	(*ForwardingProblem)(nil),     // 90: spawnery.agent.v1alpha1.ForwardingProblem
+	(*ProxyOrder)(nil),            // 91: spawnery.agent.v1alpha1.ProxyOrder
+	(*ConnectOrder)(nil),          // 92: spawnery.agent.v1alpha1.ConnectOrder
+	(*PartyOrder)(nil),            // 93: spawnery.agent.v1alpha1.PartyOrder
+	(*ProxySettings)(nil),         // 94: spawnery.agent.v1alpha1.ProxySettings
+	(*Upstream)(nil),              // 95: spawnery.agent.v1alpha1.Upstream
+	(*UpstreamEntry)(nil),         // 96: spawnery.agent.v1alpha1.UpstreamEntry
+	(*SessionServerLimits)(nil),   // 97: spawnery.agent.v1alpha1.SessionServerLimits
+	(*Transfer)(nil),              // 98: spawnery.agent.v1alpha1.Transfer
+	(*RateLimits)(nil),            // 99: spawnery.agent.v1alpha1.RateLimits
+	(*Commands)(nil),              // 100: spawnery.agent.v1alpha1.Commands
+	(*ProxyProtocol)(nil),         // 101: spawnery.agent.v1alpha1.ProxyProtocol
+	(*ForcedHost)(nil),            // 102: spawnery.agent.v1alpha1.ForcedHost
+	(*PermissionGroup)(nil),       // 103: spawnery.agent.v1alpha1.PermissionGroup
+	(*Directory)(nil),             // 104: spawnery.agent.v1alpha1.Directory
+	(*DirectoryProxies)(nil),      // 105: spawnery.agent.v1alpha1.DirectoryProxies
+	(*DirectoryGroup)(nil),        // 106: spawnery.agent.v1alpha1.DirectoryGroup
+	(*DelayedWorld)(nil),          // 107: spawnery.agent.v1alpha1.DelayedWorld
+	(*JoinPermission)(nil),        // 108: spawnery.agent.v1alpha1.JoinPermission
+	(*DirectoryServer)(nil),       // 109: spawnery.agent.v1alpha1.DirectoryServer
+	nil,                           // 110: spawnery.agent.v1alpha1.Connect.LabelsEntry
+	nil,                           // 111: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	nil,                           // 112: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	nil,                           // 113: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	(*timestamppb.Timestamp)(nil), // 114: google.protobuf.Timestamp
 }
 var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	15,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
@@ -9581,7 +9736,7 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	24,  // 9: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
 	17,  // 10: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
 	25,  // 11: spawnery.agent.v1alpha1.Connect.party:type_name -> spawnery.agent.v1alpha1.Party
-	108, // 12: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
+	110, // 12: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
 	17,  // 13: spawnery.agent.v1alpha1.Party.players:type_name -> spawnery.agent.v1alpha1.Player
 	27,  // 14: spawnery.agent.v1alpha1.PartyResult.members:type_name -> spawnery.agent.v1alpha1.PartyMember
 	17,  // 15: spawnery.agent.v1alpha1.PartyMember.player:type_name -> spawnery.agent.v1alpha1.Player
@@ -9590,15 +9745,15 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	31,  // 18: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
 	26,  // 19: spawnery.agent.v1alpha1.Answer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
 	29,  // 20: spawnery.agent.v1alpha1.Answer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	112, // 21: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
-	112, // 22: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
+	114, // 21: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
+	114, // 22: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
 	1,   // 23: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
 	2,   // 24: spawnery.agent.v1alpha1.ServerReport.forwarding:type_name -> spawnery.agent.v1alpha1.ForwardingState
 	17,  // 25: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
-	112, // 26: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
+	114, // 26: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
 	17,  // 27: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
-	109, // 28: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	112, // 29: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
+	111, // 28: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	114, // 29: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
 	3,   // 30: spawnery.agent.v1alpha1.ServerReport.reachability:type_name -> spawnery.agent.v1alpha1.Reachability
 	34,  // 31: spawnery.agent.v1alpha1.ServerReport.game:type_name -> spawnery.agent.v1alpha1.GameVersion
 	33,  // 32: spawnery.agent.v1alpha1.ServerReport.disk:type_name -> spawnery.agent.v1alpha1.DiskUsage
@@ -9606,15 +9761,15 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	37,  // 34: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
 	39,  // 35: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
 	38,  // 36: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
-	102, // 37: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
+	104, // 37: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
 	30,  // 38: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
 	29,  // 39: spawnery.agent.v1alpha1.ServerSettings.private_world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	112, // 40: spawnery.agent.v1alpha1.ServerSettings.drain_deadline:type_name -> google.protobuf.Timestamp
-	112, // 41: spawnery.agent.v1alpha1.ServerSettings.restart_time:type_name -> google.protobuf.Timestamp
+	114, // 40: spawnery.agent.v1alpha1.ServerSettings.drain_deadline:type_name -> google.protobuf.Timestamp
+	114, // 41: spawnery.agent.v1alpha1.ServerSettings.restart_time:type_name -> google.protobuf.Timestamp
 	17,  // 42: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
 	15,  // 43: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	73,  // 44: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
-	71,  // 45: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
+	75,  // 44: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
+	73,  // 45: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
 	60,  // 46: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
 	41,  // 47: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
 	45,  // 48: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
@@ -9648,106 +9803,111 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	17,  // 76: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
 	17,  // 77: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
 	0,   // 78: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	81,  // 79: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	83,  // 79: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
 	17,  // 80: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
-	64,  // 81: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	64,  // 82: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	65,  // 83: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
-	65,  // 84: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
-	66,  // 85: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	66,  // 86: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	67,  // 87: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
-	69,  // 88: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
+	66,  // 81: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	66,  // 82: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	67,  // 83: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
+	67,  // 84: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
+	68,  // 85: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	68,  // 86: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	69,  // 87: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
+	71,  // 88: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
 	28,  // 89: spawnery.agent.v1alpha1.CloudAsk.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
 	61,  // 90: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
 	61,  // 91: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
 	7,   // 92: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	63,  // 93: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	65,  // 93: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
 	29,  // 94: spawnery.agent.v1alpha1.JoinRules.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	7,   // 95: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	112, // 96: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
-	17,  // 97: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	68,  // 98: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
-	25,  // 99: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
-	0,   // 100: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	31,  // 101: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	81,  // 102: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	29,  // 103: spawnery.agent.v1alpha1.CloudAnswer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	63,  // 104: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	26,  // 105: spawnery.agent.v1alpha1.CloudAnswer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
-	0,   // 106: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	72,  // 107: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
-	112, // 108: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
-	81,  // 109: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	86,  // 110: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
-	87,  // 111: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
-	88,  // 112: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
-	112, // 113: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
-	80,  // 114: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
-	79,  // 115: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
-	78,  // 116: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
-	76,  // 117: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
-	75,  // 118: spawnery.agent.v1alpha1.ProxyReport.unreachable:type_name -> spawnery.agent.v1alpha1.UnreachableServer
-	74,  // 119: spawnery.agent.v1alpha1.ProxyReport.passed:type_name -> spawnery.agent.v1alpha1.PassedConnections
-	81,  // 120: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	9,   // 121: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
-	8,   // 122: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
-	17,  // 123: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
-	82,  // 124: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
-	84,  // 125: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
-	85,  // 126: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
-	2,   // 127: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	16,  // 128: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	92,  // 129: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
-	102, // 130: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
-	90,  // 131: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
-	70,  // 132: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
-	43,  // 133: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
-	44,  // 134: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
-	52,  // 135: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	59,  // 136: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	47,  // 137: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
-	62,  // 138: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
-	51,  // 139: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
-	77,  // 140: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
-	83,  // 141: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
-	17,  // 142: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
-	110, // 143: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	91,  // 144: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
-	10,  // 145: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
-	81,  // 146: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	11,  // 147: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	101, // 148: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
-	100, // 149: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
-	99,  // 150: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
-	97,  // 151: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
-	98,  // 152: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
-	96,  // 153: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
-	95,  // 154: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
-	93,  // 155: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
-	94,  // 156: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
-	107, // 157: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
-	104, // 158: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
-	103, // 159: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
-	106, // 160: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
-	112, // 161: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
-	112, // 162: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
-	105, // 163: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
-	34,  // 164: spawnery.agent.v1alpha1.DirectoryGroup.game:type_name -> spawnery.agent.v1alpha1.GameVersion
-	12,  // 165: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
-	13,  // 166: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	14,  // 167: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
-	111, // 168: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	112, // 169: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
-	18,  // 170: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	40,  // 171: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	36,  // 172: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	89,  // 173: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	172, // [172:174] is the sub-list for method output_type
-	170, // [170:172] is the sub-list for method input_type
-	170, // [170:170] is the sub-list for extension type_name
-	170, // [170:170] is the sub-list for extension extendee
-	0,   // [0:170] is the sub-list for field type_name
+	64,  // 95: spawnery.agent.v1alpha1.JoinRulesDelta.rules_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
+	65,  // 96: spawnery.agent.v1alpha1.JoinRulesDelta.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	64,  // 97: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
+	29,  // 98: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	7,   // 99: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	114, // 100: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
+	17,  // 101: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	70,  // 102: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
+	25,  // 103: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
+	0,   // 104: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	31,  // 105: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	83,  // 106: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	29,  // 107: spawnery.agent.v1alpha1.CloudAnswer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	65,  // 108: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	26,  // 109: spawnery.agent.v1alpha1.CloudAnswer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
+	0,   // 110: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	74,  // 111: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
+	114, // 112: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
+	83,  // 113: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	88,  // 114: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
+	89,  // 115: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
+	90,  // 116: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
+	114, // 117: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
+	82,  // 118: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
+	81,  // 119: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
+	80,  // 120: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
+	78,  // 121: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
+	77,  // 122: spawnery.agent.v1alpha1.ProxyReport.unreachable:type_name -> spawnery.agent.v1alpha1.UnreachableServer
+	76,  // 123: spawnery.agent.v1alpha1.ProxyReport.passed:type_name -> spawnery.agent.v1alpha1.PassedConnections
+	83,  // 124: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	9,   // 125: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
+	8,   // 126: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
+	17,  // 127: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
+	84,  // 128: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
+	86,  // 129: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
+	87,  // 130: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
+	2,   // 131: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
+	16,  // 132: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	94,  // 133: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
+	104, // 134: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
+	92,  // 135: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
+	72,  // 136: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
+	43,  // 137: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
+	44,  // 138: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
+	52,  // 139: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	59,  // 140: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	47,  // 141: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
+	62,  // 142: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
+	63,  // 143: spawnery.agent.v1alpha1.ProxyOrder.join_rules_delta:type_name -> spawnery.agent.v1alpha1.JoinRulesDelta
+	51,  // 144: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
+	79,  // 145: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
+	85,  // 146: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
+	17,  // 147: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
+	112, // 148: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	93,  // 149: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
+	10,  // 150: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
+	83,  // 151: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	11,  // 152: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
+	103, // 153: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
+	102, // 154: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
+	101, // 155: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
+	99,  // 156: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
+	100, // 157: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
+	98,  // 158: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
+	97,  // 159: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
+	95,  // 160: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
+	96,  // 161: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
+	109, // 162: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
+	106, // 163: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
+	105, // 164: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
+	108, // 165: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
+	114, // 166: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
+	114, // 167: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
+	107, // 168: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
+	34,  // 169: spawnery.agent.v1alpha1.DirectoryGroup.game:type_name -> spawnery.agent.v1alpha1.GameVersion
+	12,  // 170: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
+	13,  // 171: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
+	14,  // 172: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
+	113, // 173: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	114, // 174: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
+	18,  // 175: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	40,  // 176: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	36,  // 177: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	91,  // 178: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	177, // [177:179] is the sub-list for method output_type
+	175, // [175:177] is the sub-list for method input_type
+	175, // [175:175] is the sub-list for extension type_name
+	175, // [175:175] is the sub-list for extension extendee
+	0,   // [0:175] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }
@@ -9813,13 +9973,13 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*CloudAsk_AddRule)(nil),
 		(*CloudAsk_RemoveRule)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[52].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[54].OneofWrappers = []any{
 		(*MovePlayers_Player)(nil),
 		(*MovePlayers_Server)(nil),
 		(*MovePlayers_Everybody)(nil),
 		(*MovePlayers_Party)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[74].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[76].OneofWrappers = []any{
 		(*ProxyOrder_Welcome)(nil),
 		(*ProxyOrder_Settings)(nil),
 		(*ProxyOrder_Directory)(nil),
@@ -9831,20 +9991,21 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyOrder_ErrandResult)(nil),
 		(*ProxyOrder_TicketAnswer)(nil),
 		(*ProxyOrder_JoinRules)(nil),
+		(*ProxyOrder_JoinRulesDelta)(nil),
 		(*ProxyOrder_HandoverAnswer)(nil),
 		(*ProxyOrder_ResendRoster)(nil),
 		(*ProxyOrder_Queues)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[77].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[89].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[92].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[79].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[91].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[94].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_agent_v1alpha1_channel_proto_rawDesc), len(file_api_agent_v1alpha1_channel_proto_rawDesc)),
 			NumEnums:      15,
-			NumMessages:   97,
+			NumMessages:   99,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/ruledelta"
 )
 
 // Directory lists a network's servers and groups for its proxies.
@@ -54,8 +55,11 @@ const changeRetention = 2 * ResyncInterval
 type published struct {
 	directory *directory
 	// view is the directory in the form that is sent to game servers.
-	view  *directory
+	view *directory
+	// rules is empty, and not nil, without any, because an empty list clears a proxy's saved rules.
 	rules *agentv1alpha1.JoinRules
+	// rulesReplaced is closed when the network has other rules.
+	rulesReplaced chan struct{}
 }
 
 // revise returns the next revision. The fields that have not changed keep their pointers.
@@ -65,7 +69,7 @@ func (p published) revise(wanted Directory, proxies []*agentv1alpha1.DirectoryPr
 	return published{
 		directory: p.directory.revise(&directory{servers: servers, groups: wanted.Groups, players: wanted.Players}, changed, now),
 		view:      p.view.revise(view, changed, now),
-		rules:     reviseRules(p.rules, wanted.Rules),
+		rules:     ruledelta.Share(p.rules, wanted.Rules), rulesReplaced: p.rulesReplaced,
 	}
 }
 
@@ -82,13 +86,15 @@ func (s *Store) SetDirectory(network types.NamespacedName, wanted Directory) {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if after.rules != before.rules {
+		after.rulesReplaced = make(chan struct{})
+		if before.rulesReplaced != nil {
+			close(before.rulesReplaced)
+		}
+	}
 	s.networks[network] = after
 	if ns, ok := s.index.namespaces[network.Namespace]; ok && after.view != before.view {
 		ns.notifyViewers(network)
-	}
-	if after.rules != before.rules {
-		close(s.rulesChanged)
-		s.rulesChanged = make(chan struct{})
 	}
 	if after.directory != before.directory || after.rules != before.rules {
 		for p := range s.index.connectedProxies(network) {

@@ -3,13 +3,12 @@
 package sessions
 
 import (
-	"cmp"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
 	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/ruledelta"
 )
 
 // RuleContext is what the proxies had reported when a request for a JoinRule arrived.
@@ -20,18 +19,8 @@ type RuleContext struct {
 	OutdatedProxies []string
 }
 
-// reviseRules returns the previous list if it equals the wanted one, so that sessions can compare
-// lists by identity. The result is never nil, because an empty list clears a proxy's saved rules.
-func reviseRules(previous, wanted *agentv1alpha1.JoinRules) *agentv1alpha1.JoinRules {
-	wanted = cmp.Or(wanted, &agentv1alpha1.JoinRules{})
-	if proto.Equal(previous, wanted) {
-		return previous
-	}
-	return wanted
-}
-
-// pickRules returns the network's JoinRules if this session has not sent them yet. It must be called
-// before pickDirectory, because a new proxy admits players as soon as it has a directory.
+// pickRules returns the network's JoinRules, or what has changed since this session sent them. It must be
+// called before pickDirectory, because a new proxy admits players as soon as it has a directory.
 func (s *ProxySession) pickRules() *agentv1alpha1.ProxyOrder {
 	wanted := s.store.networks[s.proxy.pod.network()].rules
 	if wanted == nil || wanted == s.rules || !s.proxy.supports(agentv1alpha1.CapabilityJoinRules) {
@@ -41,6 +30,11 @@ func (s *ProxySession) pickRules() *agentv1alpha1.ProxyOrder {
 	rules := s.scope.filterRules(wanted, s.proxy.scope().directory)
 	if len(rules.GetPrivateWorlds()) > 0 && !s.proxy.supports(agentv1alpha1.CapabilityPrivateWorlds) {
 		rules = &agentv1alpha1.JoinRules{Rules: rules.GetRules()}
+	}
+	before := s.sentRules
+	s.sentRules = rules
+	if before != nil && s.proxy.supports(agentv1alpha1.CapabilityRuleDeltas) {
+		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_JoinRulesDelta{JoinRulesDelta: ruledelta.Between(before, rules)}}
 	}
 	return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_JoinRules{JoinRules: rules}}
 }

@@ -37,7 +37,7 @@ func (s *Store) resolveTitle(ctx context.Context, network types.NamespacedName, 
 	defer timeout.Stop()
 	for {
 		s.mu.RLock()
-		current, changed := s.networks[network], s.rulesChanged
+		current := s.networks[network]
 		s.mu.RUnlock()
 		for _, world := range current.rules.GetPrivateWorlds() {
 			if world.GetTitle() == title && world.GetGroup() == group {
@@ -48,7 +48,7 @@ func (s *Store) resolveTitle(ctx context.Context, network types.NamespacedName, 
 			return target
 		}
 		select {
-		case <-changed:
+		case <-current.rulesReplaced:
 		case <-timeout.C():
 			return target
 		case <-ctx.Done():

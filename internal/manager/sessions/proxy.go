@@ -94,9 +94,10 @@ type ProxySession struct {
 	proxy     *proxy
 	settings  *agentv1alpha1.ProxySettings
 	directory directoryCursor
-	rules     *agentv1alpha1.JoinRules
-	queues    queueCursor
-	scope     scopeCursor
+	// sentRules is the part of rules that the proxy has got.
+	rules, sentRules *agentv1alpha1.JoinRules
+	queues           queueCursor
+	scope            scopeCursor
 	// outboxPosition is the position in the proxy's outbox up to which this session has read.
 	outboxPosition int
 	// toList are the rosters that Next must add to the order that was just picked.

@@ -219,13 +219,17 @@ func (s *Store) setServerNotes(p *proxy, report *agentv1alpha1.ProxyReport) {
 // countPassed replaces the passed connections in a proxy's notes with those in its next notes.
 func (s *Store) countPassed(p *proxy, next map[string]serverNote) {
 	before, counts := p.passed, p.namespace.passed
-	for sign, notes := range map[int]map[string]serverNote{-1: p.notes, 1: next} {
-		for server, note := range notes {
-			p.passed += sign * note.passed
-			if counts[server] += sign * note.passed; counts[server] == 0 {
-				delete(counts, server)
-			}
+	add := func(server string, connections int) {
+		p.passed += connections
+		if counts[server] += connections; counts[server] == 0 {
+			delete(counts, server)
 		}
+	}
+	for server, note := range p.notes {
+		add(server, -note.passed)
+	}
+	for server, note := range next {
+		add(server, note.passed)
 	}
 	if p.passed != before {
 		s.triggers.forProxy(p.pod)

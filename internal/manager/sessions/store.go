@@ -108,41 +108,38 @@ type Store struct {
 	// publishing serializes the changes of networks. It is taken before mu.
 	publishing sync.Mutex
 
-	mu       sync.RWMutex
-	servers  map[types.UID]*server
-	proxies  map[types.UID]*proxy
-	networks map[types.NamespacedName]published
-	// rulesChanged is closed and replaced when the rules of any network change.
-	rulesChanged chan struct{}
-	index        index
-	checks       serverChecks
-	requests     requestQueue
-	queues       playerQueues
-	transfers    transfers
-	parties      parties
-	tickets      tickets.Used
-	handovers    tickets.Handovers
+	mu        sync.RWMutex
+	servers   map[types.UID]*server
+	proxies   map[types.UID]*proxy
+	networks  map[types.NamespacedName]published
+	index     index
+	checks    serverChecks
+	requests  requestQueue
+	queues    playerQueues
+	transfers transfers
+	parties   parties
+	tickets   tickets.Used
+	handovers tickets.Handovers
 }
 
 // New returns an empty store.
 func New(cfg Config) *Store {
 	triggers, transferring := &triggerQueue{signal: make(chan struct{}, 1), pending: map[Trigger]struct{}{}}, transfers{}
 	return &Store{
-		version:      cfg.Version,
-		clock:        cfg.Clock,
-		triggers:     triggers,
-		servers:      map[types.UID]*server{},
-		proxies:      map[types.UID]*proxy{},
-		networks:     map[types.NamespacedName]published{},
-		index:        index{namespaces: map[string]*namespace{}},
-		checks:       serverChecks{triggers: triggers},
-		requests:     requestQueue{busy: map[types.NamespacedName]bool{}, signal: make(chan struct{}, 1)},
-		queues:       playerQueues{groups: map[types.NamespacedName]*groupQueue{}, transfers: transferring},
-		transfers:    transferring,
-		parties:      parties{byMember: map[types.NamespacedName]*party{}, waiting: map[types.NamespacedName][]*party{}},
-		tickets:      tickets.Used{},
-		handovers:    tickets.Handovers{},
-		rulesChanged: make(chan struct{}),
+		version:   cfg.Version,
+		clock:     cfg.Clock,
+		triggers:  triggers,
+		servers:   map[types.UID]*server{},
+		proxies:   map[types.UID]*proxy{},
+		networks:  map[types.NamespacedName]published{},
+		index:     index{namespaces: map[string]*namespace{}},
+		checks:    serverChecks{triggers: triggers},
+		requests:  requestQueue{busy: map[types.NamespacedName]bool{}, signal: make(chan struct{}, 1)},
+		queues:    playerQueues{groups: map[types.NamespacedName]*groupQueue{}, transfers: transferring},
+		transfers: transferring,
+		parties:   parties{byMember: map[types.NamespacedName]*party{}, waiting: map[types.NamespacedName][]*party{}},
+		tickets:   tickets.Used{},
+		handovers: tickets.Handovers{},
 	}
 }
 
