@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"syscall"
 
 	"k8s.io/utils/clock"
@@ -51,6 +52,18 @@ func runJob(command string, args []string) int {
 		fmt.Fprintf(os.Stderr, "agent %s: writing the result: %v\n", command, err)
 	}
 	if err != nil || result.Failure != "" {
+		return 1
+	}
+	return 0
+}
+
+// probeJob is the readiness probe of a backup's pod. It returns the exit code.
+func probeJob(args []string) int {
+	flags := flag.NewFlagSet("agent "+job.CommandProbe, flag.ExitOnError)
+	scratchDir := flags.String("scratch-dir", job.ScratchDir, "the backup's directory for temporary files")
+	_ = flags.Parse(args) // exits on error
+	if _, err := os.Stat(filepath.Join(*scratchDir, job.LockMarker)); err == nil {
+		fmt.Fprintln(os.Stderr, "the backup waits for a lock on the repository")
 		return 1
 	}
 	return 0

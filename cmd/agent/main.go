@@ -36,7 +36,7 @@ import (
 // version is set at link time.
 var version = "dev"
 
-const usage = `usage: agent <configmaps|install|template|prepare|run|external|rcon|backup|restore|serve> [flags]
+const usage = `usage: agent <configmaps|install|template|prepare|run|external|rcon|backup|restore|drill|probe|serve> [flags]
 
 configmaps  record the content of the pod's ConfigMaps, so that run notices a change
 install     copy this binary to --program-dir, for a container with another image
@@ -48,6 +48,7 @@ rcon        run one command in the game, and print its answer as JSON
 backup      copy a world to a restic repository, in the pod of a Backup
 restore     fill an empty claim from a restic repository, in the pod of a Restore
 drill       read a snapshot back without writing its files, in the pod of a drill
+probe       fail while the backup in this pod waits for a lock on its repository
 serve       with --local, serve the plugin API for a fake server
 `
 
@@ -70,6 +71,8 @@ func main() {
 		os.Exit(runGameCommand(os.Args[2:]))
 	case job.CommandBackup, job.CommandRestore, job.CommandDrill:
 		os.Exit(runJob(os.Args[1], os.Args[2:]))
+	case job.CommandProbe:
+		os.Exit(probeJob(os.Args[2:]))
 	}
 	command := os.Args[1]
 	opts := parseFlags(command, os.Args[2:])

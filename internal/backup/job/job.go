@@ -14,6 +14,13 @@ const (
 	CommandDrill   = "drill"
 )
 
+// CommandProbe is the readiness probe of a backup's pod. It fails while LockMarker exists in ScratchDir,
+// which is while the backup waits for a lock on the repository.
+const (
+	CommandProbe = "probe"
+	LockMarker   = "waiting-for-lock"
+)
+
 // Variable is the environment variable that holds the Spec as JSON.
 const Variable = "SPAWNERY_JOB"
 
@@ -63,6 +70,11 @@ type Spec struct {
 	OtherVolumes []string `json:"otherVolumes,omitempty"`
 	// BeforeImageChange tags the snapshot, so that it outlasts Keep. Such a backup removes nothing.
 	BeforeImageChange bool `json:"beforeImageChange,omitempty"`
+	// SeriesStart is the time from which another backup's check of the repository also counts for this
+	// one. If it is zero, none does.
+	SeriesStart time.Time `json:"seriesStart,omitzero"`
+	// EndedPods names the pods of failed backups that no longer run. They may have left a lock.
+	EndedPods []string `json:"endedPods,omitempty"`
 
 	// SnapshotID selects the snapshot to restore. If it is empty, the newest snapshot of World is
 	// restored that is not newer than Before.

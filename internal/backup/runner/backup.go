@@ -47,6 +47,10 @@ type backup struct {
 	earlier catalog
 	// added sums the new data of all passes.
 	added int64
+	// checked is true if this backup has checked the repository. Only then does it remove data.
+	checked bool
+	// unpruned is true if other backups may have removed snapshots, and left their data.
+	unpruned bool
 }
 
 func (r *run) newBackup() *backup {
@@ -79,7 +83,7 @@ func (r *run) backup(ctx context.Context) (job.Result, error) {
 	if err != nil {
 		return job.Result{}, err
 	}
-	if err := b.checkRepository(ctx); err != nil {
+	if err := b.checkOncePerSeries(ctx); err != nil {
 		return job.Result{}, err
 	}
 	all, made, err := b.confirm(ctx, best)
@@ -217,25 +221,9 @@ func (b *backup) copyOnce(ctx context.Context) (pass, error) {
 	return summary, err
 }
 
-// checkRepository fails if the storage lacks data that a snapshot needs. restic trusts its index, and
-// does not upload such data again. The check reads no contents of files.
-func (b *backup) checkRepository(ctx context.Context) error {
-	check := func(flags ...string) error {
-		b.progress.step("Checking the repository")
-		_, err := b.command(ctx, append([]string{"check", "--quiet", "--with-cache"}, flags...)...)
-		return err
-	}
-	// A check's lock is exclusive, so any other backup would delay it. Without the lock, another
-	// world's prune can look like damage, so only a check with the lock may fail the backup.
-	if err := check("--no-lock"); err == nil || ctx.Err() != nil {
-		return err
-	}
-	return b.awaitLock(ctx, b.Limits.Lock, func() error { return check() })
-}
-
 // confirm writes the receipt of a good pass. It returns the world's snapshots, and that of the pass.
 func (b *backup) confirm(ctx context.Context, good pass) (catalog, snapshot, error) {
-	tags := strings.Join(slices.Concat([]string{receiptTag, copyKey + "=" + good.copyID}, good.sizes.tags(), b.earlier.keepsTags(b.host, good.sizes)), ",")
+	tags := strings.Join(slices.Concat([]string{receiptTag, copyKey + "=" + good.copyID, b.checkTag()}, good.sizes.tags(), b.earlier.keepsTags(b.host, good.sizes)), ",")
 	if title := b.Spec.World.Title; title != "" {
 		tags += "," + titleKey + "=" + title
 	}

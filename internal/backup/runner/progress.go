@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"sync"
 
 	"github.com/dustin/go-humanize"
@@ -16,7 +18,9 @@ import (
 
 // progress prints each step when it begins, and again at every interval.
 type progress struct {
-	output  io.Writer
+	output io.Writer
+	// marker is the path of job.LockMarker.
+	marker  string
 	stop    chan struct{}
 	ticking sync.WaitGroup
 
@@ -25,7 +29,7 @@ type progress struct {
 }
 
 func startProgress(cfg Config) *progress {
-	p := &progress{output: cfg.Output, stop: make(chan struct{})}
+	p := &progress{output: cfg.Output, marker: filepath.Join(cfg.ScratchDir, job.LockMarker), stop: make(chan struct{})}
 	p.ticking.Go(func() {
 		for range waiting.Ticks(p.stop, cfg.Clock, cfg.Limits.Interval) {
 			p.print()
@@ -39,8 +43,15 @@ func (p *progress) step(name string) {
 	changed := p.name != name
 	p.name, p.amount = name, ""
 	p.mu.Unlock()
-	if changed {
-		p.print()
+	if !changed {
+		return
+	}
+	p.print()
+	// The result does not depend on the marker.
+	if name == stepWaitingForLock {
+		_ = os.WriteFile(p.marker, nil, 0o600)
+	} else {
+		_ = os.Remove(p.marker)
 	}
 }
 

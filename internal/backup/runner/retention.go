@@ -29,7 +29,7 @@ func (b *backup) retain(ctx context.Context, all catalog, made snapshot) []strin
 		b.warn("The %s. That snapshot is kept until you remove it with restic forget. Restore it if the world was lost.", lost)
 	}
 	surplus := all.surplus(made, int(b.Spec.Keep)).oldest(maxRemovedCopies)
-	if len(surplus) == 0 || b.Spec.BeforeImageChange {
+	if len(surplus) == 0 && !b.unpruned || b.Spec.BeforeImageChange {
 		return nil
 	}
 	err := b.forget(ctx, surplus)
@@ -50,8 +50,15 @@ func (b *backup) retain(ctx context.Context, all catalog, made snapshot) []strin
 	return removed
 }
 
+// forget removes snapshots. After a check, it also removes the unused data of all worlds.
 func (b *backup) forget(ctx context.Context, surplus catalog) error {
-	args := []string{"forget", "--prune", "--quiet"}
+	args := []string{"forget", "--quiet"}
+	switch {
+	case len(surplus) == 0:
+		args[0] = "prune"
+	case b.checked:
+		args = append(args, "--prune")
+	}
 	for _, s := range surplus {
 		args = append(args, s.ID)
 	}

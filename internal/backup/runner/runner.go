@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
@@ -18,7 +17,6 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // Config describes one run.
@@ -47,6 +45,9 @@ type Limits struct {
 	Lock time.Duration
 	// ShortLock limits the wait for a lock if the run can succeed without it.
 	ShortLock time.Duration
+	// Renewal is the time within which a running restic renews its lock. It does so every five minutes
+	// (internal/repository/lock.go).
+	Renewal time.Duration
 	// OtherBackup limits the wait for another backup to end.
 	OtherBackup time.Duration
 	// Settle is the time that other runs get to finish initializing the same repository.
@@ -59,7 +60,7 @@ type Limits struct {
 func DefaultLimits() Limits {
 	return Limits{
 		Interval: 3 * time.Second, Connect: 30 * time.Second, Agent: time.Minute, Request: 2 * time.Minute,
-		Lock: 35 * time.Minute, ShortLock: 10 * time.Second, OtherBackup: 10 * time.Minute,
+		Lock: 35 * time.Minute, ShortLock: 10 * time.Second, Renewal: 6 * time.Minute, OtherBackup: 10 * time.Minute,
 		Settle: 5 * time.Second, WarmUpBytes: 1 << 30,
 	}
 }
@@ -76,7 +77,7 @@ type run struct {
 	warnings []string
 	// repositoryID is set once the repository has been opened.
 	repositoryID string
-	// mayHoldLock is set once a command has tried to lock the repository.
+	// mayHoldLock is set once a command that locks the repository has failed.
 	mayHoldLock bool
 }
 
@@ -96,8 +97,9 @@ func execute(ctx context.Context, cfg Config, work func(*run, context.Context) (
 	default:
 		result = r.describe(err)
 	}
-	if (ctx.Err() != nil || result.Failure == job.AutosaveNotPaused) && r.mayHoldLock {
-		// restic can miss its lock when it is interrupted. Only this host can tell that it is stale.
+	if r.mayHoldLock {
+		// restic leaves its lock if it is killed, and sometimes if it is interrupted. Only this host can
+		// tell that the lock is stale.
 		unlockCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), unlockTimeout)
 		defer cancel()
 		_, _ = r.command(unlockCtx, "unlock")
@@ -116,28 +118,6 @@ func (r *run) warn(format string, args ...any) {
 
 func (r *run) command(ctx context.Context, args ...string) ([]byte, error) {
 	return r.restic.Run(ctx, restic.Command{Args: args})
-}
-
-// awaitLock repeats attempt while the repository is locked, for at most limit. restic's unlock
-// removes only stale locks. It cannot see the processes of another pod, so the lock of a killed pod
-// is stale only after 30 minutes.
-func (r *run) awaitLock(ctx context.Context, limit time.Duration, attempt func() error) error {
-	r.mayHoldLock = true
-	start := r.Clock.Now()
-	for round := 0; ; round++ {
-		err := attempt()
-		if failureOf(err) != job.RepositoryLocked || round > 0 && r.Clock.Since(start) >= limit {
-			return err
-		}
-		r.progress.step("Waiting for a lock on the repository. The lock of a killed pod expires after 30 minutes")
-		// The random part keeps runs that block each other from retrying at the same time.
-		delay := time.Duration(min(round, 10))*r.Limits.Interval + rand.N(r.Limits.Interval)
-		if err := waiting.Sleep(ctx, r.Clock, delay); err != nil {
-			return err
-		}
-		// Another run may remove the same lock. If this fails, the next attempt reports the lock.
-		_, _ = r.command(ctx, "unlock")
-	}
 }
 
 // resticError returns the details of an error of restic. They are empty for other errors.

@@ -223,6 +223,12 @@ func (r Run) container(document string) corev1.Container {
 		LocalObjectReference: corev1.LocalObjectReference{Name: r.Repository.SecretRef.Name},
 	}}}
 	container.VolumeMounts = mounts
+	if r.Kind == KindBackup {
+		container.ReadinessProbe = &corev1.Probe{
+			ProbeHandler:  corev1.ProbeHandler{Exec: &corev1.ExecAction{Command: []string{container.Command[0], job.CommandProbe}}},
+			PeriodSeconds: 5, TimeoutSeconds: 5, FailureThreshold: 2,
+		}
+	}
 	return container
 }
 

@@ -49,6 +49,14 @@ spec:
         name: restic
     image: docker.io/restic/restic:0.18.1
     name: restic
+    readinessProbe:
+      exec:
+        command:
+        - /spawnery/bin/agent
+        - probe
+      failureThreshold: 2
+      periodSeconds: 5
+      timeoutSeconds: 5
     resources:
       requests:
         cpu: 50m

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"context"
+	"slices"
+	"time"
+)
+
+// A check and a prune read the metadata of all worlds, so only one backup of a series runs them. These tags
+// of a receipt say whether its backup did. The receipts of 0.3.0 have neither.
+const (
+	checkedTag   = "check=passed"
+	uncheckedTag = "check=skipped"
+)
+
+// maxCheckAge limits how long a check counts in a series that takes days.
+const maxCheckAge = 24 * time.Hour
+
+// checkOncePerSeries checks the repository, unless it has passed a check since the series began. A failed
+// check leaves no receipt, so each later backup fails too.
+func (b *backup) checkOncePerSeries(ctx context.Context) error {
+	if !b.Spec.SeriesStart.IsZero() {
+		receipts, err := b.list(ctx, "--no-lock", "--tag", checkedTag, "--tag", uncheckedTag)
+		if err != nil {
+			return err
+		}
+		if receipts.hasCheck(b.Spec.SeriesStart, b.Clock.Now()) {
+			return nil
+		}
+		b.unpruned = len(receipts) > 0 && slices.Contains(receipts[0].Tags, uncheckedTag)
+	}
+	b.checked = true
+	return b.checkRepository(ctx)
+}
+
+// hasCheck ignores a receipt from the future, whose node had a wrong clock.
+func (c catalog) hasCheck(since, now time.Time) bool {
+	return slices.ContainsFunc(c, func(s snapshot) bool {
+		return slices.Contains(s.Tags, checkedTag) && s.Time.After(since) && !s.Time.After(now) && now.Sub(s.Time) < maxCheckAge
+	})
+}
+
+func (b *backup) checkTag() string {
+	if b.checked {
+		return checkedTag
+	}
+	return uncheckedTag
+}
+
+// checkRepository fails if the storage lacks data that a snapshot needs. restic trusts its index, and
+// does not upload such data again. The check reads no contents of files.
+func (b *backup) checkRepository(ctx context.Context) error {
+	check := func(flags ...string) error {
+		b.progress.step("Checking the repository")
+		_, err := b.command(ctx, append([]string{"check", "--quiet", "--with-cache"}, flags...)...)
+		return err
+	}
+	// A check's lock is exclusive, so any other backup would delay it. Without the lock, another
+	// world's prune can look like damage, so only a check with the lock may fail the backup.
+	if err := check("--no-lock"); err == nil || ctx.Err() != nil {
+		return err
+	}
+	return b.awaitLock(ctx, b.Limits.Lock, func() error { return check() })
+}
