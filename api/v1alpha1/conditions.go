@@ -111,6 +111,7 @@ const (
 // Reasons of the Accepted condition.
 const (
 	ReasonAccepted             = "Accepted"
+	ReasonNearSizeLimit        = "NearSizeLimit"
 	ReasonDuplicateNetwork     = "DuplicateNetwork"
 	ReasonNetworkNotFound      = "NetworkNotFound"
 	ReasonNetworkNotAccepted   = "NetworkNotAccepted"

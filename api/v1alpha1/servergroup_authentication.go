@@ -86,3 +86,6 @@ type ServerExpose struct {
 func (g *ServerGroup) GameAuthenticates() bool {
 	return g.Spec.Server.Authentication == AuthenticationGame
 }
+
+// GameAuthenticates reports whether the game in the server's pod logs its players in.
+func (s *Server) GameAuthenticates() bool { return s.Status.Authentication == AuthenticationGame }

@@ -224,8 +224,14 @@ spec:
           The group's condition BackedUp gives the cause.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerybackupfailed
     # The manager computes the due time from the schedule, so this fits any schedule and a world without a backup.
+    # While other worlds of the group get their backups, a world may wait for its turn for a day.
     - alert: SpawneryBackupOverdue
-      expr: time() - min by (namespace, group, ordinal) (spawnery_world_backup_due_timestamp_seconds > 0) > 2 * 3600
+      expr: |
+        time() - min by (namespace, group, ordinal) (spawnery_world_backup_due_timestamp_seconds > 0) > 24 * 3600
+        or (
+          time() - min by (namespace, group, ordinal) (spawnery_world_backup_due_timestamp_seconds > 0) > 2 * 3600
+          unless on (namespace, group) time() - spawnery_world_backup_last_success_timestamp_seconds < 2 * 3600
+        )
       for: 5m
       labels:
         severity: warning
@@ -247,7 +253,12 @@ spec:
           restorable. The group's condition Restorable gives the cause.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerydrillfailed
     - alert: SpawneryDrillOverdue
-      expr: time() - min by (namespace, group, ordinal) (spawnery_world_drill_due_timestamp_seconds > 0) > 12 * 3600
+      expr: |
+        time() - min by (namespace, group, ordinal) (spawnery_world_drill_due_timestamp_seconds > 0) > 144 * 3600
+        or (
+          time() - min by (namespace, group, ordinal) (spawnery_world_drill_due_timestamp_seconds > 0) > 12 * 3600
+          unless on (namespace, group) time() - spawnery_world_drill_last_success_timestamp_seconds < 12 * 3600
+        )
       for: 5m
       labels:
         severity: warning

@@ -29,11 +29,10 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 }
 
 func (r *Reconciler) list(ctx context.Context, namespace string) ([]*backuprun.Run, error) {
-	var backups v1alpha1.BackupList
-	err := r.Client.List(ctx, &backups, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
-	all := make([]*backuprun.Run, len(backups.Items))
-	for i := range backups.Items {
-		all[i] = backuprun.OfBackup(&backups.Items[i])
+	backups, err := kube.ListBackups(ctx, r.Client, namespace, kube.UnfinishedRuns())
+	all := make([]*backuprun.Run, len(backups))
+	for i := range backups {
+		all[i] = backuprun.OfBackup(&backups[i])
 	}
 	return all, err
 }
@@ -50,6 +49,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, backup *v1alpha1.Backup) (ct
 		return ctrl.Result{RequeueAfter: result.StaleCacheDelay}, nil
 	case err != nil:
 		return ctrl.Result{}, client.IgnoreNotFound(err)
+	case observed == nil:
+		return ctrl.Result{RequeueAfter: backuprun.PollInterval}, nil
 	}
 	decision := decide(observed)
 	lock := r.Lock(observed.Observation, decision)
@@ -67,8 +68,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, backup *v1alpha1.Backup) (ct
 }
 
 // recordAndObserve observes a Backup from the cache, and keeps its annotations up to date until it starts.
+// It returns nil for a Backup that stays far back in its line.
 func (r *Reconciler) recordAndObserve(ctx context.Context, backup *v1alpha1.Backup) (*observation, error) {
-	observed, err := r.observe(ctx, r.Client, backup)
+	shared, err := r.Observe(ctx, r.Client, backuprun.OfBackup(backup), backup.Spec.Repository)
+	if err != nil || shared.StaysQueued() {
+		return nil, err
+	}
+	observed, err := r.observeWorld(ctx, r.Client, shared, backup)
 	if err != nil || observed.isAnnotated() {
 		return observed, err
 	}
@@ -94,5 +100,11 @@ func (r *Reconciler) start(ctx context.Context, lock *backuprun.Lock, observed *
 			return backuprun.Block(v1alpha1.ReasonClaimInUse, problem.Message), nil
 		}
 	}
-	return r.Launch(ctx, lock, observed.Observation, backuprun.Objects{Pod: podInputs(observed)})
+	failed, err := kube.ListBackups(ctx, r.Client, observed.backup.Namespace, kube.FailedRuns())
+	if err != nil {
+		return backuprun.Decision{}, err
+	}
+	inputs := podInputs(observed)
+	inputs.Job.EndedPods = observed.endedPods(failed)
+	return r.Launch(ctx, lock, observed.Observation, backuprun.Objects{Pod: inputs})
 }

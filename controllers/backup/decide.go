@@ -32,6 +32,10 @@ const (
 	restartWait = 5 * time.Minute
 	// startPollInterval is the delay between two checks whether a server has begun to wait.
 	startPollInterval = 15 * time.Second
+	// lockLifetime is the age at which restic removes any lock by itself.
+	lockLifetime = 30 * time.Minute
+	// maxEndedPods limits the size of a pod's job.
+	maxEndedPods = 50
 )
 
 // decide returns the next state of a Backup that has not ended.
@@ -106,17 +110,16 @@ func (o *observation) awaitRestart() backuprun.Decision {
 	}
 	return backuprun.Block(v1alpha1.ReasonWaitingForServer, fmt.Sprintf("server %s is about to start, and a copy would delay it. "+
 		"The backup starts when that server is ready, or if it has no pod after %.0f minutes",
-		podspec.PersistentServerName(o.Run.Group, *o.ordinal), restartWait.Minutes()))
+		podspec.PersistentServerName(o.Run.Group, *o.Ordinal), restartWait.Minutes()))
 }
 
 // yieldToServer keeps a series of backups from delaying a server again and again.
 func (o *observation) yieldToServer() backuprun.Decision {
 	justRan := func(other v1alpha1.Backup) bool {
 		s := other.Status
-		return s.ClaimName == o.Claim && s.StartedAt != nil && other.DeletionTimestamp == nil &&
-			(s.CompletedAt == nil || o.Now.Sub(s.CompletedAt.Time) < serverTurn)
+		return s.StartedAt != nil && other.DeletionTimestamp == nil && (s.CompletedAt == nil || o.Now.Sub(s.CompletedAt.Time) < serverTurn)
 	}
-	if o.serverWaits() && slices.ContainsFunc(o.Backups, justRan) {
+	if slices.ContainsFunc(o.sameClaim, justRan) {
 		return backuprun.Queue(fmt.Sprintf("server %s has waited for another Backup, and starts first", o.server.Name))
 	}
 	return backuprun.Decision{}
@@ -136,10 +139,26 @@ func decideStarted(o *observation) backuprun.Decision {
 	case o.serverChanged():
 		// The pod is deleted, so that it does not hold the volume on this node.
 		return backuprun.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("a server stopped or started on claim %s during the backup; create a new Backup", o.Claim))
+	default:
+		return o.considerServer(decision)
+	}
+	return decision
+}
+
+// considerServer ends a Backup that keeps a server from starting, and copies nothing. It does not end the
+// Backup that the server needs before an image change.
+func (o *observation) considerServer(decision backuprun.Decision) backuprun.Decision {
+	switch locked := o.WaitsForLock(); {
 	case decision.Phase == v1alpha1.RunPending && o.mustGiveWay():
 		return backuprun.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("the backup had not begun to copy, and gave way to server %s (%s): %s",
 			o.server.Name, decision.Reason, decision.Message))
-	case decision.Phase == v1alpha1.RunPending:
+	case locked && o.serverWaits() && !o.beforeImageChange():
+		return backuprun.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf(
+			"the backup was waiting for a lock on the repository, and gave way to server %s; create a new Backup", o.server.Name))
+	case locked:
+		decision.Message = "restic waits for a lock on the repository. If nothing else uses the repository, run restic unlock --remove-all"
+		decision.Recheck = min(decision.Recheck, backuprun.PollInterval)
+	case decision.Phase == v1alpha1.RunPending, !podstatus.Ready(o.Pod):
 		decision.Recheck = min(decision.Recheck, startPollInterval)
 	}
 	return decision
@@ -164,12 +183,37 @@ func podInputs(o *observation) podspec.Run {
 	inputs := o.PodInputs()
 	inputs.Server, inputs.SubPath = o.serverPod, o.mount.SubPath
 	inputs.Job = job.Spec{
-		World:    job.World{Namespace: o.backup.Namespace, Group: o.Run.Group, Ordinal: o.ordinal, Claim: o.Claim, Title: claims.TitleOf(o.claim)},
+		World:    job.World{Namespace: o.backup.Namespace, Group: o.Run.Group, Ordinal: o.Ordinal, Claim: o.Claim, Title: claims.TitleOf(o.claim)},
 		ClaimUID: string(o.claim.UID), Members: o.members, Exclude: policy.Exclude, BeforeImageChange: o.beforeImageChange(),
+		SeriesStart: o.seriesStart(),
 	}
 	own := policy.Repository.SecretRef == o.Repository.SecretRef && policy.Repository.ClaimName == o.Repository.ClaimName
 	if own && !gitops.Tracks(o.backup) {
 		inputs.Job.Keep = policy.Keep
 	}
 	return inputs
+}
+
+// seriesStart is the due time for the first attempt of a scheduled Backup. Any other Backup needs a check
+// from after its creation, of which the API server records only the second.
+func (o *observation) seriesStart() time.Time {
+	if due, ok := backups.DueTimeOf(o.backup.Name); ok && o.trigger() == v1alpha1.TriggerSchedule {
+		return due
+	}
+	return o.backup.CreationTimestamp.Add(time.Second).UTC()
+}
+
+// endedPods names the newest pods of failed Backups that have finished or are gone.
+func (o *observation) endedPods(failed []v1alpha1.Backup) []string {
+	failed = slices.DeleteFunc(failed, func(backup v1alpha1.Backup) bool {
+		s := &backup.Status
+		return s.PodName == "" || s.CompletedAt == nil || o.Now.Sub(s.CompletedAt.Time) > lockLifetime ||
+			slices.ContainsFunc(o.Pods, func(pod corev1.Pod) bool { return pod.Name == s.PodName && !podstatus.Finished(&pod) })
+	})
+	slices.SortFunc(failed, func(a, b v1alpha1.Backup) int { return b.Status.CompletedAt.Compare(a.Status.CompletedAt.Time) })
+	var names []string
+	for i := range min(len(failed), maxEndedPods) {
+		names = append(names, failed[i].Status.PodName)
+	}
+	return names
 }

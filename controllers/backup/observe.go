@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
@@ -29,9 +30,8 @@ import (
 type observation struct {
 	*backuprun.Observation
 	backup *v1alpha1.Backup
-	// mount describes the world. ordinal is nil for a claim that no ordinal uses.
-	mount   claims.Mount
-	ordinal *int32
+	// mount describes the world.
+	mount claims.Mount
 	// claim is nil if it does not exist.
 	claim *corev1.PersistentVolumeClaim
 	// members are the players of the private world on the claim.
@@ -40,6 +40,8 @@ type observation struct {
 	serverPod *corev1.Pod
 	// server is the Server of that pod, or else of the ordinal. It may be nil.
 	server *v1alpha1.Server
+	// sameClaim are the Backups of the claim. They are read only while a server waits.
+	sameClaim []v1alpha1.Backup
 }
 
 func (r *Reconciler) observe(ctx context.Context, reader client.Reader, backup *v1alpha1.Backup) (*observation, error) {
@@ -47,7 +49,12 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, backup *
 	if err != nil {
 		return nil, err
 	}
+	return r.observeWorld(ctx, reader, shared, backup)
+}
+
+func (r *Reconciler) observeWorld(ctx context.Context, reader client.Reader, shared *backuprun.Observation, backup *v1alpha1.Backup) (*observation, error) {
 	observed := &observation{Observation: shared, backup: backup}
+	var err error
 	if observed.Claim, err = findClaim(ctx, reader, observed); err != nil || observed.Claim == "" {
 		return observed, err
 	}
@@ -55,20 +62,29 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, backup *
 	if observed.claim, err = live.Claim(ctx, reader, backup.Namespace, observed.Claim); err != nil {
 		return nil, err
 	}
-	if claims.TitleOf(observed.claim) != "" && observed.ordinal != nil {
-		key := client.ObjectKey{Namespace: backup.Namespace, Name: podspec.PersistentServerName(observed.Run.Group, *observed.ordinal)}
-		assignment, err := r.Assignments.Get(ctx, reader, key)
-		if err != nil {
-			return nil, err
-		}
-		observed.members = claims.MembersOf(observed.claim, assignment)
+	if err := r.observeMembers(ctx, reader, observed); err != nil {
+		return nil, err
 	}
 	pods, err := live.WorldPods(ctx, reader, observed.mount)
 	if err != nil {
 		return nil, err
 	}
 	observed.serverPod = observed.mount.FindServer(pods)
-	return observed, observeServer(ctx, reader, observed)
+	if err := observeServer(ctx, reader, observed); err != nil || !observed.serverWaits() {
+		return observed, err
+	}
+	observed.sameClaim, err = kube.ListBackups(ctx, r.Client, backup.Namespace, kube.BackupsOfClaim(observed.Claim))
+	return observed, err
+}
+
+func (r *Reconciler) observeMembers(ctx context.Context, reader client.Reader, observed *observation) error {
+	if claims.TitleOf(observed.claim) == "" || observed.Ordinal == nil {
+		return nil
+	}
+	key := client.ObjectKey{Namespace: observed.backup.Namespace, Name: podspec.PersistentServerName(observed.Run.Group, *observed.Ordinal)}
+	assignment, err := r.Assignments.Get(ctx, reader, key)
+	observed.members = claims.MembersOf(observed.claim, assignment)
+	return err
 }
 
 // findClaim returns the claim to back up. The pod of an ordinal may still mount another claim than the
@@ -99,15 +115,15 @@ func findClaim(ctx context.Context, reader client.Reader, observed *observation)
 func (o *observation) describeWorld() {
 	byName, number, isDefault := podspec.OrdinalOfDataClaim(o.Claim)
 	o.mount = claims.Mount{Namespace: o.backup.Namespace, Group: o.Run.Group, Claim: o.Claim, Existing: !isDefault}
-	o.ordinal = o.backup.Spec.Ordinal
+	o.Ordinal = o.backup.Spec.Ordinal
 	if o.Group == nil {
 		return
 	}
 	entries := o.Group.Spec.Storage.ExistingClaims
 	if at := slices.IndexFunc(entries, func(entry v1alpha1.ExistingClaim) bool { return entry.Name == o.Claim }); at >= 0 {
-		o.mount.SubPath, o.mount.Existing, o.ordinal = entries[at].SubPath, true, cmp.Or(o.ordinal, entries[at].Ordinal)
+		o.mount.SubPath, o.mount.Existing, o.Ordinal = entries[at].SubPath, true, cmp.Or(o.Ordinal, entries[at].Ordinal)
 	} else if byName == o.Group.Name && podspec.ExistingClaimOf(o.Group, &number).Name == "" {
-		o.ordinal = cmp.Or(o.ordinal, &number)
+		o.Ordinal = cmp.Or(o.Ordinal, &number)
 	}
 }
 
@@ -116,8 +132,8 @@ func observeServer(ctx context.Context, reader client.Reader, observed *observat
 	switch {
 	case observed.serverPod != nil:
 		name = observed.serverPod.Name
-	case observed.ordinal != nil:
-		name = podspec.PersistentServerName(observed.Run.Group, *observed.ordinal)
+	case observed.Ordinal != nil:
+		name = podspec.PersistentServerName(observed.Run.Group, *observed.Ordinal)
 	default:
 		return nil
 	}
@@ -139,10 +155,10 @@ func (o *observation) serverWaits() bool {
 // getting one.
 func (o *observation) expectsServerPod() bool {
 	switch {
-	case o.serverPod != nil, o.ordinal == nil, o.Group == nil, o.Group.DeletionTimestamp != nil, *o.ordinal >= ptr.Deref(o.Group.Spec.Replicas, 0):
+	case o.serverPod != nil, o.Ordinal == nil, o.Group == nil, o.Group.DeletionTimestamp != nil, *o.Ordinal >= ptr.Deref(o.Group.Spec.Replicas, 0):
 		return false
 	case o.server == nil, isStopping(o.server):
-		return !claims.Rests(o.Group, *o.ordinal) && claims.WorldStatus(o.Group, *o.ordinal).Delay == ""
+		return !claims.Rests(o.Group, *o.Ordinal) && claims.WorldStatus(o.Group, *o.Ordinal).Delay == ""
 	}
 	return cmp.Or(o.server.Status.Phase, v1alpha1.ServerPending) == v1alpha1.ServerPending && !isBlocked(o.server)
 }
@@ -155,10 +171,10 @@ func isBlocked(server *v1alpha1.Server) bool {
 
 // trigger returns why the operator created the Backup, or "" if a user did.
 func (o *observation) trigger() v1alpha1.BackupTrigger {
-	if o.ordinal == nil {
+	if o.Ordinal == nil {
 		return ""
 	}
-	return backups.TriggerOf(o.backup.Name, podspec.PersistentServerName(o.Run.Group, *o.ordinal), o.backup.Labels[v1alpha1.LabelBackupTrigger])
+	return backups.TriggerOf(o.backup.Name, podspec.PersistentServerName(o.Run.Group, *o.Ordinal), o.backup.Labels[v1alpha1.LabelBackupTrigger])
 }
 
 func (o *observation) beforeImageChange() bool { return o.trigger() == v1alpha1.TriggerImageChange }

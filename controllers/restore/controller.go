@@ -35,11 +35,10 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 }
 
 func (r *Reconciler) list(ctx context.Context, namespace string) ([]*backuprun.Run, error) {
-	var restores v1alpha1.RestoreList
-	err := r.Client.List(ctx, &restores, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
-	all := make([]*backuprun.Run, len(restores.Items))
-	for i := range restores.Items {
-		all[i] = backuprun.OfRestore(&restores.Items[i])
+	restores, err := kube.ListRestores(ctx, r.Client, namespace, kube.UnfinishedRuns())
+	all := make([]*backuprun.Run, len(restores))
+	for i := range restores {
+		all[i] = backuprun.OfRestore(&restores[i])
 	}
 	return all, err
 }

@@ -7,10 +7,9 @@ import (
 	"fmt"
 	"time"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -30,7 +29,13 @@ func decideDrill(o *observation) backuprun.Decision {
 // startDrill creates a pod with the job of the Restore which the drill stands for.
 func (r *Reconciler) startDrill(ctx context.Context, lock *backuprun.Lock, o *observation) (backuprun.Decision, error) {
 	inputs := podInputs(o, podspec.BuildRestoredClaim(o.restore, o.Group))
-	inputs.Job.LastBackup = o.lastBackup()
+	if ordinal, counts := podspec.DrilledOrdinal(o.restore); counts {
+		backups, err := kube.ListBackups(ctx, r.Client, o.restore.Namespace, kube.BackupsOfOrdinal(o.Run.Group, &ordinal))
+		if err != nil {
+			return backuprun.Decision{}, err
+		}
+		inputs.Job.LastBackup = o.lastBackup(backups)
+	}
 	return r.Launch(ctx, lock, o.Observation, backuprun.Objects{Pod: inputs})
 }
 
@@ -58,17 +63,14 @@ func pass(success backuprun.Decision, done string) backuprun.Decision {
 	return success
 }
 
-// lastBackup returns the time of the newest snapshot that a Backup of the drill's world has reported
-// in the same repository, or zero.
-func (o *observation) lastBackup() time.Time {
+// lastBackup returns the time of the newest snapshot that the Backups of the drill's ordinal have reported
+// for its title and its repository, or zero.
+func (o *observation) lastBackup(backups []v1alpha1.Backup) time.Time {
 	var last time.Time
-	ordinal, counts := podspec.DrilledOrdinal(o.restore)
-	for i := range o.Backups {
-		spec, status := &o.Backups[i].Spec, &o.Backups[i].Status
-		same := spec.GroupRef.Name == o.Run.Group && counts && ptr.Equal(spec.Ordinal, &ordinal) && status.Repository == o.Repository.Key() &&
-			o.Backups[i].Annotations[v1alpha1.AnnotationWorldTitle] == o.restore.Spec.Source.Title
-		if same && status.SnapshotTime != nil && status.SnapshotTime.After(last) {
-			last = status.SnapshotTime.UTC()
+	for i := range backups {
+		status := &backups[i].Status
+		if status.Repository == o.Repository.Key() && backups[i].Annotations[v1alpha1.AnnotationWorldTitle] == o.restore.Spec.Source.Title {
+			last = model.Later(last, model.FromAPITime(status.SnapshotTime).UTC())
 		}
 	}
 	return last

@@ -8,6 +8,7 @@
 package servergroup
 
 import (
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"cmp"
 	"context"
 	"time"
@@ -92,6 +93,8 @@ type Reconciler struct {
 	limits   writeLimits
 	resyncs  resyncTracker
 	turns    rolloutTurns
+	// spacer merges the events of Backups and Restores. It is set by SetupWithManager.
+	spacer *throttle.Spacer
 	// headrooms has no entry while a group is being observed, because the old one may be too high.
 	headrooms syncmap.Map[types.NamespacedName, headroom]
 	// boostRefusals delays the next attempt to write a scheduled boost.

@@ -3,6 +3,7 @@
 package servergroup
 
 import (
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"context"
 	"time"
 
@@ -40,6 +41,7 @@ func (p *persistent) decide(ctx context.Context) (plan.Plan, error) {
 	if p.backups, err = worldbackups.Observe(ctx, r.Client, p.worlds); err != nil {
 		return plan.Plan{}, err
 	}
+	r.spacer.SetInterval(client.ObjectKeyFromObject(p.group), runInterval(p.backups.Runs()))
 	in := r.inputOf(p.group, *observed)
 	p.worlds.Fill(&in)
 	p.backups.Fill(&in.Schedules)

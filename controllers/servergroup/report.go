@@ -15,6 +15,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/controllers/servergroup/worldbackups"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup/worlds"
 	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
@@ -168,7 +169,7 @@ func phaseOf(ready int, decided plan.Plan) v1alpha1.GroupPhase {
 }
 
 func reportAccepted(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation, outcome result.Outcome) {
-	name := group.Spec.NetworkRef.Name
+	name, sizeWarning := group.Spec.NetworkRef.Name, worldbackups.SizeWarning(group)
 	switch {
 	case observed.Unreadable != "":
 		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonPodRefused, observed.Unreadable+". Running servers are kept")
@@ -180,10 +181,12 @@ func reportAccepted(conditions *status.Conditions, group *v1alpha1.ServerGroup, 
 			fmt.Sprintf("Network %s is not accepted; see its Accepted condition. Running servers are kept", name))
 	case outcome.HasReason():
 		conditions.False(v1alpha1.ConditionAccepted, outcome.Reason, outcome.Message)
-	case outcome.Err == nil:
-		conditions.True(v1alpha1.ConditionAccepted, v1alpha1.ReasonAccepted, "Network "+name+" is accepted")
-	default:
+	case outcome.Err != nil:
 		conditions.Keep(v1alpha1.ConditionAccepted)
+	case sizeWarning != "":
+		conditions.True(v1alpha1.ConditionAccepted, v1alpha1.ReasonNearSizeLimit, sizeWarning)
+	default:
+		conditions.True(v1alpha1.ConditionAccepted, v1alpha1.ReasonAccepted, "Network "+name+" is accepted")
 	}
 }
 

@@ -3,6 +3,7 @@
 package servergroup
 
 import (
+	"time"
 	"context"
 	"slices"
 
@@ -32,13 +33,20 @@ import (
 // others.
 const workers = 4
 
+// runInterval returns the time between two reconciles for events of a group's runs. A reconcile reads every
+// run, so an interval that grows with their number keeps the cost constant.
+func runInterval(runs int) time.Duration { return min(time.Duration(runs)*250*time.Microsecond, 2*time.Second) }
+
 // SetupWithManager registers the controller. The wakes source enqueues the groups that are affected
 // by reports from agents and proxies, and the seats source those in which only players have moved.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Source) error {
 	r.resyncs.interval, r.limits.pacer.Interval = r.ResyncInterval, r.CountInterval
+	r.spacer = throttle.NewSpacer(r.Clock)
 	options := kube.ControllerOptions()
 	options.MaxConcurrentReconciles = workers
 	options.NewQueue = r.newQueue
+	ofBackup := kube.EnqueueNamed(func(backup *v1alpha1.Backup) string { return backup.Spec.GroupRef.Name })
+	ofRestore := kube.EnqueueNamed(func(restore *v1alpha1.Restore) string { return restore.Spec.GroupRef.Name })
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ServerGroup{}, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.ServerGroup{}, r.forgetOnDelete()).
@@ -56,8 +64,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 		Watches(&v1alpha1.ProxyGroup{}, handler.EnqueueRequestsFromMapFunc(r.groupsThatNeedProxies), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&v1alpha1.JoinRule{}, handler.EnqueueRequestsFromMapFunc(r.groupsForAllowlist)).
 		Watches(&v1alpha1.ScaleBoost{}, kube.EnqueueNamed(func(boost *v1alpha1.ScaleBoost) string { return boost.Spec.GroupRef.Name })).
-		Watches(&v1alpha1.Backup{}, kube.EnqueueNamed(func(backup *v1alpha1.Backup) string { return backup.Spec.GroupRef.Name })).
-		Watches(&v1alpha1.Restore{}, kube.EnqueueNamed(func(restore *v1alpha1.Restore) string { return restore.Spec.GroupRef.Name }), builder.WithPredicates(drillOrResult())).
+		Watches(&v1alpha1.Backup{}, r.spacer.Handler(ofBackup, throttle.Routine)).
+		Watches(&v1alpha1.Restore{}, r.spacer.Handler(ofRestore, throttle.Routine), builder.WithPredicates(drillOrResult())).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.groupsForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.allGroups), builder.WithPredicates(kube.NodeChanged())).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(groupOfClaim)).
@@ -66,7 +74,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 		WatchesRawSource(throttle.MergeWakes(seats, r.Clock, r.seatsDelay)).
 		WithOptions(options).
 		Named("servergroup").
-		Complete(reconcile.AsReconciler(mgr.GetClient(), r))
+		Complete(r.spacer.Reconciler(reconcile.AsReconciler(mgr.GetClient(), r)))
 	return kube.Wrap(err, "set up the servergroup controller")
 }
 

@@ -19,6 +19,13 @@ import (
 // servers start or stop.
 const progressInterval = 5 * time.Second
 
+// Each backup of a series changes one record, but a write stores all. From manyRecords on, these writes are
+// therefore recordSpacing apart for each record.
+const (
+	manyRecords   = 100
+	recordSpacing = 30 * time.Millisecond
+)
+
 // writeLimits limits the status writes that no decision depends on.
 type writeLimits struct {
 	// pacer limits the writes of each group.
@@ -41,6 +48,8 @@ func (l *writeLimits) delay(group types.UID, previous, current v1alpha1.ServerGr
 		if wait := l.pacer.WaitFor(group, progressInterval, now); wait > 0 && !l.progress.Take(now) {
 			return wait
 		}
+	case len(current.Backup.Worlds) >= manyRecords && onlyRunsAdvanced(previous, current):
+		return l.pacer.WaitFor(group, time.Duration(len(current.Backup.Worlds))*recordSpacing, now)
 	}
 	return 0
 }
@@ -92,4 +101,24 @@ func sameButForReason(a, b v1alpha1.WorldStatus) bool {
 	}
 	return a.State == b.State && a.Delay == b.Delay && a.LastStartSeconds == b.LastStartSeconds && a.Title == b.Title && a.Failures == b.Failures &&
 		a.Claim == b.Claim && a.StoppedAt.Equal(b.StoppedAt) && a.FailedAt.Equal(b.FailedAt)
+}
+
+// onlyRunsAdvanced is like onlyProgressChanged, but also permits what successful Backups and drills change.
+// The next reconcile finds the same times in those objects, so no decision waits for the write.
+func onlyRunsAdvanced(previous, current v1alpha1.ServerGroupStatus) bool {
+	before, after := &previous.Backup, &current.Backup
+	if !slices.EqualFunc(before.Worlds, after.Worlds, sameButForSuccess) {
+		return false
+	}
+	before.Worlds, before.LastSuccessfulTime, before.RepositorySeenAt = after.Worlds, after.LastSuccessfulTime, after.RepositorySeenAt
+	return onlyProgressChanged(previous, current)
+}
+
+func sameButForSuccess(a, b v1alpha1.WorldBackupStatus) bool {
+	a.LastSuccessfulTime, a.LastScheduleTime, a.DueSince = b.LastSuccessfulTime, b.LastScheduleTime, b.DueSince
+	a.Drill.LastScheduleTime, a.Drill.DueSince = b.Drill.LastScheduleTime, b.Drill.DueSince
+	if b.Drill.Result == v1alpha1.DrillPassed {
+		a.Drill = b.Drill
+	}
+	return equality.Semantic.DeepEqual(a, b)
 }

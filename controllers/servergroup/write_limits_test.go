@@ -54,3 +54,30 @@ func TestStatusWritesWaitByKindOfChange(t *testing.T) {
 		})
 	}
 }
+
+func TestSuccessesOfALargeSeriesAreWrittenTogether(t *testing.T) {
+	now := time.Date(2027, 1, 1, 4, 0, 0, 0, time.UTC)
+	at := new(metav1.NewTime(now))
+	for name, test := range map[string]struct {
+		worlds int
+		change func(*v1alpha1.WorldBackupStatus)
+		want   time.Duration
+	}{
+		"a backup among 1,000 worlds": {1000, func(w *v1alpha1.WorldBackupStatus) { w.LastSuccessfulTime = at }, 30 * time.Second},
+		"a drill among 100":           {100, func(w *v1alpha1.WorldBackupStatus) { w.Drill.Result = v1alpha1.DrillPassed }, 3 * time.Second},
+		"a backup among 99":           {99, func(w *v1alpha1.WorldBackupStatus) { w.LastSuccessfulTime = at }, 0},
+		"a failed backup":             {1000, func(w *v1alpha1.WorldBackupStatus) { w.LastFailureTime = at }, 0},
+		"a failed drill":              {1000, func(w *v1alpha1.WorldBackupStatus) { w.Drill.Result = v1alpha1.DrillFailed }, 0},
+		"an image that may start":     {1000, func(w *v1alpha1.WorldBackupStatus) { w.Image = "new" }, 0},
+		"a stop":                      {1000, func(w *v1alpha1.WorldBackupStatus) { w.StoppedAt = at }, 0},
+	} {
+		var limits writeLimits
+		var previous, current v1alpha1.ServerGroupStatus
+		previous.Backup.Worlds, current.Backup.Worlds = make([]v1alpha1.WorldBackupStatus, test.worlds), make([]v1alpha1.WorldBackupStatus, test.worlds)
+		test.change(&current.Backup.Worlds[0])
+		limits.record("group", now)
+		if got := limits.delay("group", previous, current, now); got != test.want {
+			t.Errorf("%s waits %s, want %s", name, got, test.want)
+		}
+	}
+}

@@ -495,6 +495,28 @@ tests:
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerybackupoverdue
   - {eval_time: 155m, alertname: SpawneryBackupOverdue}
 
+- name: a backup that waits for its turn is overdue when the series stops, or after a day
+  interval: 1m
+  input_series:
+  - series: spawnery_world_backup_due_timestamp_seconds{namespace="minecraft",group="survival",ordinal="0"}
+    values: 0x9 600x1500
+  - series: spawnery_world_backup_last_success_timestamp_seconds{namespace="minecraft",group="survival",ordinal="1"}
+    values: 0+60x300 18000x130 25920+60x1080
+  alert_rule_test:
+  - {eval_time: 420m, alertname: SpawneryBackupOverdue}
+  - eval_time: 428m
+    alertname: SpawneryBackupOverdue
+    exp_alerts: &overdue
+    - exp_labels: {severity: warning, namespace: minecraft, group: survival, ordinal: "0"}
+      exp_annotations:
+        summary: The backup of survival-0 in minecraft is overdue
+        description: >-
+          A scheduled backup of ordinal 0 of survival in namespace minecraft was due more than two hours ago,
+          and no backup has succeeded since.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerybackupoverdue
+  - {eval_time: 1440m, alertname: SpawneryBackupOverdue}
+  - {eval_time: 1460m, alertname: SpawneryBackupOverdue, exp_alerts: *overdue}
+
 - name: a failed drill alerts until the next one passes
   interval: 1m
   input_series:

@@ -6,10 +6,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
@@ -55,8 +55,9 @@ type Writer struct {
 func (w Writer) Act(ctx context.Context, s *State, decided *backups.Plan) result.Outcome {
 	var errs []error
 	var backupOutcome, drillOutcome result.Outcome
+	oldBackups, oldDrills := sets.New(decided.Delete...), sets.New(decided.Drills.Delete...)
 	for i := range s.backups {
-		if backup := &s.backups[i]; slices.Contains(decided.Delete, backup.Name) {
+		if backup := &s.backups[i]; oldBackups.Has(backup.Name) {
 			errs = append(errs, kube.DeleteChild(ctx, w.Client, backup))
 		}
 	}
@@ -66,7 +67,7 @@ func (w Writer) Act(ctx context.Context, s *State, decided *backups.Plan) result
 		backupOutcome, s.backupRefusal = w.createRuns(ctx, s.Group, backupRuns, decided.Create)
 	}
 	for i := range s.restores {
-		if drill := &s.restores[i]; slices.Contains(decided.Drills.Delete, drill.Name) {
+		if drill := &s.restores[i]; oldDrills.Has(drill.Name) {
 			errs = append(errs, kube.DeleteChild(ctx, w.Client, drill))
 		}
 	}

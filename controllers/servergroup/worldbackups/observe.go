@@ -46,22 +46,23 @@ type State struct {
 
 func (s *State) hasPolicy() bool { return s.Group.Spec.Backup.Repository.SecretRef.Name != "" }
 
+// Runs returns the number of the group's Backups and Restores.
+func (s *State) Runs() int { return len(s.backups) + len(s.restores) }
+
 // Observe reads the runs of a group. An invalid schedule is reported, and affects nothing else. A group
 // without spec.backup can have Backups too, which its rollouts must wait for.
 func Observe(ctx context.Context, reader client.Reader, observed *worlds.State) (*State, error) {
 	s, group := &State{State: observed}, observed.Group
 	var err error
-	if s.backups, err = kube.ListGroupBackups(ctx, reader, group.Namespace, group.Name); err != nil {
+	if s.backups, err = kube.ListBackups(ctx, reader, group.Namespace, kube.RunsOfGroup(group.Name)); err != nil {
 		return nil, err
 	}
-	slices.SortFunc(s.backups, func(a, b v1alpha1.Backup) int { return cmp.Compare(a.Name, b.Name) })
 	if !s.hasPolicy() {
 		return s, nil
 	}
-	if s.restores, err = kube.ListGroupRestores(ctx, reader, group.Namespace, group.Name); err != nil {
+	if s.restores, err = kube.ListRestores(ctx, reader, group.Namespace, kube.RunsOfGroup(group.Name)); err != nil {
 		return nil, err
 	}
-	slices.SortFunc(s.restores, func(a, b v1alpha1.Restore) int { return cmp.Compare(a.Name, b.Name) })
 	policy := &group.Spec.Backup
 	if policy.Schedule != "" {
 		s.schedule, s.invalidBackups = cron.Parse(policy.Schedule, policy.TimeZone)
@@ -124,6 +125,10 @@ func (s *State) histories() map[int32]*history {
 		if entry := &s.Group.Status.Backup.Worlds[i]; all[ptr.Deref(entry.Ordinal, -1)] != nil {
 			all[*entry.Ordinal].record = recordOf(entry)
 		}
+	}
+	for _, h := range all {
+		slices.SortFunc(h.backups, func(a, b *v1alpha1.Backup) int { return cmp.Compare(a.Name, b.Name) })
+		slices.SortFunc(h.drills, func(a, b *v1alpha1.Restore) int { return cmp.Compare(a.Name, b.Name) })
 	}
 	return all
 }
@@ -194,7 +199,7 @@ func countsForGroup(backup *v1alpha1.Backup) bool {
 // backupsOf describes the Backups of an ordinal. A restore chooses the newest snapshot with the world's
 // title, so a Backup of another claim hides all earlier ones.
 func (s *State) backupsOf(world *claims.World, h *history) []backups.Backup {
-	var found []backups.Backup
+	found := make([]backups.Backup, 0, len(h.backups))
 	var hiddenUntil time.Time
 	for _, object := range h.backups {
 		if !countsForGroup(object) {

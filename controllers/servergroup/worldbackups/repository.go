@@ -54,9 +54,10 @@ func (s *State) findRepository() repository {
 
 // follow applies the results of runs in the order of their starts, because a pod reads the Secret then.
 func (r *repository) follow(runs []*backuprun.Run) {
-	slices.SortStableFunc(runs, func(a, b *backuprun.Run) int {
+	slices.SortFunc(runs, func(a, b *backuprun.Run) int {
 		return cmp.Or(model.FromAPITime(a.Status.StartedAt).Compare(model.FromAPITime(b.Status.StartedAt)),
-			a.Status.CompletedAt.Compare(b.Status.CompletedAt.Time), a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time))
+			a.Status.CompletedAt.Compare(b.Status.CompletedAt.Time), a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time),
+			cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.GetName(), b.GetName()))
 	})
 	for _, run := range runs {
 		succeeded := apimeta.FindStatusCondition(run.Status.Conditions, v1alpha1.ConditionSucceeded)

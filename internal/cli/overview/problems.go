@@ -114,7 +114,7 @@ func ofState(state State) []Problem {
 
 func ofCondition(condition *metav1.Condition) Problem {
 	problem := Problem{Severity: Error, Reason: condition.Reason, Message: condition.Message}
-	if slices.Contains(warnings, condition.Type) && !status.IsHold(condition.Reason) {
+	if slices.Contains(warnings, condition.Type) && !status.IsHold(condition.Reason) || condition.Reason == v1alpha1.ReasonNearSizeLimit {
 		problem.Severity = Warning
 	}
 	return problem

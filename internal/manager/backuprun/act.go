@@ -41,6 +41,8 @@ type Driver struct {
 	ClaimLocks *claims.Locks
 	// Assignments reads the WorldAssignments.
 	Assignments kube.Assignments
+
+	heads heads
 }
 
 // Lock keeps servers and other runs from creating a pod on a run's claim or repository.

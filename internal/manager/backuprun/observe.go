@@ -11,8 +11,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/selection"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -33,6 +31,8 @@ type Observation struct {
 	Pod *corev1.Pod
 	// Claim is the claim that the run backs up or restores. The controller sets it.
 	Claim string
+	// Ordinal is that of a Backup's world, or nil for a claim that no ordinal uses. The controller sets it.
+	Ordinal *int32
 
 	// Groups are all ServerGroups of the namespace. Group is the run's, or nil if it does not exist or
 	// is not Persistent.
@@ -49,9 +49,10 @@ type Observation struct {
 	RepositoryClaim *corev1.PersistentVolumeClaim
 	// Pods are the pods of all runs in the namespace.
 	Pods []corev1.Pod
-	// Others are the other runs that wait. Backups are all Backups of the namespace.
-	Others  []Entry
-	Backups []v1alpha1.Backup
+	// Others are the other runs that wait, in order.
+	Others []Entry
+	// FarBack is true if the run is behind the head of its repository's line. Pods and Others are then not read.
+	FarBack bool
 }
 
 // Observe reads the state of a run from reader, which is the cache or the API server. repository is
@@ -135,47 +136,6 @@ func observeSettings(ctx context.Context, reader client.Reader, observed *Observ
 	var err error
 	observed.RepositoryClaim, err = live.Claim(ctx, reader, observed.Run.GetNamespace(), observed.Repository.ClaimName)
 	return err
-}
-
-// observeQueue always reads the other runs from the cache. They only decide the order, and the pods
-// decide what may run.
-func (d *Driver) observeQueue(ctx context.Context, reader client.Reader, observed *Observation) error {
-	roles, err := labels.NewRequirement(podspec.LabelRole, selection.In, []string{podspec.RunRoleBackup, podspec.RunRoleRestore, podspec.RunRoleDrill})
-	if err != nil {
-		return fmt.Errorf("build the selector for the pods of runs: %w", err)
-	}
-	var pods corev1.PodList
-	if err := list(ctx, reader, observed.Run, &pods, client.MatchingLabelsSelector{Selector: labels.NewSelector().Add(*roles)}); err != nil {
-		return err
-	}
-	var backups v1alpha1.BackupList
-	if err := list(ctx, d.Client, observed.Run, &backups); err != nil {
-		return err
-	}
-	var restores v1alpha1.RestoreList
-	if err := list(ctx, d.Client, observed.Run, &restores); err != nil {
-		return err
-	}
-	observed.Pods, observed.Backups = pods.Items, backups.Items
-	for i := range backups.Items {
-		backup := &backups.Items[i]
-		claim := cmp.Or(backup.Status.ClaimName, PlannedClaim(backup, observed.findGroup(backup.Spec.GroupRef.Name)))
-		observed.addOther(OfBackup(backup), claim, backup.Spec.Repository)
-	}
-	for i := range restores.Items {
-		restore := &restores.Items[i]
-		observed.addOther(OfRestore(restore), podspec.RestoredClaimName(restore), restore.Spec.Repository)
-	}
-	return nil
-}
-
-// addOther leaves out a run that can never start, so that it holds no place in the queue.
-func (o *Observation) addOther(run *Run, claim string, repository v1alpha1.BackupRepository) {
-	if run.Waiting() && run.GetUID() != o.Run.GetUID() && decoding.Problem(run) == "" {
-		o.Others = append(o.Others, Entry{
-			Run: run, Claim: claim, Repository: podspec.RepositoryKey(resolveRepository(repository, o.findGroup(run.Group))), Awaited: o.isAwaited(run),
-		})
-	}
 }
 
 // PlannedClaim returns the claim that a Backup's spec and its group's spec select. It returns "" for

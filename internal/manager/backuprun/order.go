@@ -21,6 +21,8 @@ import (
 // not wait for it.
 const maxBackups = 4
 
+const oneAtATime = "only one Backup or Restore at a time uses the repository in "
+
 // Entry is a run that waits for its turn.
 type Entry struct {
 	*Run
@@ -75,7 +77,7 @@ func (s *slots) obstacle(entry Entry) string {
 	case s.isTaken(entry.Claim):
 		return s.claims[entry.Claim] + " comes first, because it also uses claim " + entry.Claim
 	case s.repositories[entry.Repository] != "":
-		return s.repositories[entry.Repository] + " comes first, because only one Backup or Restore at a time uses the repository in " + entry.Repository
+		return s.repositories[entry.Repository] + " comes first, because " + oneAtATime + entry.Repository
 	case entry.Kind == podspec.KindBackup && s.backups >= maxBackups:
 		return fmt.Sprintf("other Backups come first, because at most %d run at the same time in a namespace", maxBackups)
 	}
@@ -111,6 +113,24 @@ func (o *Observation) TakeTurn() Decision {
 	if problem := o.unreadable(); problem != "" {
 		return Block(v1alpha1.ReasonPodRefused, problem)
 	}
+	own := o.ownEntry()
+	if o.FarBack {
+		return Queue(fmt.Sprintf("%d or more runs come first, because %s", headLength, oneAtATime+own.Repository))
+	}
+	used := o.slotsOfPods()
+	for _, entry := range o.Others {
+		if compareEntries(entry, own) >= 0 {
+			break
+		}
+		used.add(entry)
+	}
+	if obstacle := used.obstacle(own); obstacle != "" {
+		return Queue(obstacle)
+	}
+	return Start()
+}
+
+func (o *Observation) slotsOfPods() slots {
 	used := slots{claims: map[string]string{}, repositories: map[string]string{}}
 	for i := range o.Pods {
 		if pod := &o.Pods[i]; o.isWorking(pod) && (o.Run.Drill || !podspec.IsDrillPod(pod)) {
@@ -126,17 +146,7 @@ func (o *Observation) TakeTurn() Decision {
 			used.take(kind, pod.Annotations[podspec.AnnotationRepository], run)
 		}
 	}
-	own := Entry{Run: o.Run, Claim: o.Claim, Repository: podspec.RepositoryKey(o.Repository), Awaited: o.isAwaited(o.Run)}
-	for _, entry := range slices.SortedFunc(slices.Values(o.Others), compareEntries) {
-		if compareEntries(entry, own) >= 0 {
-			break
-		}
-		used.add(entry)
-	}
-	if obstacle := used.obstacle(own); obstacle != "" {
-		return Queue(obstacle)
-	}
-	return Start()
+	return used
 }
 
 // GiveWay ends a drill whose pod may keep the repository's claim from the pod of a Backup or a Restore.

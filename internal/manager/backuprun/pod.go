@@ -17,6 +17,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
 )
 
+// firstProbeTime is the time within which the kubelet reports the first readiness probe of a container.
+const firstProbeTime = 15 * time.Second
+
 // Started reports whether the run has or had its pod. It never gets another.
 func (o *Observation) Started() bool { return o.Run.Status.StartedAt != nil || o.Pod != nil }
 
@@ -50,6 +53,14 @@ func (o *Observation) FollowPod(startTimeout time.Duration) Decision {
 		return timeOut(decision, startTimeout)
 	}
 	return decision
+}
+
+// WaitsForLock reports whether restic cannot work, because the repository is locked. The readiness probe of
+// a backup's pod fails meanwhile. It has not passed yet in the first seconds of any pod.
+func (o *Observation) WaitsForLock() bool {
+	restic := podstatus.Container(o.Pod.Status.ContainerStatuses, podspec.ContainerRestic)
+	return restic != nil && restic.State.Running != nil && !restic.Ready && o.Now.Sub(restic.State.Running.StartedAt.Time) >= firstProbeTime &&
+		podstatus.Condition(o.Pod, corev1.ContainersReady).Status == corev1.ConditionFalse
 }
 
 func timeOut(wait Decision, limit time.Duration) Decision {

@@ -8,34 +8,59 @@ import (
 	"fmt"
 	"slices"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
 // markRemoved reports on earlier Backups that this run has removed their snapshots. removed is
-// job.Result.Removed. The cache may not show the snapshot of a Backup that has just ended.
+// job.Result.Removed.
 func (d *Driver) markRemoved(ctx context.Context, observed *Observation, removed []string) error {
 	if len(removed) == 0 {
 		return nil
 	}
-	var backups v1alpha1.BackupList
-	if err := list(ctx, d.Live, observed.Run, &backups); err != nil {
-		return err
-	}
-	var errs []error
-	for i := range backups.Items {
-		earlier := OfBackup(backups.Items[i].DeepCopy())
-		id := fmt.Sprintf("%.*s", job.ShortID, earlier.Status.SnapshotID)
-		if earlier.Group != observed.Run.Group || earlier.Status.Phase != v1alpha1.RunSucceeded || !slices.Contains(removed, id) {
-			continue
+	candidates, err := d.backupsOfWorld(ctx, observed)
+	errs := []error{err}
+	for i := range candidates {
+		// The cache may not show the snapshot of a Backup that has just ended.
+		if cached := &candidates[i]; cached.UID != observed.Run.GetUID() && cached.Status.StartedAt != nil &&
+			(!cached.Status.Phase.Ended() || slices.Contains(removed, shortID(cached))) {
+			errs = append(errs, d.markIfRemoved(ctx, observed, client.ObjectKeyFromObject(cached), removed))
 		}
-		next := earlier.Status
-		conditions := status.NewConditions(next.Conditions, earlier.GetGeneration(), observed.Now)
-		conditions.True(v1alpha1.ConditionSucceeded, v1alpha1.ReasonSnapshotRemoved, fmt.Sprintf(
-			"Backup %s has removed snapshot %s because of backup.keep, so it cannot be restored", observed.Run.GetName(), id))
-		next.Conditions = conditions.List()
-		errs = append(errs, d.writeStatus(ctx, earlier, next))
 	}
 	return errors.Join(errs...)
+}
+
+// backupsOfWorld returns the cached Backups whose snapshots a run may remove: those of its ordinal, and
+// those that name a claim.
+func (d *Driver) backupsOfWorld(ctx context.Context, observed *Observation) ([]v1alpha1.Backup, error) {
+	run := observed.Run
+	byClaim, err := kube.ListBackups(ctx, d.Client, run.GetNamespace(), kube.BackupsOfOrdinal(run.Group, nil))
+	if err != nil || observed.Ordinal == nil {
+		return byClaim, err
+	}
+	byOrdinal, err := kube.ListBackups(ctx, d.Client, run.GetNamespace(), kube.BackupsOfOrdinal(run.Group, observed.Ordinal))
+	return append(byClaim, byOrdinal...), err
+}
+
+func shortID(backup *v1alpha1.Backup) string {
+	return fmt.Sprintf("%.*s", job.ShortID, backup.Status.SnapshotID)
+}
+
+func (d *Driver) markIfRemoved(ctx context.Context, observed *Observation, key client.ObjectKey, removed []string) error {
+	backup, err := observe.Get[v1alpha1.Backup](ctx, d.Live, "Backup", key)
+	if backup == nil || backup.Status.Phase != v1alpha1.RunSucceeded || !slices.Contains(removed, shortID(backup)) {
+		return err
+	}
+	earlier := OfBackup(backup)
+	next := earlier.Status
+	conditions := status.NewConditions(next.Conditions, earlier.GetGeneration(), observed.Now)
+	conditions.True(v1alpha1.ConditionSucceeded, v1alpha1.ReasonSnapshotRemoved, fmt.Sprintf(
+		"Backup %s has removed snapshot %s because of backup.keep, so it cannot be restored", observed.Run.GetName(), shortID(backup)))
+	next.Conditions = conditions.List()
+	return d.writeStatus(ctx, earlier, next)
 }

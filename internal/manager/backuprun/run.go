@@ -82,9 +82,9 @@ type Decision struct {
 // BlockedTimeout is how long a run without a pod waits for anything but its turn.
 const BlockedTimeout = 15 * time.Minute
 
-// pollInterval is the delay between two checks of a run without a pod. Quotas, foreign pods and the
+// PollInterval is the delay between two checks of a run without a pod. Quotas, foreign pods and the
 // claim of a repository trigger no reconcile.
-const pollInterval = 5 * time.Second
+const PollInterval = 5 * time.Second
 
 // Made reports whether d is a decision. The zero value leaves the decision to the next rule.
 func (d Decision) Made() bool { return d.Phase != "" }
@@ -99,17 +99,17 @@ func Fail(reason, message string) Decision {
 
 // Block lets a run wait for up to BlockedTimeout.
 func Block(reason, message string) Decision {
-	return Decision{Phase: v1alpha1.RunPending, Reason: reason, Message: message, Blocked: true, Recheck: pollInterval}
+	return Decision{Phase: v1alpha1.RunPending, Reason: reason, Message: message, Blocked: true, Recheck: PollInterval}
 }
 
 // Queue lets a run wait for other runs. Each of them has a time limit, so this wait needs none.
 func Queue(message string) Decision {
-	return Decision{Phase: v1alpha1.RunPending, Reason: v1alpha1.ReasonQueued, Message: message, Recheck: pollInterval}
+	return Decision{Phase: v1alpha1.RunPending, Reason: v1alpha1.ReasonQueued, Message: message, Recheck: PollInterval}
 }
 
 // Start creates the pod.
 func Start() Decision {
-	return Decision{Phase: v1alpha1.RunPending, Reason: v1alpha1.ReasonPodStarting, Message: "the pod is starting", Start: true, Recheck: pollInterval}
+	return Decision{Phase: v1alpha1.RunPending, Reason: v1alpha1.ReasonPodStarting, Message: "the pod is starting", Start: true, Recheck: PollInterval}
 }
 
 func timeOf(at time.Time) *metav1.Time { return new(metav1.NewTime(at.Truncate(time.Second))) }

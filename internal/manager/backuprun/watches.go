@@ -16,7 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// Lister returns the cached runs of one kind in a namespace.
+// Lister returns the cached runs of one kind in a namespace that have not ended.
 type Lister func(ctx context.Context, namespace string) ([]*Run, error)
 
 // NewController returns the builder of a controller for a kind of run. It has one worker, so two runs

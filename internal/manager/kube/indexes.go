@@ -36,8 +36,7 @@ func RegisterIndexes(ctx context.Context, indexer client.FieldIndexer) error {
 		addIndex(ctx, indexer, byNetwork, func(o *v1alpha1.JoinRule) string { return o.Spec.NetworkRef.Name }),
 		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.Server) string { return o.Spec.GroupRef.Name }),
 		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.ScaleBoost) string { return o.Spec.GroupRef.Name }),
-		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.Backup) string { return o.Spec.GroupRef.Name }),
-		addIndex(ctx, indexer, byGroup, func(o *v1alpha1.Restore) string { return o.Spec.GroupRef.Name }),
+		registerRunIndexes(ctx, indexer),
 		addIndex(ctx, indexer, byPodUID, func(o *v1alpha1.Server) string { return o.Status.PodUID }),
 		addIndex(ctx, indexer, byStartingWorld, func(o *v1alpha1.Server) string { return strconv.FormatBool(isStartingWorld(o)) }),
 		addIndex(ctx, indexer, byRoleAndGroup, func(o *corev1.Pod) string {
@@ -103,22 +102,6 @@ func ListGroupServers(ctx context.Context, reader client.Reader, namespace, grou
 	var list v1alpha1.ServerList
 	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}, client.UnsafeDisableDeepCopy)
 	return list.Items, Wrap(err, "list servers of group %s", group)
-}
-
-// ListGroupBackups returns the Backups of one group. They share memory with the cache and must not be
-// modified.
-func ListGroupBackups(ctx context.Context, reader client.Reader, namespace, group string) ([]v1alpha1.Backup, error) {
-	var list v1alpha1.BackupList
-	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}, client.UnsafeDisableDeepCopy)
-	return list.Items, Wrap(err, "list backups of group %s", group)
-}
-
-// ListGroupRestores returns the Restores of one group. They share memory with the cache and must not be
-// modified.
-func ListGroupRestores(ctx context.Context, reader client.Reader, namespace, group string) ([]v1alpha1.Restore, error) {
-	var list v1alpha1.RestoreList
-	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byGroup: group}, client.UnsafeDisableDeepCopy)
-	return list.Items, Wrap(err, "list restores of group %s", group)
 }
 
 // ListNetworkServers returns the Servers of one Network. They share memory with the cache and must

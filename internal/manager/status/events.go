@@ -53,6 +53,8 @@ func IsProblem(condition metav1.Condition) bool {
 		return condition.Status == metav1.ConditionTrue
 	case v1alpha1.ConditionChannelDegraded, v1alpha1.ConditionClientAddressHidden, v1alpha1.ConditionNodeDraining, v1alpha1.ConditionFieldsIgnored:
 		return condition.Status == metav1.ConditionTrue
+	case v1alpha1.ConditionAccepted:
+		return condition.Status == metav1.ConditionFalse || condition.Reason == v1alpha1.ReasonNearSizeLimit
 	case v1alpha1.ConditionProgressing, v1alpha1.ConditionAvailable:
 		return condition.Reason == v1alpha1.ReasonAgentOutdated || IsHold(condition.Reason)
 	case v1alpha1.ConditionForwardingSecretRotating, v1alpha1.ConditionForwardingSecretCurrent, v1alpha1.ConditionConfigMapsCurrent:

@@ -39,6 +39,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		f.assignClaims("survival", map[int32]string{0: "not-yet"})
 		r.expect("Unknown PodStarting")
 		Expect(r.job()).To(Equal(job.Spec{
+			SeriesStart: r.object.GetCreationTimestamp().Add(time.Second).UTC(),
 			Name: "nightly", World: job.World{Namespace: f.namespace, Group: "survival", Ordinal: new(int32(0)), Claim: claimName},
 			Agent: &job.Agent{Address: "10.0.0.9:9357", Token: job.AgentToken("hook")}, Keep: 3, Exclude: []string{"logs"},
 			ClaimUID: string(f.get.claim().UID), DataDir: "/data",
@@ -106,6 +107,22 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		f.startServer("survival-0", 0)
 	})
 
+	It("says that it waits for a lock, gives way to a server meanwhile, and names its pod to the next Backup", func() {
+		expectNoServerPod()
+		r := createBackup("nightly")
+		Expect(get[corev1.Pod](r.podName()).Spec.Containers[0].ReadinessProbe.Exec.Command).To(HaveExactElements(HaveSuffix("/agent"), "probe"))
+		locked := resticIn(corev1.PodRunning, corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(f.clock.Now())}})
+		locked.Conditions = []corev1.PodCondition{{Type: corev1.ContainersReady, Status: corev1.ConditionFalse}}
+		r.setStatus(locked)
+		r.expect("Unknown Running: restic is running")
+		f.clock.Step(15 * time.Second)
+		r.expect("Unknown Running: restic waits for a lock")
+		f.expectWaitForClaim("survival-0", "ClaimBeingBackedUp")
+		r.expect("False Interrupted: the backup was waiting for a lock on the repository, and gave way to server survival-0")
+		f.startServer("survival-0", 0)
+		Expect(createBackup("next").job().EndedPods).To(ConsistOf(r.podName()))
+	})
+
 	It("does not start while a server's pod is being created on the claim, or from an outdated copy of itself", func() {
 		expectNoServerPod()
 		reconciler := &backup.Reconciler{Driver: backuprun.Driver{
@@ -135,6 +152,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		Expect(r.succeeded()).To(HavePrefix("Unknown ClaimInUse: claim old is mounted by pod files"))
 		f.kubelet.releasePod(pod)
 		Expect(r.reconcile().job()).To(Equal(job.Spec{
+			SeriesStart: r.object.GetCreationTimestamp().Add(time.Second).UTC(),
 			Name: "orphan", World: job.World{Namespace: f.namespace, Group: "gone", Claim: "old"}, ClaimUID: string(get[corev1.PersistentVolumeClaim]("old").UID),
 			DataDir: "/data",
 		}))

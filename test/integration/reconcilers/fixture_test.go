@@ -140,15 +140,16 @@ func (f *fixture) restartManager() {
 	f.register(&externalserver.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock, Image: "spawnery.test/operator:dev",
 	}, externalKind)
-	driver := backuprun.Driver{
-		Client: f.cache, Live: f.Client, Events: f.events, Clock: f.clock, Image: "spawnery.test/operator:dev", ClaimLocks: &claims.Locks{},
+	locks := &claims.Locks{}
+	driver := func() backuprun.Driver {
+		return backuprun.Driver{Client: f.cache, Live: f.Client, Events: f.events, Clock: f.clock, Image: "spawnery.test/operator:dev", ClaimLocks: locks}
 	}
-	f.register(reconcile.AsReconciler(f.cache, &backup.Reconciler{Driver: driver}), &v1alpha1.Backup{})
-	f.register(reconcile.AsReconciler(f.cache, &restore.Reconciler{Driver: driver}), &v1alpha1.Restore{})
+	f.register(reconcile.AsReconciler(f.cache, &backup.Reconciler{Driver: driver()}), &v1alpha1.Backup{})
+	f.register(reconcile.AsReconciler(f.cache, &restore.Reconciler{Driver: driver()}), &v1alpha1.Restore{})
 	f.register(reconcile.AsReconciler(f.cache, &server.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock, LeaderSince: since,
 		Image: "spawnery.test/operator:dev", StartupDeadline: 5 * time.Minute, NewStopToken: func() string { return "hook" },
-		Metrics: f.recorder, ClaimLocks: driver.ClaimLocks,
+		Metrics: f.recorder, ClaimLocks: locks,
 	}), &v1alpha1.Server{})
 	f.register(reconcile.AsReconciler(f.cache, &proxygroup.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock,

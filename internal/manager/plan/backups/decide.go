@@ -43,44 +43,63 @@ type Plan struct {
 	OnRequest map[string]Creation
 }
 
+// planner builds a Plan.
+type planner struct {
+	Plan
+
+	// created has the ordinals in Create.
+	created                   map[int]bool
+	backupSeries, drillSeries series
+}
+
 // Decide plans the backups of all worlds. A world has at most one Backup of the operator that has not
 // ended.
 func Decide(in Input) Plan {
-	plan := Plan{Holds: map[string]string{}, Running: map[string]string{}, OnRequest: map[string]Creation{}}
+	plan := planner{Plan: Plan{Holds: map[string]string{}, Running: map[string]string{}, OnRequest: map[string]Creation{}}, created: map[int]bool{}}
 	maps.Copy(plan.Running, in.Running)
 	for i := range in.Worlds {
 		world := &in.Worlds[i]
 		record := updateRecord(&in, world)
 		plan.guardImage(&in, world, &record)
 		plan.schedule(&in, world, &record)
-		plan.Delete = slices.Concat(plan.Delete, oldest(world, v1alpha1.RunSucceeded, in.Keep), oldest(world, v1alpha1.RunFailed, keepFailed))
+		plan.Delete = append(append(plan.Delete, oldest(world, v1alpha1.RunSucceeded, in.Keep)...), oldest(world, v1alpha1.RunFailed, keepFailed)...)
+		if world.Resting && unfinished(world) != nil {
+			plan.backupSeries.unfinished++
+		}
 		plan.planDrills(&in, world, &record)
 		plan.Records = append(plan.Records, record)
 	}
 	plan.checkRepository(&in)
+	plan.Create, plan.Drills.Create = append(plan.Create, plan.backupSeries.next(in.Now)...), plan.drillSeries.next(in.Now)
 	plan.summarize(&in)
 	plan.summarizeDrills(&in)
 	plan.withdrawSuccess(&in)
-	return plan
+	return plan.Plan
 }
 
 // Request adds the Backup that ends the hold of a server, unless that Backup has to wait. Call it when
 // the server is the next to stop, so that the backup is recent when the new image starts.
 func (p *Plan) Request(server string) {
-	if creation, ok := p.OnRequest[server]; ok && !p.creates(creation.Ordinal) {
+	if creation, ok := p.OnRequest[server]; ok && !slices.ContainsFunc(p.Create, func(c Creation) bool { return c.Ordinal == creation.Ordinal }) {
 		p.Create = append(p.Create, creation)
 	}
 }
 
-func (p *Plan) creates(ordinal int) bool {
-	return slices.ContainsFunc(p.Create, func(c Creation) bool { return c.Ordinal == ordinal })
+// create adds a Backup, unless the world already has one of the operator that has not ended.
+func (p *planner) create(world *World, name string, trigger v1alpha1.BackupTrigger) {
+	if unfinished(world) == nil && !p.created[world.Ordinal] {
+		p.Create = append(p.Create, Creation{Name: name, Ordinal: world.Ordinal, Trigger: trigger})
+		p.Running[world.Server], p.created[world.Ordinal] = name, true
+	}
 }
 
-// create adds a Backup, unless the world already has one of the operator that has not ended.
-func (p *Plan) create(world *World, name string, trigger v1alpha1.BackupTrigger) {
-	if unfinished(world) == nil && !p.creates(world.Ordinal) {
-		p.Create = append(p.Create, Creation{Name: name, Ordinal: world.Ordinal, Trigger: trigger})
-		p.Running[world.Server] = name
+// createScheduled lets a resting world wait for its turn without a Backup. No server depends on it.
+func (p *planner) createScheduled(world *World, record *Record, name string) {
+	switch {
+	case !world.Resting:
+		p.create(world, name, v1alpha1.TriggerSchedule)
+	case unfinished(world) == nil && !p.created[world.Ordinal]:
+		p.backupSeries.due = append(p.backupSeries.due, dueRun{Creation{Name: name, Ordinal: world.Ordinal, Trigger: v1alpha1.TriggerSchedule}, record.DueSince})
 	}
 }
 
@@ -137,7 +156,7 @@ func updateRecord(in *Input, world *World) Record {
 
 // schedule creates the Backup for the last due time. The record changes only when the Backup is
 // observed, so a failed creation is repeated.
-func (p *Plan) schedule(in *Input, world *World, record *Record) {
+func (p *planner) schedule(in *Input, world *World, record *Record) {
 	if in.Due.IsZero() || !record.LastSuccess.Before(record.DueSince) {
 		record.DueSince = time.Time{}
 	}
@@ -159,11 +178,11 @@ func (p *Plan) schedule(in *Input, world *World, record *Record) {
 		p.retryScheduled(in, world, record)
 		return
 	}
-	p.create(world, name, v1alpha1.TriggerSchedule)
+	p.createScheduled(world, record, name)
 }
 
 // retryScheduled repeats the failed Backup of the last due time, unless another one has succeeded since.
-func (p *Plan) retryScheduled(in *Input, world *World, record *Record) {
+func (p *planner) retryScheduled(in *Input, world *World, record *Record) {
 	name := scheduledName(world.Server, in.Due)
 	last, number := lastNumbered(world, name+"-")
 	if at := slices.IndexFunc(world.Backups, func(b Backup) bool { return b.Name == name }); at >= 0 && number == 0 {
@@ -176,24 +195,23 @@ func (p *Plan) retryScheduled(in *Input, world *World, record *Record) {
 		p.Recheck = model.Earliest(p.Recheck, retryAt)
 		return
 	}
-	p.create(world, name+"-"+strconv.Itoa(number+1), v1alpha1.TriggerSchedule)
+	p.createScheduled(world, record, name+"-"+strconv.Itoa(number+1))
 }
 
 // oldest returns the names of the operator's Backups in a phase, except for the newest keep.
 func oldest(world *World, phase v1alpha1.RunPhase, keep int) []string {
-	var names []string
-	for _, backup := range newestFirst(world, phase) {
-		if backup.Trigger != "" {
-			names = append(names, backup.Name)
+	var own []*Backup
+	for i := range world.Backups {
+		if backup := &world.Backups[i]; backup.Phase == phase && backup.Trigger != "" {
+			own = append(own, backup)
 		}
 	}
-	return names[min(keep, len(names)):]
+	slices.SortFunc(own, newerFirst)
+	var names []string
+	for _, backup := range own[min(keep, len(own)):] {
+		names = append(names, backup.Name)
+	}
+	return names
 }
 
-func newestFirst(world *World, phase v1alpha1.RunPhase) []Backup {
-	found := slices.DeleteFunc(slices.Clone(world.Backups), func(b Backup) bool { return b.Phase != phase })
-	slices.SortFunc(found, func(a, b Backup) int {
-		return cmp.Or(b.CompletedAt.Compare(a.CompletedAt), cmp.Compare(b.Name, a.Name))
-	})
-	return found
-}
+func newerFirst(a, b *Backup) int { return cmp.Or(b.CompletedAt.Compare(a.CompletedAt), cmp.Compare(b.Name, a.Name)) }

@@ -16,8 +16,7 @@ import (
 const (
 	// keepDrills is the number of ended drills to keep for each world.
 	keepDrills = 3
-	// drillOverdueAfter is how long a scheduled drill may take, with its wait for the drills of other
-	// worlds. The alert SpawneryDrillOverdue uses it too.
+	// drillOverdueAfter is how long a drill may be due while no world of its group passes one.
 	drillOverdueAfter = 12 * time.Hour
 )
 
@@ -60,8 +59,9 @@ type DrillPlan struct {
 	Reason, Message string
 }
 
-func (p *Plan) planDrills(in *Input, world *World, record *Record) {
+func (p *planner) planDrills(in *Input, world *World, record *Record) {
 	ended := endedDrills(world)
+	p.drillSeries.unfinished += len(world.Drills) - len(ended)
 	for _, drill := range ended {
 		record.addDrill(drill)
 	}
@@ -107,7 +107,7 @@ func (r *Record) addDrill(drill Drill) {
 
 // scheduleDrill creates the drill for the last due time, and repeats it after a transient failure. The
 // record changes only when the drill is observed, so a failed creation is repeated.
-func (p *Plan) scheduleDrill(in *Input, world *World, record *DrillRecord) {
+func (p *planner) scheduleDrill(in *Input, world *World, record *DrillRecord) {
 	if in.DrillDue.IsZero() || !record.CompletedAt.Before(record.DueSince) {
 		record.DueSince = time.Time{}
 	}
@@ -118,7 +118,7 @@ func (p *Plan) scheduleDrill(in *Input, world *World, record *DrillRecord) {
 			record.DueSince = model.Earliest(record.DueSince, in.DrillDue)
 		}
 		if open && attempts == 0 {
-			p.createDrill(world, in.DrillDue, 1)
+			p.createDrill(world, record, drillName(world.Server, in.DrillDue, 1))
 			return
 		}
 		record.LastSchedule = in.DrillDue
@@ -130,7 +130,7 @@ func (p *Plan) scheduleDrill(in *Input, world *World, record *DrillRecord) {
 		p.Recheck = model.Earliest(p.Recheck, retryAt)
 		return
 	}
-	p.createDrill(world, in.DrillDue, attempts+1)
+	p.createDrill(world, record, drillName(world.Server, in.DrillDue, attempts+1))
 }
 
 // drillName is shorter than scheduledName, so that it fits with the longest name of a server.
@@ -154,32 +154,26 @@ func lastScheduledDrill(world *World, due time.Time) (Drill, int) {
 }
 
 // createDrill adds a drill, unless the world already has one that has not ended.
-func (p *Plan) createDrill(world *World, due time.Time, attempt int) {
+func (p *planner) createDrill(world *World, record *DrillRecord, name string) {
 	if !slices.ContainsFunc(world.Drills, func(d Drill) bool { return !d.Phase.Ended() }) {
-		p.Drills.Create = append(p.Drills.Create, Creation{Name: drillName(world.Server, due, attempt), Ordinal: world.Ordinal, Trigger: v1alpha1.TriggerSchedule, Title: world.Title})
+		drill := Creation{Name: name, Ordinal: world.Ordinal, Trigger: v1alpha1.TriggerSchedule, Title: world.Title}
+		p.drillSeries.due = append(p.drillSeries.due, dueRun{drill, record.DueSince})
 	}
 }
 
 // summarizeDrills reports the most serious problem, for the lowest ordinal that has it.
-func (p *Plan) summarizeDrills(in *Input) {
-	for i := range p.Records {
-		if deadline := p.Records[i].Drill.DueSince.Add(drillOverdueAfter); in.Now.Before(deadline) {
-			p.Recheck = model.Earliest(p.Recheck, deadline)
-		}
-	}
-	p.Drills.Reason, p.Drills.Message = describeDrills(in, p.Records)
+func (p *planner) summarizeDrills(in *Input) {
+	overdue := p.findOverdue(in.Now, drillOverdueAfter, func(r *Record) (time.Time, time.Time) { return r.Drill.DueSince, r.Drill.LastSuccess })
+	p.Drills.Reason, p.Drills.Message = describeDrills(in, p.Records, overdue)
 }
 
-func describeDrills(in *Input, records []Record) (string, string) {
+func describeDrills(in *Input, records []Record, overdue int) (string, string) {
 	if i := slices.IndexFunc(records, func(r Record) bool { return r.Drill.Result == v1alpha1.DrillFailed }); i >= 0 {
 		last := &records[i].Drill
 		return v1alpha1.ReasonDrillFailed, fmt.Sprintf("the last drill of %s failed at %s with %s%s",
 			in.Worlds[i].Server, model.FormatTime(last.CompletedAt), last.Reason, quoteDrill(&in.Worlds[i], Drill.hasResult))
 	}
-	overdue := func(r Record) bool {
-		return !r.Drill.DueSince.IsZero() && !in.Now.Before(r.Drill.DueSince.Add(drillOverdueAfter))
-	}
-	if i := slices.IndexFunc(records, overdue); i >= 0 {
+	if i := overdue; i >= 0 {
 		return v1alpha1.ReasonDrillOverdue, fmt.Sprintf("the drill of %s has been due since %s%s",
 			in.Worlds[i].Server, model.FormatTime(records[i].Drill.DueSince), quoteDrill(&in.Worlds[i], func(d Drill) bool { return !d.hasResult() }))
 	}

@@ -30,7 +30,7 @@ const HowToSkip = "To go on without a backup, set spec.backup.beforeImageChange 
 
 // guardImage sets the software that may start on a world. The Server controller creates no pod with
 // other software, so the record is always written before that software runs.
-func (p *Plan) guardImage(in *Input, world *World, record *Record) {
+func (p *planner) guardImage(in *Input, world *World, record *Record) {
 	if in.Image == "" || world.Pod == PodCurrent || (world.Content == ContentEmpty && world.Pod == PodNone) {
 		record.Software = in.Software
 	}
@@ -75,7 +75,7 @@ func lastNumbered(world *World, prefix string) (Backup, int) {
 
 // attempt plans the next Backup of a world that needs one. A stopped world is backed up at once, and
 // a running world on request.
-func (p *Plan) attempt(in *Input, world *World, last Backup, number int) {
+func (p *planner) attempt(in *Input, world *World, last Backup, number int) {
 	next := Creation{Name: attemptPrefix(world.Server, in.Revision) + strconv.Itoa(number+1), Ordinal: world.Ordinal, Trigger: v1alpha1.TriggerImageChange}
 	hold := "its world is backed up before the new image or version starts"
 	switch retryAt := last.CompletedAt.Add(retryDelay(world, number)); {

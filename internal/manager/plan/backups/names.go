@@ -20,8 +20,16 @@ var suffixes = map[v1alpha1.BackupTrigger]*regexp.Regexp{
 	v1alpha1.TriggerImageChange: regexp.MustCompile(`^-image-[0-9a-f]{` + strconv.Itoa(RevisionLength) + `}-[0-9]+$`),
 }
 
+const dueLayout = "-20060102-1504"
+
 func scheduledName(server string, due time.Time) string {
-	return server + due.UTC().Format("-20060102-1504")
+	return server + due.UTC().Format(dueLayout)
+}
+
+// DueTimeOf returns the due time in the name of a scheduled Backup. It returns false for a repeated attempt.
+func DueTimeOf(name string) (time.Time, bool) {
+	due, err := time.Parse(dueLayout, name[max(0, len(name)-len(dueLayout)):])
+	return due, err == nil
 }
 
 // attemptPrefix returns the name of a Backup before an image change, without the number of the attempt.

@@ -24,7 +24,7 @@ type Repository struct {
 
 // checkRepository runs a check for a due time at which all worlds were skipped. After a failed check, it
 // backs up one world. That Backup creates a missing repository, or reports the cause.
-func (p *Plan) checkRepository(in *Input) {
+func (p *planner) checkRepository(in *Input) {
 	name := scheduledName(in.Repository.CheckPrefix, in.Due)
 	var check Drill
 	for _, other := range in.Repository.Checks {
@@ -47,9 +47,9 @@ func (p *Plan) checkRepository(in *Input) {
 
 // firstUnchecked returns the index of a skipped world, if no Backup has run or will run for the last due
 // time. Otherwise it returns -1.
-func (p *Plan) firstUnchecked(in *Input) int {
+func (p *planner) firstUnchecked(in *Input) int {
 	ran := func(r Record) bool { return !model.Later(r.LastSuccess, r.LastFailure).Before(in.Due) }
-	if len(p.Create) > 0 || slices.ContainsFunc(p.Records, ran) || slices.ContainsFunc(in.Worlds, func(w World) bool { return unfinished(&w) != nil }) {
+	if len(p.Create)+len(p.backupSeries.due) > 0 || slices.ContainsFunc(p.Records, ran) || slices.ContainsFunc(in.Worlds, func(w World) bool { return unfinished(&w) != nil }) {
 		return -1
 	}
 	for i := range in.Worlds {
@@ -65,7 +65,7 @@ func (p *Plan) firstUnchecked(in *Input) int {
 
 // clearSuccesses keeps the records from promising snapshots of a missing repository. If it is found
 // again, the successes return from the Backups and drills that still exist.
-func (p *Plan) clearSuccesses() {
+func (p *planner) clearSuccesses() {
 	p.Summary.Oldest = time.Time{}
 	for i := range p.Records {
 		record := &p.Records[i]
@@ -77,7 +77,7 @@ func (p *Plan) clearSuccesses() {
 }
 
 // withdrawSuccess keeps both conditions from being True for a cause that no world's record shows.
-func (p *Plan) withdrawSuccess(in *Input) {
+func (p *planner) withdrawSuccess(in *Input) {
 	backup, drill, message := v1alpha1.ReasonNoBackupYet, v1alpha1.ReasonNoDrillYet, ""
 	switch {
 	case in.Repository.MissedBy != "":

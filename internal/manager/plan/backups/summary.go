@@ -3,6 +3,7 @@
 package backups
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -11,7 +12,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 )
 
-// overdueAfter is how long a scheduled backup may take. The alert SpawneryBackupOverdue uses it too.
+// overdueAfter is how long a backup may be due while no world of its group gets one.
 const overdueAfter = 2 * time.Hour
 
 // Summary describes the backups of all worlds.
@@ -24,25 +25,23 @@ type Summary struct {
 }
 
 // summarize reports the most serious problem, for the lowest ordinal that has it.
-func (p *Plan) summarize(in *Input) {
+func (p *planner) summarize(in *Input) {
 	for i := range p.Records {
 		record := &p.Records[i]
-		if deadline := record.DueSince.Add(overdueAfter); in.Now.Before(deadline) {
-			p.Recheck = model.Earliest(p.Recheck, deadline)
-		}
 		if record.Ordinal < in.Replicas && (i == 0 || record.LastSuccess.Before(p.Summary.Oldest)) {
 			p.Summary.Oldest = record.LastSuccess
 		}
 	}
-	p.Summary.Reason, p.Summary.Message = describe(in, p.Records, p.Summary.Oldest)
+	overdue := p.findOverdue(in.Now, overdueAfter, func(r *Record) (time.Time, time.Time) { return r.DueSince, r.LastSuccess })
+	p.Summary.Reason, p.Summary.Message = describe(in, p.Records, p.Summary.Oldest, overdue)
 }
 
-// describe returns the reason and the message of the condition.
-func describe(in *Input, records []Record, oldest time.Time) (string, string) {
+// describe returns the reason and the message of the condition. overdue is the index of a record, or -1.
+func describe(in *Input, records []Record, oldest time.Time, overdue int) (string, string) {
 	if i := slices.IndexFunc(records, func(r Record) bool { return r.Failing() }); i >= 0 {
 		return v1alpha1.ReasonBackupFailed, describeFailure(&in.Worlds[i], &records[i])
 	}
-	if i := slices.IndexFunc(records, func(r Record) bool { return !r.DueSince.IsZero() && !in.Now.Before(r.DueSince.Add(overdueAfter)) }); i >= 0 {
+	if i := overdue; i >= 0 {
 		return v1alpha1.ReasonBackupOverdue, fmt.Sprintf("the backup of %s has been due since %s%s",
 			in.Worlds[i].Server, model.FormatTime(records[i].DueSince), describeUnfinished(&in.Worlds[i]))
 	}
@@ -67,12 +66,13 @@ func describeWarning(in *Input) string {
 
 // newest returns the last Backup in a phase that describes the world, or the zero value.
 func newest(world *World, phase v1alpha1.RunPhase) Backup {
-	for _, backup := range newestFirst(world, phase) {
-		if backup.describes(world) {
-			return backup
+	var found *Backup
+	for i := range world.Backups {
+		if backup := &world.Backups[i]; backup.Phase == phase && backup.describes(world) && (found == nil || newerFirst(backup, found) < 0) {
+			found = backup
 		}
 	}
-	return Backup{}
+	return *cmp.Or(found, &Backup{})
 }
 
 func describeFailure(world *World, record *Record) string {

@@ -180,6 +180,8 @@ func serverGroupConditions() []Entry {
 	const kind = "ServerGroup"
 	rows := entries(kind, v1alpha1.ConditionAccepted,
 		isTrue(v1alpha1.ReasonAccepted, "The group is being reconciled."),
+		isTrue(v1alpha1.ReasonNearSizeLimit, "The group is being reconciled, but the records of its worlds' backups may grow to 90% of what etcd stores in "+
+			"one object. The message gives the remedy."),
 		isFalse(v1alpha1.ReasonNetworkNotFound, "The Network does not exist in the namespace. Running servers are kept."),
 		isFalse(v1alpha1.ReasonNetworkNotAccepted, "The Network is not accepted."),
 		isFalse(v1alpha1.ReasonPodRefused, "A value in the spec of the group or the Network cannot be read, or a variable has two sources. The message names the field. Running servers are kept."),
