@@ -25,10 +25,13 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
+// maxReconcileInterval is reached at 3,000 servers. A change that players notice waits a tenth of it.
+const maxReconcileInterval = 6 * time.Second
+
 // reconcileInterval returns the time between two reconciles for routine triggers, such as player counts.
 // A reconcile reads every Server, so an interval that grows with their number keeps the cost constant.
 func reconcileInterval(servers int) time.Duration {
-	return min(time.Duration(servers)*2*time.Millisecond, 2*time.Second)
+	return min(time.Duration(servers)*2*time.Millisecond, maxReconcileInterval)
 }
 
 // SetupWithManager registers the controller. The wakes source enqueues the Networks that are
