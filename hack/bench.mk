@@ -38,6 +38,19 @@ bench-assignments: kube-api-binaries ## Race requests for private worlds, and me
 	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(BIN)) $(BIN)/scale.test -test.run '^$$' -test.bench Assignments -test.benchtime 1x \
 		-worlds '$(or $(WORLDS),1000)' $(SCALE_FLAGS)
 
+.PHONY: bench-backups
+bench-backups: OUT ?= $(BIN)/backups
+bench-backups: kube-api-binaries ## Time another tenant while all worlds of a pool are due for a backup (WORLDS=1000, PROFILE=1).
+	@go test -c -vet=off -tags envtest -o $(BIN)/scale.test ./test/scale
+	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(BIN)) $(BIN)/scale.test -test.run '^$$' -test.bench Backups -test.benchtime 1x \
+		-worlds '$(or $(WORLDS),1000)' $(SCALE_FLAGS)
+
+.PHONY: bench-growth
+bench-growth: OUT ?= $(BIN)/growth
+bench-growth: kube-api-binaries ## Measure the manager at a usual size and at ten times that (RUN=namespaces, groups, proxies, backups or queue).
+	@go test -c -vet=off -tags envtest -o $(BIN)/scale.test ./test/scale
+	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(BIN)) $(BIN)/scale.test -test.run '^$$' -test.bench 'Growth/$(RUN)' -test.benchtime 1x $(SCALE_FLAGS)
+
 .PHONY: bench-scale-report
 bench-scale-report: ## Make one table and one plot from the earlier runs of bench-scale (OUT=bin/scale).
 	@go run ./test/scale/report $(SCALE_OUT)

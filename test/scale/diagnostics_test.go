@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 
 	"github.com/google/pprof/profile"
@@ -63,6 +64,14 @@ func (m managerMetrics) subtract(before managerMetrics, into *results.Phase) {
 			into.Reconciles[controller] = count - before.reconciles[controller]
 		}
 	}
+}
+
+// profileIfWanted is like startProfiles, but does nothing without PROFILE.
+func (b *testbed) profileIfWanted(ctx context.Context, phase string) func() error {
+	if !b.manager.profile {
+		return func() error { return nil }
+	}
+	return b.manager.startProfiles(ctx, strings.ReplaceAll(phase, " ", "-"))
 }
 
 // startProfiles starts a CPU profile. The returned function ends it, and saves it together with a

@@ -27,8 +27,8 @@ var (
 )
 
 const (
-	banWriters      = 8
-	banReasonLength = 200
+	concurrentWriters = 8
+	banReasonLength   = 200
 )
 
 // describeExtras names the flags that are set, or returns "".
@@ -51,7 +51,7 @@ func (b *testbed) createExtras(ctx context.Context) error {
 		}
 	}
 	writers, ctx := errgroup.WithContext(ctx)
-	writers.SetLimit(banWriters)
+	writers.SetLimit(concurrentWriters)
 	for i := range *bansFlag {
 		name := fmt.Sprint("banned", i)
 		labels := joinrules.Labels(networkName, joinrules.SubjectDigest(v1alpha1.JoinRuleBan, name, ""))

@@ -60,6 +60,8 @@ type counters struct {
 	harness procstat.Usage
 	// machineSeconds is the CPU time of all processes.
 	machineSeconds float64
+	// childSeconds is the CPU time of each program that the benchmark has started, except the manager.
+	childSeconds map[string]float64
 	servers        serverCounts
 	fleet          fleet.Counts
 }
@@ -72,7 +74,19 @@ func (b *testbed) readCounters() counters {
 		stat, _ := proc.Stat()
 		c.machineSeconds = stat.CPUTotal.User + stat.CPUTotal.Nice + stat.CPUTotal.System + stat.CPUTotal.IRQ + stat.CPUTotal.SoftIRQ
 	}
+	c.childSeconds = b.readChildren()
 	return c
+}
+
+func (b *testbed) readChildren() map[string]float64 {
+	seconds := map[string]float64{}
+	processes, _ := procfs.AllProcs()
+	for _, process := range processes {
+		if stat, err := process.Stat(); err == nil && stat.PPID == os.Getpid() && stat.PID != b.manager.pid() {
+			seconds[stat.Comm] += stat.CPUTime()
+		}
+	}
+	return seconds
 }
 
 func (c counters) subtract(before counters, into *results.Phase) {
@@ -80,6 +94,10 @@ func (c counters) subtract(before counters, into *results.Phase) {
 	into.Seconds = elapsed.Seconds()
 	into.HarnessCores = c.harness.CoresSince(before.harness, elapsed)
 	into.MachineCores = (c.machineSeconds - before.machineSeconds) / elapsed.Seconds()
+	into.OtherCores = map[string]float64{}
+	for name, seconds := range c.childSeconds {
+		into.OtherCores[name] = (seconds - before.childSeconds[name]) / elapsed.Seconds()
+	}
 	into.ServersCreated = c.servers.created - before.servers.created
 	into.ReadinessLost = c.servers.readinessLost - before.servers.readinessLost
 	into.Moves = c.fleet.Moves - before.fleet.Moves

@@ -18,7 +18,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -29,7 +28,7 @@ type observer struct {
 	mu sync.Mutex
 	// created has the Servers of each group, oldest first.
 	created map[string][]createdServer
-	// podSeenAt and isReady are by the name of the Server.
+	// podSeenAt and isReady are by name. A Server and its pod have the same.
 	podSeenAt map[string]time.Time
 	isReady   map[string]bool
 	counts    serverCounts
@@ -122,7 +121,7 @@ func (o *observer) setPhase(server string, phase v1alpha1.ServerPhase) {
 func (o *observer) addPod(pod *corev1.Pod) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.podSeenAt[pod.Labels[podspec.LabelServer]] = time.Now()
+	o.podSeenAt[pod.Name] = time.Now()
 }
 
 func (o *observer) servers() serverCounts {
@@ -137,9 +136,9 @@ func (o *observer) createdIn(group string) []createdServer {
 	return slices.Clone(o.created[group])
 }
 
-// podOf returns the time at which the pod of a Server was seen, or the zero time.
-func (o *observer) podOf(server string) time.Time {
+// podOf returns the time at which a pod was seen, or the zero time.
+func (o *observer) podOf(name string) time.Time {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.podSeenAt[server]
+	return o.podSeenAt[name]
 }

@@ -98,18 +98,21 @@ func (b *testbed) startProxies(ctx context.Context) error {
 
 // startProxiesFor creates the ProxyGroup with a fallback group, and waits until all proxies are connected.
 func (b *testbed) startProxiesFor(ctx context.Context, fallback string) error {
-	err := b.env.Client.Create(ctx, &v1alpha1.ProxyGroup{
-		ObjectMeta: metav1.ObjectMeta{Namespace: gameNamespace, Name: proxyGroupName},
-		Spec: v1alpha1.ProxyGroupSpec{
-			NetworkRef: v1alpha1.NetworkReference{Name: networkName}, Replicas: int32(b.size.Proxies()),
-			Expose:  v1alpha1.Expose{Type: v1alpha1.ExposeClusterIP, ClusterIP: v1alpha1.ExposeByClusterIP{Address: "localhost"}},
-			Routing: v1alpha1.Routing{FallbackGroups: []string{fallback}},
-		},
-	})
-	if err != nil {
+	if err := b.env.Client.Create(ctx, proxyGroup(fallback, b.size.Proxies())); err != nil {
 		return fmt.Errorf("creating the ProxyGroup: %w", err)
 	}
 	return waitUntil(ctx, stepTimeout, "all proxies are connected", func() bool { return b.fleet.Counts().Proxies >= b.size.Proxies() })
+}
+
+func proxyGroup(fallback string, replicas int) *v1alpha1.ProxyGroup {
+	return &v1alpha1.ProxyGroup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: gameNamespace, Name: proxyGroupName},
+		Spec: v1alpha1.ProxyGroupSpec{
+			NetworkRef: v1alpha1.NetworkReference{Name: networkName}, Replicas: int32(replicas),
+			Expose:  v1alpha1.Expose{Type: v1alpha1.ExposeClusterIP, ClusterIP: v1alpha1.ExposeByClusterIP{Address: "localhost"}},
+			Routing: v1alpha1.Routing{FallbackGroups: []string{fallback}},
+		},
+	}
 }
 
 // settle waits until the manager has done the work that a phase caused.

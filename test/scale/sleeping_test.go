@@ -53,10 +53,7 @@ func BenchmarkSleep(b *testing.B) {
 	must(b, s.startProxiesFor(ctx, s.groupName(0)))
 	must(b, waitUntil(ctx, stepTimeout, "the manager has settled", func() bool { return s.calls.quietFor(2 * sessions.ReportInterval) }))
 
-	saveProfiles := func() error { return nil }
-	if s.manager.profile {
-		saveProfiles = s.manager.startProfiles(ctx, "asleep")
-	}
+	saveProfiles := s.profileIfWanted(ctx, "asleep")
 	asleep, err := s.measure(ctx, hold(*windowFlag))
 	fmt.Printf("\n%d sleeping worlds in %d groups, %d proxies, %.0f s\n%s", worlds, groups, s.size.Proxies(), asleep.Seconds, asleep.Costs())
 	fmt.Printf("  renewals of the Lease: %d\n", asleep.LeaseWrites)

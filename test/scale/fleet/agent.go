@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -32,14 +33,15 @@ type agent struct {
 
 // addAgent adds the agent of a new server. The first servers of a group start with their players,
 // and later servers stay empty.
-func (f *Fleet) addAgent(server, group string) *agent {
+func (f *Fleet) addAgent(pod *corev1.Pod) *agent {
+	server, group := pod.Name, pod.Labels[podspec.LabelGroup]
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	a := &agent{
 		Agent: agenttest.New(clock.RealClock{}, agenttest.Game{Slots: Slots}), fleet: f, server: server,
 		requests: channel.NewTracker[agentv1alpha1.ServerMessage, agentv1alpha1.Answer](clock.RealClock{}),
 	}
-	if len(f.groups[group]) < ServersPerGroup {
+	if pod.Namespace == f.config.Namespace && len(f.groups[group]) < ServersPerGroup {
 		f.groups[group], f.populated = append(f.groups[group], a), append(f.populated, a)
 		for range playersPerServer {
 			f.addPlayer(a)

@@ -26,6 +26,8 @@ var secretDigest = secretdigest.Of([]byte("simulated"))
 // Config describes a fleet and the manager that it connects to.
 type Config struct {
 	Size Size
+	// Namespace is the only one whose servers have players.
+	Namespace string
 	// Client is an administrator's client without a rate limit.
 	Client client.Client
 	// Directory is an empty folder for the files that pods would mount.
@@ -62,6 +64,8 @@ type Fleet struct {
 	// proxies has all proxies from the beginning. Those from startedProxies on have no pod yet.
 	proxies        []*proxy
 	startedProxies int
+	// enqueued and dequeued count the players who have joined and left a queue.
+	enqueued, dequeued int
 }
 
 // Start creates the nodes of a fleet. The fleet runs until ctx ends.
@@ -95,6 +99,8 @@ type Counts struct {
 	Connects int
 	// Pods is the number of pods that were started.
 	Pods int
+	// Players are on servers. Numbered are those in a queue who have got their number from the manager.
+	Players, Numbered int
 	// Moves is the number of finished moves.
 	Moves int
 	// BytesFromProxies and BytesToProxies count the channel's traffic, including TLS and HTTP/2.
@@ -107,6 +113,7 @@ func (f *Fleet) Counts() Counts {
 	defer f.mu.Unlock()
 	return Counts{
 		Agents: int(f.connectedAgents.Load()), Proxies: int(f.connectedProxies.Load()), Pods: f.pods, Moves: int(f.moves.Load()),
+		Players: len(f.players), Numbered: f.countNumbered(),
 		Connects: int(f.connects.Load()), BytesFromProxies: int(f.relay.sent.Load()), BytesToProxies: int(f.relay.received.Load()),
 	}
 }

@@ -55,6 +55,10 @@ func (f *Fleet) RunPod(ctx context.Context, pod *corev1.Pod) {
 	number := f.pods
 	f.pods++
 	f.mu.Unlock()
+	if podspec.IsRunPod(pod) {
+		f.running.Go(func() { f.runRestic(ctx, pod.DeepCopy()) })
+		return
+	}
 	f.running.Go(func() {
 		// The pod may belong to a cache, and the client writes its response into the object.
 		tokenFile, err := f.startPod(ctx, pod.DeepCopy(), number)
@@ -64,7 +68,7 @@ func (f *Fleet) RunPod(ctx context.Context, pod *corev1.Pod) {
 		case pod.Labels[podspec.LabelRole] == string(podspec.RoleProxy):
 			f.nextProxy().run(ctx, tokenFile)
 		default:
-			f.addAgent(pod.Name, pod.Labels[podspec.LabelGroup]).run(ctx, tokenFile)
+			f.addAgent(pod).run(ctx, tokenFile)
 		}
 	})
 }
@@ -81,14 +85,18 @@ func (f *Fleet) startPod(ctx context.Context, pod *corev1.Pod, number int) (stri
 	if err != nil {
 		return "", fmt.Errorf("mounting its token: %w", err)
 	}
-	patch, err := json.Marshal(map[string]any{"status": readyStatus(pod, nodeIP(node), podIP(number))})
+	return tokenFile, f.setStatus(ctx, pod, readyStatus(pod, nodeIP(node), podIP(number)))
+}
+
+func (f *Fleet) setStatus(ctx context.Context, pod *corev1.Pod, status corev1.PodStatus) error {
+	patch, err := json.Marshal(map[string]any{"status": status})
 	if err != nil {
-		return "", fmt.Errorf("encoding its status: %w", err)
+		return fmt.Errorf("encoding its status: %w", err)
 	}
 	if err := f.config.Client.Status().Patch(ctx, pod, client.RawPatch(types.StrategicMergePatchType, patch), client.FieldOwner("kubelet")); err != nil {
-		return "", fmt.Errorf("writing its status: %w", err)
+		return fmt.Errorf("writing its status: %w", err)
 	}
-	return tokenFile, nil
+	return nil
 }
 
 func (f *Fleet) mountToken(ctx context.Context, pod *corev1.Pod) (string, error) {

@@ -17,7 +17,7 @@ import (
 var proxyCapabilities = []string{
 	agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
 	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityTicketKey, agentv1alpha1.CapabilitySleep,
-	agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityPrivateWorlds,
+	agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityPrivateWorlds, agentv1alpha1.CapabilityRuleDeltas, agentv1alpha1.CapabilityQueues,
 }
 
 // proxy reports at the same moments as the real proxy does in internal/proxy/fleet.
@@ -26,7 +26,9 @@ type proxy struct {
 	changed trigger
 
 	// roster is sorted by name. An entry is replaced and never changed, because reports share it.
-	roster            []*agentv1alpha1.RosterEntry
+	roster []*agentv1alpha1.RosterEntry
+	// queued are the entries of the players in a queue, oldest first.
+	queued            []*agentv1alpha1.RosterEntry
 	waiting           []*agentv1alpha1.WaitingPlayers
 	directoryRevision uint64
 	privateWorlds     []*agentv1alpha1.PrivateWorld
@@ -53,13 +55,17 @@ func (p *proxy) run(ctx context.Context, tokenFile string) {
 	})
 }
 
-// handleOrder confirms Welcome, settings and directories with a report, and keeps the private worlds. The
-// manager sends no other orders, because no player logs in or runs a command.
+// handleOrder confirms Welcome, settings and directories with a report, and keeps the private worlds and
+// the numbers in queues. The manager sends no other orders, because no player logs in or runs a command.
 func (p *proxy) handleOrder(_ context.Context, order *agentv1alpha1.ProxyOrder, _ func(*agentv1alpha1.ProxyMessage)) {
 	p.fleet.mu.Lock()
 	defer p.fleet.mu.Unlock()
 	if directory := order.GetDirectory(); directory != nil {
 		p.directoryRevision = directory.GetRevision()
+	}
+	if queues := order.GetQueues(); queues != nil {
+		p.confirmNumbers(queues)
+		return
 	}
 	if rules := order.GetJoinRules(); rules != nil {
 		p.privateWorlds = rules.GetPrivateWorlds()
@@ -72,7 +78,7 @@ func (p *proxy) report() *agentv1alpha1.ProxyMessage {
 	p.fleet.mu.Lock()
 	defer p.fleet.mu.Unlock()
 	return &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: &agentv1alpha1.ProxyReport{
-		SampledAt: timestamppb.Now(), Roster: slices.Clone(p.roster), Waiting: p.waiting,
+		SampledAt: timestamppb.Now(), Roster: slices.Concat(p.roster, p.queued), Waiting: p.waiting,
 		DirectoryRevision: p.directoryRevision, SecretDigests: []string{secretDigest},
 	}}}
 }

@@ -105,6 +105,9 @@ func (p Phase) Costs() string {
 	var out strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&out, "  "+format+"\n", args...) }
 	line("cores: %.4f manager, %.2f benchmark, %.2f machine", p.Cores, p.HarnessCores, p.MachineCores)
+	for _, name := range slices.Sorted(maps.Keys(p.OtherCores)) {
+		line("cores of %s: %.3f", name, p.OtherCores[name])
+	}
 	line("MiB: %.0f resident (peak %.0f), %.0f anonymous (peak %.0f), %.0f heap; %.0f goroutines",
 		p.ResidentMiB, p.PeakResidentMiB, p.AnonymousMiB, p.PeakAnonymousMiB, p.HeapMiB, p.Goroutines)
 	line("writes: %s", listCounts(p.Writes))

@@ -50,6 +50,8 @@ type Phase struct {
 
 	// HarnessCores is used by the benchmark itself, and MachineCores by all processes together.
 	Cores, HarnessCores, MachineCores float64
+	// OtherCores has etcd and the programs of Kubernetes, by the names of their processes.
+	OtherCores map[string]float64 `json:",omitzero"`
 	// ResidentMiB and AnonymousMiB are averages. PeakResidentMiB is the peak since the manager's start.
 	ResidentMiB, AnonymousMiB, PeakResidentMiB, PeakAnonymousMiB float64
 	// HeapMiB and Goroutines are read at the end of the phase. The heap includes garbage.
