@@ -27,7 +27,7 @@ func findServer(servers []observedServer, name string) *v1alpha1.Server {
 func directPlayers(servers []observedServer) int32 {
 	var players int32
 	for _, server := range servers {
-		if server.Status.Authentication == v1alpha1.AuthenticationGame {
+		if server.GameAuthenticates() {
 			players += max(0, server.agent.Report.GetOnline()-int32(server.presence.Incoming))
 		}
 	}

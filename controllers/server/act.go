@@ -86,7 +86,7 @@ func buildSettings(server *v1alpha1.Server, group *v1alpha1.ServerGroup) *agentv
 	if group.Spec.PlayableSlots > 0 {
 		settings.PlayableSlots = new(group.Spec.PlayableSlots)
 	}
-	if server.Status.Authentication == v1alpha1.AuthenticationGame {
+	if server.GameAuthenticates() {
 		settings.DrainDeadline = observe.DrainDeadline(&server.Status)
 		if restart := &group.Status.ScheduledRestart; restart.AnnouncedTime != nil && restart.AnnouncedServer == server.Name {
 			settings.RestartTime = timestamppb.New(restart.AnnouncedTime.Time)

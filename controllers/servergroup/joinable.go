@@ -46,21 +46,26 @@ func specIsNew(group *v1alpha1.ServerGroup) bool {
 	return ptr.Deref(group.Status.ObservedGeneration, 0) != group.Generation
 }
 
-// reportJoinable sets the condition Joinable, and returns status.game. A group without a Ready server is
-// judged by its last servers, if they had the current spec.
+// reportJoinable sets the condition Joinable, and returns status.game.
 func reportJoinable(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation) v1alpha1.GameVersion {
+	game := reportGames(conditions, group, observed)
+	if authentication.ByGame(group) {
+		// This problem is the most serious, so it replaces any other.
+		joinable.ReportRoutes(conditions, group, observed.proxyGroups, observed.version.proxies)
+	}
+	return game
+}
+
+// reportGames judges a group without a Ready server by its last servers, if they had the current spec.
+func reportGames(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation) v1alpha1.GameVersion {
 	servers := make([]joinable.Server, 0, len(observed.servers))
 	for i := range observed.servers {
 		if server := &observed.servers[i]; server.Phase == v1alpha1.ServerReady {
 			servers = append(servers, joinable.Server{
 				Name: server.Name, Game: observed.objects[i].Status.Game, Reporting: server.Counts.State() == model.CountsFresh,
-				OwnLogin: observed.objects[i].Status.Authentication == v1alpha1.AuthenticationGame,
+				OwnLogin: observed.objects[i].GameAuthenticates(),
 			})
 		}
-	}
-	if authentication.ByGame(group) {
-		// This problem comes first, so it replaces any other.
-		defer joinable.ReportWays(conditions, group, observed.proxyGroups, observed.version.proxies)
 	}
 	if previous := &group.Status; len(servers) == 0 {
 		if observed.version.changed(group) || !ptr.Equal(previous.UpdatedReplicas, previous.Replicas) {

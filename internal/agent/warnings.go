@@ -4,9 +4,9 @@ package agent
 
 import (
 	"context"
-	"fmt"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
 	"github.com/go-logr/logr"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -48,10 +48,7 @@ func (a *Agent) warnPlayers(ctx context.Context) {
 
 func warningText(end countdown.Deadline, now time.Time) string {
 	left, unit := end.Left(now)
-	remaining := fmt.Sprint(left, map[time.Duration]string{time.Second: " second", time.Minute: " minute"}[unit])
-	if left != 1 {
-		remaining += "s"
-	}
+	remaining := english.Plural(int(left), map[time.Duration]string{time.Second: "second", time.Minute: "minute"}[unit], "")
 	if end.Restart {
 		return "This server restarts in " + remaining + "."
 	}

@@ -3,6 +3,7 @@
 package gameconfig
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -109,13 +110,15 @@ func setProperties(into *propertiesFile, settings []setting) ([]byte, error) {
 	return into.write()
 }
 
+// ReadProperties returns the values in the content of a server.properties. An invalid file has none.
+func ReadProperties(content []byte) map[string]string {
+	file, err := parseProperties(content)
+	if err != nil {
+		return map[string]string{}
+	}
+	return file.values()
+}
+
 // LevelName returns the directory of the main world, given the content of server.properties. It
 // returns the game's default if the file is missing or invalid.
-func LevelName(content []byte) string {
-	if file, err := parseProperties(content); err == nil {
-		if name, _ := file.get("level-name"); name != "" {
-			return name
-		}
-	}
-	return "world"
-}
+func LevelName(content []byte) string { return cmp.Or(ReadProperties(content)["level-name"], "world") }

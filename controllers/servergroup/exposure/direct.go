@@ -13,6 +13,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -58,9 +59,8 @@ func (r Reconciler) decideLogin(ctx context.Context, m Members) (podspec.Login, 
 	if err != nil {
 		return podspec.NoLogin, result.Retry(err)
 	}
-	guards := authentication.Guards{Offline: !authentication.IsOnline(m.Network), Allowlist: slices.ContainsFunc(rules, func(rule v1alpha1.JoinRule) bool {
-		return rule.Spec.Type == v1alpha1.JoinRuleAllowlistOnly && rule.InEffect(m.Now)
-	})}
+	state := joinrules.State{Rules: joinrules.InEffect(rules, m.Network.Name, m.Now)}
+	guards := authentication.Guards{Offline: !authentication.IsOnline(m.Network), Allowlist: state.AllowlistIsOn()}
 	if closure := authentication.CheckExposure(m.Group, guards); closure.Reason != "" {
 		return podspec.NoLogin, result.Block(closure.Reason, closure.Message)
 	}

@@ -3,7 +3,6 @@
 package cluster
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -34,7 +33,7 @@ type Hints struct {
 func HintsOf(flags *pflag.FlagSet) Hints {
 	var h Hints
 	flags.Visit(func(flag *pflag.Flag) {
-		value := terminal.Clean(quoteWord(flag.Value.String()))
+		value := terminal.Clean(terminal.Shell(flag.Value.String()))
 		switch flag.Name {
 		case "namespace":
 			h.namespace = " -n " + value
@@ -72,14 +71,14 @@ func (h Hints) Line(args []string) string {
 		if arg == "--" {
 			line, flags = line+flags, ""
 		}
-		line += " " + cmp.Or(terminal.Clean(quoteWord(arg)), "''")
+		line += " " + terminal.Clean(terminal.Shell(arg))
 	}
 	return line + flags
 }
 
 // In returns the Hints with a namespace.
 func (h Hints) In(namespace string) Hints {
-	h.namespace = " -n " + terminal.Clean(quoteWord(namespace))
+	h.namespace = " -n " + terminal.Clean(terminal.Shell(namespace))
 	return h
 }
 
@@ -144,11 +143,3 @@ type completedError struct {
 
 func (e completedError) Error() string { return e.hints.Complete(e.cause.Error()) }
 func (e completedError) Unwrap() error { return e.cause }
-
-// quoteWord quotes a word for a POSIX shell, if necessary.
-func quoteWord(word string) string {
-	if !strings.ContainsAny(word, " \t\n'\"\\$`&|;<>()*?[]#~!{}") {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-}

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/imagetype"
 	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -54,9 +55,6 @@ func checkJoinable(object string, conditions []metav1.Condition, found *findings
 	}
 }
 
-// ownVersionTypes are the values of TYPE with which a modpack or a jar decides the version.
-var ownVersionTypes = []string{"AUTO_CURSEFORGE", "CURSEFORGE", "CUSTOM", "FTB", "FTBA", "GTNH", "MODRINTH"}
-
 // followsNewest reports whether a group installs the newest version. LATEST is the default of
 // itzg/docker-minecraft-server f61f721 (Dockerfile and scripts/start-configuration).
 func followsNewest(group *v1alpha1.ServerGroup) bool {
@@ -64,7 +62,7 @@ func followsNewest(group *v1alpha1.ServerGroup) bool {
 		return version == "LATEST" || version == "SNAPSHOT"
 	}
 	selectsVersion := func(variable v1alpha1.EnvVar) bool {
-		ownVersion := variable.Name == "TYPE" && variable.Value != nil && slices.Contains(ownVersionTypes, strings.ToUpper(*variable.Value))
+		ownVersion := variable.Name == "TYPE" && variable.Value != nil && (imagetype.IsModpack(*variable.Value) || strings.EqualFold(*variable.Value, "CUSTOM"))
 		return ownVersion || slices.Contains([]string{"VERSION", "MODPACK_PLATFORM", "MOD_PLATFORM", "PAPER_CUSTOM_JAR"}, variable.Name)
 	}
 	return strings.Contains(group.Spec.Image, "itzg/minecraft-server") && len(group.Spec.EnvFrom) == 0 && !slices.ContainsFunc(group.Spec.Env, selectsVersion)

@@ -74,7 +74,7 @@ func drainRisk(server *v1alpha1.Server, outlooks []fallback.Outlook) string {
 
 // MovesPlayers is false if the game logs its players in.
 func MovesPlayers(server *v1alpha1.Server) bool {
-	return server.Status.Authentication != v1alpha1.AuthenticationGame
+	return !server.GameAuthenticates()
 }
 
 // fateOfPlayers says what a drain does to the players of a server.

@@ -57,12 +57,12 @@ func (l *serverLists) addFile(path, listType string, records []record) {
 	}
 	for i := range records {
 		e, err := entryOf(&records[i], listType)
-		switch _, nobody := errors.AsType[nobodyError](err); {
+		switch _, unmatchable := errors.AsType[unmatchableError](err); {
 		case err == nil:
 			l.entries = append(l.entries, e)
-		case nobody && e.asServersWrite:
+		case unmatchable && e.asServersWrite:
 			l.notes = append(l.notes, e.place+": skipped an entry that matches no player: "+err.Error())
-		case nobody:
+		case unmatchable:
 			l.problems = append(l.problems, e.place+": "+err.Error()+"; correct or remove the entry")
 		default:
 			l.problems = append(l.problems, e.place+": "+err.Error())
@@ -74,10 +74,10 @@ func (l *serverLists) has(kind v1alpha1.JoinRuleType) bool {
 	return slices.ContainsFunc(l.entries, func(e entry) bool { return e.kind == kind })
 }
 
-// nobodyError says why a record can match no player.
-type nobodyError string
+// unmatchableError says why a record can match no player.
+type unmatchableError string
 
-func (e nobodyError) Error() string { return string(e) }
+func (e unmatchableError) Error() string { return string(e) }
 
 func entryOf(r *record, listType string) (entry, error) {
 	e := entry{record: *r, kind: v1alpha1.JoinRuleBan}
@@ -106,7 +106,7 @@ func (e *entry) setAddress() error {
 	prefix, err := iprange.Parse(strings.TrimSpace(e.IP))
 	switch {
 	case errors.Is(err, iprange.ErrMalformed):
-		return nobodyError(fmt.Sprintf("ip %q %v", e.IP, err))
+		return unmatchableError(fmt.Sprintf("ip %q %v", e.IP, err))
 	case err != nil:
 		return fmt.Errorf("ip %q %w; correct or remove the entry", e.IP, err)
 	}
@@ -125,9 +125,9 @@ func (e *entry) setPlayer() error {
 		e.name = name
 	case id != uuid.Nil:
 	case name == "":
-		return nobodyError("the entry has no uuid, name or ip")
+		return unmatchableError("the entry has no uuid, name or ip")
 	default:
-		return nobodyError(fmt.Sprintf("name %q cannot log in, because a name has up to 16 ASCII characters and no spaces", e.Name))
+		return unmatchableError(fmt.Sprintf("name %q cannot log in, because a name has up to 16 ASCII characters and no spaces", e.Name))
 	}
 	e.id = id
 	return nil

@@ -3,7 +3,6 @@
 package playerlists
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -52,7 +51,7 @@ func readNetwork(ctx context.Context, c *cluster.Client, name string) (*network,
 	now := time.Now()
 	found := &network{
 		State:      joinrules.State{Namespace: c.Namespace, Network: object.Name, Now: now, Rules: joinrules.InEffect(rules.Items, object.Name, now)},
-		onlineMode: cmp.Or(object.Status.OnlineMode, object.Spec.OnlineMode),
+		onlineMode: new(authentication.IsOnline(object)),
 	}
 	if len(networks.Items) > 1 {
 		found.flags = []string{"--network=" + object.Name}

@@ -3,7 +3,6 @@
 package scaffold
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/imagetype"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
@@ -36,14 +36,14 @@ type software struct {
 // serverTypes follows scripts/start-configuration of itzg/docker-minecraft-server f61f721. The image
 // downloads no dependencies by default, and FabricProxy-Lite 3ac45af depends on Fabric API.
 var serverTypes = map[string]software{
-	"paper":   {Flavor: v1alpha1.FlavorPaper, forwards: true},
-	"purpur":  {Flavor: v1alpha1.FlavorPaper, forwards: true},
-	"folia":   {Flavor: v1alpha1.FlavorPaper, forwards: true, ManagementServer: v1alpha1.ManagementServerDisabled},
-	"fabric":  {Flavor: v1alpha1.FlavorFabric, forwards: true, Mods: "fabric-api,fabricproxy-lite"},
-	"vanilla": {Flavor: v1alpha1.FlavorVanilla, Forwarding: v1alpha1.ForwardingNone},
+	"paper":   {forwards: true},
+	"purpur":  {forwards: true},
+	"folia":   {forwards: true, ManagementServer: v1alpha1.ManagementServerDisabled},
+	"fabric":  {forwards: true, Mods: "fabric-api,fabricproxy-lite"},
+	"vanilla": {Forwarding: v1alpha1.ForwardingNone},
 
-	"leaf":       {Flavor: v1alpha1.FlavorPaper, forwards: true},
-	"pufferfish": {Flavor: v1alpha1.FlavorPaper, forwards: true},
+	"leaf":       {forwards: true},
+	"pufferfish": {forwards: true},
 
 	"auto_curseforge": {selectedBy: "CF_API_KEY and CF_SLUG"},
 	"curseforge":      {selectedBy: "CF_SERVER_MOD"},
@@ -62,7 +62,7 @@ func softwareOf(serverType string) (software, error) {
 	if !ok {
 		return software{}, fmt.Errorf("--type %q is unknown; use one of %s", serverType, strings.Join(serverTypeNames(), ", "))
 	}
-	found.Type, found.Flavor = strings.ToUpper(serverType), cmp.Or(found.Flavor, v1alpha1.FlavorCustom)
+	found.Type, found.Flavor = strings.ToUpper(serverType), imagetype.Flavor(serverType)
 	return found, nil
 }
 

@@ -113,9 +113,9 @@ func Report(conditions *status.Conditions, proxies Proxies, servers []Server) {
 	}
 }
 
-// ReportWays sets the condition Joinable if the players of a game that logs them in have no way to it, or
+// ReportRoutes sets the condition Joinable if the players of a game that logs them in have no way to it, or
 // if a proxy on their way is too old.
-func ReportWays(conditions *status.Conditions, group *v1alpha1.ServerGroup, proxyGroups []v1alpha1.ProxyGroup, proxies Proxies) {
+func ReportRoutes(conditions *status.Conditions, group *v1alpha1.ServerGroup, proxyGroups []v1alpha1.ProxyGroup, proxies Proxies) {
 	var routed, outdated []string
 	for i := range proxyGroups {
 		if authentication.PassesTo(&proxyGroups[i], group.Name) {

@@ -76,7 +76,7 @@ func AddExternal(directory *sessions.Directory, external *v1alpha1.ExternalServe
 func GameAuthenticates(group *v1alpha1.ServerGroup, find func(name string) *v1alpha1.Server) bool {
 	if !group.IsEphemeral() {
 		if server := find(podspec.PersistentServerName(group.Name, 0)); server != nil && ptr.Deref(server.Status.Registered, false) {
-			return server.Status.Authentication == v1alpha1.AuthenticationGame
+			return server.GameAuthenticates()
 		}
 	}
 	return authentication.ByGame(authentication.InEffect(group))
@@ -130,7 +130,7 @@ func Server(server *v1alpha1.Server, group *v1alpha1.ServerGroup) *agentv1alpha1
 		Forwarding:  true,
 	}
 	entry.DrainDeadline = observe.DrainDeadline(&server.Status)
-	entry.GameAuthenticates = server.Status.Authentication == v1alpha1.AuthenticationGame
+	entry.GameAuthenticates = server.GameAuthenticates()
 	figures := model.SeatLimits{Slots: int(ptr.Deref(server.Status.Slots, 0))}
 	if group != nil {
 		figures.Group = int(group.Spec.PlayableSlots)

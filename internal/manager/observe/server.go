@@ -55,7 +55,7 @@ func PresenceOf(server *v1alpha1.Server, reports Reports, proxies []types.UID) m
 	// A reserved seat means that a player is connecting, even if no proxy has reported it yet.
 	if proxied.Online+proxied.Incoming > 0 || agent.Report.GetSeatsPending() > 0 {
 		presence.Roster = model.OccupiedRoster()
-	} else if since, ok := reports.EmptySince(key, proxies); ok && server.Status.Authentication != v1alpha1.AuthenticationGame {
+	} else if since, ok := reports.EmptySince(key, proxies); ok && !server.GameAuthenticates() {
 		// A game that logs its players in can have players of whom no proxy knows.
 		presence.Roster = model.EmptyRosterSince(since)
 	}

@@ -56,9 +56,9 @@ func WithDrainFor(group *v1alpha1.ProxyGroup, serverGroups []v1alpha1.ServerGrou
 	if len(authentication.PassedGroups(group, serverGroups)) == 0 {
 		return group
 	}
-	patient := group.DeepCopy()
-	patient.Spec.Drain.TimeoutSeconds = cmp.Or(group.Spec.Drain.TimeoutSeconds, v1alpha1.DefaultProxyDrainSeconds)
-	return patient
+	longer := group.DeepCopy()
+	longer.Spec.Drain.TimeoutSeconds = cmp.Or(group.Spec.Drain.TimeoutSeconds, v1alpha1.DefaultProxyDrainSeconds)
+	return longer
 }
 
 // ProxyTransfer returns the group's transfer mode or its default.

@@ -28,9 +28,9 @@ func (r *composeReader) addLazymc(lazymc types.ServiceConfig) bool {
 		}
 		manages = true
 		server.Companions = append(server.Companions, lazymc.Name)
-		server.SleepSeconds = cmp.Or(number(cmp.Or(labels["lazymc.time.sleep_after"], variables["TIME_SLEEP_AFTER"])), lazymcSleepSeconds)
-		front := cmp.Or(number(cmp.Or(labels["lazymc.port"], variables["LAZYMC_PORT"])), GamePort)
-		game := cmp.Or(number(r.project.Services[server.Name].Environment.ToMapping()["SERVER_PORT"]), GamePort)
+		server.SleepSeconds = cmp.Or(Number(cmp.Or(labels["lazymc.time.sleep_after"], variables["TIME_SLEEP_AFTER"])), lazymcSleepSeconds)
+		front := cmp.Or(Number(cmp.Or(labels["lazymc.port"], variables["LAZYMC_PORT"])), GamePort)
+		game := cmp.Or(Number(r.project.Services[server.Name].Environment.ToMapping()["SERVER_PORT"]), GamePort)
 		for i, service := range workloadOf(lazymc).Services {
 			for _, port := range service.Spec.Ports {
 				if port.TargetPort.IntVal == front {
@@ -46,9 +46,9 @@ func (r *composeReader) addLazymc(lazymc types.ServiceConfig) bool {
 	return manages
 }
 
-// number returns 0 for a text that is no positive number.
-func number(text string) int32 {
-	value, _ := strconv.ParseInt(text, 10, 32)
+// Number returns 0 for a text that is no positive number.
+func Number(text string) int32 {
+	value, _ := strconv.ParseInt(strings.TrimSpace(text), 10, 32)
 	return int32(max(0, value))
 }
 

@@ -21,6 +21,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 )
 
 // composeReader turns the services of a project into servers.
@@ -44,7 +47,7 @@ func readCompose(ctx context.Context, in Input, documents []document) (*Setup, e
 	if err != nil {
 		return nil, err
 	}
-	r := composeReader{Setup: Setup{Compose: Shell(loader.command...), Passwords: loader.passwords}, project: project}
+	r := composeReader{Setup: Setup{Compose: terminal.Shell(loader.command...), Passwords: loader.passwords}, project: project}
 	if unset := loader.unset(); len(unset) > 0 {
 		r.notef("These variables are not set, and are taken as empty: %s. If they should have values, name their file with --env-file.",
 			strings.Join(unset, ", "))
@@ -202,7 +205,7 @@ func propertiesIn(folders []Folder) map[string]string {
 		}
 		if folder.Path != "" {
 			if content, err := readFile(filepath.Join(folder.Path, rest)); err == nil {
-				return ParseProperties(string(content))
+				return gameconfig.ReadProperties(content)
 			}
 		}
 		break

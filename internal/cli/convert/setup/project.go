@@ -188,7 +188,7 @@ func (l *projectLoader) environmentOf(service types.ServiceConfig) (types.Mappin
 
 func readRawEnvFile(path string) (map[string]string, error) {
 	content, err := readFile(path)
-	variables := ParseProperties(string(content))
+	variables := ParseAssignments(string(content))
 	maps.DeleteFunc(variables, func(name, _ string) bool { return strings.HasPrefix(name, "#") })
 	return variables, err
 }

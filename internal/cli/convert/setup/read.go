@@ -22,6 +22,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
 
 // Limits of the input. They keep a wrong file from taking minutes.
@@ -85,7 +87,7 @@ func Read(ctx context.Context, in Input) (*Setup, error) {
 		return nil, errors.New("this Compose file has the first format, which docker compose no longer reads; indent its content below a line \"services:\"")
 	case has("minecraftServer"):
 		return nil, fmt.Errorf("these are the values of a chart; convert the installed release:\n  %s\nor render them:\n  %s | kubectl spawnery convert -",
-			renderRelease("RELEASE", "NAMESPACE"), Shell("helm", "template", "RELEASE", "minecraft", "--repo", ChartRepository, "-n", "NAMESPACE", "-f", in.File))
+			renderRelease("RELEASE", "NAMESPACE"), terminal.Shell("helm", "template", "RELEASE", "minecraft", "--repo", ChartRepository, "-n", "NAMESPACE", "-f", in.File))
 	case has("controllers"):
 		return nil, fmt.Errorf("these are the values of a chart; convert the installed release:\n  %s", renderRelease("RELEASE", "NAMESPACE"))
 	}
@@ -93,7 +95,7 @@ func Read(ctx context.Context, in Input) (*Setup, error) {
 }
 
 func renderRelease(name, namespace string) string {
-	return Shell("helm", "get", "manifest", name, "-n", namespace) + " | " + Shell("kubectl", "spawnery", "convert", "-", "-n", namespace)
+	return terminal.Shell("helm", "get", "manifest", name, "-n", namespace) + " | " + terminal.Shell("kubectl", "spawnery", "convert", "-", "-n", namespace)
 }
 
 // renderHelmRelease follows GetReleaseName and GetStorageNamespace of fluxcd/helm-controller, api/v2.
@@ -106,8 +108,8 @@ func renderHelmRelease(object *unstructured.Unstructured) string {
 	if target := spec("targetNamespace"); target != "" {
 		name = target + "-" + name
 	}
-	return Shell("helm", "get", "manifest", cmp.Or(spec("releaseName"), name), "-n", cmp.Or(spec("storageNamespace"), namespace)) +
-		" | " + Shell("kubectl", "spawnery", "convert", "-", "-n", cmp.Or(spec("targetNamespace"), namespace))
+	return terminal.Shell("helm", "get", "manifest", cmp.Or(spec("releaseName"), name), "-n", cmp.Or(spec("storageNamespace"), namespace)) +
+		" | " + terminal.Shell("kubectl", "spawnery", "convert", "-", "-n", cmp.Or(spec("targetNamespace"), namespace))
 }
 
 func (in Input) content() ([]byte, error) {

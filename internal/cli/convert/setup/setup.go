@@ -155,8 +155,8 @@ func FieldsOf(value any, known ...string) []string {
 	return slices.Sorted(maps.Keys(fields))
 }
 
-// ParseProperties returns the keys of a server.properties, without resolving escapes.
-func ParseProperties(text string) map[string]string {
+// ParseAssignments reads lines of the form KEY=VALUE, without quotes or escapes.
+func ParseAssignments(text string) map[string]string {
 	properties := map[string]string{}
 	for line := range strings.Lines(text) {
 		if key, value, found := strings.Cut(line, "="); found {

@@ -7,19 +7,6 @@ import (
 	"strings"
 )
 
-var plainWord = regexp.MustCompile(`^[-A-Za-z0-9_./:=,@%+]+$`)
-
-// Shell joins words to a command for a POSIX shell, and quotes each that needs it.
-func Shell(words ...string) string {
-	quoted := make([]string, len(words))
-	for i, word := range words {
-		if quoted[i] = word; !plainWord.MatchString(word) {
-			quoted[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-		}
-	}
-	return strings.Join(quoted, " ")
-}
-
 var (
 	// VariableName matches the names that a group's env allows.
 	VariableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.-]*$`)

@@ -146,5 +146,5 @@ func keepOf(variables settings, perDay int32) int32 {
 	if match == nil {
 		return 0
 	}
-	return cmp.Or(number(match[1]), min(number(match[2]), maxKeep+1)*perDay)
+	return cmp.Or(setup.Number(match[1]), min(setup.Number(match[2]), maxKeep+1)*perDay)
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -120,12 +119,12 @@ func (g *group) addSettings() {
 	if port := g.gamePort(); port != setup.GamePort {
 		g.spec.Server.Port = port
 	}
-	if g.spec.MaxPlayers = number(g.property("MAX_PLAYERS", "max-players")); g.spec.MaxPlayers == 0 {
+	if g.spec.MaxPlayers = setup.Number(g.property("MAX_PLAYERS", "max-players")); g.spec.MaxPlayers == 0 {
 		g.spec.MaxPlayers = defaultMaxPlayers
 		g.notef("maxPlayers is %d, because the input gives no number. It replaces max-players in server.properties.", defaultMaxPlayers)
 	}
 	grace := int32(ptr.Deref(g.old.Pod.TerminationGracePeriodSeconds, 0))
-	if stop := number(g.settings.text("STOP_DURATION")); stop > 0 {
+	if stop := setup.Number(g.settings.text("STOP_DURATION")); stop > 0 {
 		grace = max(grace, stop+gameconfig.StopMarginSeconds)
 	}
 	if grace > defaultGraceSeconds {
@@ -134,14 +133,14 @@ func (g *group) addSettings() {
 }
 
 func (g *group) gamePort() int32 {
-	return cmp.Or(number(g.property("SERVER_PORT", "server-port")), setup.GamePort)
+	return cmp.Or(setup.Number(g.property("SERVER_PORT", "server-port")), setup.GamePort)
 }
 
 func (g *group) addSleep() {
 	seconds := g.old.SleepSeconds
 	for _, feature := range []string{"AUTOPAUSE", "AUTOSTOP"} {
 		if setup.IsTrue(g.settings.text("ENABLE_" + feature)) {
-			seconds = cmp.Or(seconds, number(g.settings.text(feature+"_TIMEOUT_EST")), defaultIdleSeconds)
+			seconds = cmp.Or(seconds, setup.Number(g.settings.text(feature+"_TIMEOUT_EST")), defaultIdleSeconds)
 		}
 	}
 	if g.spec.Sleep.AfterSeconds = seconds; seconds > 0 {
@@ -224,10 +223,4 @@ func resourcesOf(container corev1.Container) *corev1.ResourceRequirements {
 		return nil
 	}
 	return &corev1.ResourceRequirements{Limits: container.Resources.Limits, Requests: container.Resources.Requests}
-}
-
-// number returns 0 for a text that is no positive number.
-func number(text string) int32 {
-	value, _ := strconv.ParseInt(strings.TrimSpace(text), 10, 32)
-	return int32(max(0, value))
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -16,6 +15,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/cli/imagetype"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
@@ -33,7 +33,7 @@ func (g *group) findUser() error {
 	fsGroup := cmp.Or(ptr.Deref(pod.FSGroup, 0), gid)
 	if g.options.User != "" {
 		user, group, _ := strings.Cut(g.options.User, ":")
-		if uid, gid = int64(number(user)), int64(number(group)); uid == 0 || gid == 0 {
+		if uid, gid = int64(setup.Number(user)), int64(setup.Number(group)); uid == 0 || gid == 0 {
 			return fmt.Errorf("--user-id is %q; give UID:GID, both above 0, such as 1000:1000", g.options.User)
 		}
 		fsGroup = cmp.Or(ptr.Deref(pod.FSGroup, 0), gid)
@@ -73,22 +73,17 @@ func (s settings) id(name string) int64 {
 // flavor follows TYPE in scripts/start-configuration. A modpack brings its own server.
 func (g *group) flavor() v1alpha1.Flavor {
 	_, hasType := g.settings["TYPE"]
-	switch serverType := strings.ToUpper(g.settings.text("TYPE")); {
+	switch {
 	case g.isModpack():
 		return v1alpha1.FlavorCustom
-	case serverType == "VANILLA", !hasType && len(g.unreadSources()) == 0:
+	case !hasType && len(g.unreadSources()) == 0:
 		return v1alpha1.FlavorVanilla
-	case serverType == "FABRIC":
-		return v1alpha1.FlavorFabric
-	case slices.Contains([]string{"PAPER", "PURPUR", "FOLIA", "PUFFERFISH", "LEAF"}, serverType):
-		return v1alpha1.FlavorPaper
 	}
-	return v1alpha1.FlavorCustom
+	return imagetype.Flavor(g.settings.text("TYPE"))
 }
 
 func (g *group) isModpack() bool {
-	return g.settings.text("MODPACK_PLATFORM")+g.settings.text("MOD_PLATFORM") != "" ||
-		slices.Contains([]string{"AUTO_CURSEFORGE", "MODRINTH", "CURSEFORGE", "FTB", "FTBA", "GTNH"}, strings.ToUpper(g.settings.text("TYPE")))
+	return g.settings.text("MODPACK_PLATFORM")+g.settings.text("MOD_PLATFORM") != "" || imagetype.IsModpack(g.settings.text("TYPE"))
 }
 
 // chooseSoftware sets the flavor, and decides who logs the players in.
@@ -186,5 +181,5 @@ func (g *group) property(variable, key string) string {
 	if g.settings[variable].hidden {
 		return ""
 	}
-	return cmp.Or(setup.ParseProperties(g.settings.text("CUSTOM_SERVER_PROPERTIES"))[key], g.settings.text(variable), g.properties[key])
+	return cmp.Or(setup.ParseAssignments(g.settings.text("CUSTOM_SERVER_PROPERTIES"))[key], g.settings.text(variable), g.properties[key])
 }

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 )
 
 const (
@@ -66,7 +67,7 @@ func (g *group) addPort(name string, number int32, protocol corev1.Protocol) *v1
 func (g *group) allowsTCP(port int32) bool {
 	switch port {
 	case g.gamePort():
-	case cmp.Or(number(g.settings.text("RCON_PORT")), defaultRCONPort):
+	case cmp.Or(setup.Number(g.settings.text("RCON_PORT")), defaultRCONPort):
 		g.notef("the RCON port is left out. Use kubectl spawnery console, or add the port to spec.ports.")
 	case 25585:
 		g.notef("port 25585 is left out, because the operator uses it for the game's management server. " +

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -34,10 +35,12 @@ func (t *translation) kubectl(words ...string) string {
 	if at < 0 {
 		at = len(words)
 	}
-	return setup.Shell(slices.Concat([]string{"kubectl"}, words[:at], []string{"-n", t.namespace}, words[at:])...)
+	return terminal.Shell(slices.Concat([]string{"kubectl"}, words[:at], []string{"-n", t.namespace}, words[at:])...)
 }
 
-func (t *translation) compose(words ...string) string { return t.Compose + " " + setup.Shell(words...) }
+func (t *translation) compose(words ...string) string {
+	return t.Compose + " " + terminal.Shell(words...)
+}
 
 // each joins the commands of all groups, without repeats.
 func (t *translation) each(commands func(*group) []string) []string {
@@ -73,7 +76,7 @@ func (t *translation) move() []Step {
 	s.add("Pack the world. Keep the archive as your backup. Go on only if tar succeeds; it may need sudo.", t.each((*group).packFolder)...)
 	s.add("Copy the world onto the claim.", t.each((*group).fillClaim)...)
 	s.add("Save and delete the old Services, to free their addresses.", t.freeServices()...)
-	s.add("Hand the claim over, and start the new server.", slices.Concat(t.each((*group).handOver), []string{setup.Shell("kubectl", "apply", "-f", ManifestFile)})...)
+	s.add("Hand the claim over, and start the new server.", slices.Concat(t.each((*group).handOver), []string{terminal.Shell("kubectl", "apply", "-f", ManifestFile)})...)
 	s.add("Wait for it, and look up its address. If it does not start, the second command says why.",
 		t.kubectl(slices.Concat([]string{"wait"}, t.groupNames(), []string{"--for=jsonpath={.status.phase}=Ready", "--timeout=15m"})...),
 		t.kubectl("spawnery", "status"))
@@ -87,9 +90,9 @@ func (t *translation) addCheck(s *steps) {
 	}
 	var commands []string
 	if t.Compose != "" {
-		commands = []string{setup.Shell("kubectl", "create", "namespace", t.namespace, "--dry-run=client", "-o", "yaml") + " | kubectl apply --server-side -f -"}
+		commands = []string{terminal.Shell("kubectl", "create", "namespace", t.namespace, "--dry-run=client", "-o", "yaml") + " | kubectl apply --server-side -f -"}
 	}
-	s.add(text, append(commands, setup.Shell("kubectl", "apply", "--dry-run=server", "-f", ManifestFile))...)
+	s.add(text, append(commands, terminal.Shell("kubectl", "apply", "--dry-run=server", "-f", ManifestFile))...)
 }
 
 func (t *translation) groupNames() []string {
@@ -176,7 +179,7 @@ func (t *translation) freeServices() []string {
 	for _, name := range t.oldServices() {
 		// A second run must not empty the saved file.
 		commands = append(commands, fmt.Sprintf(`saved=$(%s) && printf '%%s\n' "$saved" > %s && %s`,
-			t.kubectl("get", "service", name, "-o", "yaml"), setup.Shell(savedService(name)), t.kubectl("delete", "service", name)))
+			t.kubectl("get", "service", name, "-o", "yaml"), terminal.Shell(savedService(name)), t.kubectl("delete", "service", name)))
 	}
 	return commands
 }
@@ -234,7 +237,7 @@ func (t *translation) finish() []Step {
 			if g.old.Release.Name == "" {
 				return nil
 			}
-			return []string{setup.Shell("helm", "uninstall", g.old.Release.Name, "-n", t.namespace)}
+			return []string{terminal.Shell("helm", "uninstall", g.old.Release.Name, "-n", t.namespace)}
 		})...)
 	s.add("Delete the old workload. Keep its claims, Secrets and ConfigMaps, because the group uses them.", t.each(func(g *group) []string {
 		if g.old.Release.Name != "" {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
 
 // CopyImage is the image of the pod that fills a claim.
@@ -26,7 +27,7 @@ func (g *group) archive() string { return g.name + "-world.tar" }
 func (g *group) create(kind, name string, spec any) string {
 	// API types have a JSON form.
 	encoded, _ := json.Marshal(map[string]any{"apiVersion": "v1", "kind": kind, "metadata": map[string]string{"name": name}, "spec": spec})
-	return setup.Shell("printf", "%s", string(encoded)) + " | " + g.kubectl("create", "-f", "-")
+	return terminal.Shell("printf", "%s", string(encoded)) + " | " + g.kubectl("create", "-f", "-")
 }
 
 // createClaim is a step and not a part of the manifest, so that deleting the manifest keeps the world.
@@ -88,7 +89,7 @@ func (g *group) onHost(folder setup.Folder) (string, []string) {
 	}
 	place := "./" + g.name + "-" + label(folder.Target, 100) + ".copy"
 	// If the place exists, docker would copy the folder into it.
-	return place, []string{setup.Shell("rm", "-rf", place) + " && " + g.compose("cp", g.old.Name+":"+folder.Target, place)}
+	return place, []string{terminal.Shell("rm", "-rf", place) + " && " + g.compose("cp", g.old.Name+":"+folder.Target, place)}
 }
 
 func (g *group) dataFolder() setup.Folder {
@@ -100,7 +101,7 @@ func (g *group) packFolder() []string {
 		return nil
 	}
 	place, commands := g.onHost(g.dataFolder())
-	return append(commands, setup.Shell("tar", "-cf", g.archive(), "-C", place, "."))
+	return append(commands, terminal.Shell("tar", "-cf", g.archive(), "-C", place, "."))
 }
 
 func (g *group) fillClaim() []string {
@@ -137,7 +138,7 @@ func (g *group) packClaim() []string {
 // copyBack lets Docker unpack the archive unless the world is one plain folder, because Docker
 // writes through all mounts (docker/compose 0bbacf9, pkg/compose/cp.go).
 func (g *group) copyBack() []string {
-	unpack := setup.Shell("tar", "-xf", g.returnArchive(), "-C", g.dataFolder().Path)
+	unpack := terminal.Shell("tar", "-xf", g.returnArchive(), "-C", g.dataFolder().Path)
 	if g.dataFolder().Path == "" || slices.ContainsFunc(g.old.Folders, func(f setup.Folder) bool { return isBelow(f.Target, setup.DataDir) }) {
 		unpack = g.compose("cp", "--archive", "-", g.old.Name+":"+setup.DataDir) + " < " + g.returnArchive()
 	}

@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
 
 // The suffixes of the Secrets that the steps create.
@@ -63,10 +64,10 @@ func (g *group) keepInRelease() ([]string, []string) {
 		}
 	}
 	name := cmp.Or(release.Name, "RELEASE")
-	commands := []string{setup.Shell("helm", "get", "manifest", name, "-n", g.namespace) + " | grep resource-policy"}
+	commands := []string{terminal.Shell("helm", "get", "manifest", name, "-n", g.namespace) + " | grep resource-policy"}
 	if len(values) > 0 {
 		upgrade := []string{"helm", "upgrade", name, release.Chart, "--repo", chart.repository, "--version", release.Version, "-n", g.namespace, "--reuse-values"}
-		commands = slices.Insert(commands, 0, setup.Shell(append(upgrade, values...)...))
+		commands = slices.Insert(commands, 0, terminal.Shell(append(upgrade, values...)...))
 	}
 	return claims, commands
 }
@@ -90,7 +91,7 @@ func (t *translation) copyObjects() []string {
 		patch := fmt.Sprintf(`[{"op":"replace","path":"/metadata","value":{"name":%q}}]`, t.copies[ref])
 		commands = append(commands, strings.Join([]string{
 			t.kubectl("get", ref.Kind+"/"+ref.Name, "-o", "json"),
-			setup.Shell("kubectl", "patch", "--local", "-f", "-", "--type", "json", "-p", patch, "-o", "json"),
+			terminal.Shell("kubectl", "patch", "--local", "-f", "-", "--type", "json", "-p", patch, "-o", "json"),
 			t.kubectl("apply", "--server-side", "-f", "-"),
 		}, " | "))
 	}
@@ -122,7 +123,7 @@ func (g *group) printVariable(container corev1.Container, variable corev1.EnvVar
 
 func (g *group) printFile(file setup.Folder) string {
 	if file.Path != "" {
-		return setup.Shell("cat", file.Path)
+		return terminal.Shell("cat", file.Path)
 	}
 	return g.compose("run", "--rm", "--no-deps", "-T", "--entrypoint", "cat", g.old.Name, file.Target)
 }
@@ -134,7 +135,7 @@ func (g *group) createSecrets() []string {
 		var reads, literals []string
 		for i, key := range keys {
 			reads = append(reads, fmt.Sprintf("v%d=$(%s) &&", i+1, key.print))
-			literals = append(literals, fmt.Sprintf(`%s"$v%d"`, setup.Shell("--from-literal="+key.key+"="), i+1))
+			literals = append(literals, fmt.Sprintf(`%s"$v%d"`, terminal.Shell("--from-literal="+key.key+"="), i+1))
 		}
 		if len(keys) > 0 {
 			commands = append(commands, strings.Join(slices.Concat(reads, []string{g.kubectl("create", "secret", "generic", name)}, literals), " "))

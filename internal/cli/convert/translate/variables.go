@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 )
 
@@ -152,7 +153,7 @@ func (g *group) checkUnreadSources() []string {
 	var commands []string
 	for _, source := range g.unreadSources() {
 		list := g.kubectl("get", source, "--ignore-not-found", "-o", `go-template={{range $key, $_ := .data}}{{println $key}}{{end}}`)
-		commands = append(commands, "! "+list+" | "+setup.Shell("grep", "-Ex", strings.Join(names, "|")))
+		commands = append(commands, "! "+list+" | "+terminal.Shell("grep", "-Ex", strings.Join(names, "|")))
 	}
 	return commands
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 )
 
 const (
@@ -139,7 +140,7 @@ func (g *group) addOverlay(mount corev1.VolumeMount) bool {
 	})
 	if file == "server.properties" {
 		content, known := g.Objects[setup.Ref{Kind: setup.ConfigMap, Name: source.Name}].Data[keyFor(source.Items, mount.SubPath)]
-		g.properties, g.hidesProperties = setup.ParseProperties(content), !known
+		g.properties, g.hidesProperties = gameconfig.ReadProperties([]byte(content)), !known
 	}
 	g.notef("the mount %s becomes an overlay. The start fails if it gives one of the operator's keys another value: see docs/guides/server-files.md.", mount.MountPath)
 	return true
