@@ -6,7 +6,7 @@ name: Site
 on:
   push:
     branches: [main]
-    paths: ['docs/**', 'tools/site/**']
+    paths: ['docs/**', 'tools/site/**', hack/site.sh]
   workflow_dispatch:
 
 permissions:

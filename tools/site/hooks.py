@@ -1,10 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""MkDocs hooks that let the site use the pages as they are written for GitHub."""
+"""MkDocs hooks that let the site use the pages as they are written for GitHub, and work offline."""
 
 import logging
+import os
 import re
 from pathlib import Path
 from typing import Any
+
+from mkdocs.structure.files import File
+from mkdocs.utils import get_relative_url
 
 log = logging.getLogger("mkdocs.hooks")
 
@@ -14,6 +18,12 @@ ENTRY = re.compile(r"- \[(.+?)\]\((.+?)\)")
 CODE_OR_LINK = re.compile(
     r"^ *```.*?^ *```|`[^`\n]*`|\]\((?P<path>\.\./[^)#\s]*)(?P<anchor>#[^)\s]*)?\)",
     re.MULTILINE | re.DOTALL,
+)
+MERMAID = "assets/mermaid/mermaid.min.js"
+# The theme asks GitHub's API for stars and releases if a link has this attribute.
+REPOSITORY_FACTS = ' data-md-component="source"'
+EXTERNAL_LOAD = re.compile(
+    r'<(?:script|img|iframe|link(?![^>]*rel="canonical"))\b[^>]*\b(?:src|href)="((?:https?:)?//[^"]*)'
 )
 
 
@@ -35,6 +45,13 @@ def on_config(config: Any) -> None:
             entries.append({entry[1]: target})
 
 
+def on_files(files: Any, config: Any) -> None:
+    """Add the copy of Mermaid that hack/site.sh has fetched, with its license."""
+    package = Path(os.environ["SITE_MERMAID"])
+    for target, source in {MERMAID: "dist/mermaid.min.js", "assets/mermaid/LICENSE.txt": "LICENSE"}.items():
+        files.append(File.generated(config, target, abs_src_path=str(package / source)))
+
+
 def on_page_markdown(markdown: str, page: Any, config: Any, **_: Any) -> str:
     """Point the links that leave the docs folder to the repository."""
     folder = Path(page.file.abs_src_path).parent
@@ -44,6 +61,21 @@ def on_page_markdown(markdown: str, page: Any, config: Any, **_: Any) -> str:
         return f"]({url}{match['anchor'] or ''})" if url else match[0]
 
     return CODE_OR_LINK.sub(rewrite, markdown)
+
+
+def on_post_page(html: str, page: Any, **_: Any) -> str:
+    """Make a page load nothing from another site. The theme fetches Mermaid only if the page lacks it."""
+    if '<pre class="mermaid">' in html:
+        script = f'<script defer src="{get_relative_url(MERMAID, page.url)}"></script>'
+        html = html.replace("</head>", script + "</head>", 1)
+    for url in EXTERNAL_LOAD.findall(html):
+        log.warning("%s loads %s from another site.", page.file.src_uri, url)
+    return html.replace(REPOSITORY_FACTS, "")
+
+
+def on_post_template(html: str, **_: Any) -> str:
+    """Keep the page for unknown addresses offline too."""
+    return html.replace(REPOSITORY_FACTS, "")
 
 
 def repository_url(config: Any, path: Path) -> str | None:
