@@ -34,6 +34,20 @@ manifests() {
 	go run ./hack/dashboards config/grafana
 }
 
+# pod_flags prints a page with the help of the programs that run in pods.
+pod_flags() {
+	local program
+	printf '%s\n' '<!-- Generated from the help of cmd/agent and cmd/proxy by make docs. -->' '# Flags of agents and proxies' '' \
+		'The manager sets these flags. Those of `agent run` also apply to `agent install`, `agent template` and `agent prepare`.' \
+		'`agent rcon -- COMMAND` sends one game command, and prints JSON with the field `answer` or `error`.'
+	for program in 'agent run' 'agent rcon' 'agent serve' proxy; do
+		printf '\n## %s\n\n```text\n' "$program"
+		# Other lines name the temporary binary, or come from go.
+		go run ./cmd/$program --help 2>&1 | grep '^  ' | expand -t 4
+		echo '```'
+	done
+}
+
 docs() {
 	local log
 	log=$(mktemp)
@@ -42,6 +56,7 @@ docs() {
 		--output-path=docs/reference/api.md >"$log" 2>&1 || { cat "$log" >&2; return 1; }
 	rm -f "$log"
 	go run ./hack/reference-docs docs/reference
+	pod_flags >docs/reference/pod-flags.md
 	grep -rl 'spawnery-operator, newTag: v' docs | xargs sed -i -E "s|(spawnery-operator, newTag: v)[0-9.]+|\1$(<VERSION)|"
 }
 

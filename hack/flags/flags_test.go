@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package flags compares docs/reference/flags.md with the programs' help output.
+// Package flags compares docs/reference/flags.md with the manager's help output.
 package flags
 
 import (
@@ -27,24 +27,12 @@ func TestFlagsPageMatchesHelpOutput(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, program := range []struct{ heading, command string }{
-		{heading: "manager", command: "."},
-		{heading: "agent", command: "./cmd/agent run"},
-		{heading: "agent rcon", command: "./cmd/agent rcon"},
-		{heading: "agent serve", command: "./cmd/agent serve"},
-		{heading: "proxy", command: "./cmd/proxy"},
-	} {
-		t.Run(program.heading, func(t *testing.T) {
-			want := flagNames(flagInHelp, helpOutput(t, program.command))
-			if len(want) == 0 {
-				t.Fatal("the help output has no flags")
-			}
-			_, section, _ := strings.Cut(string(page), "\n## "+program.heading+"\n")
-			section, _, _ = strings.Cut(section, "\n## ")
-			if diff := cmp.Diff(want, flagNames(flagInPage, section)); diff != "" {
-				t.Errorf("update docs/reference/flags.md (-program +page):\n%s", diff)
-			}
-		})
+	want := flagNames(flagInHelp, helpOutput(t, "."))
+	if len(want) == 0 {
+		t.Fatal("the help output has no flags")
+	}
+	if diff := cmp.Diff(want, flagNames(flagInPage, string(page))); diff != "" {
+		t.Errorf("update docs/reference/flags.md (-program +page):\n%s", diff)
 	}
 }
 

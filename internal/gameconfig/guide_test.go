@@ -20,14 +20,28 @@ func TestServerFilesGuideIsUpToDate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page := string(content)
-	want := page
-	for mark, table := range map[string]string{
-		"flavors": flavorTable(t), "keys": keyTable(), "order": orderList(t), "variables": variableTable(),
-	} {
+	want := string(content)
+	for mark, table := range map[string]string{"flavors": flavorTable(t), "order": orderList(t)} {
 		want = replaceTable(t, want, "<!-- "+mark+" -->\n", table)
 	}
-	if want == page {
+	checkPage(t, file, want)
+}
+
+// Run this test with UPDATE_PAGE=1 to regenerate the page.
+func TestReservedSettingsPageIsUpToDate(t *testing.T) {
+	checkPage(t, "../../docs/reference/reserved-settings.md", `<!-- Generated from internal/gameconfig by UPDATE_PAGE=1 go test. -->
+# Reserved keys and variables
+
+The operator owns these settings of a game. [Server files](../guides/server-files.md#keys-that-the-operator-owns) says what happens if you set one.
+
+## Keys
+
+`+keyTable()+"\n## Variables\n\n"+variableTable())
+}
+
+func checkPage(t *testing.T, file, want string) {
+	t.Helper()
+	if page, err := os.ReadFile(file); err == nil && string(page) == want {
 		return
 	}
 	if os.Getenv("UPDATE_PAGE") == "" {
