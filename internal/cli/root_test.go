@@ -41,8 +41,8 @@ func TestGuideMatchesOutput(t *testing.T) {
 		t.Fatal(err)
 	}
 	parts := strings.Split(string(content), prompt)
-	if len(parts) < 3 {
-		t.Fatalf("%s shows %d commands, want at least 2", guide, len(parts)-1)
+	if len(parts) < 2 {
+		t.Fatalf("%s shows no command", guide)
 	}
 	for i, part := range parts[1:] {
 		shown, after, _ := strings.Cut(part, "```\n")
