@@ -85,7 +85,8 @@ func documentsOf(t *testing.T, file string, content []byte) []string {
 
 func TestSamplesRenderPodsThatTheImageCanStart(t *testing.T) {
 	for _, pattern := range []string{
-		"README.md", "config/samples/*.yaml", "docs/getting-started/first-paper-network.md", "bundle/manifests/*.clusterserviceversion.yaml",
+		"README.md", "docs/kinds/*.md", "config/samples/*.yaml",
+		"docs/getting-started/first-paper-network.md", "bundle/manifests/*.clusterserviceversion.yaml",
 	} {
 		t.Run(pattern, func(t *testing.T) {
 			groups := sampleGroups(t, pattern)
