@@ -36,22 +36,32 @@ func OutdatedPeers(manager string, peers []Peer) string {
 		return ""
 	}
 	oldest := version.MajorMinor(managerVersion.Major(), max(managerVersion.Minor(), maxMinorSkew)-maxMinorSkew)
-	var outdated []string
-	// Parsing is slow, and most peers have the same version.
-	accepted := manager
+	pods, _ := peersBefore(oldest, manager, peers)
+	if pods == "" {
+		return ""
+	}
+	return fmt.Sprintf("operator %s supports agents and proxies of version %s or later, but older versions run in %s", manager, oldest, pods)
+}
+
+// peersBefore names the peers that are older than limit, and returns the oldest of their versions. The
+// version accepted is known not to be older.
+func peersBefore(limit *version.Version, accepted string, peers []Peer) (string, *version.Version) {
+	var names []string
+	oldest := limit
 	for _, peer := range peers {
+		// Parsing is slow, and most peers have the same version.
 		if peer.Version == accepted {
 			continue
 		}
-		if peerVersion, err := version.ParseGeneric(peer.Version); err == nil && peerVersion.LessThan(oldest) {
-			outdated = append(outdated, fmt.Sprintf("%s (%d.%d)", peer.Pod, peerVersion.Major(), peerVersion.Minor()))
-		} else {
+		peerVersion, err := version.ParseGeneric(peer.Version)
+		if err != nil || peerVersion.AtLeast(limit) {
 			accepted = peer.Version
+			continue
+		}
+		names = append(names, fmt.Sprintf("%s (%d.%d)", peer.Pod, peerVersion.Major(), peerVersion.Minor()))
+		if peerVersion.LessThan(oldest) {
+			oldest = peerVersion
 		}
 	}
-	if len(outdated) == 0 {
-		return ""
-	}
-	outdated = shorten.List(outdated, maxListedPeers)
-	return fmt.Sprintf("operator %s supports agents and proxies of version %s or later, but older versions run in %s", manager, oldest, strings.Join(outdated, ", "))
+	return strings.Join(shorten.List(names, maxListedPeers), ", "), oldest
 }

@@ -171,8 +171,8 @@ func progressing(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionProgressing,
 		isTrue(v1alpha1.ReasonScalingUp, "The group is scaling up. The message gives the ready and the desired number."),
 		isFalse(v1alpha1.ReasonSettled, "The group has its desired size."),
-		isFalse(v1alpha1.ReasonAgentOutdated, "Some pods run an agent or proxy that is more than two minor versions older than the operator. The "+
-			"message names the pods and explains how to replace them."),
+		isFalse(v1alpha1.ReasonAgentOutdated, "Some pods run an agent or proxy that is more than two minor versions older than the operator, or an "+
+			"agent that lacks a feature that its group uses. The message names the pods and explains how to replace them."),
 	)
 }
 
