@@ -40,11 +40,12 @@ func TestKindPagesListEveryFieldAndCondition(t *testing.T) {
 		"ServerGroup": {reflect.TypeFor[v1alpha1.ServerGroupSpec](), []string{ephemeralPage, persistentPage}, "## Fields of every ServerGroup"},
 		"ProxyGroup":  {reflect.TypeFor[v1alpha1.ProxyGroupSpec](), []string{proxyPage}, "## Conditions of every group"},
 	} {
-		_, text, _ := strings.Cut(readManualPage(t, kindsPage), row.shared)
+		_, shared, _ := strings.Cut(readManualPage(t, kindsPage), row.shared)
+		cells := firstCell.FindAllString(shared, -1)
 		for _, page := range row.pages {
-			text += readManualPage(t, page)
+			cells = append(cells, firstCell.FindAllString(readManualPage(t, page), -1)...)
 		}
-		listed := strings.Join(firstCell.FindAllString(text, -1), "")
+		listed := strings.Join(cells, "")
 
 		names := map[string]bool{}
 		for field := range row.spec.Fields() {
