@@ -5,6 +5,8 @@
 package e2e
 
 import (
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"net"
 	"context"
 	"os"
 	"os/exec"
@@ -26,6 +28,22 @@ type pluginRunner func(ctx context.Context, args ...string) (string, error)
 var _ = Describe("A network from kubectl spawnery init", Label("cli"), func() {
 	It("lets a player join", func(ctx SpecContext) {
 		joinNewNetwork(ctx, spawnery, "first-network")
+	})
+
+	It("is one server whose game asks direct players to authenticate", Label(slowLabel), func(ctx SpecContext) {
+		const namespace = "one-server"
+		file := filepath.Join(GinkgoT().TempDir(), "server.yaml")
+		Expect(spawnery(ctx, "init", "-n", namespace, "--accept-eula", "--authentication", "game", "--type", "paper", "--version", "1.21.4", "-f", file,
+			"--image=spawnery.test/double:dev", "--memory=256Mi", "--node-port=30592")).To(ContainSubstring("apply -f"))
+		kubectl(ctx, "create", "namespace", namespace)
+		DeferCleanup(deleteNewNetwork, file, namespace)
+		kubectl(ctx, "apply", "-f", file)
+		kubectl(ctx, "wait", "-n", namespace, "servergroup/survival", "--for=jsonpath={.status.phase}="+string(v1alpha1.GroupReady), "--timeout=2m")
+
+		node := kubectl(ctx, "get", "pod", "survival-0", "-n", namespace, "-o", "jsonpath={.status.hostIP}")
+		Eventually(ctx, firstAnswer).WithArguments(net.JoinHostPort(node, "30592"), node, int32(769)).Should(HaveField("ID", BeEquivalentTo(protocol.LoginEncryptionRequest)))
+		Eventually(ctx, spawnery).WithArguments("status", "-n", namespace, "-o", "json").Should(ContainSubstring(`"problems": []`))
+		Expect(spawnery(ctx, "exec", "survival-0", "-n", namespace, "--", "list")).To(ContainSubstring("0"))
 	})
 
 	It("lets a player join after go install from a git repository", Label(slowLabel), func(ctx SpecContext) {

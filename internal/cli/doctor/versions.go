@@ -10,7 +10,6 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 )
 
 // oldestKubernetes is the bundle's minKubeVersion.
@@ -68,9 +67,7 @@ func checkPeers(facts *Facts, found *findings) {
 			}
 		}
 		for _, group := range namespace.groups() {
-			if message := group.reported(v1alpha1.ReasonAgentOutdated); observe.OnlyLacksFeatures(message) {
-				found.warn(group.object, "The manager reports that "+sentence(message), "Replace those pods as docs/operations/upgrade.md describes.")
-			} else if message != "" {
+			if message := group.reported(v1alpha1.ReasonAgentOutdated); message != "" {
 				found.fail(group.object, "The manager reports that "+sentence(message), "Replace those pods as docs/operations/upgrade.md describes.")
 			}
 			if message := group.reported(v1alpha1.ReasonProxiesCannotWake); message != "" {

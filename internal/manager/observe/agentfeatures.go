@@ -20,15 +20,14 @@ type agentFeature struct {
 	usedBy func(*v1alpha1.ServerGroup) bool
 }
 
-// agentFeatures leaves out what the oldest supported agent has. It also leaves out spec.sleep, for which
-// the manager has a fallback (see mayFallAsleep). docs/operations/upgrade.md has the same table.
+// agentFeatures has the fields that an owner sets, and that the oldest supported agent lacks. The manager has
+// a fallback for spec.sleep (see mayFallAsleep). docs/operations/upgrade.md has the same table.
 var agentFeatures = []agentFeature{
 	{"spec.backup", version.MajorMinor(0, 3), func(g *v1alpha1.ServerGroup) bool { return g.Spec.Backup.Repository.SecretRef.Name != "" }},
 	{"spec.privateWorlds", version.MajorMinor(0, 3), (*v1alpha1.ServerGroup).HasPrivateWorlds},
 	{"spec.server.readinessGates", version.MajorMinor(0, 3), func(g *v1alpha1.ServerGroup) bool { return len(g.Spec.Server.ReadinessGates) > 0 }},
 	{"spec.rolloutOnConfigMapChange", version.MajorMinor(0, 3), func(g *v1alpha1.ServerGroup) bool { return ptr.Deref(g.Spec.RolloutOnConfigMapChange, false) }},
 	{"spec.server.authentication", version.MajorMinor(0, 4), (*v1alpha1.ServerGroup).GameAuthenticates},
-	{"the warning of a full disk", version.MajorMinor(0, 4), func(g *v1alpha1.ServerGroup) bool { return !g.IsEphemeral() }},
 }
 
 // lackingPrefix begins the message about agents that are supported, but lack a feature.
@@ -70,6 +69,3 @@ func OutdatedAgents(manager string, group *v1alpha1.ServerGroup, agents []Peer) 
 	}
 	return lackingPrefix + pods + ": " + strings.Join(needs, ", ")
 }
-
-// OnlyLacksFeatures reports whether a message of the reason AgentOutdated is about agents that are still supported.
-func OnlyLacksFeatures(message string) bool { return strings.HasPrefix(message, lackingPrefix) }

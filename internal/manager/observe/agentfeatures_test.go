@@ -20,7 +20,8 @@ func TestAgentsThatLackAFeatureAreListed(t *testing.T) {
 		world  = "type: Persistent"
 		backup = "type: Persistent, backup: {repository: {secretRef: {name: s3}}}"
 		gates  = "type: Ephemeral, server: {readinessGates: [map]}"
-		disk   = "the warning of a full disk needs 0.4"
+		game   = "type: Persistent, server: {authentication: Game}"
+		login  = "spec.server.authentication needs 0.4"
 	)
 	for name, row := range map[string]struct {
 		manager, spec string
@@ -29,20 +30,19 @@ func TestAgentsThatLackAFeatureAreListed(t *testing.T) {
 	}{
 		"no new feature":         {"0.4.0", "type: Ephemeral", []string{"0.2.0"}, ""},
 		"current agents":         {"0.4.1", backup, []string{"0.4.1", "0.4.0", "1.0.0"}, ""},
-		"the disk":               {"0.4.0", world, []string{"0.4.0", "0.3.9"}, "a-1 (0.3): " + disk},
-		"a feature that it has":  {"0.4.0", backup, []string{"0.3.0"}, "a-0 (0.3): " + disk},
-		"backups":                {"0.4.0", backup, []string{"0.3.0", "0.2.0"}, "a-0 (0.3), a-1 (0.2): spec.backup needs 0.3, " + disk},
+		"a feature that it has": {"0.4.0", backup, []string{"0.3.0"}, ""},
+		"two features": {"0.4.0", backup + ", server: {authentication: Game}", []string{"0.3.0", "0.2.0"}, "a-0 (0.3), a-1 (0.2): spec.backup needs 0.3, " + login},
 		"private worlds":         {"0.3.0", world + ", privateWorlds: {maxAwake: 1}", []string{"0.2.0"}, "a-0 (0.2): spec.privateWorlds needs 0.3"},
 		"readiness gates":        {"0.4.0", gates, []string{"0.3.0", "v0.2.1"}, "a-1 (0.2): spec.server.readinessGates needs 0.3"},
 		"ConfigMaps":             {"0.4.0", "type: Ephemeral, rolloutOnConfigMapChange: true", []string{"0.2.0"}, "a-0 (0.2): spec.rolloutOnConfigMapChange needs 0.3"},
 		"ConfigMaps, turned off": {"0.4.0", "type: Ephemeral, rolloutOnConfigMapChange: false", []string{"0.2.0"}, ""},
-		"logins by the game":     {"0.4.0", world + ", server: {authentication: Game}", []string{"0.3.0"}, "a-0 (0.3): spec.server.authentication needs 0.4, " + disk},
+		"logins by the game": {"0.4.0", game, []string{"0.4.0", "0.3.9"}, "a-1 (0.3): " + login},
 		"sleep has a fallback":   {"0.3.0", world + ", sleep: {afterSeconds: 60}", []string{"0.2.0"}, ""},
-		"a prerelease":           {"0.4.0", world, []string{"0.4.0-rc.1"}, ""},
+		"a prerelease":           {"0.4.0", game, []string{"0.4.0-rc.1"}, ""},
 		"unknown agent versions": {"0.4.0", backup, []string{"", "dev"}, ""},
 		"an unknown own version": {"dev", backup, []string{"0.2.0"}, ""},
-		"an equally old manager": {"0.3.1", world, []string{"0.3.0"}, ""},
-		"many agents":            {"0.4.0", world, slices.Repeat([]string{"0.3.0"}, 7), "a-0 (0.3), a-1 (0.3), a-2 (0.3), a-3 (0.3), a-4 (0.3), and 2 more: " + disk},
+		"an equally old manager": {"0.3.1", game, []string{"0.3.0"}, ""},
+		"many agents":            {"0.4.0", game, slices.Repeat([]string{"0.3.0"}, 7), "a-0 (0.3), a-1 (0.3), a-2 (0.3), a-3 (0.3), a-4 (0.3), and 2 more: " + login},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var group v1alpha1.ServerGroup
@@ -54,7 +54,7 @@ func TestAgentsThatLackAFeatureAreListed(t *testing.T) {
 				agents = append(agents, Peer{Pod: fmt.Sprint("a-", i), Version: version})
 			}
 			got := OutdatedAgents(row.manager, &group, agents)
-			if strings.TrimPrefix(got, lackingPrefix) != row.want || OnlyLacksFeatures(got) != (row.want != "") {
+			if strings.TrimPrefix(got, lackingPrefix) != row.want {
 				t.Errorf("got %q, want %q after the prefix", got, row.want)
 			}
 		})
@@ -62,9 +62,9 @@ func TestAgentsThatLackAFeatureAreListed(t *testing.T) {
 }
 
 func TestUnsupportedAgentsComeBeforeMissingFeatures(t *testing.T) {
-	group := &v1alpha1.ServerGroup{Spec: v1alpha1.ServerGroupSpec{Type: v1alpha1.GroupPersistent}}
+	group := &v1alpha1.ServerGroup{Spec: v1alpha1.ServerGroupSpec{Server: v1alpha1.GameServer{Authentication: v1alpha1.AuthenticationGame}}}
 	got := OutdatedAgents("0.4.0", group, []Peer{{"a-0", "0.3.0"}, {"a-1", "0.1.0"}})
-	if !strings.HasSuffix(got, "older versions run in a-1 (0.1)") || OnlyLacksFeatures(got) {
+	if !strings.HasSuffix(got, "older versions run in a-1 (0.1)") {
 		t.Errorf("got %q, want only the unsupported agent", got)
 	}
 }
