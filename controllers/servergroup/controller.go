@@ -8,7 +8,6 @@
 package servergroup
 
 import (
-	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"cmp"
 	"context"
 	"time"
@@ -34,6 +33,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
 const (

@@ -3,11 +3,11 @@
 package servergroup
 
 import (
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"context"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup/worldbackups"

@@ -3,9 +3,9 @@
 package servergroup
 
 import (
-	"time"
 	"context"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
@@ -35,7 +35,9 @@ const workers = 4
 
 // runInterval returns the time between two reconciles for events of a group's runs. A reconcile reads every
 // run, so an interval that grows with their number keeps the cost constant.
-func runInterval(runs int) time.Duration { return min(time.Duration(runs)*250*time.Microsecond, 2*time.Second) }
+func runInterval(runs int) time.Duration {
+	return min(time.Duration(runs)*250*time.Microsecond, 2*time.Second)
+}
 
 // SetupWithManager registers the controller. The wakes source enqueues the groups that are affected
 // by reports from agents and proxies, and the seats source those in which only players have moved.

@@ -48,7 +48,7 @@ func (a *Agent) warnPlayers(ctx context.Context) {
 
 func warningText(end countdown.Deadline, now time.Time) string {
 	left, unit := end.Left(now)
-	remaining := english.Plural(int(left), map[time.Duration]string{time.Second: "second", time.Minute: "minute"}[unit], "")
+	remaining := english.Plural(left, map[time.Duration]string{time.Second: "second", time.Minute: "minute"}[unit], "")
 	if end.Restart {
 		return "This server restarts in " + remaining + "."
 	}

@@ -5,9 +5,8 @@
 package e2e
 
 import (
-	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"net"
 	"context"
+	"net"
 	"os"
 	"os/exec"
 	"path"
@@ -18,6 +17,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
 const modulePath = "github.com/spawnery/spawnery-operator"

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"testing"
 	"time"
 
@@ -63,11 +64,11 @@ func BenchmarkGrowth(b *testing.B) {
 			must(b, err)
 			// The large size was reached in two steps.
 			large[0] += small[0]
-			row := fmt.Sprintf("| %s | %d → %d |", d.name, d.usual, growthFactor*d.usual)
+			fmt.Printf("\n| what grows | size | CPU seconds to grow | cores | peak MiB | KiB a second to proxies |\n| %s | %d → %d |", d.name, d.usual, growthFactor*d.usual)
 			for i := range small {
-				row += fmt.Sprintf(" %.3g → %.3g (%.1f) |", small[i], large[i], large[i]/small[i])
+				fmt.Printf(" %.3g → %.3g (%.1f) |", small[i], large[i], large[i]/small[i])
 			}
-			fmt.Printf("\n| what grows | size | CPU seconds to grow | cores | peak MiB | KiB a second to proxies |\n%s\n", row)
+			fmt.Println()
 		})
 	}
 }
@@ -79,7 +80,7 @@ func (d dimension) measure(ctx context.Context, b *testbed, from, to int) ([4]fl
 	if err := errors.Join(err, b.waitForQuiet(ctx)); err != nil {
 		return [4]float64{}, err
 	}
-	saveProfiles := b.profileIfWanted(ctx, fmt.Sprint(to))
+	saveProfiles := b.profileIfWanted(ctx, strconv.Itoa(to))
 	working, err := b.measure(ctx, func(ctx context.Context, _ *results.Phase) error { return d.work(b, ctx) })
 	fmt.Printf("\nworking with %d, %.1f s\n%s", to, working.Seconds, working.Costs())
 	return [4]float64{growing.Cores * growing.Seconds, working.Cores, working.PeakResidentMiB, float64(working.BytesToProxies) / 1024 / working.Seconds},

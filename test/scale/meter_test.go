@@ -62,8 +62,8 @@ type counters struct {
 	machineSeconds float64
 	// childSeconds is the CPU time of each program that the benchmark has started, except the manager.
 	childSeconds map[string]float64
-	servers        serverCounts
-	fleet          fleet.Counts
+	servers      serverCounts
+	fleet        fleet.Counts
 }
 
 // readCounters leaves the CPU times at zero on a system without /proc.

@@ -4,9 +4,9 @@ package ruledelta_test
 
 import (
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
@@ -19,7 +19,7 @@ import (
 func listOf(numbers []int) *agentv1alpha1.JoinRules {
 	list := &agentv1alpha1.JoinRules{}
 	for _, number := range numbers {
-		name, players := fmt.Sprint(number/10), []string{fmt.Sprint(number)}
+		name, players := strconv.Itoa(number/10), []string{strconv.Itoa(number)}
 		list.Rules = append(list.Rules, &agentv1alpha1.JoinRule{Name: name, Players: players})
 		list.PrivateWorlds = append(list.PrivateWorlds, &agentv1alpha1.PrivateWorld{Name: name, Players: players})
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -88,7 +89,7 @@ func (p *pool) round(t testing.TB) int {
 
 func BenchmarkRound(b *testing.B) {
 	for _, worlds := range []int{100, 1000} {
-		b.Run(fmt.Sprint(worlds), func(b *testing.B) {
+		b.Run(strconv.Itoa(worlds), func(b *testing.B) {
 			p := newPool(worlds)
 			for b.Loop() {
 				p.round(b)

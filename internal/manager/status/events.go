@@ -49,12 +49,9 @@ var failureReasons = map[string]bool{
 // IsProblem reports whether a condition needs a user's attention.
 func IsProblem(condition metav1.Condition) bool {
 	switch condition.Type {
-	case v1alpha1.ConditionBackingOff, v1alpha1.ConditionDegraded, v1alpha1.ConditionScalingLimited, v1alpha1.ConditionStartBlocked:
+	case v1alpha1.ConditionBackingOff, v1alpha1.ConditionDegraded, v1alpha1.ConditionScalingLimited, v1alpha1.ConditionStartBlocked,
+		v1alpha1.ConditionChannelDegraded, v1alpha1.ConditionClientAddressHidden, v1alpha1.ConditionNodeDraining, v1alpha1.ConditionFieldsIgnored:
 		return condition.Status == metav1.ConditionTrue
-	case v1alpha1.ConditionChannelDegraded, v1alpha1.ConditionClientAddressHidden, v1alpha1.ConditionNodeDraining, v1alpha1.ConditionFieldsIgnored:
-		return condition.Status == metav1.ConditionTrue
-	case v1alpha1.ConditionAccepted:
-		return condition.Status == metav1.ConditionFalse || condition.Reason == v1alpha1.ReasonNearSizeLimit
 	case v1alpha1.ConditionProgressing, v1alpha1.ConditionAvailable:
 		return condition.Reason == v1alpha1.ReasonAgentOutdated || IsHold(condition.Reason)
 	case v1alpha1.ConditionForwardingSecretRotating, v1alpha1.ConditionForwardingSecretCurrent, v1alpha1.ConditionConfigMapsCurrent:
@@ -66,5 +63,5 @@ func IsProblem(condition metav1.Condition) bool {
 	case v1alpha1.ConditionReady:
 		return failureReasons[condition.Reason]
 	}
-	return condition.Status == metav1.ConditionFalse
+	return condition.Status == metav1.ConditionFalse || condition.Reason == v1alpha1.ReasonNearSizeLimit
 }

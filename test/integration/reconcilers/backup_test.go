@@ -40,7 +40,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		r.expect("Unknown PodStarting")
 		Expect(r.job()).To(Equal(job.Spec{
 			SeriesStart: r.object.GetCreationTimestamp().Add(time.Second).UTC(),
-			Name: "nightly", World: job.World{Namespace: f.namespace, Group: "survival", Ordinal: new(int32(0)), Claim: claimName},
+			Name:        "nightly", World: job.World{Namespace: f.namespace, Group: "survival", Ordinal: new(int32(0)), Claim: claimName},
 			Agent: &job.Agent{Address: "10.0.0.9:9357", Token: job.AgentToken("hook")}, Keep: 3, Exclude: []string{"logs"},
 			ClaimUID: string(f.get.claim().UID), DataDir: "/data",
 		}))
@@ -153,7 +153,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		f.kubelet.releasePod(pod)
 		Expect(r.reconcile().job()).To(Equal(job.Spec{
 			SeriesStart: r.object.GetCreationTimestamp().Add(time.Second).UTC(),
-			Name: "orphan", World: job.World{Namespace: f.namespace, Group: "gone", Claim: "old"}, ClaimUID: string(get[corev1.PersistentVolumeClaim]("old").UID),
+			Name:        "orphan", World: job.World{Namespace: f.namespace, Group: "gone", Claim: "old"}, ClaimUID: string(get[corev1.PersistentVolumeClaim]("old").UID),
 			DataDir: "/data",
 		}))
 

@@ -214,4 +214,6 @@ func oldest(world *World, phase v1alpha1.RunPhase, keep int) []string {
 	return names
 }
 
-func newerFirst(a, b *Backup) int { return cmp.Or(b.CompletedAt.Compare(a.CompletedAt), cmp.Compare(b.Name, a.Name)) }
+func newerFirst(a, b *Backup) int {
+	return cmp.Or(b.CompletedAt.Compare(a.CompletedAt), cmp.Compare(b.Name, a.Name))
+}

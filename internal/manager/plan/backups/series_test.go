@@ -5,6 +5,7 @@ package backups_test
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -25,7 +26,7 @@ func newPool(worlds int) *pool {
 	due := time.Date(2027, 1, 1, 4, 0, 0, 0, time.UTC)
 	p := &pool{Input: backups.Input{Now: due, Due: due, DrillDue: due, Replicas: worlds, Keep: 7}}
 	for i := range worlds {
-		p.Worlds = append(p.Worlds, backups.World{Ordinal: i, Server: fmt.Sprint("islands-", i), Claim: fmt.Sprint(i), Resting: true})
+		p.Worlds = append(p.Worlds, backups.World{Ordinal: i, Server: fmt.Sprint("islands-", i), Claim: strconv.Itoa(i), Resting: true})
 	}
 	return p
 }
