@@ -21,12 +21,12 @@ var _ = Describe("An upgraded manager", Label("servergroup", "proxygroup"), func
 			return formatCondition(f.get.groupStatus("survival").Conditions, "Progressing")
 		}
 		Expect(progressingAfterUpgrade("0.4.1")).To(HavePrefix("False Settled"))
-		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Backup.Repository = testRepository })
-		Expect(progressingAfterUpgrade("0.4.1")).To(HavePrefix(
-			"False AgentOutdated: the agent is too old for a feature in survival-0 (0.2): spec.backup needs 0.3; to replace them"))
 		Expect(progressingAfterUpgrade("0.5.0")).To(Equal("False AgentOutdated: operator 0.5.0 supports agents and proxies of version 0.3 or later, " +
 			"but older versions run in survival-0 (0.2); to replace them, change this group's annotation spawnery.cloud/restartedAt"))
 		Expect(f.takeEvents()).To(ContainSubstring("Warning AgentOutdated"))
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Backup.Repository = testRepository })
+		Expect(progressingAfterUpgrade("0.4.1")).To(HavePrefix(
+			"False AgentOutdated: the agent is too old for a feature in survival-0 (0.2): spec.backup needs 0.3; to replace them"))
 		Expect(get[v1alpha1.Server]("survival-0").DeletionTimestamp).To(BeNil())
 	})
 
