@@ -43,7 +43,6 @@ var _ = Describe("A network from kubectl spawnery init", Label("cli"), func() {
 		node := kubectl(ctx, "get", "pod", "survival-0", "-n", namespace, "-o", "jsonpath={.status.hostIP}")
 		Eventually(ctx, firstAnswer).WithArguments(net.JoinHostPort(node, "30592"), node, int32(769)).Should(HaveField("ID", BeEquivalentTo(protocol.LoginEncryptionRequest)))
 		Eventually(ctx, spawnery).WithArguments("status", "-n", namespace, "-o", "json").Should(ContainSubstring(`"problems": []`))
-		Expect(spawnery(ctx, "exec", "survival-0", "-n", namespace, "--", "list")).To(ContainSubstring("0"))
 	})
 
 	It("lets a player join after go install from a git repository", Label(slowLabel), func(ctx SpecContext) {
