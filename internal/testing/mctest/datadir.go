@@ -38,6 +38,8 @@ const (
 	// forwardingVariable is the environment variable that overrides the forwarding secret in
 	// paper-global.yml.
 	forwardingVariable = "PAPER_VELOCITY_SECRET"
+	// SessionServerVariable is the environment variable with the session server's URL. Only the double has it.
+	SessionServerVariable = "DOUBLE_SESSION_SERVER"
 )
 
 // ReadSettings reads the settings from the data directory and the environment, like a real server.
@@ -65,7 +67,7 @@ func ReadSettings(directory string, getenv func(string) string) (Settings, error
 		settings.Threshold = 1
 	}
 	if props.boolean("online-mode", true) {
-		settings.Authentication = Online
+		settings.Authentication, settings.SessionServer = Online, getenv(SessionServerVariable)
 	}
 	if !props.boolean("enable-status", true) {
 		settings.Status = IgnoreStatus

@@ -81,6 +81,12 @@ func (s *SessionServer) Register(profile protocol.Profile) string {
 	return token
 }
 
+// AccountOf logs a player in. A name always gets the same UUID, which differs from its offline UUID.
+func (s *SessionServer) AccountOf(name string) *Account {
+	profile := protocol.Profile{Name: name, ID: uuid.NewSHA1(uuid.Nil, []byte(name))}
+	return &Account{Profile: profile, Token: s.Register(profile), SessionServer: s.URL()}
+}
+
 // Fail makes every further request fail with an HTTP status. 0 restores normal responses.
 func (s *SessionServer) Fail(status int) {
 	s.mu.Lock()

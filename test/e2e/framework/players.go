@@ -48,6 +48,8 @@ type Players struct {
 	Version Version
 	// Velocity is optional. It makes the bots act like Velocity in front of a player.
 	Velocity *mctest.Velocity
+	// Sessions is needed in online mode. It gives each bot an account.
+	Sessions *mctest.SessionServer
 
 	connections map[string]connection
 }
@@ -78,12 +80,31 @@ func (p *Players) JoinGroup(ctx context.Context, timeout time.Duration, name, gr
 	return server, err
 }
 
+// SwitchTo lets a bot type /server until it is on a server of the group. It repeats the command,
+// because no status shows when a proxy has learned of a server.
+func (p *Players) SwitchTo(ctx context.Context, timeout time.Duration, name, group string) error {
+	const commandInterval = 5 * time.Second
+	bot := p.Bot(name)
+	var askedAt time.Time
+	return p.WaitFor(ctx, name+" on a server of "+group, timeout, func(context.Context) (string, bool) {
+		arrived := strings.HasPrefix(bot.Server(), group+"-")
+		if !arrived && time.Since(askedAt) >= commandInterval {
+			askedAt = time.Now()
+			// The command fails while the bot switches servers.
+			_ = bot.Command("server " + group)
+		}
+		return fmt.Sprintf("%s; error: %v; chat: %q", p, bot.Err(), bot.Lines()), arrived
+	})
+}
+
 // ConnectBots connects bots. It does not wait until they are on a server.
 func (p *Players) ConnectBots(ctx context.Context, names ...string) error {
 	for _, name := range names {
-		bot, err := mctest.Join(ctx, mctest.BotSettings{
-			Address: p.Address, Host: p.Host, Name: name, Protocol: p.version().Protocol, Velocity: p.Velocity,
-		})
+		settings := mctest.BotSettings{Address: p.Address, Host: p.Host, Name: name, Protocol: p.version().Protocol, Velocity: p.Velocity}
+		if p.Sessions != nil {
+			settings.Account = p.Sessions.AccountOf(name)
+		}
+		bot, err := mctest.Join(ctx, settings)
 		if err != nil {
 			return err
 		}

@@ -19,14 +19,14 @@ const backupManifest = `
 apiVersion: spawnery.cloud/v1alpha1
 kind: Backup
 metadata: {name: %s}
-spec: {groupRef: {name: survival}, ordinal: 0}
+spec: {groupRef: {name: %s}, ordinal: 0}
 `
 
 const restoreManifest = `
 apiVersion: spawnery.cloud/v1alpha1
 kind: Restore
-metadata: {name: restored}
-spec: {groupRef: {name: survival}, source: {snapshotID: %q}}
+metadata: {name: %s}
+spec: {groupRef: {name: %s}, source: {%s}}
 `
 
 // worldSnapshot is a backup of the world.
@@ -40,22 +40,42 @@ type worldSnapshot struct {
 func addRepository(ctx context.Context) {
 	GinkgoHelper()
 	kubectl(ctx, "apply", "-f", "testdata/repository.yaml")
-	patchWorld(ctx, fmt.Sprintf(`{"backup": {"repository": {"secretRef": {"name": "backups"}, "claimName": "backups", "image": %q}}}`, resticImage))
+	useRepository(ctx, survival)
 }
 
-func patchWorld(ctx context.Context, spec string) {
+func useRepository(ctx context.Context, group string) {
 	GinkgoHelper()
-	kubectl(ctx, "patch", "servergroup", survival, inNetwork, "--type=merge", "--patch", `{"spec": `+spec+`}`)
+	patchGroup(ctx, group, fmt.Sprintf(`{"backup": {"repository": {"secretRef": {"name": "backups"}, "claimName": "backups", "image": %q}}}`, resticImage))
+}
+
+func patchGroup(ctx context.Context, group, spec string) {
+	GinkgoHelper()
+	kubectl(ctx, "patch", "servergroup", group, inNetwork, "--type=merge", "--patch", `{"spec": `+spec+`}`)
 }
 
 // backUp backs up the running world.
 func (n *runningNetwork) backUp(ctx context.Context, name string) worldSnapshot {
 	GinkgoHelper()
-	By("backing up the world")
-	object := "mcbackup/" + name
-	apply(ctx, fmt.Sprintf(backupManifest, name))
-	expectSuccess(ctx, object)
-	return worldSnapshot{id: statusField(ctx, object, "snapshotID"), joins: n.joins}
+	return worldSnapshot{id: backUpGroup(ctx, survival, name), joins: n.joins}
+}
+
+// backUpGroup backs up a group's first world, and returns the snapshot's ID.
+func backUpGroup(ctx context.Context, group, name string) string {
+	GinkgoHelper()
+	By("backing up the world of " + group)
+	apply(ctx, fmt.Sprintf(backupManifest, name, group))
+	expectSuccess(ctx, "mcbackup/"+name)
+	return statusField(ctx, "mcbackup/"+name, "snapshotID")
+}
+
+// restoreGroup restores a snapshot into a new claim, and gives that claim to the group's first world.
+func restoreGroup(ctx context.Context, group, source string) {
+	GinkgoHelper()
+	By("restoring the world of " + group)
+	name := group + "-restored"
+	apply(ctx, fmt.Sprintf(restoreManifest, name, group, source))
+	expectSuccess(ctx, "mcrestore/"+name)
+	patchGroup(ctx, group, fmt.Sprintf(`{"storage": {"existingClaims": [{"ordinal": 0, "name": %q}]}}`, name))
 }
 
 // restore changes the world, starts it from a snapshot, and checks that the change is gone.
@@ -66,10 +86,7 @@ func (n *runningNetwork) restore(ctx context.Context, snapshot worldSnapshot) {
 	Expect(n.players.Disconnected()).To(Succeed())
 	n.players.Leave()
 
-	By("restoring the world")
-	apply(ctx, fmt.Sprintf(restoreManifest, snapshot.id))
-	expectSuccess(ctx, "mcrestore/restored")
-	replaceWorldPod(ctx, func() { patchWorld(ctx, `{"storage": {"existingClaims": [{"ordinal": 0, "name": "restored"}]}}`) })
+	replaceWorldPod(ctx, func() { restoreGroup(ctx, survival, fmt.Sprintf("snapshotID: %q", snapshot.id)) })
 	n.joins = snapshot.joins
 	n.joinWorld(ctx, "Rita")
 	Expect(n.joins).To(Equal(snapshot.joins+1), "the restored world's count of joins")

@@ -5,6 +5,7 @@
 package e2eolm
 
 import (
+	"context"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -13,49 +14,67 @@ import (
 	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
 )
 
+// storedData is what an old version has stored before an upgrade.
+type storedData struct {
+	old, current version
+	network      runningNetwork
+	snapshot     worldSnapshot
+}
+
 // This commit is the oldest supported version that stores backups and bans.
 var _ = Describe("A Subscription to commit 12d35fd, with players, a backup and a ban", Ordered, Label("stored"), func() {
-	var (
-		old, current version
-		network      runningNetwork
-		snapshot     worldSnapshot
-	)
+	var stored storedData
 
 	BeforeAll(func(ctx SpecContext) {
 		startCluster(ctx)
-		old, current = publishCommit12d35fd(ctx), publishWorkingTree(ctx)
-		install(ctx, olmtest.Catalog{Stable: entries(old)})
-		waitUntilInstalled(ctx, old)
-		network.start(ctx)
-		addRepository(ctx)
-		snapshot = network.backUp(ctx, "before-upgrade")
-		network.ban(ctx)
-		network.remember(ctx)
+		stored.create(ctx, publishCommit12d35fd(ctx))
 	})
 
+	itUpgrades(&stored)
+	itRestoresAndBans(&stored)
+})
+
+// create installs a version, and lets it store a network, a backup and a ban.
+func (s *storedData) create(ctx context.Context, old version) {
+	GinkgoHelper()
+	s.old, s.current = old, publishWorkingTree(ctx)
+	install(ctx, olmtest.Catalog{Stable: entries(old)})
+	waitUntilInstalled(ctx, old)
+	s.network.start(ctx)
+	addRepository(ctx)
+	s.snapshot = s.network.backUp(ctx, "before-upgrade")
+	s.network.ban(ctx)
+}
+
+// itUpgrades adds the upgrade, and the specs that need the old pods.
+func itUpgrades(s *storedData) {
 	It("keeps the ban in the old proxy", func(ctx SpecContext) {
-		replaceCatalog(ctx, olmtest.Catalog{Stable: entries(old, current)})
-		waitUntilInstalled(ctx, current)
-		Consistently(ctx, network.joinAsBanned).WithTimeout(threeResyncs / 3).WithPolling(time.Second).Should(beRefusedByBan())
+		s.network.remember(ctx)
+		replaceCatalog(ctx, olmtest.Catalog{Stable: entries(s.old, s.current)})
+		waitUntilInstalled(ctx, s.current)
+		Consistently(ctx, s.network.joinAsBanned).WithTimeout(threeResyncs / 3).WithPolling(time.Second).Should(beRefusedByBan())
 	})
 
 	It("backs up through the old agent into the old repository", func(ctx SpecContext) {
-		network.expectUnchanged(ctx)
-		Expect(network.backUp(ctx, "after-upgrade").id).NotTo(Equal(snapshot.id))
-		network.remember(ctx)
+		s.network.expectUnchanged(ctx)
+		Expect(s.network.backUp(ctx, "after-upgrade").id).NotTo(Equal(s.snapshot.id))
+		s.network.remember(ctx)
 	})
 
-	itKeepsTheNetwork(&network, &current)
+	itKeepsTheNetwork(&s.network, &s.current)
+}
 
+// itRestoresAndBans adds the specs after which the first players are gone.
+func itRestoresAndBans(s *storedData) {
 	It("restores the old snapshot", func(ctx SpecContext) {
-		network.restore(ctx, snapshot)
+		s.network.restore(ctx, s.snapshot)
 	})
 
 	It("keeps the ban in a new proxy", func(ctx SpecContext) {
-		network.replaceProxy(ctx)
-		Expect(network.joinAsBanned(ctx)).To(beRefusedByBan())
+		s.network.replaceProxy(ctx)
+		Expect(s.network.joinAsBanned(ctx)).To(beRefusedByBan())
 	})
-})
+}
 
 // itAddsBackupsAndBans adds the specs that follow an upgrade from a version without these features.
 // The world must have the new agent.
