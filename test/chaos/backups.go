@@ -33,7 +33,7 @@ func startBackup(ctx context.Context, bed *testbed, t target) error {
 }
 
 // killBackup starts a backup, and kills its pod's first process while restic copies and autosave is off.
-// It spares restic's other commands, because a killed prune blocks all backups for 30 minutes.
+// It spares restic's other commands, because a killed prune blocks all backups for six minutes.
 func killBackup(ctx context.Context, bed *testbed, t target) error {
 	name, err := bed.createBackup(ctx, t.name)
 	if err != nil {

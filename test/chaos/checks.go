@@ -41,7 +41,7 @@ func findProblems(s *snapshot, bots map[string]int) []string {
 	c := &check{snapshot: s, bots: bots}
 	c.equal("bots on no server", bots[""], 0)
 	c.equal("Networks, ProxyGroups, ServerGroups and ExternalServers",
-		fmt.Sprint(len(s.networks), len(s.proxyGroups), len(s.groups), len(s.externals)), "1 1 4 1")
+		fmt.Sprint(len(s.networks), len(s.proxyGroups), len(s.groups), len(s.externals)), "1 1 6 1")
 	c.equal("ready manager pods", len(podTargets(s.managers)), 2)
 	c.equal("ready leaders", len(leader(s)), 1)
 	c.equal("server pods", len(s.podsWithRole(podspec.RoleServer)), len(s.servers))
@@ -142,7 +142,7 @@ func (c *check) group(group *v1alpha1.ServerGroup) {
 	c.equal(group.Name+": freeSlots", ptr.Deref(group.Status.FreeSlots, 0), free)
 	if group.Sleeps() {
 		// A party that has lost its leading manager keeps a world awake for routing.holdSeconds, which is
-		// as long as a recovery may take. The probe wakeIsland checks that the world falls asleep.
+		// as long as a recovery may take. The probe wake checks that the world falls asleep.
 		return
 	}
 	if group.Spec.Type == v1alpha1.GroupPersistent {

@@ -26,21 +26,21 @@ func readyPod(name string, role podspec.Role) corev1.Pod {
 	return pod
 }
 
-// healthyNetwork returns a network with a sleeping island, one server in each other group, an external
+// healthyNetwork returns a network with two sleeping groups, one server in each other group, an external
 // server, and four bots on each server.
 func healthyNetwork() (*snapshot, map[string]int) {
 	s := &snapshot{
 		networks: []v1alpha1.Network{{Status: v1alpha1.NetworkStatus{Conditions: trueCondition(v1alpha1.ConditionAccepted)}}},
 		proxyGroups: []v1alpha1.ProxyGroup{{
 			Spec:   v1alpha1.ProxyGroupSpec{Replicas: 1},
-			Status: v1alpha1.ProxyGroupStatus{Conditions: trueCondition(v1alpha1.ConditionAvailable), ReadyReplicas: new(int32(1)), ConnectedPlayers: new(int32(16))},
+			Status: v1alpha1.ProxyGroupStatus{Conditions: trueCondition(v1alpha1.ConditionAvailable), ReadyReplicas: new(int32(1)), ConnectedPlayers: new(int32(20))},
 		}},
 		pods:     []corev1.Pod{readyPod("edge-a", podspec.RoleProxy)},
 		managers: []corev1.Pod{readyPod("manager-a", ""), readyPod("manager-b", "")}, leader: "manager-a",
 		objects: supportingObjects,
 	}
 	bots := map[string]int{}
-	for _, name := range []string{hub, survival, creative} {
+	for _, name := range []string{hub, survival, creative, vanilla} {
 		group := v1alpha1.ServerGroup{ObjectMeta: metav1.ObjectMeta{Name: name}}
 		group.Spec = v1alpha1.ServerGroupSpec{Type: v1alpha1.GroupPersistent, MaxPlayers: 10, Replicas: new(int32(1))}
 		group.Status = v1alpha1.ServerGroupStatus{
@@ -58,13 +58,16 @@ func healthyNetwork() (*snapshot, map[string]int) {
 	s.groups[0].Spec.Type = v1alpha1.GroupEphemeral
 	s.groups[0].Spec.Scaling = v1alpha1.Scaling{MinReplicas: new(int32(1)), MaxReplicas: 3, SpareSlots: new(int32(6))}
 
-	sleeping := v1alpha1.ServerGroup{ObjectMeta: metav1.ObjectMeta{Name: island}}
+	var sleeping v1alpha1.ServerGroup
 	sleeping.Spec = v1alpha1.ServerGroupSpec{Type: v1alpha1.GroupPersistent, Replicas: new(int32(1)), Sleep: v1alpha1.Sleep{AfterSeconds: 5}}
 	sleeping.Status = v1alpha1.ServerGroupStatus{
 		Conditions: trueCondition(v1alpha1.ConditionAvailable),
 		Worlds:     []v1alpha1.WorldStatus{{Ordinal: new(int32(0)), State: v1alpha1.WorldAsleep}},
 	}
-	s.groups = append(s.groups, sleeping)
+	for _, name := range []string{island, plots} {
+		sleeping.Name = name
+		s.groups = append(s.groups, sleeping)
+	}
 
 	external := v1alpha1.ExternalServer{ObjectMeta: metav1.ObjectMeta{Name: modded}}
 	external.Status = v1alpha1.ExternalServerStatus{Conditions: trueCondition(v1alpha1.ConditionReady), Players: new(int32(4))}
@@ -93,13 +96,13 @@ func TestFindProblems(t *testing.T) {
 		"hub: Available is False":      func(s *snapshot, _ map[string]int) { s.groups[0].Status.Conditions[0].Status = metav1.ConditionFalse },
 		"hub: has minReplicas and":     func(s *snapshot, _ map[string]int) { *s.groups[0].Spec.Scaling.SpareSlots = 7 },
 		"survival: Servers: 1, want 2": func(s *snapshot, _ map[string]int) { *s.groups[1].Spec.Replicas = 2 },
-		"server pods: 4, want 3":       func(s *snapshot, _ map[string]int) { s.pods = append(s.pods, readyPod("stray", podspec.RoleServer)) },
+		"server pods: 5, want 4":       func(s *snapshot, _ map[string]int) { s.pods = append(s.pods, readyPod("stray", podspec.RoleServer)) },
 		"ready leaders: 0":             func(s *snapshot, _ map[string]int) { s.leader = "" },
 		"service/edge-proxy exists":    func(s *snapshot, _ map[string]int) { s.objects = nil },
 		"hub: has an empty server": func(s *snapshot, bots map[string]int) {
 			bots["hub-0"], s.groups[0].Spec.Scaling = 0, v1alpha1.Scaling{}
 		},
-		"ExternalServers: 1 1 4 0":   func(s *snapshot, _ map[string]int) { s.externals = nil },
+		"ExternalServers: 1 1 6 0":   func(s *snapshot, _ map[string]int) { s.externals = nil },
 		"modded: players: 4, want 5": func(_ *snapshot, bots map[string]int) { bots["modded-external"]++ },
 		"modded: players: -1":        func(s *snapshot, _ map[string]int) { s.externals[0].Status.Players = nil },
 		"Backup killed has ended":    func(s *snapshot, _ map[string]int) { s.backups[0].Status.Phase = v1alpha1.RunRunning },

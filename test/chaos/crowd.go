@@ -29,8 +29,8 @@ const (
 	maxRejoinDelay = 4 * time.Second
 	// maxSwitchDelay is the longest time between a bot's commands to switch servers.
 	maxSwitchDelay = 90 * time.Second
-	// maxIslandStay is so short that the island wakes and falls asleep many times during the faults.
-	maxIslandStay = 5 * time.Second
+	// maxStay is so short that the sleeping worlds wake and fall asleep many times during the faults.
+	maxStay = 5 * time.Second
 )
 
 // offline is the destination of a bot that leaves and joins again. This causes logins during a
@@ -38,7 +38,7 @@ const (
 const offline = ""
 
 // destinations are the arguments of the bots' /server commands. Most bots stay in the lobbies.
-var destinations = []string{hub, hub, hub, hub, hub, survival, creative, island, modded, offline, offline}
+var destinations = []string{hub, hub, hub, hub, hub, survival, creative, island, plots, modded, offline, offline}
 
 // disconnect is the end of a connection of a bot that had been on a server.
 type disconnect struct {
@@ -48,13 +48,16 @@ type disconnect struct {
 	proxy, node string
 	// server is the last server that the bot was on.
 	server string
-	err    error
+	// gameNode is the node of vanillaServer, for a bot that played there.
+	gameNode string
+	err      error
 }
 
 // crowd keeps bots on the network. It acts as their load balancer and connects each bot to a ready
 // proxy's pod, so that it knows which proxy a disconnected bot was on.
 type crowd struct {
 	observer *observer
+	sessions *mctest.SessionServer
 	// switching makes the bots switch servers. It is false while their counts are checked.
 	switching atomic.Bool
 	bots      []atomic.Pointer[mctest.Bot]
@@ -69,10 +72,12 @@ type crowdCounts struct {
 	// failedJoins has the reason of each attempt to join that reached no server.
 	failedJoins []string
 	disconnects []disconnect
+	// intrusions describes each arrival in a private world of other players.
+	intrusions []string
 }
 
-func newCrowd(o *observer, size int) *crowd {
-	return &crowd{observer: o, bots: make([]atomic.Pointer[mctest.Bot], size)}
+func newCrowd(o *observer, sessions *mctest.SessionServer) *crowd {
+	return &crowd{observer: o, sessions: sessions, bots: make([]atomic.Pointer[mctest.Bot], botCount)}
 }
 
 func botName(number int) string { return fmt.Sprintf("Bot%03d", number) }
@@ -81,7 +86,10 @@ func botName(number int) string { return fmt.Sprintf("Bot%03d", number) }
 func (c *crowd) run(ctx context.Context, seed uint64) {
 	var players sync.WaitGroup
 	for i := range c.bots {
-		p := &player{crowd: c, name: botName(i + 1), bot: &c.bots[i], random: rand.New(rand.NewPCG(seed, uint64(i+1)))}
+		p := &player{crowd: c, name: botName(i + 1), plot: plotOf(i + 1), bot: &c.bots[i], random: rand.New(rand.NewPCG(seed, uint64(i+1)))}
+		if i >= botCount-vanillaBots {
+			p.host = vanillaHost
+		}
 		players.Go(func() {
 			for sleep(ctx, p.delay(maxRejoinDelay)) {
 				p.play(ctx)
@@ -122,17 +130,23 @@ type player struct {
 	name   string
 	bot    *atomic.Pointer[mctest.Bot]
 	random *rand.Rand
+	// plot is the private world of which the player is a member.
+	plot string
+	// host is vanillaHost or empty.
+	host string
 
 	// proxy is the pod of the current connection.
 	proxy corev1.Pod
 	// server is the last server since the player joined. It is empty until the player reaches one.
 	server string
+	// gameNode is the node of vanillaServer when the player reached it.
+	gameNode string
 }
 
 // play joins the network, follows transfers, and records how the visit ended.
 func (p *player) play(ctx context.Context) {
 	p.server = ""
-	settings := mctest.BotSettings{Name: p.name, Moves: 1}
+	settings := mctest.BotSettings{Account: p.crowd.sessions.AccountOf(p.name), Host: p.host, Moves: 1}
 	err := p.connect(ctx, settings)
 	for transfer, ok := errors.AsType[*mctest.TransferError](err); ok; transfer, ok = errors.AsType[*mctest.TransferError](err) {
 		p.crowd.record(func(c *crowdCounts) { c.transfers++ })
@@ -148,7 +162,7 @@ func (p *player) play(ctx context.Context) {
 			return
 		}
 		c.disconnects = append(c.disconnects, disconnect{
-			at: time.Now(), player: p.name, proxy: p.proxy.Name, node: p.proxy.Spec.NodeName, server: p.server, err: err,
+			at: time.Now(), player: p.name, proxy: p.proxy.Name, node: p.proxy.Spec.NodeName, server: p.server, gameNode: p.gameNode, err: err,
 		})
 	})
 }
@@ -184,7 +198,7 @@ func (p *player) connect(ctx context.Context, settings mctest.BotSettings) error
 func (p *player) follow(ctx context.Context, bot *mctest.Bot) error {
 	poll := time.NewTicker(250 * time.Millisecond)
 	defer poll.Stop()
-	endOfStay := time.NewTicker(maxIslandStay)
+	endOfStay := time.NewTicker(maxStay)
 	defer endOfStay.Stop()
 	nextSwitch := time.After(p.delay(maxSwitchDelay))
 	for {
@@ -196,7 +210,7 @@ func (p *player) follow(ctx context.Context, bot *mctest.Bot) error {
 		case <-poll.C:
 			p.noteServer(bot.Server())
 		case <-endOfStay.C:
-			if isInGroup(bot.Server(), island) {
+			if isInGroup(bot.Server(), island) || isInGroup(bot.Server(), plots) {
 				// After a failure, the next tick repeats the command.
 				_ = bot.Command("server " + hub)
 			}
@@ -213,6 +227,8 @@ func (p *player) goTo(bot *mctest.Bot, destination string) {
 	case !p.crowd.switching.Load() || bot.Server() == "":
 	case destination == offline:
 		bot.Leave()
+	case p.host == vanillaHost:
+		// These players cannot switch servers.
 	default:
 		// The command fails if the bot has just begun to switch servers.
 		_ = bot.Command("server " + destination)
@@ -229,7 +245,13 @@ func (p *player) noteServer(server string) {
 		} else {
 			c.moves++
 		}
+		if isInGroup(server, plots) && server != p.plot {
+			c.intrusions = append(c.intrusions, p.name+" on "+server)
+		}
 	})
+	if server == vanillaServer {
+		p.gameNode = p.crowd.observer.latest().nodeOf(server)
+	}
 	p.server = server
 }
 

@@ -149,7 +149,7 @@ func (e *experiment) waitForRecovery(ctx context.Context) (time.Duration, error)
 			problems = []string{"the API server does not answer"}
 		}
 		if len(problems) == 0 && time.Since(healthySince) >= stableFor {
-			err := joinThroughService(ctx, s.proxyGroups[0].Status.Address)
+			err := e.joinThroughService(ctx, s.proxyGroups[0].Status.Address)
 			if err == nil {
 				return healthySince.Sub(start), nil
 			}
@@ -170,8 +170,8 @@ func (e *experiment) waitForRecovery(ctx context.Context) (time.Duration, error)
 	return 0, ctx.Err()
 }
 
-func joinThroughService(ctx context.Context, address string) error {
-	probe := &framework.Players{Address: address}
+func (e *experiment) joinThroughService(ctx context.Context, address string) error {
+	probe := &framework.Players{Address: address, Sessions: e.bed.sessions}
 	defer probe.Leave()
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()

@@ -19,6 +19,8 @@ const (
 	// keepAliveInterval is the longest silence of the server double.
 	keepAliveInterval = 10 * time.Second
 	proxyDrainTimeout = 20 * time.Second
+	// gameStopTimeout is the drain timeout of vanillaServer and its grace period.
+	gameStopTimeout = 30 * time.Second
 	// margin covers the delay until a bot notices an event on a busy machine.
 	margin = 5 * time.Second
 )
@@ -33,6 +35,7 @@ const (
 	nodePaused    cause = "its proxy's node was paused beyond the timeout of 30 s"
 	drainDeadline cause = "its proxy's pod was deleted and the drain deadline passed"
 	playerBanned  cause = "it was banned"
+	gameLost      cause = "its game, which it cannot be moved from, was killed, deleted or cut off"
 )
 
 // fault is a fault that was injected.
@@ -47,6 +50,9 @@ type fault struct {
 // stated deadline is an explanation. A lost server is none, because the proxy must find another one.
 // proxyDeletions has the time at which each proxy pod was deleted.
 func explain(d disconnect, faults []fault, proxyDeletions map[string]time.Time) cause {
+	if c := explainPassed(d, faults, proxyDeletions); c != unexplained {
+		return c
+	}
 	if isBan(d.err) && slices.ContainsFunc(faults, func(f fault) bool { return f.bans(d) }) {
 		return playerBanned
 	}
@@ -64,6 +70,43 @@ func explain(d disconnect, faults []fault, proxyDeletions map[string]time.Time) 
 		}
 	}
 	return unexplained
+}
+
+// explainPassed has the further causes for a player whose game has logged them in. The proxy cannot
+// move such a player, and cannot send them a message.
+func explainPassed(d disconnect, faults []fault, proxyDeletions map[string]time.Time) cause {
+	deletedAt, deleted := proxyDeletions[d.proxy]
+	switch {
+	case d.server != vanillaServer:
+		return unexplained
+	case slices.ContainsFunc(faults, func(f fault) bool { return f.losesGame(d) }):
+		return gameLost
+	case slices.ContainsFunc(faults, func(f fault) bool { return f.bans(d) }):
+		return playerBanned
+	case deleted && d.at.Sub(deletedAt) >= proxyDrainTimeout:
+		return drainDeadline
+	}
+	return unexplained
+}
+
+// losesGame reports whether the fault could have taken a player's game away at that time.
+func (f fault) losesGame(d disconnect) bool {
+	if d.at.Before(f.from) || d.at.After(f.until.Add(gameStopTimeout+clientTimeout)) {
+		return false
+	}
+	switch f.kind.effect {
+	case endsGame:
+		return f.target == d.server
+	case killsNode, freezesNode:
+		return f.target == d.gameNode
+	case silencesNode:
+		// Kubernetes evicts the pods of a silent node.
+		return f.target == d.gameNode && d.at.Sub(f.from) >= nodeGrace
+	case cutsLinks:
+		return d.gameNode != controlPlaneNode || d.node != controlPlaneNode
+	case harmless, killsProxy, bansPlayer:
+	}
+	return false
 }
 
 // bans reports whether the fault is a ban that could apply to the player at that time. After another

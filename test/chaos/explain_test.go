@@ -69,6 +69,36 @@ func TestExplain(t *testing.T) {
 	}
 }
 
+func TestExplainForPlayerWhoCannotBeMoved(t *testing.T) {
+	deleted := map[string]time.Time{"edge-a": atSecond(0)}
+	tests := map[string]struct {
+		fault     fault
+		deletions map[string]time.Time
+		second    int
+		want      cause
+	}{
+		"the game was killed":             {fault: faultOf(endsGame, vanillaServer, 0), second: 1, want: gameLost},
+		"the game was killed long before": {fault: faultOf(endsGame, vanillaServer, 0), second: 61, want: unexplained},
+		"another game was killed":         {fault: faultOf(endsGame, "survival-0", 0), second: 1, want: unexplained},
+		"the game's agent was killed":     {fault: faultOf(harmless, vanillaServer, 0), second: 1, want: unexplained},
+		"the game's node was stopped":     {fault: faultOf(killsNode, "node2", 10), second: 30, want: gameLost},
+		"the game was evicted":            {fault: faultOf(silencesNode, "node2", 60), second: 50, want: gameLost},
+		"the kubelet has just stopped":    {fault: faultOf(silencesNode, "node2", 60), second: 5, want: unexplained},
+		"the links were cut":              {fault: faultOf(cutsLinks, "", 60), second: 30, want: gameLost},
+		"the bot was banned":              {fault: faultOf(bansPlayer, "Bot001", 10), second: 1, want: playerBanned},
+		"the drain deadline passed":       {fault: faultOf(harmless, "", 0), deletions: deleted, second: 20, want: drainDeadline},
+		"the drain has just begun":        {fault: faultOf(harmless, "", 0), deletions: deleted, second: 10, want: unexplained},
+	}
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
+			d := disconnect{at: atSecond(tt.second), player: "Bot001", proxy: "edge-a", node: "node1", server: vanillaServer, gameNode: "node2", err: io.EOF}
+			if got := explain(d, []fault{tt.fault}, tt.deletions); got != tt.want {
+				t.Errorf("explain() = %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
 func TestResultFailsOnUnexplainedDisconnectOrLateRecovery(t *testing.T) {
 	tests := map[string]struct {
 		result  result
@@ -77,6 +107,10 @@ func TestResultFailsOnUnexplainedDisconnectOrLateRecovery(t *testing.T) {
 		"a recovery at the limit": {result: result{recoveries: []time.Duration{recoveryLimit}}},
 		"a late recovery":         {result: result{recoveries: []time.Duration{recoveryLimit + time.Second, time.Second}}, wantErr: true},
 		"no round":                {wantErr: true},
+		"a bot in the private world of others": {
+			result:  result{recoveries: []time.Duration{time.Second}, crowdCounts: crowdCounts{intrusions: []string{"Bot001 on plots-0"}}},
+			wantErr: true,
+		},
 		"an unexplained disconnect": {
 			result:  result{recoveries: []time.Duration{time.Second}, crowdCounts: crowdCounts{disconnects: []disconnect{{err: io.EOF}}}},
 			wantErr: true,

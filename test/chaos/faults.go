@@ -27,6 +27,10 @@ const (
 	killsNode
 	freezesNode
 	bansPlayer
+	// The other effects only concern players who cannot be moved to another server.
+	endsGame
+	cutsLinks
+	silencesNode
 )
 
 // faultKind is one way to break the cluster.
@@ -47,33 +51,36 @@ type target struct{ name, uid string }
 
 type action func(ctx context.Context, bed *testbed, t target) error
 
+const controlPlaneNode = "node1"
+
 var (
-	nodes        = named("node1", "node2")
-	controlPlane = named("node1")
+	nodes        = named(controlPlaneNode, "node2")
+	controlPlane = named(controlPlaneNode)
 )
 
 var faultKinds = []faultKind{
 	{name: "stop a node", effect: killsNode, targets: nodes, inject: onNode("node", "stop"), repair: onNode("node", "start")},
 	{name: "pause a node", effect: freezesNode, targets: nodes, inject: onNode("node", "pause"), repair: onNode("node", "start")},
-	{name: "cut the links", targets: named("between the nodes"), inject: links("cut"), repair: links("restore")},
-	componentFault("kubelet", nodes),
-	componentFault("kube-apiserver", controlPlane),
-	componentFault("etcd", controlPlane),
+	{name: "cut the links", effect: cutsLinks, targets: named("between the nodes"), inject: links("cut"), repair: links("restore")},
+	componentFault("kubelet", silencesNode, nodes),
+	componentFault("kube-apiserver", harmless, controlPlane),
+	componentFault("etcd", harmless, controlPlane),
 	{name: "kill the leader", targets: leader, inject: kill("manager")},
 	{name: "kill a proxy", effect: killsProxy, targets: podsWithRole(podspec.RoleProxy), inject: kill("proxy")},
 	{name: "kill an agent", targets: podsWithRole(podspec.RoleServer), inject: kill("agent")},
-	{name: "kill a game", targets: podsWithRole(podspec.RoleServer), inject: kill("double")},
-	{name: "delete a Server", targets: podsWithRole(podspec.RoleServer), inject: remove("server")},
-	{name: "delete a Server in the foreground", targets: podsWithRole(podspec.RoleServer), inject: remove("server", "--cascade=foreground")},
-	{name: "delete a server's pod", targets: podsWithRole(podspec.RoleServer), inject: remove("pod")},
+	{name: "kill a game", effect: endsGame, targets: podsWithRole(podspec.RoleServer), inject: kill("double")},
+	{name: "delete a Server", effect: endsGame, targets: podsWithRole(podspec.RoleServer), inject: remove("server")},
+	{name: "delete a Server in the foreground", effect: endsGame, targets: podsWithRole(podspec.RoleServer), inject: remove("server", "--cascade=foreground")},
+	{name: "delete a server's pod", effect: endsGame, targets: podsWithRole(podspec.RoleServer), inject: remove("pod")},
 	{name: "delete a proxy's pod", targets: podsWithRole(podspec.RoleProxy), inject: remove("pod")},
 	{name: "delete the leader's pod", targets: leader, inject: remove("pod", inSystem)},
-	{name: "delete a world's group", targets: named(survival, creative), inject: remove("servergroup"), repair: applyNetwork},
+	{name: "delete a world's group", targets: named(survival, creative, plots), inject: remove("servergroup"), repair: applyNetwork},
 	{name: "delete an object of the network", targets: named(supportingObjects...), inject: remove("")},
 	{name: "delete an object of the manager", targets: named("secret/"+certs.SecretName, "lease/"+framework.Manager), inject: remove("", inSystem)},
+	{name: "delete the Server whose game logs players in", effect: endsGame, targets: named(vanillaServer), inject: remove("server")},
 	{name: "start a backup", targets: named(survival), inject: startBackup},
 	{name: "kill a backup", targets: named(survival), inject: killBackup},
-	{name: "stop a sleeping group's world", targets: named(island), inject: setStoppedOrdinals("[0]"), repair: setStoppedOrdinals("null")},
+	{name: "stop a sleeping group's world", targets: named(island, plots), inject: setStoppedOrdinals("[0]"), repair: setStoppedOrdinals("null")},
 	{name: "kill the leader after a party's request", targets: leader, inject: killLeaderAfterParty},
 	// A request that timed out can still ban the bot. The fault must then count, so it is never skipped.
 	{name: "ban a bot", effect: bansPlayer, targets: everyBot, inject: untilDone(ban), repair: liftBan},
@@ -87,8 +94,11 @@ const (
 	inSystem  = "--namespace=" + framework.SystemNamespace
 )
 
-func componentFault(name string, targets func(*snapshot) []target) faultKind {
-	return faultKind{name: "kill " + name, targets: targets, inject: onNode("component", "kill", name), repair: onNode("component", "restart", name)}
+func componentFault(name string, effect effect, targets func(*snapshot) []target) faultKind {
+	return faultKind{
+		name: "kill " + name, effect: effect, targets: targets,
+		inject: onNode("component", "kill", name), repair: onNode("component", "restart", name),
+	}
 }
 
 func named(names ...string) func(*snapshot) []target {

@@ -62,7 +62,7 @@ func run(ctx context.Context, bin string, minutes int, seed uint64) (err error) 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	e := &experiment{bed: bed, observer: &observer{cluster: bed.cluster}}
-	e.crowd, e.prober = newCrowd(e.observer, botCount), &prober{bed: bed, observer: e.observer}
+	e.crowd, e.prober = newCrowd(e.observer, bed.sessions), &prober{bed: bed, observer: e.observer, worlds: sleepingWorlds()}
 	background.Go(func() { e.observer.run(ctx) })
 	background.Go(func() { bed.keepPodLogs(ctx) })
 	background.Go(func() { e.crowd.run(ctx, seed) })

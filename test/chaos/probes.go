@@ -5,19 +5,14 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
-const (
-	// probeLimit limits each step of a probe.
-	probeLimit = 2 * time.Minute
-	// commandInterval is the time after which a probe's player repeats a command.
-	commandInterval = 5 * time.Second
-)
+// probeLimit limits each step of a probe.
+const probeLimit = 2 * time.Minute
 
 // A probe uses one feature of a recovered network, as its owner or its players would. It gets an empty
 // set of players, who connect through the Service.
@@ -27,19 +22,21 @@ type probe func(ctx context.Context, players *framework.Players) error
 type prober struct {
 	bed      *testbed
 	observer *observer
-	// savedJoins is a join count that the island has saved.
-	savedJoins int
+	worlds   []*sleepingWorld
 }
 
 // run runs all probes side by side.
 func (p *prober) run(ctx context.Context) error {
 	address := p.observer.latest().proxyGroups[0].Status.Address
-	probes := []probe{p.backUp, p.wakeIsland, p.moveParty, p.banAndAdmit, visitExternalServer}
+	probes := []probe{p.backUp, p.moveParty, p.banAndAdmit, visitExternalServer, p.logInAtGame}
+	for _, world := range p.worlds {
+		probes = append(probes, func(ctx context.Context, players *framework.Players) error { return p.wake(ctx, players, world) })
+	}
 	errs := make([]error, len(probes))
 	var running sync.WaitGroup
 	for i, try := range probes {
 		running.Go(func() {
-			players := &framework.Players{Address: address}
+			players := &framework.Players{Address: address, Sessions: p.bed.sessions}
 			defer players.Leave()
 			errs[i] = try(ctx, players)
 		})
@@ -48,21 +45,10 @@ func (p *prober) run(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// visit lets a player join the network and switch to a group. It repeats the command, because no
-// status shows when a proxy has learned of a server.
+// visit lets a player join the network and switch to a group.
 func visit(ctx context.Context, players *framework.Players, name, group string) error {
 	if err := players.JoinBots(ctx, probeLimit, name); err != nil {
 		return err
 	}
-	bot := players.Bot(name)
-	var askedAt time.Time
-	return players.WaitFor(ctx, name+" on a server of "+group, probeLimit, func(context.Context) (string, bool) {
-		arrived := isInGroup(bot.Server(), group)
-		if !arrived && time.Since(askedAt) >= commandInterval {
-			askedAt = time.Now()
-			// The command fails while the bot switches servers.
-			_ = bot.Command("server " + group)
-		}
-		return fmt.Sprintf("%s; error: %v; chat: %q", players, bot.Err(), bot.Lines()), arrived
-	})
+	return players.SwitchTo(ctx, probeLimit, name, group)
 }

@@ -30,7 +30,8 @@ func (r result) byCause() map[cause][]disconnect {
 	return causes
 }
 
-// print writes the figures. It returns an error if a disconnect is unexplained or a recovery was late.
+// print writes the figures. It returns an error if a disconnect is unexplained, a bot has entered the
+// wrong private world, or a recovery was late.
 func (r result) print(out io.Writer, seed uint64) error {
 	if len(r.recoveries) == 0 {
 		return errors.New("no round was completed")
@@ -66,6 +67,9 @@ func (r result) print(out io.Writer, seed uint64) error {
 	_, err := io.WriteString(out, text.String())
 	if count := len(causes[unexplained]); count > 0 {
 		err = errors.Join(err, fmt.Errorf("%d disconnects are unexplained", count))
+	}
+	if len(r.intrusions) > 0 {
+		err = errors.Join(err, fmt.Errorf("bots were in the private worlds of others: %s", strings.Join(r.intrusions, ", ")))
 	}
 	if longest > recoveryLimit {
 		err = errors.Join(err, fmt.Errorf("a recovery took longer than %s", recoveryLimit))

@@ -29,6 +29,8 @@ const (
 	survival = "survival"
 	creative = "creative"
 	island   = "island"
+	plots    = "plots"
+	vanilla  = "vanilla"
 	// modded is the ExternalServer. Players use its name like that of a group.
 	modded = "modded"
 )
@@ -104,11 +106,19 @@ func (s *snapshot) podsWithRole(role podspec.Role) []corev1.Pod {
 	return slices.DeleteFunc(slices.Clone(s.pods), func(pod corev1.Pod) bool { return pod.Labels[podspec.LabelRole] != string(role) })
 }
 
-// isAsleep reports whether the first world of a group is asleep, and the group has no Server.
-func (s *snapshot) isAsleep(group string) bool {
-	i := slices.IndexFunc(s.groups, func(g v1alpha1.ServerGroup) bool { return g.Name == group })
-	return i >= 0 && claims.WorldStatus(&s.groups[i], 0).State == v1alpha1.WorldAsleep &&
-		!slices.ContainsFunc(s.servers, func(server v1alpha1.Server) bool { return server.Spec.GroupRef.Name == group })
+// isAsleep reports whether a world is asleep, and has no Server.
+func (s *snapshot) isAsleep(world *sleepingWorld) bool {
+	i := slices.IndexFunc(s.groups, func(g v1alpha1.ServerGroup) bool { return g.Name == world.group })
+	return i >= 0 && claims.WorldStatus(&s.groups[i], world.ordinal).State == v1alpha1.WorldAsleep &&
+		!slices.ContainsFunc(s.servers, func(server v1alpha1.Server) bool { return server.Name == world.server() })
+}
+
+// nodeOf returns the node of a pod, or "" if there is no such pod.
+func (s *snapshot) nodeOf(pod string) string {
+	if i := slices.IndexFunc(s.pods, func(p corev1.Pod) bool { return p.Name == pod }); i >= 0 {
+		return s.pods[i].Spec.NodeName
+	}
+	return ""
 }
 
 // observer takes a snapshot every second. While the API server is down, it keeps the last one.

@@ -13,6 +13,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
+	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -30,6 +31,7 @@ type testbed struct {
 	framework.TestCluster
 	cluster  *framework.Cluster
 	external externalServer
+	sessions *mctest.SessionServer
 	// backups counts the Backups, which gives each its name.
 	backups atomic.Int32
 }
@@ -49,16 +51,27 @@ func (b *testbed) start(ctx context.Context) error {
 	if b.cluster, err = framework.Open(filepath.Join(b.Folder, "kubeconfig"), filepath.Join(b.Bin, "kubectl")); err != nil {
 		return err
 	}
-	for _, args := range [][]string{
-		{"apply", "-k", operatorOverlay},
-		{"rollout", "status", "deployment/" + framework.Manager, "-n", framework.SystemNamespace, "--timeout=3m"},
-		{"apply", "-k", networkOverlay},
+	for _, step := range []func(context.Context) error{
+		b.kubectlStep("apply", "-k", operatorOverlay),
+		b.startSessionServer,
+		b.kubectlStep("rollout", "status", "deployment/"+framework.Manager, inSystem, "--timeout=3m"),
+		b.kubectlStep("apply", "-k", networkOverlay),
+		b.announceSessionServer,
+		b.assignPlots,
+		b.addExternalServer,
 	} {
-		if _, err := b.cluster.Kubectl(ctx, "", args...); err != nil {
+		if err := step(ctx); err != nil {
 			return err
 		}
 	}
-	return b.addExternalServer(ctx)
+	return nil
+}
+
+func (b *testbed) kubectlStep(args ...string) func(context.Context) error {
+	return func(ctx context.Context) error {
+		_, err := b.cluster.Kubectl(ctx, "", args...)
+		return err
+	}
 }
 
 func (b *testbed) apply(ctx context.Context, manifest string) error {
@@ -89,7 +102,7 @@ func (b *testbed) keepPodLogs(ctx context.Context) {
 
 // saveState writes the network's objects and events to a file, and returns the file's path.
 func (b *testbed) saveState(ctx context.Context, name string) (string, error) {
-	const kinds = "networks,proxygroups,servergroups,servers,externalservers,backups,joinrules,pods,services,pdb,pvc,nodes,events"
+	const kinds = "networks,proxygroups,servergroups,servers,externalservers,backups,joinrules,worldassignments,pods,services,pdb,pvc,nodes,events"
 	state, err := b.cluster.Kubectl(ctx, "", "get", kinds, "--all-namespaces", "-o", "yaml", "--request-timeout=20s")
 	if err != nil {
 		return "", err

@@ -1,12 +1,21 @@
-# A network for 100 players: two proxies, lobbies that scale, a world that is
-# bound to one node and has backups (survival), one that every node can mount
-# (creative), and one that sleeps (island). external.go adds an ExternalServer.
+# An online network for 100 players: two proxies, lobbies that scale, a world that is
+# bound to one node and has backups (survival), one that every node can mount (creative),
+# one that sleeps (island), private worlds (plots), and a world whose game logs its
+# players in (vanilla). external.go adds an ExternalServer.
 resources:
 - ../../demo/base
 - backups.yaml
 - servergroup_creative.yaml
 - servergroup_island.yaml
+- servergroup_plots.yaml
+- servergroup_vanilla.yaml
 patches:
+- patch: |
+    apiVersion: spawnery.cloud/v1alpha1
+    kind: Network
+    metadata: {name: production, namespace: minecraft}
+    spec:
+      onlineMode: true
 - patch: |
     $patch: delete
     apiVersion: spawnery.cloud/v1alpha1
@@ -18,6 +27,11 @@ patches:
     metadata: {name: edge, namespace: minecraft}
     spec:
       replicas: 2
+      config:
+        sessionServerLimits: {requestsPerMinute: 6000, burst: 200}
+      routing:
+        forcedHosts:
+        - {host: vanilla.example.org, groups: [vanilla]}
       update:
         transfer: Enabled
       scheduling:
