@@ -61,6 +61,8 @@ for platform in $PLUGIN_PLATFORMS; do
 	folder=plugin/$platform
 	mkdir -p "$folder"
 	cp LICENSE "$folder/"
+	cp "$(go env GOROOT)/LICENSE" "$folder/GO_LICENSE"
+	go -C "$root" run ./hack/release licenses "$source/cmd/kubectl-spawnery" "$platform" >"$folder/THIRD_PARTY_LICENSES"
 	GOOS=${platform%/*} GOARCH=${platform#*/} go build -ldflags '-s -w' -o "$folder/" ./cmd/kubectl-spawnery
 	(cd "$folder" && tar -czf "$out/assets/kubectl-spawnery_${version}_${platform/\//_}.tar.gz" --owner=0 --group=0 -- *)
 done
