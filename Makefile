@@ -62,7 +62,7 @@ REST_PARTS = compile \
 	--then test-race test-peers test-crowd kube-api-binaries tools \
 	--lane test-soak test-worlds test-compat test-install test-restic \
 	--lane olm-tools test-olm test-browser \
-	--lane idle:{lint,test-imports,lint-scripts,verify,site,test-new-kind,bundle-validate,scorecard-local,catalog,operatorhub,test-released,test-mkimage,image-check}
+	--lane idle:{lint,test-imports,lint-scripts,verify,site,bundle-validate,scorecard-local,catalog,operatorhub,test-released,test-mkimage,image-check}
 
 .PHONY: test
 test: ## Run the unit tests, and the core rules on one API server. It needs no root.
@@ -105,7 +105,7 @@ test-rules: test-tools kube-api-programs ## Test sizing, boosts, pins, claims, t
 	@hack/run-tests.sh rules markers
 
 .PHONY: test-race
-test-race: test-tools kube-api-programs ## Run the concurrent packages and the manager's lifecycle with the race detector.
+test-race: test-tools kube-api-programs ## Run the proxy, the agent, the channel, backups, the console and the manager's lifecycle with the race detector.
 	@hack/run-tests.sh race race-manager
 
 .PHONY: race

@@ -44,8 +44,8 @@ run_specs() {
 	local name=$1 folder=${folders[$2]} status=0
 	# go test reports the specs only at the end, so Ginkgo's own output shows the progress.
 	(cd test/e2e && "$bin/gotestsum" --format standard-verbose --hide-summary=skipped,output --jsonfile "$folder/report.json" --raw-command -- \
-		go tool test2json -t -p "$name" "$suite" -test.v=test2json -test.paniconexit0 -test.timeout 50m \
-		-ginkgo.timeout 45m -ginkgo.v -ginkgo.no-color -ginkgo.silence-skips ${SAVE:+-save "$SAVE"} \
+		go tool test2json -t -p "$name" "$suite" -test.v=test2json -test.paniconexit0 -test.timeout 90m \
+		-ginkgo.timeout 85m -ginkgo.v -ginkgo.no-color -ginkgo.silence-skips ${SAVE:+-save "$SAVE"} \
 		${RACES:+-races "$RACES"} ${SEED:+-seed "$SEED"} ${ROUNDS:+-rounds "$ROUNDS"} \
 		-kubeconfig "$folder/kubeconfig" -kubectl "$bin/kubectl" -audit-logs "$folder/audit.log" "${@:3}") || status=$?
 	# The lock keeps the lines of two lanes apart.

@@ -95,7 +95,7 @@ catalog-push: ## Push CATALOG_IMG with Docker.
 named_version = [[ '$(origin VERSION)' = 'command line' ]] || { echo 'make $@ VERSION=x.y.z: say which version' >&2; exit 1; }
 
 # These run other programs for real, and are too slow for CI.
-RELEASE_TESTS = race e2e-olm e2e-olm-v1 e2e-dockerfiles e2e-policies
+RELEASE_TESTS = race test-new-kind e2e-olm e2e-olm-v1 e2e-dockerfiles e2e-policies
 
 .PHONY: release
 release: tools protoc olm-tools test-crd-upgrade ## Prepare the release VERSION=x.y.z in the working tree, after the tests in RELEASE_TESTS. It commits nothing.

@@ -4,7 +4,6 @@
 # Lists the Go packages of a kind of test.
 #
 #   hack/packages.sh TAG      those with tests that have this build tag
-#   hack/packages.sh race     those of the product whose code or tests use goroutines, locks or sockets
 #   hack/packages.sh changed  those with changes since the main branch
 #   hack/packages.sh tags     instead of packages, the build tags of all suites, with commas
 set -euo pipefail
@@ -27,7 +26,6 @@ changed() {
 }
 
 case $1 in
-race) folders '^\s+go \S+\(|[/"]sync[/"]|"net"$' {cmd,controllers,internal}/'*.go' ;;
 changed) changed ;;
 tags) sed -n '/^  build-tags:/,/^[a-z]/s/^    - //p' .golangci.yml | paste -sd, - ;;
 *) folders "^//go:build $1\$" '*_test.go' ;;

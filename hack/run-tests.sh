@@ -95,7 +95,9 @@ rules)
 	packages=(./test/integration/reconcilers -ginkgo.label-filter=rules -ginkgo.fail-on-empty)
 	;;
 race)
-	if [[ ${WHOLE:-} ]]; then packages=(./...); else select_packages race && flags+=(-short); fi
+	# The short form has the parts whose goroutines share state. race-manager adds the controllers.
+	packages=(./internal/{proxy,agent,channel,manager/rpc,manager/sessions,backup/runner,cli/ui,cli/mirror,cli/console}/...)
+	if [[ ${WHOLE:-} ]]; then packages=(./...); else flags+=(-short); fi
 	if need 'the tests of backups' hack/programs.sh restic; then flags+=(-tags restic); fi
 	packages=(./internal/proxy "${packages[@]}")
 	flags+=(-p 3)

@@ -22,6 +22,7 @@ var project = os.DirFS("../..")
 var ownTargets = map[string]string{
 	"test/cluster":          "test-cluster",
 	"test/e2e":              "e2e",
+	"test/newkind":          "test-new-kind",
 	"test/packaging/e2eolm": "e2e-olm",
 	"tools/crdify":          "test-crd-upgrade",
 	"tools/node/mkimage":    "test-mkimage",

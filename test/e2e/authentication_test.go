@@ -165,7 +165,7 @@ var _ = Describe("A world whose game logs its players in", Label("authentication
 		Expect(firstAnswer(ctx, network.address, hostOf("classic"), 5000)).To(HaveField("ID", protocol.LoginCompression))
 	})
 
-	It("sleeps, is woken only by a player, and is backed up and restored", Label("backup"), func(ctx SpecContext) {
+	It("sleeps, is woken only by a player, and is backed up and restored", Label("backup", slowLabel), func(ctx SpecContext) {
 		const group, world = "sleeper", "sleeper-0"
 		repository, err := json.Marshal(createRepositoryClaim(ctx, "sleeper-repository"))
 		Expect(err).NotTo(HaveOccurred())

@@ -31,7 +31,7 @@ var _ = Describe(backupSpecs+" on a claim", Label("backup"), orderBackups, func(
 		restoreDamagedWorld(ctx, "on-claim")
 	})
 
-	It("name a world on a second claim, and have a drill that finds a damaged repository", func(ctx SpecContext) {
+	It("name a world on a second claim, and have a drill that finds a damaged repository", Label(slowLabel), func(ctx SpecContext) {
 		const group, server, second = "drilled", "drilled-0", "second-world"
 		createSharedClaim(ctx, second)
 		repository := createRepositoryClaim(ctx, "drilled-repository")

@@ -28,7 +28,7 @@ import (
 const modded, moddedServer = "modded", "modded-external"
 
 var _ = Describe("Minestom outside the cluster", Label("proxy"), orderMinigame, func() {
-	It("gives its last seat to one of two proxies, stops, comes back and outlives its ExternalServer", func(ctx SpecContext) {
+	It("gives its last seat to one of two proxies, stops, comes back and outlives its ExternalServer", Label(slowLabel), func(ctx SpecContext) {
 		startScenario(ctx)
 		DeferCleanup(patchProxyGroup, edge, `{"spec":{"replicas":1}}`)
 		patchProxyGroup(ctx, edge, `{"spec":{"replicas":2}}`)

@@ -30,7 +30,7 @@ var _ = Describe("A game server", Label("agent"), orderGames, func() {
 	// The main thread of two games hangs, but both still respond to a Server List Ping. The game in
 	// hung-occupied has a player. The game in hung-empty has none, and would be scaled down if the
 	// manager treated it as empty.
-	It("gets no players while it hangs, counts as occupied and is replaced after its deadline", func(ctx SpecContext) {
+	It("gets no players while it hangs, counts as occupied and is replaced after its deadline", Label(slowLabel), func(ctx SpecContext) {
 		const occupiedGroup, emptyGroup = "hung-occupied", "hung-empty"
 		const extraSpec = `
   image: spawnery.test/double:dev

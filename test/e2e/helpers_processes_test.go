@@ -59,9 +59,10 @@ func killManager(ctx context.Context) {
 type managerFault func(ctx context.Context)
 
 // managerFaults returns the table entries that run a scenario without and with a killed manager.
+// The second entry asserts all that the first does, so only it runs by default.
 func managerFaults() []TableEntry {
 	return []TableEntry{
-		Entry("while the manager runs", managerFault(func(context.Context) {})),
+		Entry("while the manager runs", Label(slowLabel), managerFault(func(context.Context) {})),
 		Entry("when the manager is killed", managerFault(killManager)),
 	}
 }

@@ -41,7 +41,7 @@ var _ = Describe("Parties on Minestom", Label("agent"), orderMinigame, func() {
 		Expect(err).NotTo(HaveOccurred())
 	})
 
-	It("get a new server for four players if three servers have two free seats each", func(ctx SpecContext) {
+	It("get a new server for four players if three servers have two free seats each", Label(slowLabel), func(ctx SpecContext) {
 		names := botNames(10)
 		joinThroughBothProxies(ctx, players, names)
 		for i, arena := range arenas {

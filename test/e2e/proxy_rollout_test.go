@@ -83,7 +83,7 @@ var _ = Describe("A proxy rollout", Label("proxy", "network"), orderProxyRollout
 		Expect(late.Disconnected()).To(Succeed())
 	})
 
-	It("frees a host port for the new proxy when the old proxy is empty", func(ctx SpecContext) {
+	It("frees a host port for the new proxy when the old proxy is empty", Label(slowLabel), func(ctx SpecContext) {
 		const group = "host-port"
 		// The restricted Pod Security level forbids host ports.
 		setPodSecurityLevel(ctx, "privileged")

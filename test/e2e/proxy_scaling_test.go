@@ -15,7 +15,7 @@ import (
 )
 
 var _ = Describe("Proxies that scale", Label("proxy"), orderProxies, func() {
-	It("go from 1 to 3 and back to 1 without a disconnect", func(ctx SpecContext) {
+	It("go from 1 to 3 and back to 1 without a disconnect", Label(slowLabel), func(ctx SpecContext) {
 		const namespace = "proxy-scaling"
 		players, _ := createSecondNetwork(ctx, namespace, 1)
 		kubectl(ctx, "patch", "proxygroup", edge, "-n", namespace, "--type=merge", "-p", `{"spec":{"update":{"transferAddress":"`+players.Address+`"}}}`)

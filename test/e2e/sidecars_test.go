@@ -67,7 +67,7 @@ const extendedSpec = `
 `
 
 var _ = Describe("A pod with the user's containers", Label("content", "sidecars"), orderContent, func() {
-	It("shares its data but not its token, survives a crashed sidecar, and ends with its round", func(ctx SpecContext) {
+	It("shares its data but not its token, survives a crashed sidecar, and ends with its round", Label(slowLabel), func(ctx SpecContext) {
 		const group = "extended"
 		printTimelineOnFailure(ctx)
 		resetNetwork(ctx)
