@@ -47,7 +47,7 @@ var _ = Describe("A Subscription to release 0.3.0, with players, a private world
 	})
 
 	It("restores the private world's old snapshot by its title", func(ctx SpecContext) {
-		restoreGroup(ctx, islands, "title: "+islandTitle)
+		restoreGroup(ctx, islands, "ordinal: 0, title: "+islandTitle)
 		Expect(network.visitIsland(ctx)).To(Equal(2), "the restored world's count of joins")
 	})
 
