@@ -95,7 +95,7 @@ rules)
 	packages=(./test/integration/reconcilers -ginkgo.label-filter=rules -ginkgo.fail-on-empty)
 	;;
 race)
-	# The short form has the parts whose goroutines share state. race-manager adds the controllers.
+	# CI has time only for these packages. make race runs all of them.
 	packages=(./internal/{proxy,agent,channel,manager/rpc,manager/sessions,backup/runner,cli/ui,cli/mirror,cli/console}/...)
 	if [[ ${WHOLE:-} ]]; then packages=(./...); else flags+=(-short); fi
 	if need 'the tests of backups' hack/programs.sh restic; then flags+=(-tags restic); fi

@@ -15,7 +15,7 @@ const (
 	// vanillaServer is the world whose game logs its players in, and vanillaHost is its forced host.
 	vanillaServer = vanilla + "-0"
 	vanillaHost   = vanilla + ".example.org"
-	// vanillaBots is how many of the last bots play only there.
+	// vanillaBots is the number of bots that play only on vanillaServer.
 	vanillaBots = 8
 )
 
@@ -41,12 +41,13 @@ func (b *testbed) startSessionServer(ctx context.Context) error {
 	return err
 }
 
-// announceSessionServer creates the ConfigMap from which the game of vanillaServer reads that address.
+// announceSessionServer writes the session server's URL into a ConfigMap, which vanillaServer reads.
 func (b *testbed) announceSessionServer(ctx context.Context) error {
 	return b.apply(ctx, fmt.Sprintf(sessionsManifest, mctest.SessionServerVariable, b.sessions.URL()))
 }
 
-// logInAtGame checks that the game admits a player with the UUID of their account, and nobody without a session.
+// logInAtGame joins vanillaServer twice. A player with an account must get that account's UUID.
+// A player without an account must not get in.
 func (p *prober) logInAtGame(ctx context.Context, players *framework.Players) error {
 	const name = "Settler"
 	players.Host = vanillaHost

@@ -142,7 +142,7 @@ func (c *check) group(group *v1alpha1.ServerGroup) {
 	c.equal(group.Name+": freeSlots", ptr.Deref(group.Status.FreeSlots, 0), free)
 	if group.Sleeps() {
 		// A party that has lost its leading manager keeps a world awake for routing.holdSeconds, which is
-		// as long as a recovery may take. The probe wake checks that the world falls asleep.
+		// as long as a recovery may take. prober.wake checks that the world falls asleep.
 		return
 	}
 	if group.Spec.Type == v1alpha1.GroupPersistent {

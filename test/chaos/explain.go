@@ -72,8 +72,8 @@ func explain(d disconnect, faults []fault, proxyDeletions map[string]time.Time) 
 	return unexplained
 }
 
-// explainPassed has the further causes for a player whose game has logged them in. The proxy cannot
-// move such a player, and cannot send them a message.
+// explainPassed returns the causes that apply only to players on vanillaServer. The proxy only copies
+// their bytes, so it cannot move them or send them a message.
 func explainPassed(d disconnect, faults []fault, proxyDeletions map[string]time.Time) cause {
 	deletedAt, deleted := proxyDeletions[d.proxy]
 	switch {
