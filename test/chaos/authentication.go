@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 
@@ -47,7 +48,7 @@ func (b *testbed) announceSessionServer(ctx context.Context) error {
 }
 
 // logInAtGame joins vanillaServer twice. A player with an account must get that account's UUID.
-// A player without an account must not get in.
+// The game must refuse a player whose session its session server does not know.
 func (p *prober) logInAtGame(ctx context.Context, players *framework.Players) error {
 	const name = "Settler"
 	players.Host = vanillaHost
@@ -57,9 +58,18 @@ func (p *prober) logInAtGame(ctx context.Context, players *framework.Players) er
 	if got, want := players.Bot(name).Profile().ID, p.bed.sessions.AccountOf(name).Profile.ID; got != want {
 		return fmt.Errorf("%s has the UUID %s on %s, want %s", name, got, vanillaServer, want)
 	}
-	players.Sessions = nil
-	if players.JoinBots(ctx, probeLimit, "Impostor") == nil {
-		return fmt.Errorf("%s has admitted a player without a session", vanillaServer)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var err error
+	if players.Sessions, err = mctest.StartSessionServer(ctx); err != nil {
+		return err
 	}
-	return nil
+	err = players.JoinBots(ctx, probeLimit, "Impostor")
+	if err == nil {
+		return fmt.Errorf("%s has admitted a player with a forged session", vanillaServer)
+	}
+	if kick, ok := errors.AsType[*mctest.DisconnectError](err); ok && kick.Reason.Translate == "multiplayer.disconnect.unverified_username" {
+		return nil
+	}
+	return fmt.Errorf("the game did not answer a forged session: %w", err)
 }

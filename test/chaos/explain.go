@@ -97,8 +97,10 @@ func (f fault) losesGame(d disconnect) bool {
 	switch f.kind.effect {
 	case endsGame:
 		return f.target == d.server
-	case killsNode, freezesNode:
+	case killsNode:
 		return f.target == d.gameNode
+	case freezesNode:
+		return f.target == d.gameNode && f.outlastsTimeout(d)
 	case silencesNode:
 		// Kubernetes evicts the pods of a silent node.
 		return f.target == d.gameNode && d.at.Sub(f.from) >= nodeGrace
@@ -107,6 +109,11 @@ func (f fault) losesGame(d disconnect) bool {
 	case harmless, killsProxy, bansPlayer:
 	}
 	return false
+}
+
+// outlastsTimeout reports whether a pause had lasted long enough to end a connection at that time.
+func (f fault) outlastsTimeout(d disconnect) bool {
+	return min(d.at.Sub(f.from), f.until.Sub(f.from)+margin) >= clientTimeout-keepAliveInterval
 }
 
 // bans reports whether the fault is a ban that could apply to the player at that time. After another
@@ -124,7 +131,7 @@ func (f fault) explain(d disconnect) cause {
 		return proxyKilled
 	case f.kind.effect == killsNode && f.target == d.node:
 		return nodeStopped
-	case f.kind.effect == freezesNode && f.target == d.node && d.at.Sub(f.from) >= clientTimeout-keepAliveInterval:
+	case f.kind.effect == freezesNode && f.target == d.node && f.outlastsTimeout(d):
 		return nodePaused
 	}
 	return unexplained

@@ -82,6 +82,8 @@ func TestExplainForPlayerWhoCannotBeMoved(t *testing.T) {
 		"another game was killed":         {fault: faultOf(endsGame, "survival-0", 0), second: 1, want: unexplained},
 		"the game's agent was killed":     {fault: faultOf(harmless, vanillaServer, 0), second: 1, want: unexplained},
 		"the game's node was stopped":     {fault: faultOf(killsNode, "node2", 10), second: 30, want: gameLost},
+		"a long pause of the game's node": {fault: faultOf(freezesNode, "node2", 60), second: 28, want: gameLost},
+		"its node was paused briefly":     {fault: faultOf(freezesNode, "node2", 10), second: 28, want: unexplained},
 		"the game was evicted":            {fault: faultOf(silencesNode, "node2", 60), second: 50, want: gameLost},
 		"the kubelet has just stopped":    {fault: faultOf(silencesNode, "node2", 60), second: 5, want: unexplained},
 		"the links were cut":              {fault: faultOf(cutsLinks, "", 60), second: 30, want: gameLost},
