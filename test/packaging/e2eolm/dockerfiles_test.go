@@ -116,7 +116,7 @@ func newClone(ctx context.Context) clone {
 		Expect(err).NotTo(HaveOccurred())
 		c.env = append(c.env, name+"="+strings.TrimSpace(string(value)))
 	}
-	run(exec.CommandContext(ctx, "git", "clone", projectPath("."), c.dir))
+	run(exec.CommandContext(ctx, "git", "clone", "file://"+projectPath("."), c.dir))
 	return c
 }
 
