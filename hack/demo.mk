@@ -113,4 +113,4 @@ bench-wake: ## Compare the wake of a world with the start of its pod alone (ROUN
 chaos: cluster-tool test-images restic-image ## Break a two-node cluster at random while 100 bots play (MINUTES=30, SEED=…). It needs root.
 	@hack/compile.sh -o $(BIN)/ ./cmd/kubectl-spawnery
 	@CGO_ENABLED=0 go build -trimpath -buildvcs=false -o $(BIN)/chaos-test ./test/chaos
-	@$(BIN)/chaos-test -bin $(BIN) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(SEED),-seed $(SEED))
+	@$(BIN)/chaos-test -bin $(BIN) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(filter-out 0,$(SEED)),-seed $(SEED))
