@@ -8,6 +8,7 @@ package channel
 import (
 	"context"
 	"errors"
+	"net"
 	"time"
 
 	"google.golang.org/grpc"
@@ -34,6 +35,9 @@ type Config struct {
 	Clock clock.WithTicker
 	// Timing overrides the default timeouts and intervals.
 	Timing Timing
+
+	// lookupHost replaces DNS in tests.
+	lookupHost func(ctx context.Context, host string) ([]string, error)
 }
 
 // Timing holds the timeouts and intervals of a session. A zero field uses its default.
@@ -174,8 +178,11 @@ func run[Send, Receive any](ctx context.Context, cfg Config, peer Peer[Send, Rec
 		return errors.New("starting the channel client: Config.Clock, Peer.Report and Peer.OnOrder are required")
 	}
 	cfg.Timing = cfg.Timing.withDefaults()
+	if cfg.lookupHost == nil {
+		cfg.lookupHost = net.DefaultResolver.LookupHost
+	}
 	c := &connector[Send, Receive]{
-		cfg: cfg, peer: peer, kind: kind,
+		cfg: cfg, peer: peer, kind: kind, managers: addressCache{lookupHost: cfg.lookupHost},
 		outbox: make(chan *Send, outboxSize),
 	}
 	return c.run(ctx)

@@ -26,6 +26,7 @@ type connector[Send, Receive any] struct {
 	kind     sessionKind[Send, Receive]
 	outbox   chan *Send
 	failures failureLog
+	managers addressCache
 
 	// orderMu serializes the calls of OnOrder and guards current. Orders from any session other
 	// than current are dropped.
@@ -37,7 +38,7 @@ func (c *connector[Send, Receive]) run(ctx context.Context) error {
 	log := logr.FromContextOrDiscard(ctx)
 	retry := retryBackoff{minDelay: c.cfg.Timing.RetryMin, maxDelay: c.cfg.Timing.RetryMax, plateau: handoverRetries}
 	for ctx.Err() == nil {
-		current, err := c.establish(ctx, c.resolve(ctx))
+		current, err := c.establish(ctx)
 		if err != nil {
 			if ctx.Err() == nil {
 				c.failures.record(log, "connecting", err)
@@ -81,7 +82,7 @@ func (c *connector[Send, Receive]) renew(ctx context.Context, current *session[S
 		if waiting.Sleep(current.ctx, c.cfg.Clock, wait) != nil { //nolint:contextcheck // The wait ends with the session.
 			return nil, false
 		}
-		next, err := c.establish(ctx, nil)
+		next, err := c.establish(ctx)
 		if err == nil {
 			return next, true
 		}
@@ -137,8 +138,8 @@ func (c *connector[Send, Receive]) notify(connection Connection) {
 }
 
 // resolve looks up the manager's addresses with a timeout, because DNS can hang too.
-func (c *connector[Send, Receive]) resolve(ctx context.Context) []string {
+func (c *connector[Send, Receive]) resolve(ctx context.Context, host string) []string {
 	ctx, cancel := withTimeout(ctx, c.cfg.Clock, c.cfg.Timing.ResolveTimeout)
 	defer cancel(nil)
-	return resolveAddresses(ctx, c.cfg.Directory)
+	return c.managers.resolve(ctx, host)
 }

@@ -19,14 +19,17 @@ import (
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/resolver"
+	"google.golang.org/grpc/resolver/manual"
 )
 
 // endpoint is the manager's address and TLS settings from the mounted ConfigMap.
 type endpoint struct {
-	address    string
-	host       string
+	host, port string
 	serverName string
 	roots      *x509.CertPool
+	// addresses are the IP addresses of host. Without them, gRPC looks up the name itself.
+	addresses []string
 }
 
 func readEndpoint(directory string) (endpoint, error) {
@@ -34,8 +37,7 @@ func readEndpoint(directory string) (endpoint, error) {
 	if err != nil {
 		return endpoint{}, fmt.Errorf("reading the manager's address: %w", err)
 	}
-	address := strings.TrimSpace(string(content))
-	host, _, err := net.SplitHostPort(address)
+	host, port, err := net.SplitHostPort(strings.TrimSpace(string(content)))
 	if err != nil {
 		return endpoint{}, fmt.Errorf("reading the manager's address: %w", err)
 	}
@@ -52,9 +54,20 @@ func readEndpoint(directory string) (endpoint, error) {
 		return endpoint{}, fmt.Errorf("reading the name of the manager's certificate: %w", err)
 	}
 	return endpoint{
-		address: address, host: host, roots: roots,
+		host: host, port: port, roots: roots,
 		serverName: cmp.Or(strings.TrimSpace(string(name)), host),
 	}, nil
+}
+
+// fixedResolver replaces gRPC's DNS resolver with the endpoint's addresses.
+func (e endpoint) fixedResolver() resolver.Builder {
+	var state resolver.State
+	for _, ip := range e.addresses {
+		state.Addresses = append(state.Addresses, resolver.Address{Addr: net.JoinHostPort(ip, e.port)})
+	}
+	fixed := manual.NewBuilderWithScheme("dns")
+	fixed.InitialState(state)
+	return fixed
 }
 
 // maxOrderBytes leaves room for the members of private worlds, which are sent together with the JoinRules.
@@ -62,10 +75,14 @@ func readEndpoint(directory string) (endpoint, error) {
 const maxOrderBytes = 64 << 20
 
 // dial creates a new gRPC connection for each session. The session therefore uses the current name,
-// CA and token, and does not inherit the backoff of an earlier connection. gRPC tries every address
-// that the name resolves to. Managers that are not the leader refuse the connection.
+// CA and token, and does not inherit the backoff of an earlier connection. gRPC tries every
+// address. Managers that are not the leader refuse the connection.
 func dial(target endpoint, tokenFile string, timeout time.Duration, options ...grpc.DialOption) (*grpc.ClientConn, error) {
-	conn, err := grpc.NewClient("dns:///"+target.address, append(options,
+	name := net.JoinHostPort(target.host, target.port)
+	if len(target.addresses) > 0 {
+		options = append(options, grpc.WithResolvers(target.fixedResolver()))
+	}
+	conn, err := grpc.NewClient("dns:///"+name, append(options,
 		grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{
 			MinVersion: tls.VersionTLS13,
 			RootCAs:    target.roots,
@@ -81,7 +98,7 @@ func dial(target endpoint, tokenFile string, timeout time.Duration, options ...g
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 5 * time.Second}),
 	)...)
 	if err != nil {
-		return nil, fmt.Errorf("creating a gRPC client for %s: %w", target.address, err)
+		return nil, fmt.Errorf("creating a gRPC client for %s: %w", name, err)
 	}
 	return conn, nil
 }
@@ -100,16 +117,3 @@ func (b bearerToken) GetRequestMetadata(context.Context, ...string) (map[string]
 
 // RequireTransportSecurity prevents sending the token without TLS.
 func (bearerToken) RequireTransportSecurity() bool { return true }
-
-// resolveAddresses returns the IP addresses of the managers, or nil on an error.
-func resolveAddresses(ctx context.Context, directory string) []string {
-	target, err := readEndpoint(directory)
-	if err != nil {
-		return nil
-	}
-	found, err := net.DefaultResolver.LookupHost(ctx, target.host)
-	if err != nil {
-		return nil
-	}
-	return found
-}

@@ -42,15 +42,15 @@ type session[Send, Receive any] struct {
 }
 
 // establish dials the manager and exchanges Hello and Welcome. The returned session sends no
-// reports and reads no orders until start is called. resolved is the result of resolveAddresses, or
-// nil if the leader is known to be running.
-func (c *connector[Send, Receive]) establish(ctx context.Context, resolved []string) (*session[Send, Receive], error) {
+// reports and reads no orders until start is called.
+func (c *connector[Send, Receive]) establish(ctx context.Context) (*session[Send, Receive], error) {
 	target, err := readEndpoint(c.cfg.Directory)
 	if err != nil {
 		return nil, err
 	}
+	target.addresses = c.resolve(ctx, target.host)
 	var options []grpc.DialOption
-	if hasStandby := len(resolved) > 1; hasStandby {
+	if hasStandby := len(target.addresses) > 1; hasStandby {
 		options = append(options, redialWhileRefused(c.cfg.Clock, c.cfg.Timing.RetryMin))
 	}
 	conn, err := dial(target, c.cfg.TokenFile, c.cfg.Timing.ConnectTimeout, options...)
