@@ -111,9 +111,16 @@ func (c *check) server(server *v1alpha1.Server) {
 	c.equal(server.Name+": players", ptr.Deref(server.Status.Players, 0), c.bots[server.Name])
 	i := slices.IndexFunc(c.pods, func(pod corev1.Pod) bool { return string(pod.UID) == server.Status.PodUID })
 	c.equal(server.Name+": the pod of podUID exists", i >= 0, true)
-	if i >= 0 {
-		c.equal(server.Name+": the pod is marked as occupied", podspec.OccupancyOf(&c.pods[i]) == podspec.Occupied, c.bots[server.Name] > 0)
+	// An empty world is protected while a party waits for it, as the comment in group explains.
+	if hasBots := c.bots[server.Name] > 0; i >= 0 && (hasBots || !c.sleeps(server)) {
+		c.equal(server.Name+": the pod is marked as occupied", podspec.OccupancyOf(&c.pods[i]) == podspec.Occupied, hasBots)
 	}
+}
+
+func (c *check) sleeps(server *v1alpha1.Server) bool {
+	return slices.ContainsFunc(c.groups, func(group v1alpha1.ServerGroup) bool {
+		return group.Name == server.Spec.GroupRef.Name && group.Sleeps()
+	})
 }
 
 func (c *check) external(external *v1alpha1.ExternalServer) {
