@@ -20,6 +20,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/go-logr/logr"
+	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
+
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -32,6 +35,7 @@ func main() {
 	flag.Parse()
 	log.SetFlags(log.Ltime | log.LUTC)
 	log.SetOutput(os.Stdout)
+	ctrllog.SetLogger(logr.Discard())
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
