@@ -130,7 +130,7 @@ func checkQuotas(_ *Facts, namespace *Namespace, found *findings) {
 		case found.skip(trial.gap), trial.refusal == "", blocked[trial.group]:
 		case quotaRefusesAll(trial.refusal):
 			found.fail(trial.group, "A quota refuses all of its pods: "+trial.refusal,
-				"Set those values in the group's resources and agentResources, or add a LimitRange with defaults.")
+				"Set those values in the group's resources, and in a ServerGroup's agentResources. Or add a LimitRange with defaults.")
 		case quotaIsFull(trial.refusal):
 			found.warn(trial.group, "It cannot add a pod: "+trial.refusal, raise)
 		default:

@@ -134,8 +134,12 @@ func (g groupExplainer) suggestRetry() {
 
 func (g groupExplainer) suggestOrdinals() {
 	g.suggestWorlds()
-	g.change("Raise spec.replicas to add ordinals.")
-	if ptr.Deref(g.object.Spec.Replicas, 0) > 0 {
+	hasWorld := ptr.Deref(g.object.Spec.Replicas, 0) > 0
+	// A group whose game logs players in has at most one world.
+	if !hasWorld || !g.object.GameAuthenticates() {
+		g.change("Raise spec.replicas to add ordinals.")
+	}
+	if hasWorld {
 		g.change("Lower spec.replicas to drain and delete the highest ordinals, one at a time. Their claims are kept.")
 	}
 }

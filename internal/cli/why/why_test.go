@@ -157,6 +157,10 @@ func TestServerGroup(t *testing.T) {
 			group: `metadata: {generation: 2}, spec: {scaling: {minReplicas: 5}}`,
 			want:  []string{"StatusOutdated", "The floor is 2 servers", "spawnery doctor"}, wantNot: []string{grows},
 		},
+		"a world whose game logs players in": {
+			group: `spec: {type: Persistent, replicas: 1, server: {authentication: Game}}`,
+			want:  []string{"Lower spec.replicas"}, wantNot: []string{"Raise spec.replicas"},
+		},
 		"a Persistent group": {
 			group: `spec: {type: Persistent, replicas: 3}, status: {lastDecision: "replicas 3: create ordinals [2]", conditions: [
 				{type: Available, status: "False", reason: MinimumReplicasUnready, message: "ready servers: 2, minimum: 3; ordinal 2 is being created"}]}`,
