@@ -71,7 +71,7 @@ func findProxies(ctx context.Context, c *cluster.Client, scope client.Object) (p
 	}
 	if len(found.names) == 0 {
 		return proxies{}, fmt.Errorf("found no running proxy in namespace %s; check kubectl spawnery status, or select another namespace with -n. "+
-			"For a world without a proxy, run kubectl spawnery exec GROUP -n %[1]s -- list", c.Namespace)
+			"For a world without a proxy, run kubectl spawnery exec GROUP -- list", c.Namespace)
 	}
 	return found, nil
 }
