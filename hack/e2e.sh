@@ -6,6 +6,7 @@
 # lanes of specs run side by side, each on its own cluster.
 #
 #   RUN=name     only the specs with a label: proxy (or network), persistent, sleep, sizing, agent, content
+#   RUN=smoke    only the short form that CI runs
 #   RUN=slow     only the slow specs, which are skipped without RUN and with any other label
 #   RUN=regexp   only the specs whose texts match, including slow ones
 #   SAVE=100s    how long the save takes that must not be cut short; 50s if unset

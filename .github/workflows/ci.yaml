@@ -33,7 +33,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
-      - name: make test, make test-rest and make e2e
+      - name: make test, make test-rest and the short form of make e2e
         run: |
           sudo git config --system --add safe.directory "$GITHUB_WORKSPACE"
           sudo env "PATH=$PATH" CI=true bash .ci/run

@@ -26,7 +26,7 @@ const backupSpecs = "Backups of worlds"
 var _ = Describe(backupSpecs+" on a claim", Label("backup"), orderBackups, func() {
 	JustAfterEach(printRunsOnFailure)
 
-	It("bring back a world that was backed up under players and then damaged", func(ctx SpecContext) {
+	It("bring back a world that was backed up under players and then damaged", Label(smokeLabel), func(ctx SpecContext) {
 		createBackedUpGroup(ctx, persistentGroup{name: "on-claim", replicas: 1}, createRepositoryClaim(ctx, "repository"))
 		restoreDamagedWorld(ctx, "on-claim")
 	})

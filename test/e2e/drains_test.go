@@ -19,7 +19,7 @@ var _ = Describe("A lobby with players", Label("proxy", "network"), orderDrains,
 		players = startScenario(ctx)
 	})
 
-	It("moves its players when its Server is deleted", func(ctx SpecContext) {
+	It("moves its players when its Server is deleted", Label(smokeLabel), func(ctx SpecContext) {
 		joinNora(ctx, players)
 		joinBots(ctx, players, botNames(5)...)
 		lobby := players.ServerOf("Nora")

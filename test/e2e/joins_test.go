@@ -22,7 +22,7 @@ var _ = Describe("A joining player", Label("proxy", "network"), orderJoins, func
 		players = startScenario(ctx)
 	})
 
-	It("lands in a lobby and is counted", func(ctx SpecContext) {
+	It("lands in a lobby and is counted", Label(smokeLabel), func(ctx SpecContext) {
 		joinNora(ctx, players)
 		lobby := players.ServerOf("Nora")
 		Expect(lobby).To(beLobby())
@@ -33,7 +33,7 @@ var _ = Describe("A joining player", Label("proxy", "network"), orderJoins, func
 		waitForConnectedPlayers(ctx, 1)
 	})
 
-	It("reaches a third-party server and is counted", func(ctx SpecContext) {
+	It("reaches a third-party server and is counted", Label(smokeLabel), func(ctx SpecContext) {
 		server := joinGroup(ctx, players, "Olga", npm)
 		waitForPlayerCount(ctx, server, 1)
 		players.Leave("Olga")

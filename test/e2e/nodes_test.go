@@ -23,7 +23,7 @@ var _ = Describe("A node with lobbies", Label("proxy", "network"), orderNodes, f
 		players = startScenario(ctx)
 	})
 
-	It("is drained without disconnecting a player", func(ctx SpecContext) {
+	It("is drained without disconnecting a player", Label(smokeLabel), func(ctx SpecContext) {
 		// A proxy on the drained node is replaced too, and disconnects its players when its drain
 		// timeout ends. Raise that timeout, because the test network's 20 seconds are too short.
 		patchProxyGroup(ctx, edge, `{"spec":{"drain":{"timeoutSeconds":300}}}`)

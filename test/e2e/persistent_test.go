@@ -247,7 +247,7 @@ var _ = Describe("A Persistent group", Label("persistent"), orderPersistent, fun
 		})
 	})
 
-	It("keeps a world when its pod is deleted and when it is scaled to 0", func(ctx SpecContext) {
+	It("keeps a world when its pod is deleted and when it is scaled to 0", Label(smokeLabel), func(ctx SpecContext) {
 		players := startScenario(ctx)
 		joins := joinWorld(ctx, players, "Wilma", survival)
 		claim := getClaim(ctx, survivalServer)
@@ -270,7 +270,7 @@ var _ = Describe("A Persistent group", Label("persistent"), orderPersistent, fun
 		expectSameClaim(ctx, claim)
 	})
 
-	It("keeps a world when the group is deleted and created again", func(ctx SpecContext) {
+	It("keeps a world when the group is deleted and created again", Label(smokeLabel), func(ctx SpecContext) {
 		players := startScenario(ctx)
 		joins := joinWorld(ctx, players, "Wilma", survival)
 		claim, oldPod := getClaim(ctx, survivalServer), podUID(ctx, survivalServer)

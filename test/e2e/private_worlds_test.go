@@ -25,7 +25,7 @@ const (
 )
 
 var _ = Describe("An island on Minestom", Label("sleep"), orderSleep, func() {
-	It("is found again by its player after it has slept, and refuses a stranger", func(ctx SpecContext) {
+	It("is found again by its player after it has slept, and refuses a stranger", Label(smokeLabel), func(ctx SpecContext) {
 		const world = islands + "-0"
 		title := protocol.OfflineUUID("Ada").String()
 		players, lobbies := createSecondNetwork(ctx, islands, 1)

@@ -42,7 +42,7 @@ var _ = Describe("A proxy rollout", Label("proxy", "network"), orderProxyRollout
 		players = startScenario(ctx)
 	})
 
-	It("keeps the old proxy until its players have left", func(ctx SpecContext) {
+	It("keeps the old proxy until its players have left", Label(smokeLabel), func(ctx SpecContext) {
 		joinBots(ctx, players, botNames(3)...)
 		old := proxyPods(ctx)[0].Name
 		DeferCleanup(func(ctx SpecContext) {

@@ -21,7 +21,7 @@ var _ = Describe("The lobby group", Label("sizing"), orderScaling, func() {
 		players = startScenario(ctx)
 	})
 
-	It("adds exactly one server when it is full, and refuses no player", func(ctx SpecContext) {
+	It("adds exactly one server when it is full, and refuses no player", Label(smokeLabel), func(ctx SpecContext) {
 		timeline := cluster.RecordTimeline(ctx)
 		defer timeline.Stop()
 
@@ -47,7 +47,7 @@ var _ = Describe("The lobby group", Label("sizing"), orderScaling, func() {
 		waitForSize(ctx, hub, minLobbies)
 	})
 
-	It("keeps the empty servers of a boost until the boost expires", func(ctx SpecContext) {
+	It("keeps the empty servers of a boost until the boost expires", Label(smokeLabel), func(ctx SpecContext) {
 		applyBoost(ctx, 2, time.Now().Add(time.Hour))
 		waitForSize(ctx, hub, minLobbies+2)
 		eventuallyGroup(ctx, hub).Should(HaveField("Status.BoostedReplicas", pointTo(2)))

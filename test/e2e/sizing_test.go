@@ -50,7 +50,7 @@ spec:
 		Expect(timeline.PeakServers(group)).To(Equal(2))
 	}, managerFaults())
 
-	DescribeTable("refuses new players under a pin to 0 and keeps its current player", func(ctx SpecContext, injectFault managerFault) {
+	DescribeTable("refuses new players under a pin to 0 and keeps its current player", Label(smokeLabel), func(ctx SpecContext, injectFault managerFault) {
 		players := startScenario(ctx)
 		joinBots(ctx, players, "Early")
 		lobby := players.ServerOf("Early")

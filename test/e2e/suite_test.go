@@ -67,6 +67,9 @@ const auditLabel = "audit"
 // regular expression selects them.
 const slowLabel = "slow"
 
+// smokeLabel marks the short form that CI runs: about one spec for each main feature.
+const smokeLabel = "smoke"
+
 // ownTargetLabel marks the slow specs that have a make target. The label slow does not select them.
 const ownTargetLabel = "own-target"
 

@@ -15,7 +15,7 @@ import (
 )
 
 var _ = Describe("Uninstalling the operator", Label("persistent"), orderUninstall, func() {
-	It("keeps a world for the next installation", func(ctx SpecContext) {
+	It("keeps a world for the next installation", Label(smokeLabel), func(ctx SpecContext) {
 		players := startScenario(ctx)
 		joins := joinWorld(ctx, players, "Wilma", survival)
 		claim := getClaim(ctx, survivalServer)
