@@ -9,10 +9,12 @@ candidate:
   - image: IMAGE_TAG_BASE-bundle:v0.1.0
   - image: IMAGE_TAG_BASE-bundle:v0.2.0
   - image: IMAGE_TAG_BASE-bundle:v0.3.0
+  - image: IMAGE_TAG_BASE-bundle:v0.4.0
   - image: WORKING_TREE
 stable:
   bundles:
   - image: IMAGE_TAG_BASE-bundle:v0.1.0
   - image: IMAGE_TAG_BASE-bundle:v0.2.0
   - image: IMAGE_TAG_BASE-bundle:v0.3.0
+  - image: IMAGE_TAG_BASE-bundle:v0.4.0
   - image: WORKING_TREE
