@@ -28,14 +28,17 @@ if [[ ! $IMAGE_TAG_BASE =~ ^[A-Za-z0-9.-]+(:[0-9]+)?(/[a-z0-9][a-z0-9._-]*)+$ ]]
 	exit 1
 fi
 
-rm -rf "$out"
-IMAGE_PLATFORMS=all hack/released.sh "$version"
 # field NAME prints a text of the release's record, which has one field per line.
 # The first digest is the one that the bundle names.
 field() { sed -n "s/^ *\"$1\": \"\(.*\)\",$/\1/p; T; q" "bundles/$version.json"; }
+
+# Another version of Go builds another digest. With this variable, go downloads the recorded one.
+if [[ -f bundles/$version.json ]]; then GOTOOLCHAIN=$(field go) && export GOTOOLCHAIN; fi
+rm -rf "$out"
+IMAGE_PLATFORMS=all hack/released.sh "$version"
 digest=$(field digest) recorded=$(field name)
 if [[ $(<"$released/digest") != "$digest" ]]; then
-	echo "The image of $version does not have the digest that its bundle names. Build it with $(field go)." >&2
+	echo "The image of $version does not have the digest that its bundle names, although $(field go) built it." >&2
 	exit 1
 fi
 
