@@ -63,13 +63,29 @@ func awakeAnnotation(ordinal int32) string {
 
 // stopWorld stops a world. In half of the cases, it waits for the stop.
 func stopWorld(t *trial) {
-	ordinal := t.random.Int32N(maxReplicas - 1)
+	t.requestStop(t.random.Int32N(maxReplicas - 1))
+	if t.random.IntN(2) == 0 {
+		t.waitForStop()
+	}
+}
+
+// stopAndStart takes ordinal 0, because every new group has it.
+func stopAndStart(t *trial) {
+	t.requestStop(0)
+	t.waitForStop()
+	startWorlds(t)
+}
+
+func (t *trial) requestStop(ordinal int32) {
 	t.user.editGroup(func(g *v1alpha1.ServerGroup) {
 		if !slices.Contains(g.Spec.StoppedOrdinals, ordinal) {
 			g.Spec.StoppedOrdinals = append(g.Spec.StoppedOrdinals, ordinal)
 		}
 	}, "stop ordinal %d", ordinal)
-	if t.random.IntN(2) == 0 && t.waitForState(v1alpha1.WorldStopped) {
+}
+
+func (t *trial) waitForStop() {
+	if t.waitForState(v1alpha1.WorldStopped) {
 		t.counters.increment(worldsStopped)
 	}
 }

@@ -37,7 +37,7 @@ const (
 	// trialsPerUninstall makes every tenth trial uninstall the operator. Other trials may do so too.
 	trialsPerUninstall = 10
 	// trialsPerRun does the same for each of: a backup of a running world, one of a stopped world, a
-	// restore, and a world that sleeps and wakes.
+	// restore, a world that sleeps and wakes, and one that is stopped and started.
 	trialsPerRun = 5
 )
 
@@ -237,6 +237,8 @@ func (t *trial) takeStep(i, count int) {
 
 func (t *trial) takeFirstStep() {
 	switch t.seed % trialsPerRun {
+	case 0:
+		stopAndStart(t)
 	case 1:
 		t.waitForGroup(time.Second)
 		backUp(t)
