@@ -29,10 +29,10 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderfence"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderrestart"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/memorylimit"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics/metricsserver"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/leaderversion"
 )
 
 // A standby reads the Lease every 1 to 2.2 retry periods, and counts the lease duration from the

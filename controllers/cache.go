@@ -11,14 +11,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // CacheOptions limits the cache to objects that the operator manages, because a cluster may contain
 // thousands of unrelated pods and claims. Cached objects have no managedFields, and nodes and pods
 // have only the fields that the controllers read.
 func CacheOptions() cache.Options {
-	managed := cache.ByObject{Label: labels.SelectorFromSet(podspec.ManagedLabels())}
+	managed := cache.ByObject{Label: labels.SelectorFromSet(naming.ManagedLabels())}
 	return cache.Options{
 		NewInformer:      kube.NewInformer,
 		DefaultTransform: cache.TransformStripManagedFields(),

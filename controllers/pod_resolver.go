@@ -13,9 +13,9 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/auth"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // podResolver maps an authenticated pod to its Server or ProxyGroup. It does not trust names or
@@ -53,7 +53,7 @@ func (p podResolver) resolveExternal(ctx context.Context, pod auth.Identity) (se
 	}
 	for i := range externals.Items {
 		if external := &externals.Items[i]; external.Status.PodUID == string(pod.UID) {
-			server := types.NamespacedName{Namespace: pod.Namespace, Name: podspec.ExternalName(external.Name)}
+			server := types.NamespacedName{Namespace: pod.Namespace, Name: naming.ExternalName(external.Name)}
 			return sessions.ServerPod{UID: pod.UID, Server: server, Group: external.Name, Network: external.Spec.NetworkRef.Name, External: true}, nil
 		}
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Options configures the controllers. Most values come from the manager's flags.
@@ -86,7 +87,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) error {
 			Service:   rpc.ServiceName,
 			Namespace: o.Namespace,
 			Hosts:     o.extraHosts(),
-			Labels:    podspec.ManagedLabels(),
+			Labels:    naming.ManagedLabels(),
 			Clock:     o.Clock,
 
 			BundleChanged: channelChanges.Notify,

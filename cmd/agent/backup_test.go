@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/secret"
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 

@@ -11,13 +11,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/gitops"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/gitops"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 const (
@@ -110,7 +111,7 @@ func (o *observation) awaitRestart() backuprun.Decision {
 	}
 	return backuprun.Block(v1alpha1.ReasonWaitingForServer, fmt.Sprintf("server %s is about to start, and a copy would delay it. "+
 		"The backup starts when that server is ready, or if it has no pod after %.0f minutes",
-		podspec.PersistentServerName(o.Run.Group, *o.Ordinal), restartWait.Minutes()))
+		naming.PersistentServerName(o.Run.Group, *o.Ordinal), restartWait.Minutes()))
 }
 
 // yieldToServer keeps a series of backups from delaying a server again and again.

@@ -21,9 +21,10 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // observation is the state that one reconcile of a Backup reads.
@@ -81,7 +82,7 @@ func (r *Reconciler) observeMembers(ctx context.Context, reader client.Reader, o
 	if claims.TitleOf(observed.claim) == "" || observed.Ordinal == nil {
 		return nil
 	}
-	key := client.ObjectKey{Namespace: observed.backup.Namespace, Name: podspec.PersistentServerName(observed.Run.Group, *observed.Ordinal)}
+	key := client.ObjectKey{Namespace: observed.backup.Namespace, Name: naming.PersistentServerName(observed.Run.Group, *observed.Ordinal)}
 	assignment, err := r.Assignments.Get(ctx, reader, key)
 	observed.members = claims.MembersOf(observed.claim, assignment)
 	return err
@@ -100,12 +101,12 @@ func findClaim(ctx context.Context, reader client.Reader, observed *observation)
 		return backup.Spec.ClaimName, nil
 	}
 	var pod corev1.Pod
-	name := podspec.PersistentServerName(observed.Group.Name, *backup.Spec.Ordinal)
+	name := naming.PersistentServerName(observed.Group.Name, *backup.Spec.Ordinal)
 	if err := reader.Get(ctx, client.ObjectKey{Namespace: backup.Namespace, Name: name}, &pod); client.IgnoreNotFound(err) != nil {
 		return "", fmt.Errorf("read pod %s: %w", name, err)
 	}
 	planned := backuprun.PlannedClaim(backup, observed.Group)
-	if pod.Labels[podspec.LabelRole] != string(podspec.RoleServer) || podstatus.Finished(&pod) {
+	if pod.Labels[naming.LabelRole] != string(naming.RoleServer) || podstatus.Finished(&pod) {
 		return planned, nil
 	}
 	return cmp.Or(podspec.WorldClaim(&pod), planned), nil
@@ -113,7 +114,7 @@ func findClaim(ctx context.Context, reader client.Reader, observed *observation)
 
 // describeWorld sets the mount and the ordinal that the group's spec gives the claim.
 func (o *observation) describeWorld() {
-	byName, number, isDefault := podspec.OrdinalOfDataClaim(o.Claim)
+	byName, number, isDefault := naming.OrdinalOfDataClaim(o.Claim)
 	o.mount = claims.Mount{Namespace: o.backup.Namespace, Group: o.Run.Group, Claim: o.Claim, Existing: !isDefault}
 	o.Ordinal = o.backup.Spec.Ordinal
 	if o.Group == nil {
@@ -133,7 +134,7 @@ func observeServer(ctx context.Context, reader client.Reader, observed *observat
 	case observed.serverPod != nil:
 		name = observed.serverPod.Name
 	case observed.Ordinal != nil:
-		name = podspec.PersistentServerName(observed.Run.Group, *observed.Ordinal)
+		name = naming.PersistentServerName(observed.Run.Group, *observed.Ordinal)
 	default:
 		return nil
 	}
@@ -174,7 +175,7 @@ func (o *observation) trigger() v1alpha1.BackupTrigger {
 	if o.Ordinal == nil {
 		return ""
 	}
-	return backups.TriggerOf(o.backup.Name, podspec.PersistentServerName(o.Run.Group, *o.Ordinal), o.backup.Labels[v1alpha1.LabelBackupTrigger])
+	return backups.TriggerOf(o.backup.Name, naming.PersistentServerName(o.Run.Group, *o.Ordinal), o.backup.Labels[v1alpha1.LabelBackupTrigger])
 }
 
 func (o *observation) beforeImageChange() bool { return o.trigger() == v1alpha1.TriggerImageChange }

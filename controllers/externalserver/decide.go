@@ -8,8 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // abandonAfter is how long after its grace period a pod is removed without its kubelet's confirmation.
@@ -56,7 +57,7 @@ func decidePod(observed observation) step {
 		return keep
 	case !observed.owns(pod), observed.rival.Holds, podstatus.Finished(pod):
 		return remove
-	case accepted && pod.Annotations[podspec.AnnotationPodHash] != podspec.ExternalDigest(observed.Network, observed.external):
+	case accepted && pod.Annotations[naming.AnnotationPodHash] != podspec.ExternalDigest(observed.Network, observed.external):
 		return remove
 	}
 	return keep

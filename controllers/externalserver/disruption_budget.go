@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // protect keeps node drains and autoscalers from evicting a pod that relays players.
@@ -37,14 +38,14 @@ func (r *Reconciler) protect(ctx context.Context, observed observation) result.O
 
 // occupancy leaves out the server's other players, whom an eviction does not affect. It changes nothing
 // until the agent has reported.
-func (o observation) occupancy() podspec.Occupancy {
+func (o observation) occupancy() naming.Occupancy {
 	switch report := o.agent.Report; {
 	case report == nil:
-		return podspec.OccupancyOf(o.pod)
+		return naming.OccupancyOf(o.pod)
 	case ptr.Deref(report.Relayed, report.GetOnline()) > 0:
-		return podspec.Occupied
+		return naming.Occupied
 	}
-	return podspec.Vacant
+	return naming.Vacant
 }
 
 // forgetBudget takes the pod of a deleted ExternalServer, or nil.

@@ -15,8 +15,8 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // observation is the state that one reconcile reads.
@@ -60,13 +60,13 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (obs
 }
 
 func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedName, observed *observation) error {
-	child := client.ObjectKey{Namespace: key.Namespace, Name: podspec.ExternalName(key.Name)}
+	child := client.ObjectKey{Namespace: key.Namespace, Name: naming.ExternalName(key.Name)}
 	pod, podErr := observe.Get[corev1.Pod](ctx, r.Client, "pod", child)
 	policy, policyErr := observe.Get[networkingv1.NetworkPolicy](ctx, r.Client, "network policy", child)
 	if err := errors.Join(podErr, policyErr); err != nil {
 		return err
 	}
-	if policy != nil && podspec.ExternalOf(policy) != "" {
+	if policy != nil && naming.ExternalOf(policy) != "" {
 		observed.policy = policy
 	}
 	if last, known := r.pods.Get(key); known && (pod == nil || pod.UID != last) {
@@ -74,7 +74,7 @@ func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedNa
 		r.pods.Delete(key)
 		r.pacer.Forget(last)
 	}
-	if pod != nil && podspec.ExternalOf(pod) != "" {
+	if pod != nil && naming.ExternalOf(pod) != "" {
 		r.pods.Set(key, pod.UID)
 		observed.pod, observed.agent = pod, r.Sessions.Server(pod.UID)
 	}

@@ -17,10 +17,11 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 const readyMessage = "the server accepts players"
@@ -85,7 +86,7 @@ func reportAccepted(conditions *status.Conditions, observed observation, outcome
 // reportServer sets Ready, Reachable, ForwardingActive and Joinable. It returns the time at which a pod will
 // have waited too long, or zero.
 func reportServer(conditions *status.Conditions, observed observation, decided plan) time.Time {
-	pod, name := observed.pod, podspec.ExternalName(observed.external.Name)
+	pod, name := observed.pod, naming.ExternalName(observed.external.Name)
 	switch {
 	case pod == nil:
 		conditions.False(v1alpha1.ConditionReady, v1alpha1.ReasonAgentNotRunning, "pod "+name+" does not exist yet")
@@ -179,7 +180,7 @@ func reportForwarding(conditions *status.Conditions, external *v1alpha1.External
 	if name := external.Spec.ForwardingSecretRef.Name; name != "" {
 		secret = "Secret " + name
 	}
-	remedy := fmt.Sprintf("; put the server's forwarding secret into the key %q of %s", podspec.ForwardingSecretKey, secret)
+	remedy := fmt.Sprintf("; put the server's forwarding secret into the key %q of %s", naming.ForwardingSecretKey, secret)
 	switch report.GetForwarding() {
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_WANTED:
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE:

@@ -18,13 +18,13 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // SetupWithManager registers the controller. The wakes source enqueues the ExternalServers whose agents
 // have reported a change.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
-	ofChild := kube.EnqueueNamed(func(child client.Object) string { return podspec.ExternalOf(child) })
+	ofChild := kube.EnqueueNamed(func(child client.Object) string { return naming.ExternalOf(child) })
 	// Any of these objects may take or free a name.
 	neighbours := handler.EnqueueRequestsFromMapFunc(r.externalsInNamespace)
 	takesPlayers := kube.Changed(func(before, after client.Object) bool {

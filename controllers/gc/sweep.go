@@ -22,6 +22,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // minAge is the minimum age of an object that may be deleted. Younger objects are skipped, because
@@ -60,7 +61,7 @@ func (s *Sweeper) Sweep(ctx context.Context) error {
 		errs = append(errs, s.sweepServer(ctx, &servers.Items[i]))
 	}
 	var pods corev1.PodList
-	if err := s.Client.List(ctx, &pods, client.MatchingLabels(podspec.ManagedLabels()), client.UnsafeDisableDeepCopy); err != nil {
+	if err := s.Client.List(ctx, &pods, client.MatchingLabels(naming.ManagedLabels()), client.UnsafeDisableDeepCopy); err != nil {
 		errs = append(errs, fmt.Errorf("list the pods: %w", err))
 	}
 	for i := range pods.Items {
@@ -82,7 +83,7 @@ func (s *Sweeper) sweepPod(ctx context.Context, pod *corev1.Pod) error {
 	switch {
 	case podspec.IsDetached(pod):
 		return s.deleteIfAbandoned(ctx, pod)
-	case podspec.IsRunPod(pod) && metav1.GetControllerOfNoCopy(pod) == nil:
+	case naming.IsRunPod(pod) && metav1.GetControllerOfNoCopy(pod) == nil:
 		// No Backup or Restore adopts a pod.
 		return s.deleteIfUnadopted(ctx, pod, func(context.Context, client.Reader) (bool, error) { return true, nil })
 	case podspec.IsFormerServerPod(pod, podspec.FormerGroup(pod)):

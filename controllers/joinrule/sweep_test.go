@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func TestSweepDeletesOnlyRulesPastTheirRetention(t *testing.T) {
@@ -26,8 +26,8 @@ func TestSweepDeletesOnlyRulesPastTheirRetention(t *testing.T) {
 	}
 	ago := func(d time.Duration) *metav1.Time { return &metav1.Time{Time: now.Add(-d)} }
 	kube := fake.NewClientBuilder().WithScheme(scheme).WithObjects(
-		rule("own-active", podspec.ManagedLabels(), ago(-time.Second)), rule("own-expired", podspec.ManagedLabels(), ago(0)),
-		rule("own-permanent", podspec.ManagedLabels(), nil), rule("user-recent", nil, ago(23*time.Hour)), rule("user-old", nil, ago(24*time.Hour)),
+		rule("own-active", naming.ManagedLabels(), ago(-time.Second)), rule("own-expired", naming.ManagedLabels(), ago(0)),
+		rule("own-permanent", naming.ManagedLabels(), nil), rule("user-recent", nil, ago(23*time.Hour)), rule("user-old", nil, ago(24*time.Hour)),
 		rule("tracked", map[string]string{"kustomize.toolkit.fluxcd.io/name": "rules"}, ago(100*time.Hour)),
 	).Build()
 	if err := (&Sweeper{Client: kube, Clock: clocktesting.NewFakeClock(now)}).Sweep(t.Context()); err != nil {

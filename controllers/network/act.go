@@ -19,10 +19,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // errNoCertificate means that the manager's certificate has not been issued yet.
@@ -127,9 +128,9 @@ func (r *Reconciler) ensureChannel(ctx context.Context, namespace string, channe
 	if err != nil {
 		return fmt.Errorf("read config map %s: %w", desired.Name, err)
 	}
-	if existing.Labels[podspec.LabelManagedBy] != podspec.ManagedBy {
+	if existing.Labels[naming.LabelManagedBy] != naming.ManagedBy {
 		return fmt.Errorf("config map %s already exists and %w; delete it, or label it %s=%s",
-			desired.Name, errUnmanaged, podspec.LabelManagedBy, podspec.ManagedBy)
+			desired.Name, errUnmanaged, naming.LabelManagedBy, naming.ManagedBy)
 	}
 	if equality.Semantic.DeepEqual(existing.Data, desired.Data) {
 		return nil
@@ -171,5 +172,5 @@ func (r *Reconciler) ensureSecret(ctx context.Context, network *v1alpha1.Network
 
 // secretName returns the name of the forwarding secret that the Network's pods mount.
 func secretName(network *v1alpha1.Network) string {
-	return cmp.Or(network.Spec.ForwardingSecretRef.Name, podspec.ForwardingSecretName(network.Name))
+	return cmp.Or(network.Spec.ForwardingSecretRef.Name, naming.ForwardingSecretName(network.Name))
 }

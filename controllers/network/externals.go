@@ -18,8 +18,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/listing"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // observedRelay is the pod of an ExternalServer, with its agent's latest report and the players that
@@ -31,7 +31,7 @@ type observedRelay struct {
 }
 
 func (r *Reconciler) observeRelay(pod *corev1.Pod, observed *observation) {
-	if podspec.ExternalOf(pod) != "" && pod.Status.PodIP != "" {
+	if naming.ExternalOf(pod) != "" && pod.Status.PodIP != "" {
 		observed.relays = append(observed.relays, observedRelay{pod, r.Sessions.Server(pod.UID), r.Sessions.Presence(client.ObjectKeyFromObject(pod))})
 	}
 }
@@ -50,7 +50,7 @@ func addExternals(directory *sessions.Directory, observed observation) {
 	}
 	slices.SortFunc(directory.Groups, func(a, b *agentv1alpha1.DirectoryGroup) int { return cmp.Compare(a.GetName(), b.GetName()) })
 	for _, relay := range observed.relays {
-		directory.Servers = append(directory.Servers, buildRelayEntry(relay, listed[podspec.ExternalOf(relay.pod)]))
+		directory.Servers = append(directory.Servers, buildRelayEntry(relay, listed[naming.ExternalOf(relay.pod)]))
 	}
 }
 
@@ -59,7 +59,7 @@ func buildRelayEntry(relay observedRelay, external *v1alpha1.ExternalServer) *ag
 	pod := relay.pod
 	address := net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(serverspec.RelayPort))
 	entry := &agentv1alpha1.DirectoryServer{
-		Name: pod.Name, Group: podspec.ExternalOf(pod), Address: address, SeatAddress: listing.SeatAddress(address),
+		Name: pod.Name, Group: naming.ExternalOf(pod), Address: address, SeatAddress: listing.SeatAddress(address),
 		// The agent always asks the proxy for forwarding, even if the server does not.
 		Forwarding: true, Door: agentv1alpha1.DoorState_DOOR_STATE_CLOSED, Phase: string(v1alpha1.ServerStarting),
 	}

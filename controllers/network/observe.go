@@ -19,9 +19,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // observation is the state that one reconcile of a Network reads. Its groups and Servers share
@@ -109,13 +109,13 @@ func (r *Reconciler) observePods(ctx context.Context, network *v1alpha1.Network,
 	// A server mounts any claim that has the right name and LabelManagedBy. LabelNetwork may be
 	// missing, or may name an earlier Network of this namespace.
 	var claims corev1.PersistentVolumeClaimList
-	if err := r.Client.List(ctx, &claims, client.InNamespace(network.Namespace), client.MatchingLabels(podspec.ManagedLabels()), client.UnsafeDisableDeepCopy); err != nil {
+	if err := r.Client.List(ctx, &claims, client.InNamespace(network.Namespace), client.MatchingLabels(naming.ManagedLabels()), client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("list claims: %w", err)
 	}
 	for i := range claims.Items {
 		observed.claims = append(observed.claims, claims.Items[i].Name)
 	}
-	ofNetwork := client.MatchingLabels{podspec.LabelNetwork: network.Name}
+	ofNetwork := client.MatchingLabels{naming.LabelNetwork: network.Name}
 	var pods corev1.PodList
 	if err := r.Client.List(ctx, &pods, client.InNamespace(network.Namespace), ofNetwork, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("list pods: %w", err)

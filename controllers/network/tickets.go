@@ -12,9 +12,10 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // ticketGrace is how long the tickets of a proxy without the ticket key stay valid after its end.
@@ -33,7 +34,7 @@ type ticketSigners struct {
 // observeTicketSigner adds a pod to the signers if it belongs there. A terminating proxy counts,
 // because it transfers its players.
 func (r *Reconciler) observeTicketSigner(pod *corev1.Pod, signers *ticketSigners) {
-	if podspec.Role(pod.Labels[podspec.LabelRole]) != podspec.RoleProxy || podstatus.Finished(pod) {
+	if naming.Role(pod.Labels[naming.LabelRole]) != naming.RoleProxy || podstatus.Finished(pod) {
 		return
 	}
 	state := r.Sessions.Proxy(pod.UID)
@@ -78,7 +79,7 @@ func decideTickets(network *v1alpha1.Network, signers ticketSigners, now time.Ti
 // proxies. Each reason has another status, so that lastTransitionTime is the start of the reason.
 func reportTickets(conditions *status.Conditions, network *v1alpha1.Network, signers ticketSigners, decided ticketPlan) {
 	const condition = v1alpha1.ConditionTicketKeyEnforced
-	secret := podspec.TicketSecretName(network.Name)
+	secret := naming.TicketSecretName(network.Name)
 	switch decided.reason {
 	case v1alpha1.ReasonProxiesOutdated:
 		conditions.False(condition, decided.reason, "the proxies accept transfer tickets that are signed with the forwarding secret"+signers.explain(secret))

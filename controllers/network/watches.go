@@ -21,8 +21,8 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/listing"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // maxReconcileInterval is reached at 3,000 servers. A change that players notice waits a tenth of it.
@@ -104,5 +104,5 @@ func networkOf(object client.Object) string {
 	case *v1alpha1.Server:
 		return typed.Spec.NetworkRef.Name
 	}
-	return object.GetLabels()[podspec.LabelNetwork]
+	return object.GetLabels()[naming.LabelNetwork]
 }

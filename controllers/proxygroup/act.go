@@ -22,6 +22,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // nameAttempts is the number of random names that are tried for a new pod.
@@ -60,7 +61,7 @@ func (r *Reconciler) act(ctx context.Context, group *v1alpha1.ProxyGroup, observ
 func (r *Reconciler) sendSettings(group *v1alpha1.ProxyGroup, observed observation, decided plan) {
 	cordoned := map[string]bool{}
 	for _, pod := range observed.pods {
-		cordoned[pod.Name] = pod.Annotations[podspec.AnnotationWithdrawnAt] != ""
+		cordoned[pod.Name] = pod.Annotations[naming.AnnotationWithdrawnAt] != ""
 	}
 	for _, target := range decided.cordon {
 		cordoned[target.name] = true
@@ -163,7 +164,7 @@ func (r *Reconciler) create(ctx context.Context, group *v1alpha1.ProxyGroup, obs
 	for range nameAttempts {
 		pod := podspec.BuildProxyPod(inputs, podspec.ProxyRuntime{
 			Group:         group,
-			Name:          podspec.ProxyPodName(group.Name, r.Random),
+			Name:          naming.ProxyPodName(group.Name, r.Random),
 			OperatorImage: r.Image,
 			SessionServer: r.SessionServer,
 		})
@@ -181,7 +182,7 @@ func (r *Reconciler) create(ctx context.Context, group *v1alpha1.ProxyGroup, obs
 				"pod-security.kubernetes.io/enforce=privileged, or choose another expose.type", err, group.Namespace)
 		}
 		if !apierrors.IsAlreadyExists(err) {
-			return kube.WithNamePattern(fmt.Errorf("create pod %s: %w", pod.Name, err), pod.Name, podspec.ProxyPodPattern(group.Name))
+			return kube.WithNamePattern(fmt.Errorf("create pod %s: %w", pod.Name, err), pod.Name, naming.ProxyPodPattern(group.Name))
 		}
 	}
 	return fmt.Errorf("no unused name for a proxy pod after %d attempts", nameAttempts)
@@ -196,7 +197,7 @@ func (r *Reconciler) setCordonAnnotation(
 	for _, target := range actions {
 		pod := observed.pod(target.name)
 		patch := kube.MergePatch{"metadata": map[string]any{
-			"uid": pod.UID, "annotations": map[string]*string{podspec.AnnotationWithdrawnAt: at},
+			"uid": pod.UID, "annotations": map[string]*string{naming.AnnotationWithdrawnAt: at},
 		}}
 		err := r.Client.Patch(ctx, pod.DeepCopy(), patch, fieldOwner)
 		if client.IgnoreNotFound(err) != nil {
@@ -216,10 +217,10 @@ func (r *Reconciler) recordDrainStarts(ctx context.Context, observed observation
 		if running, ok := decided.drains[pod.Name]; ok {
 			start = new(running.start.UTC().Format(time.RFC3339))
 		}
-		if pod.Annotations[podspec.AnnotationDrainStartedAt] == ptr.Deref(start, "") {
+		if pod.Annotations[naming.AnnotationDrainStartedAt] == ptr.Deref(start, "") {
 			continue
 		}
-		patch := kube.MergePatch{"metadata": map[string]any{"uid": pod.UID, "annotations": map[string]*string{podspec.AnnotationDrainStartedAt: start}}}
+		patch := kube.MergePatch{"metadata": map[string]any{"uid": pod.UID, "annotations": map[string]*string{naming.AnnotationDrainStartedAt: start}}}
 		errs = append(errs, kube.Wrap(kube.IgnoreStale(r.Client.Patch(ctx, pod.DeepCopy(), patch, fieldOwner)), "annotate pod %s", pod.Name))
 	}
 	return errors.Join(errs...)
@@ -248,7 +249,7 @@ func (r *Reconciler) remove(ctx context.Context, group *v1alpha1.ProxyGroup, obs
 // cannot do this, because it exits before the next scrape.
 func (r *Reconciler) countDrain(group *v1alpha1.ProxyGroup, observed observation, name string) {
 	for _, pod := range observed.pods {
-		if pod.Name != name || pod.Annotations[podspec.AnnotationWithdrawnAt] == "" {
+		if pod.Name != name || pod.Annotations[naming.AnnotationWithdrawnAt] == "" {
 			continue
 		}
 		outcome := phase.DrainCompleted

@@ -13,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // The admission plugin OwnerReferencesPermissionEnforcement requires delete on an object whose owner
@@ -24,13 +25,13 @@ import (
 func (r *Reconciler) adopt(ctx context.Context, group *v1alpha1.ProxyGroup) result.Outcome {
 	adopter := kube.Adopter{Client: r.Client, Live: r.Live, FieldOwner: fieldOwner, Kind: podspec.KindProxyGroup, Owner: group}
 	children, err := adopter.FindFormerChildren(ctx, map[client.Object]string{
-		&corev1.Service{}:               podspec.ProxyServiceName(group.Name),
-		&policyv1.PodDisruptionBudget{}: podspec.BudgetName(podspec.RoleProxy, group.Name),
+		&corev1.Service{}:               naming.ProxyServiceName(group.Name),
+		&policyv1.PodDisruptionBudget{}: naming.BudgetName(naming.RoleProxy, group.Name),
 	})
 	if err != nil {
 		return result.Retry(err)
 	}
-	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, podspec.RoleProxy, group.Name)
+	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, naming.RoleProxy, group.Name)
 	if err != nil {
 		return result.Retry(err)
 	}

@@ -4,9 +4,9 @@ package proxygroup
 
 import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // findStartProblems returns the causes for the first proxies that should serve and are not ready.

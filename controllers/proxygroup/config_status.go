@@ -13,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
@@ -79,7 +80,7 @@ func (o observation) configProblems(group *v1alpha1.ProxyGroup) ([]*agentv1alpha
 	var problems []*agentv1alpha1.ConfigProblem
 	reporting := 0
 	for _, pod := range o.pods {
-		if pod.Annotations[podspec.AnnotationPodHash] != desired || pod.state.Freshness != sessions.Fresh ||
+		if pod.Annotations[naming.AnnotationPodHash] != desired || pod.state.Freshness != sessions.Fresh ||
 			!slices.Contains(pod.state.Capabilities, agentv1alpha1.CapabilityConfig) {
 			continue
 		}

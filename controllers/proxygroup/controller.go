@@ -25,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // fieldOwner is the field manager of this controller's writes.
@@ -61,7 +62,7 @@ type Reconciler struct {
 	// Version is the version of the manager.
 	Version string
 	// Random generates the suffixes of pod names.
-	Random podspec.IntN
+	Random naming.IntN
 	// Metrics may be nil.
 	Metrics *metrics.Recorder
 

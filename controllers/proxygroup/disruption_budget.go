@@ -13,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // protect prevents node drains and autoscalers from evicting proxies that may have players. A
@@ -36,10 +37,10 @@ func (o observation) occupancies(decided plan) []pdb.Pod {
 	pods := make([]pdb.Pod, 0, len(o.pods))
 	for _, pod := range o.pods {
 		member := o.proxyOf(pod)
-		occupancy := podspec.Vacant
+		occupancy := naming.Vacant
 		stays := member.state == stateServing && !decided.cordons(pod.Name)
 		if member.players != 0 && (stays || slices.Contains(decided.spared, pod.Name)) {
-			occupancy = podspec.Occupied
+			occupancy = naming.Occupied
 		}
 		pods = append(pods, pdb.Pod{Pod: pod.Pod, Occupancy: occupancy})
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
@@ -69,7 +70,7 @@ func (o observation) luckPermsReports(group *v1alpha1.ProxyGroup) []*agentv1alph
 	desired := podspec.ProxyDigest(podspec.ResolveProxy(o.Network, group))
 	var reports []*agentv1alpha1.LuckPermsStatus
 	for _, pod := range o.pods {
-		if pod.Annotations[podspec.AnnotationPodHash] == desired && pod.state.Freshness == sessions.Fresh {
+		if pod.Annotations[naming.AnnotationPodHash] == desired && pod.state.Freshness == sessions.Fresh {
 			reports = append(reports, pod.state.Report.GetLuckPerms())
 		}
 	}

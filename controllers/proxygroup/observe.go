@@ -19,9 +19,10 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
@@ -83,7 +84,7 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ProxyGroup) (o
 	if err != nil {
 		return observed, err
 	}
-	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, podspec.RoleProxy, group.Name)
+	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, naming.RoleProxy, group.Name)
 	if err != nil {
 		return observed, err
 	}
@@ -130,7 +131,7 @@ func (r *Reconciler) observeGroups(ctx context.Context, group *v1alpha1.ProxyGro
 // hasSpec reports whether a pod was built with a digest for a Network. The digest does not cover the
 // Network, and an adopted pod may come from another one.
 func hasSpec(pod *corev1.Pod, digest, network string) bool {
-	return pod.Annotations[podspec.AnnotationPodHash] == digest && pod.Labels[podspec.LabelNetwork] == network
+	return pod.Annotations[naming.AnnotationPodHash] == digest && pod.Labels[naming.LabelNetwork] == network
 }
 
 // observeReplacements determines which proxies must be replaced. If there are any, it also checks whether
@@ -158,7 +159,7 @@ func (r *Reconciler) observeReplacements(ctx context.Context, group *v1alpha1.Pr
 			pod.node = nodeLeavingNoTarget
 			// Request a replacement although it will stay Pending, because a Pending pod makes a
 			// node autoscaler add a node. A cordoned proxy needs no replacement.
-			if view.Stranded(pod.Pod) && pod.Annotations[podspec.AnnotationWithdrawnAt] == "" {
+			if view.Stranded(pod.Pod) && pod.Annotations[naming.AnnotationWithdrawnAt] == "" {
 				pod.reason = onLeavingNode
 			}
 		}
@@ -171,7 +172,7 @@ func (r *Reconciler) observeReplacements(ctx context.Context, group *v1alpha1.Pr
 }
 
 func (r *Reconciler) observeService(ctx context.Context, group *v1alpha1.ProxyGroup, observed *observation) error {
-	key := client.ObjectKey{Namespace: group.Namespace, Name: podspec.ProxyServiceName(group.Name)}
+	key := client.ObjectKey{Namespace: group.Namespace, Name: naming.ProxyServiceName(group.Name)}
 	service, err := observe.Get[corev1.Service](ctx, r.Client, "service", key)
 	if service != nil && kube.OwnedBy(service, group.UID) {
 		observed.service = service
@@ -211,8 +212,8 @@ func (o observation) proxyOf(pod observedPod) proxy {
 	member.unschedulableSince, member.schedulerMessage = unschedulable(pod.Pod)
 	_, deleted := o.pending.Deletes[pod.UID]
 	// A missing or malformed time is zero.
-	member.cordonedAt, _ = time.Parse(time.RFC3339, pod.Annotations[podspec.AnnotationWithdrawnAt])
-	member.drainStartedAt, _ = time.Parse(time.RFC3339, pod.Annotations[podspec.AnnotationDrainStartedAt])
+	member.cordonedAt, _ = time.Parse(time.RFC3339, pod.Annotations[naming.AnnotationWithdrawnAt])
+	member.drainStartedAt, _ = time.Parse(time.RFC3339, pod.Annotations[naming.AnnotationDrainStartedAt])
 	switch {
 	case deleted || pod.DeletionTimestamp != nil:
 		member.state = stateTerminating

@@ -13,8 +13,8 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 const (
@@ -81,7 +81,7 @@ func (r *Reconciler) isRollingOut(ctx context.Context, group *v1alpha1.ProxyGrou
 	if onlyScales(group) {
 		return false, nil
 	}
-	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, podspec.RoleProxy, group.Name)
+	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, naming.RoleProxy, group.Name)
 	if err != nil {
 		return false, err
 	}
@@ -90,7 +90,7 @@ func (r *Reconciler) isRollingOut(ctx context.Context, group *v1alpha1.ProxyGrou
 		pod := &pods[i]
 		switch {
 		case pod.DeletionTimestamp != nil || !kube.OwnedBy(pod, group.UID):
-		case pod.Annotations[podspec.AnnotationWithdrawnAt] != "":
+		case pod.Annotations[naming.AnnotationWithdrawnAt] != "":
 			return true, nil
 		case podstatus.Available(pod) || now.Before(pod.CreationTimestamp.Add(startupTimeout)):
 			count++

@@ -21,7 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=worldassignments,verbs=get;list;watch;create
@@ -153,7 +153,7 @@ func (h *Handler) describeExisting(ctx context.Context, group *v1alpha1.ServerGr
 func (h *Handler) assignFree(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, free []int32) (*agentv1alpha1.Answer, error) {
 	for _, ordinal := range free {
 		assignment := request.build(ordinal)
-		claim, err := live.Claim(ctx, h.Live, group.Namespace, podspec.DataClaimName(assignment.Name))
+		claim, err := live.Claim(ctx, h.Live, group.Namespace, naming.DataClaimName(assignment.Name))
 		if err == nil && claim == nil {
 			err = h.Client.Create(ctx, assignment, fieldOwner)
 		}
@@ -185,7 +185,7 @@ func (r worldRequest) who() string {
 // build returns a new assignment. It has no owner, so that it outlives its group as the claim does.
 func (r worldRequest) build(ordinal int32) *v1alpha1.WorldAssignment {
 	assignment := &v1alpha1.WorldAssignment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: r.network.Namespace, Name: podspec.PersistentServerName(r.GetGroup(), ordinal), Labels: podspec.ManagedLabels()},
+		ObjectMeta: metav1.ObjectMeta{Namespace: r.network.Namespace, Name: naming.PersistentServerName(r.GetGroup(), ordinal), Labels: naming.ManagedLabels()},
 		Spec: v1alpha1.WorldAssignmentSpec{
 			GroupRef: v1alpha1.GroupReference{Name: r.GetGroup()}, Ordinal: &ordinal, Title: r.GetTitle(),
 			Players: slices.Compact(slices.Sorted(slices.Values(r.GetPlayers()))),

@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // groupBoosts holds the unexpired boosts of a group, sorted by name.
@@ -66,7 +67,7 @@ func (b groupBoosts) limitsOf(group *v1alpha1.ServerGroup) requestrules.Group {
 func (b groupBoosts) byPlugins(sender serverInfo) ([]v1alpha1.ScaleBoost, []v1alpha1.ScaleBoost) {
 	var all, own []v1alpha1.ScaleBoost
 	for _, boost := range b.all {
-		creator := boost.Labels[podspec.LabelServer]
+		creator := boost.Labels[naming.LabelServer]
 		if creator == "" || !podspec.BoostBelongsTo(&boost, &sender.group) {
 			continue
 		}
@@ -98,7 +99,7 @@ func (h *Handler) addBoost(ctx context.Context, sender serverInfo, body *agentv1
 		return h.deny(ctx, sender, moreServers(wanted.Replicas), denial), nil
 	}
 	boost := podspec.BuildBoost(&sender.group, name, body.GetReplicas(), until)
-	boost.Labels[podspec.LabelServer] = sender.server.Name
+	boost.Labels[naming.LabelServer] = sender.server.Name
 	note := fmt.Sprintf("a plugin of server %s requested %s until %s", sender.server.Name, moreServers(wanted.Replicas), model.FormatTime(until))
 	if err := h.createBoost(ctx, &sender.group, boost, note); err != nil {
 		return nil, err
@@ -122,7 +123,7 @@ func (h *Handler) createBoost(ctx context.Context, group *v1alpha1.ServerGroup, 
 
 // boostName returns a name that is unique to one request from one pod.
 func boostName(group *v1alpha1.ServerGroup, podUID, requestID string) string {
-	return group.Name + "-" + podspec.ShortDigest(podUID+"/"+requestID)
+	return group.Name + "-" + naming.ShortDigest(podUID+"/"+requestID)
 }
 
 func (h *Handler) listBoosts(ctx context.Context, sender serverInfo) (*agentv1alpha1.Answer, error) {

@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // sizeOf returns Fixed for a Persistent group, and Scaled for a group that scales
@@ -48,10 +49,10 @@ func (h *Handler) readBoostsByCreator(ctx context.Context, group *v1alpha1.Serve
 	sorted := boostsByCreator{groupBoosts: current}
 	for _, boost := range current.all {
 		switch {
-		case boost.Labels[podspec.LabelManagedBy] != podspec.ManagedBy || !podspec.BoostBelongsTo(&boost, group):
+		case boost.Labels[naming.LabelManagedBy] != naming.ManagedBy || !podspec.BoostBelongsTo(&boost, group):
 			sorted.byUsers = append(sorted.byUsers, boost)
 			continue
-		case boost.Labels[podspec.LabelServer] == "" && boost.Labels[podspec.LabelSchedule] == "":
+		case boost.Labels[naming.LabelServer] == "" && boost.Labels[naming.LabelSchedule] == "":
 			sorted.byStaff = append(sorted.byStaff, boost)
 		}
 		sorted.byOperator = append(sorted.byOperator, boost)

@@ -10,8 +10,8 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
-	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // parseSubject returns the subject of a request, or an error for the player who sent it.
@@ -45,5 +45,5 @@ func parseSubject(change *agentv1alpha1.RuleChange) (joinrules.Subject, error) {
 // leaves out the player, because logs and bug reports contain the names of objects.
 func ruleName(subject joinrules.Subject, sender staffRequest) string {
 	prefix := strings.ToLower(strings.TrimSuffix(string(subject.Kind)+"-"+subject.Group, "-"))
-	return prefix + "-" + podspec.ShortDigest(string(sender.Proxy.UID)+"/"+sender.Cloud.GetId())
+	return prefix + "-" + naming.ShortDigest(string(sender.Proxy.UID)+"/"+sender.Cloud.GetId())
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func TestScheduledBoostsCountOnlyAgainstMaxReplicas(t *testing.T) {
@@ -24,7 +25,7 @@ func TestScheduledBoostsCountOnlyAgainstMaxReplicas(t *testing.T) {
 	}
 	for i := range requestrules.MaxStaffBoosts {
 		boost := podspec.BuildBoost(&group, "scheduled-"+strconv.Itoa(i), 1, f.handler.Clock.Now().Add(time.Hour))
-		boost.Labels[podspec.LabelSchedule] = strconv.Itoa(i)
+		boost.Labels[naming.LabelSchedule] = strconv.Itoa(i)
 		if err := f.handler.Client.Create(t.Context(), boost); err != nil {
 			t.Fatal(err)
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // releaseRetryDelay is the delay before a refused change of the claim's label is tried again.
@@ -99,7 +100,7 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, restore 
 	if err != nil {
 		return nil, err
 	}
-	if shared.Claim = podspec.RestoredClaimName(restore); shared.Claim == "" {
+	if shared.Claim = naming.RestoredClaimName(restore); shared.Claim == "" {
 		return &observation{Observation: shared, restore: restore}, nil
 	}
 	claim, err := live.Claim(ctx, reader, restore.Namespace, shared.Claim)

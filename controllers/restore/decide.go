@@ -13,10 +13,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // startTimeout is how long the pod may take to start restic. It includes provisioning the volume.
@@ -117,7 +118,7 @@ func (o *observation) describeSuccess(success backuprun.Decision, target *int32)
 	if target != nil {
 		ordinal = strconv.Itoa(int(*target))
 	}
-	if target != nil && o.Claim == podspec.DataClaimName(podspec.PersistentServerName(o.Run.Group, *target)) {
+	if target != nil && o.Claim == naming.DataClaimName(naming.PersistentServerName(o.Run.Group, *target)) {
 		return message + "Ordinal " + ordinal + " uses it, unless storage.existingClaims names another claim"
 	}
 	return message + fmt.Sprintf("To use it, add this entry to spec.storage.existingClaims of ServerGroup %s: {ordinal: %s, name: %s}", o.Run.Group, ordinal, o.Claim)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expiry"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var now = time.Date(2026, 9, 19, 23, 0, 0, 0, time.UTC)
@@ -26,7 +26,7 @@ func expired(ago time.Duration, edits ...func(*v1alpha1.ScaleBoost)) *v1alpha1.S
 	return boost
 }
 
-func byOperator(boost *v1alpha1.ScaleBoost) { boost.Labels = podspec.ManagedLabels() }
+func byOperator(boost *v1alpha1.ScaleBoost) { boost.Labels = naming.ManagedLabels() }
 
 func withoutExpiry(boost *v1alpha1.ScaleBoost) { boost.Spec.ExpiresAt = nil }
 

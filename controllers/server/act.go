@@ -25,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -192,7 +193,7 @@ func (r *Reconciler) buildAndCreatePod(ctx context.Context, rs *reconcileState) 
 	if err != nil {
 		return result.Block(v1alpha1.ReasonPodRefused, err.Error())
 	}
-	pod.Annotations[podspec.AnnotationPodHash] = rs.observed.podHash
+	pod.Annotations[naming.AnnotationPodHash] = rs.observed.podHash
 	r.anchorNewPod(ctx, pod)
 	outcome, err := r.createWithAllowedUser(ctx, inputs, pod)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // adoptPod takes back a pod that has no controller: the pod in status.podUID, or a restored pod
@@ -46,12 +47,12 @@ func (r *Reconciler) adoptPod(ctx context.Context, server *v1alpha1.Server, obse
 // does a pod of another Network, which the digest does not cover. It also copies the pod's claim to
 // spec.claimName, so that this claim is not listed as an orphan.
 func (r *Reconciler) copyPodHash(ctx context.Context, server *v1alpha1.Server, pod *corev1.Pod) error {
-	hash := pod.Annotations[podspec.AnnotationPodHash]
-	if pod.Labels[podspec.LabelNetwork] != server.Spec.NetworkRef.Name {
+	hash := pod.Annotations[naming.AnnotationPodHash]
+	if pod.Labels[naming.LabelNetwork] != server.Spec.NetworkRef.Name {
 		hash = ""
 	}
 	claim := podspec.WorldClaim(pod)
-	if claim == podspec.DataClaimName(server.Name) {
+	if claim == naming.DataClaimName(server.Name) {
 		claim = ""
 	}
 	if server.Spec.PodHash == hash && server.Spec.ClaimName == claim {
@@ -66,7 +67,7 @@ func (r *Reconciler) copyPodHash(ctx context.Context, server *v1alpha1.Server, p
 // labelled as occupied. The pod may still have the players of an earlier Server, and only a Server
 // that was registered is drained.
 func assumeRegistered(server *v1alpha1.Server, observed *observation) {
-	if server.Status.PodUID == "" && observed.pod != nil && podspec.OccupancyOf(observed.pod) == podspec.Occupied {
+	if server.Status.PodUID == "" && observed.pod != nil && naming.OccupancyOf(observed.pod) == naming.Occupied {
 		observed.presence.Registration = model.Deregistered
 	}
 }

@@ -15,12 +15,13 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // +kubebuilder:rbac:groups="",resources=configmaps,resourceNames=spawnery-channel,verbs=get
 // +kubebuilder:rbac:groups="",resources=pods,verbs=patch
 
-// anchorNewPod makes the ConfigMap podspec.ChannelConfigMap a second owner of a pod that is about to
+// anchorNewPod makes the ConfigMap naming.ChannelConfigMap a second owner of a pod that is about to
 // be created. Without it, a foreground deletion of the Server or its group would delete the pod
 // before its players are moved. If the ConfigMap cannot be read, anchorPod tries again and logs why.
 func (r *Reconciler) anchorNewPod(ctx context.Context, pod *corev1.Pod) {
@@ -46,8 +47,8 @@ func (r *Reconciler) anchorPod(ctx context.Context, rs *reconcileState) result.O
 
 func (r *Reconciler) readAnchor(ctx context.Context, namespace string) (metav1.OwnerReference, error) {
 	var configMap corev1.ConfigMap
-	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: podspec.ChannelConfigMap}, &configMap); err != nil {
-		return metav1.OwnerReference{}, fmt.Errorf("read config map %s: %w", podspec.ChannelConfigMap, err)
+	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: naming.ChannelConfigMap}, &configMap); err != nil {
+		return metav1.OwnerReference{}, fmt.Errorf("read config map %s: %w", naming.ChannelConfigMap, err)
 	}
 	if configMap.DeletionTimestamp != nil {
 		return metav1.OwnerReference{}, fmt.Errorf("config map %s is being deleted", configMap.Name)

@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // hasWorld reports whether the server keeps its world on a PersistentVolumeClaim.
@@ -33,7 +34,7 @@ func mountOf(server *v1alpha1.Server, observed *observation) claims.Mount {
 	mount := claims.NextMount(observed.group, server)
 	created := observed.pod != nil || server.Status.PodUID != "" || observed.podState == phase.PodNotObserved
 	if current := podspec.CurrentClaim(server, observed.pod); created && current != mount.Claim {
-		mount.Claim, mount.SubPath, mount.Existing = current, "", current != podspec.DataClaimName(server.Name)
+		mount.Claim, mount.SubPath, mount.Existing = current, "", current != naming.DataClaimName(server.Name)
 	}
 	return mount
 }

@@ -15,7 +15,6 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
@@ -24,6 +23,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // observation is the state that one reconcile of a Server reads. Its objects share memory with the
@@ -85,7 +86,7 @@ func (r *Reconciler) observe(ctx context.Context, server *v1alpha1.Server) (obse
 	if err := r.observeSidecars(ctx, &observed); err != nil {
 		return observed, err
 	}
-	observed.awaitsNode = server.Annotations[podspec.AnnotationStandby] != "" && (observed.pod == nil || observed.pod.Spec.NodeName == "")
+	observed.awaitsNode = server.Annotations[naming.AnnotationStandby] != "" && (observed.pod == nil || observed.pod.Spec.NodeName == "")
 	if err := r.observeClaim(ctx, server, &observed); err != nil {
 		return observed, err
 	}
@@ -131,7 +132,7 @@ func (r *Reconciler) observeDuplicate(ctx context.Context, server *v1alpha1.Serv
 	if server.Spec.Ordinal == nil || observed.group == nil {
 		return nil
 	}
-	canonical := podspec.PersistentServerName(observed.group.Name, *server.Spec.Ordinal)
+	canonical := naming.PersistentServerName(observed.group.Name, *server.Spec.Ordinal)
 	if server.Name == canonical {
 		return nil
 	}

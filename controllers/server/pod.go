@@ -10,10 +10,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // minRoundDuration is how long a game server must have been ready before an exit with code 0 counts
@@ -44,7 +45,7 @@ func podState(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
 		}
 		return phase.PodPrepareFailed, causes.OfExit(exit).Message()
 	}
-	game := podstatus.Container(pod.Status.ContainerStatuses, podspec.ContainerServer)
+	game := podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerServer)
 	if exit, ended := podstatus.FinalExit(pod, game); ended {
 		return stateAfterGame(exit, round)
 	}

@@ -13,9 +13,9 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 var now = time.Date(2026, 9, 18, 20, 0, 0, 0, time.UTC)
@@ -30,11 +30,11 @@ func pod(changes ...change) *corev1.Pod {
 			Phase:      corev1.PodRunning,
 			Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}},
 			InitContainerStatuses: []corev1.ContainerStatus{
-				{Name: podspec.ContainerPrepare, State: terminated(0, "Completed")},
-				{Name: podspec.ContainerAgent, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}},
+				{Name: naming.ContainerPrepare, State: terminated(0, "Completed")},
+				{Name: naming.ContainerAgent, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}},
 			},
 			ContainerStatuses: []corev1.ContainerStatus{
-				{Name: podspec.ContainerServer, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}},
+				{Name: naming.ContainerServer, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}},
 			},
 		},
 	}
@@ -66,7 +66,7 @@ func gameCrashLoops(restarts, code int32) change {
 		unready(p)
 		restarting(p)
 		p.Status.ContainerStatuses[0] = corev1.ContainerStatus{
-			Name: podspec.ContainerServer, RestartCount: restarts,
+			Name: naming.ContainerServer, RestartCount: restarts,
 			State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: podstatus.CrashLoop}},
 			LastTerminationState: terminated(code, "Error"),
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=worldassignments,verbs=get;list;watch
@@ -26,7 +26,7 @@ func (r *Reconciler) observePrivateWorld(ctx context.Context, server *v1alpha1.S
 		return err
 	}
 	observed.privateWorld = &agentv1alpha1.PrivateWorld{}
-	key := client.ObjectKey{Namespace: server.Namespace, Name: podspec.PersistentServerName(observed.group.Name, *server.Spec.Ordinal)}
+	key := client.ObjectKey{Namespace: server.Namespace, Name: naming.PersistentServerName(observed.group.Name, *server.Spec.Ordinal)}
 	if observed.podState == phase.PodNotCreated {
 		assignment, err := r.Assignments.Get(ctx, r.Live, key)
 		if assignment != nil {

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // proxyPods remembers the proxy pods of each Network until one of them changes. Every reconcile needs
@@ -28,7 +28,7 @@ type proxyPods struct {
 func (p *proxyPods) watch() handler.EventHandler {
 	p.byNetwork = map[client.ObjectKey][]corev1.Pod{}
 	return handler.EnqueueRequestsFromMapFunc(func(_ context.Context, pod client.Object) []reconcile.Request {
-		if podspec.Role(pod.GetLabels()[podspec.LabelRole]) == podspec.RoleProxy {
+		if naming.Role(pod.GetLabels()[naming.LabelRole]) == naming.RoleProxy {
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			clear(p.byNetwork)

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // podLister counts its lists, each of which has one pod.
@@ -43,10 +43,10 @@ func TestProxyPodsAreListedAgainAfterEveryChangeOfOne(t *testing.T) {
 			t.Errorf("%s: two calls made %d lists, want %d", when, cache.lists, want)
 		}
 	}
-	withRole := func(role podspec.Role) *corev1.Pod {
-		return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{podspec.LabelRole: string(role)}}}
+	withRole := func(role naming.Role) *corev1.Pod {
+		return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{naming.LabelRole: string(role)}}}
 	}
-	proxy, server := withRole(podspec.RoleProxy), withRole(podspec.RoleServer)
+	proxy, server := withRole(naming.RoleProxy), withRole(naming.RoleServer)
 
 	expectLists("without a watch", "a", 2)
 	watch := pods.watch()

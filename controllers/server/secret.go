@@ -11,9 +11,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // secretRecheck is the delay between reconciles while a proxy lacks a secret. Polling is needed
@@ -68,7 +68,7 @@ func reportSecret(conditions *status.Conditions, rs *reconcileState) {
 		conditions.Keep(condition)
 	case mounted == "":
 		conditions.False(condition, v1alpha1.ReasonSecretMissing, fmt.Sprintf(
-			"the key %q of the forwarding Secret is missing or empty, so the server is not replaced; set the key", podspec.ForwardingSecretKey))
+			"the key %q of the forwarding Secret is missing or empty, so the server is not replaced; set the key", naming.ForwardingSecretKey))
 	case used == mounted:
 		conditions.True(condition, v1alpha1.ReasonSecretInUse, "the server uses the value that the forwarding Secret holds")
 	case behind < 0 || previous.Reason == v1alpha1.ReasonSecretOutdated:

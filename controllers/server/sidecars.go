@@ -13,11 +13,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // observeSidecars stops ignoring a crashed sidecar when the pod's node is down. Kubernetes marks the
@@ -57,7 +57,7 @@ func reportSidecars(conditions *status.Conditions, observed observation) {
 		conditions.Keep(v1alpha1.ConditionSidecarsRunning)
 		return
 	}
-	sidecars := podspec.Sidecars(observed.pod)
+	sidecars := naming.Sidecars(observed.pod)
 	var problems []string
 	running := 0
 	for _, name := range sidecars {

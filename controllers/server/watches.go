@@ -23,6 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // workers is the number of concurrent reconciles, so that one slow Server does not delay the
@@ -78,11 +79,11 @@ func serverForPod(_ context.Context, pod client.Object) []reconcile.Request {
 // serverForClaim enqueues the Server that mounts a claim. It finds the Server by the claim's name,
 // because a claim that a user created may lack the labels that identify the Server.
 func serverForClaim(_ context.Context, claim client.Object) []reconcile.Request {
-	group, ordinal, ok := podspec.OrdinalOfDataClaim(claim.GetName())
+	group, ordinal, ok := naming.OrdinalOfDataClaim(claim.GetName())
 	if !ok {
 		return nil
 	}
-	name := podspec.PersistentServerName(group, ordinal)
+	name := naming.PersistentServerName(group, ordinal)
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: claim.GetNamespace(), Name: name}}}
 }
 
@@ -94,7 +95,7 @@ func (r *Reconciler) serversForExistingClaim(ctx context.Context, object client.
 		return nil
 	}
 	var group v1alpha1.ServerGroup
-	key := client.ObjectKey{Namespace: claim.Namespace, Name: podspec.GroupOfClaim(claim)}
+	key := client.ObjectKey{Namespace: claim.Namespace, Name: naming.GroupOfClaim(claim)}
 	if err := r.Client.Get(ctx, key, &group, client.UnsafeDisableDeepCopy); err != nil {
 		return kube.RequestsFor[v1alpha1.Server](ctx, nil, client.IgnoreNotFound(err))
 	}

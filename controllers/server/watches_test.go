@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func requestFor(name string) []reconcile.Request {
@@ -34,10 +34,10 @@ func TestClaimEnqueuesServerByClaimName(t *testing.T) {
 		labels map[string]string
 		want   []reconcile.Request
 	}{
-		"created by the operator":    {"survival-12-data", map[string]string{podspec.LabelServer: "survival-12"}, requestFor("survival-12")},
+		"created by the operator":    {"survival-12-data", map[string]string{naming.LabelServer: "survival-12"}, requestFor("survival-12")},
 		"handed over without labels": {"survival-0-data", nil, requestFor("survival-0")},
-		"labels name another server": {"survival-0-data", map[string]string{podspec.LabelServer: "other"}, requestFor("survival-0")},
-		"not a data claim":           {"backup", map[string]string{podspec.LabelServer: "survival-0"}, nil},
+		"labels name another server": {"survival-0-data", map[string]string{naming.LabelServer: "other"}, requestFor("survival-0")},
+		"not a data claim":           {"backup", map[string]string{naming.LabelServer: "survival-0"}, nil},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {

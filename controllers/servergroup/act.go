@@ -17,6 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // nameAttempts is the number of random names that are tried for a new Server.
@@ -104,7 +105,7 @@ func (r *Reconciler) create(
 		case err != nil && kube.IsRejected(err):
 			r.writes.CancelCreate(group.UID, name)
 			if creation.Ordinal == nil {
-				err = kube.WithNamePattern(err, name, podspec.EphemeralServerPattern(group.Name))
+				err = kube.WithNamePattern(err, name, naming.EphemeralServerPattern(group.Name))
 			}
 			return nil, err
 		case err != nil:
@@ -123,17 +124,17 @@ func (r *Reconciler) create(
 	return nil, fmt.Errorf("no unused name for a Server after %d attempts", nameAttempts)
 }
 
-func buildServer(group *v1alpha1.ServerGroup, observed observation, creation plan.Creation, random podspec.IntN) *v1alpha1.Server {
-	name := podspec.EphemeralServerName(group.Name, random)
+func buildServer(group *v1alpha1.ServerGroup, observed observation, creation plan.Creation, random naming.IntN) *v1alpha1.Server {
+	name := naming.EphemeralServerName(group.Name, random)
 	if creation.Ordinal != nil {
-		name = podspec.PersistentServerName(group.Name, *creation.Ordinal)
+		name = naming.PersistentServerName(group.Name, *creation.Ordinal)
 	}
-	labels := podspec.LabelsForGroup(group)
+	labels := naming.LabelsForGroup(group)
 	var annotations map[string]string
 	if creation.Standby {
-		annotations = map[string]string{podspec.AnnotationStandby: "true"}
+		annotations = map[string]string{naming.AnnotationStandby: "true"}
 	} else if creation.Surge {
-		annotations = map[string]string{podspec.AnnotationSurge: "true"}
+		annotations = map[string]string{naming.AnnotationSurge: "true"}
 	}
 	server := &v1alpha1.Server{
 		ObjectMeta: metav1.ObjectMeta{

@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // The admission plugin OwnerReferencesPermissionEnforcement requires delete on an object whose owner
@@ -24,11 +25,11 @@ import (
 func (r *Reconciler) adopt(ctx context.Context, group *v1alpha1.ServerGroup, servers []v1alpha1.Server) result.Outcome {
 	adopter := kube.Adopter{Client: r.Client, Live: r.Live, FieldOwner: fieldOwner, Kind: podspec.KindServerGroup, Owner: group}
 	children, err := adopter.FindFormerChildren(ctx, map[client.Object]string{
-		&policyv1.PodDisruptionBudget{}: podspec.BudgetName(podspec.RoleServer, group.Name),
-		&networkingv1.NetworkPolicy{}:   podspec.PolicyName(group.Name),
-		&corev1.Service{}:               podspec.ServerServiceName(group.Name),
-		&networkingv1.NetworkPolicy{}:   podspec.ExposedName(group.Name),
-		&corev1.Service{}:               podspec.ExposedName(group.Name),
+		&policyv1.PodDisruptionBudget{}: naming.BudgetName(naming.RoleServer, group.Name),
+		&networkingv1.NetworkPolicy{}:   naming.PolicyName(group.Name),
+		&corev1.Service{}:               naming.ServerServiceName(group.Name),
+		&networkingv1.NetworkPolicy{}:   naming.ExposedName(group.Name),
+		&corev1.Service{}:               naming.ExposedName(group.Name),
 	})
 	if err != nil {
 		return result.Retry(err)

@@ -15,12 +15,12 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // startProblems describes the servers that have the current spec and are Pending, Starting or
@@ -85,7 +85,7 @@ func findOutdatedStart(group *v1alpha1.ServerGroup, observed observation) causes
 func gameStateOf(server *v1alpha1.Server, pod *corev1.Pod) model.GameState {
 	switch {
 	case pod == nil:
-	case podstatus.NeverRan(podstatus.Container(pod.Status.ContainerStatuses, podspec.ContainerServer)):
+	case podstatus.NeverRan(podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerServer)):
 		return model.GameNotStarted
 	case apimeta.IsStatusConditionFalse(server.Status.Conditions, v1alpha1.ConditionForwardingActive):
 		return model.GameMisconfigured
@@ -130,8 +130,8 @@ func needsNoNewServer(group *v1alpha1.ServerGroup, observed observation, decided
 // condition depends on the status of such a pod, which can change without a change in its Server.
 func groupForWaitingPod(_ context.Context, object client.Object) []reconcile.Request {
 	pod, ok := object.(*corev1.Pod)
-	if !ok || pod.Labels[podspec.LabelRole] != string(podspec.RoleServer) || podstatus.IsTrue(pod, corev1.PodReady) {
+	if !ok || pod.Labels[naming.LabelRole] != string(naming.RoleServer) || podstatus.IsTrue(pod, corev1.PodReady) {
 		return nil
 	}
-	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[podspec.LabelGroup]}}}
+	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[naming.LabelGroup]}}}
 }

@@ -34,6 +34,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -77,7 +78,7 @@ type Reconciler struct {
 	// Version is the version of the manager.
 	Version string
 	// Random generates the suffixes of Server names.
-	Random podspec.IntN
+	Random naming.IntN
 	// ResyncInterval and CountInterval replace the default intervals, unless they are zero.
 	// SetupWithManager reads them.
 	ResyncInterval, CountInterval time.Duration

@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // protect prevents node drains and autoscalers from evicting occupied servers. A server with an
@@ -39,7 +40,7 @@ func (r *Reconciler) protect(ctx context.Context, group *v1alpha1.ServerGroup, o
 // podOccupancies marks each pod as Occupied (protected from eviction) or Vacant. A pod without a
 // Server keeps the value in its labels, because its players are unknown.
 func (o observation) podOccupancies() []pdb.Pod {
-	occupancies := map[types.UID]podspec.Occupancy{}
+	occupancies := map[types.UID]naming.Occupancy{}
 	for i := range o.objects {
 		occupancies[types.UID(o.objects[i].Status.PodUID)] = o.occupancyOf(&o.servers[i])
 	}
@@ -47,7 +48,7 @@ func (o observation) podOccupancies() []pdb.Pod {
 	for uid, pod := range o.pods {
 		occupancy, known := occupancies[uid]
 		if !known {
-			occupancy = podspec.OccupancyOf(pod)
+			occupancy = naming.OccupancyOf(pod)
 		}
 		pods = append(pods, pdb.Pod{Pod: pod, Occupancy: occupancy})
 	}
@@ -55,12 +56,12 @@ func (o observation) podOccupancies() []pdb.Pod {
 }
 
 // occupancyOf also protects a world that players wait for, because a second start can outlast their wait.
-func (o observation) occupancyOf(server *model.Server) podspec.Occupancy {
+func (o observation) occupancyOf(server *model.Server) naming.Occupancy {
 	waking := !server.Leaving() && server.Phase != v1alpha1.ServerFailed && slices.Contains(o.awaited, server.Name)
 	if waking || server.Occupied(o.now) {
-		return podspec.Occupied
+		return naming.Occupied
 	}
-	return podspec.Vacant
+	return naming.Vacant
 }
 
 // nextVacancy returns the earliest time at which an occupied server will count as empty if no new

@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
@@ -67,7 +68,7 @@ func (r *Reconciler) observeNodes(ctx context.Context, group *v1alpha1.ServerGro
 func (o observation) standbyServers() []string {
 	var names []string
 	for i := range o.objects {
-		if s := &o.servers[i]; o.objects[i].Annotations[podspec.AnnotationStandby] != "" && s.Alive() && s.FirstStart() {
+		if s := &o.servers[i]; o.objects[i].Annotations[naming.AnnotationStandby] != "" && s.Alive() && s.FirstStart() {
 			names = append(names, s.Name)
 		}
 	}

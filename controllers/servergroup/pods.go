@@ -12,13 +12,13 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // observePods lists the group's pods from the cache.
 func (r *Reconciler) observePods(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation) error {
-	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, podspec.RoleServer, group.Name)
+	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, naming.RoleServer, group.Name)
 	if err != nil {
 		return err
 	}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
@@ -62,7 +62,7 @@ func describeFullDisks(group string, servers []model.Server, worlds []v1alpha1.W
 		if worlds[i].DiskUsedPercent < v1alpha1.DiskNearlyFullPercent {
 			continue
 		}
-		if name := podspec.PersistentServerName(group, int32(i)); !slices.Contains(own, name) {
+		if name := naming.PersistentServerName(group, int32(i)); !slices.Contains(own, name) {
 			resting = append(resting, name)
 		}
 	}

@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func TestOnlyAWaitForAWorldSkipsTheMergeOfTriggers(t *testing.T) {
@@ -39,9 +39,9 @@ func TestOnlyAWaitForAWorldSkipsTheMergeOfTriggers(t *testing.T) {
 }
 
 func TestOnlyTheDeletionOfAProxyTriggersSleepingGroups(t *testing.T) {
-	for role, want := range map[podspec.Role]bool{podspec.RoleProxy: true, podspec.RoleServer: false} {
+	for role, want := range map[naming.Role]bool{naming.RoleProxy: true, naming.RoleServer: false} {
 		pod := &corev1.Pod{}
-		pod.Labels = map[string]string{podspec.LabelRole: string(role)}
+		pod.Labels = map[string]string{naming.LabelRole: string(role)}
 		deleted, updated := proxyDeleted().Delete(event.DeleteEvent{Object: pod}), proxyDeleted().Update(event.UpdateEvent{ObjectOld: pod, ObjectNew: pod})
 		if deleted != want || updated {
 			t.Errorf("a %s pod triggers on deletion: %t, and on update: %t", role, deleted, updated)

@@ -17,7 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/rollout"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // requestLifetime is how long a request for a turn counts unless its group repeats it. A group whose
@@ -158,7 +158,7 @@ func (r *Reconciler) holdsTurn(ctx context.Context, group *v1alpha1.ServerGroup,
 			continue
 		}
 		servers = append(servers, observe.ServerOf(object, settings, observed.podView(object), model.Presence{}))
-		if object.Annotations[podspec.AnnotationSurge] != "" {
+		if object.Annotations[naming.AnnotationSurge] != "" {
 			surge = append(surge, object.Name)
 		}
 	}

@@ -23,10 +23,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // workers is the number of concurrent reconciles, so that one slow group does not delay the
@@ -122,7 +122,7 @@ func withoutResync() predicate.Predicate {
 func proxyDeleted() predicate.Predicate {
 	deleted := predicate.NewPredicateFuncs(func(client.Object) bool { return false })
 	deleted.DeleteFunc = func(e event.DeleteEvent) bool {
-		return e.Object.GetLabels()[podspec.LabelRole] == string(podspec.RoleProxy)
+		return e.Object.GetLabels()[naming.LabelRole] == string(naming.RoleProxy)
 	}
 	return deleted
 }
@@ -151,10 +151,10 @@ func (r *Reconciler) groupsBeside(ctx context.Context, changed client.Object, ma
 // notice a change.
 func groupOfClaim(_ context.Context, object client.Object) []reconcile.Request {
 	claim, ok := object.(*corev1.PersistentVolumeClaim)
-	if !ok || podspec.GroupOfClaim(claim) == "" {
+	if !ok || naming.GroupOfClaim(claim) == "" {
 		return nil
 	}
-	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: claim.Namespace, Name: podspec.GroupOfClaim(claim)}}}
+	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: claim.Namespace, Name: naming.GroupOfClaim(claim)}}}
 }
 
 // drillOrResult accepts drills, and other Restores once they may have reported the repository's ID.

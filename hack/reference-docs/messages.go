@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 )
 
-const messagesHead = `<!-- Generated from internal/proxy/messages/messages.json by make docs. -->
+const messagesHead = `<!-- Generated from internal/players/messages/messages.json by make docs. -->
 # Player messages
 
 This page lists every message that a proxy shows to players. The client receives the key, the

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/agent/autosave"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
-	"github.com/spawnery/spawnery-operator/internal/backup/volume"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
+	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 const saveCommand = "save-all flush"

@@ -13,9 +13,9 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	managerrules "github.com/spawnery/spawnery-operator/internal/manager/joinrules"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	managerrules "github.com/spawnery/spawnery-operator/internal/objects/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/players/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
+	"github.com/spawnery/spawnery-operator/internal/players/routing"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
-	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
 )
 
 // BenchmarkSeat measures a complete seat request: choosing a server, calling its agent over the

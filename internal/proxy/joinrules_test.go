@@ -14,7 +14,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/players/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/proxy/front/admission"
 )
 

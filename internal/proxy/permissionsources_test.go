@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 )
 
 // sourceFunc adapts a function to permissions.Source.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
+	"github.com/spawnery/spawnery-operator/internal/players/routing"
 )
 
 // costCase describes a lobby group and its players, for a simulation from Thursday to Saturday.

@@ -12,7 +12,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
-	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
+	"github.com/spawnery/spawnery-operator/internal/players/routing"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
+	"github.com/spawnery/spawnery-operator/internal/players/routing"
 )
 
 // monday is the start time of the scenarios that randomWeek generates.

@@ -25,7 +25,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -128,8 +128,8 @@ func (n network) crowd(g *gateway) int {
 		owner := n.addGroup(group, 100, size(*groupSize, 50**groupSize, 100))
 		metadata := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata": {"finalizers": [%q], "labels": {%q: %q, %q: "production"}, `+
 			`"ownerReferences": [{"apiVersion": %q, "kind": "ServerGroup", "name": %q, "uid": %q, "controller": true}]}}`,
-			v1alpha1.FinalizerDrain, podspec.LabelManagedBy, podspec.ManagedBy, podspec.LabelNetwork, owner.GetAPIVersion(), group, owner.GetUID()))
-		n.addPod(proxy, podspec.ContainerProxy, podspec.GroupPods(podspec.RoleProxy, "edge"))
+			v1alpha1.FinalizerDrain, naming.LabelManagedBy, naming.ManagedBy, naming.LabelNetwork, owner.GetAPIVersion(), group, owner.GetUID()))
+		n.addPod(proxy, naming.ContainerProxy, naming.GroupPods(naming.RoleProxy, "edge"))
 		for j := range *groupSize {
 			server := fmt.Sprintf("%s-s%03d", group, j)
 			n.addServer(server, "podHash: 0123456789abcdef, ", running(server))

@@ -27,7 +27,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/cli"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -44,7 +44,7 @@ func (n network) create(kind, name, spec, status string) *unstructured.Unstructu
 	object := &unstructured.Unstructured{}
 	must(n.t, yaml.Unmarshal(fmt.Appendf(nil, "{apiVersion: spawnery.cloud/v1alpha1, kind: %s, metadata: {namespace: %s, name: %s}, spec: {%s}}", kind, n.namespace, name, spec), object))
 	if group, _, _ := unstructured.NestedString(object.Object, "spec", "groupRef", "name"); group != "" {
-		object.SetLabels(map[string]string{podspec.LabelGroup: group})
+		object.SetLabels(map[string]string{naming.LabelGroup: group})
 	}
 	must(n.t, n.env.Client.Create(n.t.Context(), object))
 	if status != "" {
@@ -123,12 +123,12 @@ func (n network) addEvent(about client.Object, reason, message string) {
 // populate creates a network that has something for every page. It returns the group hub.
 func (n network) populate() client.Object {
 	n.addNetwork()
-	n.addPod("edge-x7k2", podspec.ContainerProxy, podspec.GroupPods(podspec.RoleProxy, "edge"))
+	n.addPod("edge-x7k2", naming.ContainerProxy, naming.GroupPods(naming.RoleProxy, "edge"))
 	hub := n.addGroup("hub", 50, size(3, 118, 50))
 	n.addServer("hub-4fzq", "", ready(50, 50))
 	n.addServer("hub-b8wn", "", ready(41, 50))
 	n.addServer("hub-m2kd", "", ready(27, 50))
-	n.addPod("hub-b8wn", podspec.ContainerServer, map[string]string{podspec.LabelManagedBy: podspec.ManagedBy, podspec.LabelServer: "hub-b8wn"})
+	n.addPod("hub-b8wn", naming.ContainerServer, map[string]string{naming.LabelManagedBy: naming.ManagedBy, naming.LabelServer: "hub-b8wn"})
 	n.addGroup("bedwars", 16, size(3, 37, 16)+", updatedReplicas: 2, conditions: ["+condition("Progressing", "True", "RollingOut", "old servers: 1, new and ready: 2")+"]")
 	n.addServer("bedwars-7hcv", "", ready(16, 16)+", joinsOpen: false, labels: {map: castle, state: running}")
 	n.addServer("bedwars-d5rt", "", ready(12, 16)+", labels: {map: desert}")

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -56,9 +56,9 @@ func killBackup(ctx context.Context, bed *testbed, t target) error {
 
 // backupPodUID returns "" if the Backup has no pod, or if the API server does not answer.
 func (b *testbed) backupPodUID(ctx context.Context, backup string) string {
-	pods, _ := b.cluster.Pods(ctx, podspec.RunRoleBackup)
+	pods, _ := b.cluster.Pods(ctx, naming.RunRoleBackup)
 	for i := range pods {
-		if pods[i].Labels[podspec.LabelBackup] == backup {
+		if pods[i].Labels[naming.LabelBackup] == backup {
 			return string(pods[i].UID)
 		}
 	}

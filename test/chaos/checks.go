@@ -12,8 +12,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // Conditions that are True or False in a healthy network, if an object has them.
@@ -44,7 +44,7 @@ func findProblems(s *snapshot, bots map[string]int) []string {
 		fmt.Sprint(len(s.networks), len(s.proxyGroups), len(s.groups), len(s.externals)), "1 1 6 1")
 	c.equal("ready manager pods", len(podTargets(s.managers)), 2)
 	c.equal("ready leaders", len(leader(s)), 1)
-	c.equal("server pods", len(s.podsWithRole(podspec.RoleServer)), len(s.servers))
+	c.equal("server pods", len(s.podsWithRole(naming.RoleServer)), len(s.servers))
 	for _, object := range supportingObjects {
 		c.equal(object+" exists", slices.Contains(s.objects, object), true)
 	}
@@ -96,7 +96,7 @@ func (c *check) healthy(object metav1.Object, conditions []metav1.Condition, req
 func (c *check) proxyGroup(group *v1alpha1.ProxyGroup) {
 	c.healthy(group, group.Status.Conditions, v1alpha1.ConditionAvailable)
 	replicas := group.Spec.Replicas
-	c.equal("proxy pods", len(c.podsWithRole(podspec.RoleProxy)), replicas)
+	c.equal("proxy pods", len(c.podsWithRole(naming.RoleProxy)), replicas)
 	c.equal(group.Name+": readyReplicas", ptr.Deref(group.Status.ReadyReplicas, 0), replicas)
 	playing := -c.bots[""]
 	for _, count := range c.bots {
@@ -113,7 +113,7 @@ func (c *check) server(server *v1alpha1.Server) {
 	c.equal(server.Name+": the pod of podUID exists", i >= 0, true)
 	// An empty world is protected while a party waits for it, as the comment in group explains.
 	if hasBots := c.bots[server.Name] > 0; i >= 0 && (hasBots || !c.sleeps(server)) {
-		c.equal(server.Name+": the pod is marked as occupied", podspec.OccupancyOf(&c.pods[i]) == podspec.Occupied, hasBots)
+		c.equal(server.Name+": the pod is marked as occupied", naming.OccupancyOf(&c.pods[i]) == naming.Occupied, hasBots)
 	}
 }
 
@@ -126,7 +126,7 @@ func (c *check) sleeps(server *v1alpha1.Server) bool {
 func (c *check) external(external *v1alpha1.ExternalServer) {
 	c.healthy(external, external.Status.Conditions, v1alpha1.ConditionReady)
 	// The count is unset while it is unknown.
-	c.equal(external.Name+": players", ptr.Deref(external.Status.Players, -1), c.bots[podspec.ExternalName(external.Name)])
+	c.equal(external.Name+": players", ptr.Deref(external.Status.Players, -1), c.bots[naming.ExternalName(external.Name)])
 }
 
 func (c *check) group(group *v1alpha1.ServerGroup) {

@@ -11,17 +11,17 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func trueCondition(conditionType string) []metav1.Condition {
 	return []metav1.Condition{{Type: conditionType, Status: metav1.ConditionTrue}}
 }
 
-func readyPod(name string, role podspec.Role) corev1.Pod {
+func readyPod(name string, role naming.Role) corev1.Pod {
 	pod := corev1.Pod{}
 	pod.Name, pod.UID = name, types.UID(name)
-	pod.Labels = map[string]string{podspec.LabelRole: string(role), podspec.LabelOccupied: podspec.OccupiedTrue}
+	pod.Labels = map[string]string{naming.LabelRole: string(role), naming.LabelOccupied: naming.OccupiedTrue}
 	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 	return pod
 }
@@ -35,7 +35,7 @@ func healthyNetwork() (*snapshot, map[string]int) {
 			Spec:   v1alpha1.ProxyGroupSpec{Replicas: 1},
 			Status: v1alpha1.ProxyGroupStatus{Conditions: trueCondition(v1alpha1.ConditionAvailable), ReadyReplicas: new(int32(1)), ConnectedPlayers: new(int32(20))},
 		}},
-		pods:     []corev1.Pod{readyPod("edge-a", podspec.RoleProxy)},
+		pods:     []corev1.Pod{readyPod("edge-a", naming.RoleProxy)},
 		managers: []corev1.Pod{readyPod("manager-a", ""), readyPod("manager-b", "")}, leader: "manager-a",
 		objects: supportingObjects,
 	}
@@ -52,7 +52,7 @@ func healthyNetwork() (*snapshot, map[string]int) {
 		server.Status = v1alpha1.ServerStatus{
 			Conditions: trueCondition(v1alpha1.ConditionReady), Phase: v1alpha1.ServerReady, PodUID: server.Name, Players: new(int32(4)),
 		}
-		s.groups, s.servers, s.pods = append(s.groups, group), append(s.servers, server), append(s.pods, readyPod(server.Name, podspec.RoleServer))
+		s.groups, s.servers, s.pods = append(s.groups, group), append(s.servers, server), append(s.pods, readyPod(server.Name, naming.RoleServer))
 		bots[server.Name] = 4
 	}
 	s.groups[0].Spec.Type = v1alpha1.GroupEphemeral
@@ -96,7 +96,7 @@ func TestFindProblems(t *testing.T) {
 		"hub: Available is False":      func(s *snapshot, _ map[string]int) { s.groups[0].Status.Conditions[0].Status = metav1.ConditionFalse },
 		"hub: has minReplicas and":     func(s *snapshot, _ map[string]int) { *s.groups[0].Spec.Scaling.SpareSlots = 7 },
 		"survival: Servers: 1, want 2": func(s *snapshot, _ map[string]int) { *s.groups[1].Spec.Replicas = 2 },
-		"server pods: 5, want 4":       func(s *snapshot, _ map[string]int) { s.pods = append(s.pods, readyPod("stray", podspec.RoleServer)) },
+		"server pods: 5, want 4":       func(s *snapshot, _ map[string]int) { s.pods = append(s.pods, readyPod("stray", naming.RoleServer)) },
 		"ready leaders: 0":             func(s *snapshot, _ map[string]int) { s.leader = "" },
 		"service/edge-proxy exists":    func(s *snapshot, _ map[string]int) { s.objects = nil },
 		"hub: has an empty server": func(s *snapshot, bots map[string]int) {

@@ -17,9 +17,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -177,7 +178,7 @@ func (p *player) reasonOf(err error) string {
 
 // connect runs one connection to a proxy, and returns why it ended.
 func (p *player) connect(ctx context.Context, settings mctest.BotSettings) error {
-	ready := slices.DeleteFunc(p.crowd.observer.latest().podsWithRole(podspec.RoleProxy), func(pod corev1.Pod) bool { return !podstatus.Available(&pod) })
+	ready := slices.DeleteFunc(p.crowd.observer.latest().podsWithRole(naming.RoleProxy), func(pod corev1.Pod) bool { return !podstatus.Available(&pod) })
 	if len(ready) == 0 {
 		return errors.New("no proxy is ready")
 	}

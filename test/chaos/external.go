@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
@@ -39,7 +39,7 @@ func (b *testbed) addExternalServer(ctx context.Context) error {
 		return err
 	}
 	settings := mctest.Settings{
-		Name: podspec.ExternalName(modded), Address: net.JoinHostPort(host, "25565"), MaxPlayers: botCount / 2, ForwardingSecret: rand.Text(),
+		Name: naming.ExternalName(modded), Address: net.JoinHostPort(host, "25565"), MaxPlayers: botCount / 2, ForwardingSecret: rand.Text(),
 	}
 	b.external.settings = settings
 	if err := startExternalServer(ctx, b, target{}); err != nil {

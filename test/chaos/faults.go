@@ -11,9 +11,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -66,13 +66,13 @@ var faultKinds = []faultKind{
 	componentFault("kube-apiserver", harmless, controlPlane),
 	componentFault("etcd", harmless, controlPlane),
 	{name: "kill the leader", targets: leader, inject: kill("manager")},
-	{name: "kill a proxy", effect: killsProxy, targets: podsWithRole(podspec.RoleProxy), inject: kill("proxy")},
-	{name: "kill an agent", targets: podsWithRole(podspec.RoleServer), inject: kill("agent")},
-	{name: "kill a game", effect: endsGame, targets: podsWithRole(podspec.RoleServer), inject: kill("double")},
-	{name: "delete a Server", effect: endsGame, targets: podsWithRole(podspec.RoleServer), inject: remove("server")},
-	{name: "delete a Server in the foreground", effect: endsGame, targets: podsWithRole(podspec.RoleServer), inject: remove("server", "--cascade=foreground")},
-	{name: "delete a server's pod", effect: endsGame, targets: podsWithRole(podspec.RoleServer), inject: remove("pod")},
-	{name: "delete a proxy's pod", targets: podsWithRole(podspec.RoleProxy), inject: remove("pod")},
+	{name: "kill a proxy", effect: killsProxy, targets: podsWithRole(naming.RoleProxy), inject: kill("proxy")},
+	{name: "kill an agent", targets: podsWithRole(naming.RoleServer), inject: kill("agent")},
+	{name: "kill a game", effect: endsGame, targets: podsWithRole(naming.RoleServer), inject: kill("double")},
+	{name: "delete a Server", effect: endsGame, targets: podsWithRole(naming.RoleServer), inject: remove("server")},
+	{name: "delete a Server in the foreground", effect: endsGame, targets: podsWithRole(naming.RoleServer), inject: remove("server", "--cascade=foreground")},
+	{name: "delete a server's pod", effect: endsGame, targets: podsWithRole(naming.RoleServer), inject: remove("pod")},
+	{name: "delete a proxy's pod", targets: podsWithRole(naming.RoleProxy), inject: remove("pod")},
 	{name: "delete the leader's pod", targets: leader, inject: remove("pod", inSystem)},
 	{name: "delete a world's group", targets: named(survival, creative, plots), inject: remove("servergroup"), repair: applyNetwork},
 	{name: "delete an object of the network", targets: named(supportingObjects...), inject: remove("")},
@@ -85,8 +85,8 @@ var faultKinds = []faultKind{
 	// A request that timed out can still ban the bot. The fault must then count, so it is never skipped.
 	{name: "ban a bot", effect: bansPlayer, targets: everyBot, inject: untilDone(ban), repair: liftBan},
 	{name: "stop the external server", targets: named(modded), inject: stopExternalServer, repair: startExternalServer},
-	{name: "kill the external server's agent", targets: podsWithRole(podspec.RoleExternal), inject: kill("agent")},
-	{name: "delete the external server's pod", targets: podsWithRole(podspec.RoleExternal), inject: remove("pod")},
+	{name: "kill the external server's agent", targets: podsWithRole(naming.RoleExternal), inject: kill("agent")},
+	{name: "delete the external server's pod", targets: podsWithRole(naming.RoleExternal), inject: remove("pod")},
 }
 
 const (
@@ -111,7 +111,7 @@ func named(names ...string) func(*snapshot) []target {
 	}
 }
 
-func podsWithRole(role podspec.Role) func(*snapshot) []target {
+func podsWithRole(role naming.Role) func(*snapshot) []target {
 	return func(s *snapshot) []target { return podTargets(s.podsWithRole(role)) }
 }
 

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // plotCount is more than the group's maxAwake, so that players wait for each other's worlds.
@@ -23,12 +23,12 @@ spec: {groupRef: {name: %s}, ordinal: %d, title: %s, players: [%s]}
 func plotOwner(ordinal int32) string { return fmt.Sprintf("Owner%d", ordinal) }
 
 // plotOf returns the private world of which a bot is a member.
-func plotOf(bot int) string { return podspec.PersistentServerName(plots, int32(bot%plotCount)) }
+func plotOf(bot int) string { return naming.PersistentServerName(plots, int32(bot%plotCount)) }
 
 // assignPlots gives each private world an owner, and a share of the bots.
 func (b *testbed) assignPlots(ctx context.Context) error {
 	for ordinal := range int32(plotCount) {
-		name, members := podspec.PersistentServerName(plots, ordinal), []string{plotOwner(ordinal)}
+		name, members := naming.PersistentServerName(plots, ordinal), []string{plotOwner(ordinal)}
 		for bot := 1; bot <= botCount; bot++ {
 			if plotOf(bot) == name {
 				members = append(members, botName(bot))

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -46,7 +46,7 @@ func sleepingWorlds() []*sleepingWorld {
 	return worlds
 }
 
-func (w *sleepingWorld) server() string { return podspec.PersistentServerName(w.group, w.ordinal) }
+func (w *sleepingWorld) server() string { return naming.PersistentServerName(w.group, w.ordinal) }
 
 // wake checks that a world falls asleep, and that a player wakes it and finds the world of the last
 // probe there.

@@ -19,7 +19,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -102,8 +102,8 @@ func namesOf[T any, P interface {
 	return names
 }
 
-func (s *snapshot) podsWithRole(role podspec.Role) []corev1.Pod {
-	return slices.DeleteFunc(slices.Clone(s.pods), func(pod corev1.Pod) bool { return pod.Labels[podspec.LabelRole] != string(role) })
+func (s *snapshot) podsWithRole(role naming.Role) []corev1.Pod {
+	return slices.DeleteFunc(slices.Clone(s.pods), func(pod corev1.Pod) bool { return pod.Labels[naming.LabelRole] != string(role) })
 }
 
 // isAsleep reports whether a world is asleep, and has no Server.
@@ -148,7 +148,7 @@ func (o *observer) store(s *snapshot) {
 	if o.deletions == nil {
 		o.deletions = map[string]time.Time{}
 	}
-	for _, pod := range s.podsWithRole(podspec.RoleProxy) {
+	for _, pod := range s.podsWithRole(naming.RoleProxy) {
 		if _, known := o.deletions[pod.Name]; !known && pod.DeletionTimestamp != nil {
 			// The deletionTimestamp is the end of the grace period.
 			o.deletions[pod.Name] = pod.DeletionTimestamp.Add(-time.Duration(ptr.Deref(pod.DeletionGracePeriodSeconds, 0)) * time.Second)

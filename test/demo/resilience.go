@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -114,7 +114,7 @@ func (d *demo) visitWorld(ctx context.Context, bot string, joins int) error {
 
 func (d *demo) getClaim(ctx context.Context) (*corev1.PersistentVolumeClaim, error) {
 	var claim corev1.PersistentVolumeClaim
-	key := client.ObjectKey{Namespace: framework.Namespace, Name: podspec.DataClaimName(worldServer)}
+	key := client.ObjectKey{Namespace: framework.Namespace, Name: naming.DataClaimName(worldServer)}
 	return &claim, d.cluster.Get(ctx, key, &claim)
 }
 
@@ -140,7 +140,7 @@ func (d *demo) scaleWorld(ctx context.Context, replicas int) error {
 	if _, err := d.cluster.WaitForSize(ctx, survival, replicas, d.timeout); err != nil {
 		return err
 	}
-	return d.runKubectl(ctx, "", "get", "pvc", "-n", framework.Namespace, "-L", podspec.LabelServer)
+	return d.runKubectl(ctx, "", "get", "pvc", "-n", framework.Namespace, "-L", naming.LabelServer)
 }
 
 // waitForFallback waits until a player has moved from the world's server to another server.

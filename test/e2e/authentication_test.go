@@ -22,9 +22,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 	"github.com/spawnery/spawnery-operator/test/peers"
@@ -48,7 +48,7 @@ var _ = Describe("A world whose game logs its players in", Label("authentication
 		apply(ctx, strings.Replace(manifest, "namespace: minecraft", "namespace: "+ownLogin, 1))
 		Expect(errorOf(cluster.InNamespace(ownLogin).WaitForSize(ctx, "world", 1, timeout))).To(Succeed())
 		var service corev1.Service
-		Expect(cluster.Get(ctx, client.ObjectKey{Namespace: ownLogin, Name: podspec.ExposedName("world")}, &service)).To(Succeed())
+		Expect(cluster.Get(ctx, client.ObjectKey{Namespace: ownLogin, Name: naming.ExposedName("world")}, &service)).To(Succeed())
 		return []string{players.Address, net.JoinHostPort(service.Spec.ClusterIP, "25565")}
 	}
 
@@ -75,7 +75,7 @@ var _ = Describe("A world whose game logs its players in", Label("authentication
 			// Minestom sends its refusal before it encrypts, so the bot cannot read it.
 			Expect(errorOf(identityIn(ctx, settings))).To(MatchError(Not(ContainSubstring("deadline"))))
 		}
-		log := kubectl(ctx, "logs", "world-0", "-n", ownLogin, "-c", podspec.ContainerServer)
+		log := kubectl(ctx, "logs", "world-0", "-n", ownLogin, "-c", naming.ContainerServer)
 		Expect(strings.Count(log, fmt.Sprintf("Ada (%s) joined", ada.ID))).To(Equal(2), log)
 		Expect(strings.Count(log, ") joined")).To(Equal(2), log)
 

@@ -16,7 +16,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -95,7 +95,7 @@ func recoverNamespace(ctx context.Context, variables map[string]string) {
 	Expect(runToEnd(ctx, append(restore, "--ordinal=1", "--new-claim=second")...)).To(ContainSubstring("already gives the claim to smp-1"))
 	joinBothWorlds(ctx, rebuilt, 2)
 	Expect(inWorld(ctx, rebuilt, "smp-1", regionHash)).To(Equal(second))
-	Expect(kubectl(ctx, "get", "pvc", "-n", rebuilt, "-o", "name")).NotTo(ContainSubstring(podspec.DataClaimName("")), "no empty world was created")
+	Expect(kubectl(ctx, "get", "pvc", "-n", rebuilt, "-o", "name")).NotTo(ContainSubstring(naming.DataClaimName("")), "no empty world was created")
 }
 
 // joinBothWorlds fills the one seat of each world of lostNetwork, and checks the worlds' join counts.

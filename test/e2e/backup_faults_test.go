@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/internal/cli"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
@@ -68,7 +68,7 @@ func (b *frozenBackup) start(ctx context.Context) {
 func (b *frozenBackup) freeze(ctx context.Context) bool {
 	if b.podUID == "" {
 		var pods corev1.PodList
-		if cluster.List(ctx, &pods, client.InNamespace(b.namespace), client.MatchingLabels{podspec.LabelBackup: b.name}) != nil || len(pods.Items) == 0 {
+		if cluster.List(ctx, &pods, client.InNamespace(b.namespace), client.MatchingLabels{naming.LabelBackup: b.name}) != nil || len(pods.Items) == 0 {
 			return false
 		}
 		b.podUID = string(pods.Items[0].UID)
@@ -119,7 +119,7 @@ func backUpAndList(ctx context.Context, namespace, server string) (string, strin
 // autosaveIsOff reads the double's log, which has a line for each change of autosave.
 func autosaveIsOff(ctx context.Context, namespace, server string) bool {
 	GinkgoHelper()
-	log := kubectl(ctx, "logs", server, "-n", namespace, "-c", podspec.ContainerServer)
+	log := kubectl(ctx, "logs", server, "-n", namespace, "-c", naming.ContainerServer)
 	return strings.LastIndex(log, "Autosave is off") > strings.LastIndex(log, "Autosave is on")
 }
 

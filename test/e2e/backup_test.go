@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -67,7 +67,7 @@ printf $byte | dd of=$pack bs=1 seek=500000 conv=notrunc && [ "$(sha256sum $pack
 // and switches the ordinal with the patch that the plugin prints.
 func restoreDamagedWorld(ctx context.Context, group string) {
 	GinkgoHelper()
-	server := podspec.PersistentServerName(group, 0)
+	server := naming.PersistentServerName(group, 0)
 	players := startScenario(ctx)
 	Expect(joinWorld(ctx, players, "Ada", group)).To(Equal(1))
 	Expect(joinWorld(ctx, players, "Ben", group)).To(Equal(2))
@@ -115,7 +115,7 @@ var _ = Describe(backupSpecs+" in S3", Label("backup", slowLabel), orderBackups,
 
 	It("bring back a world that was backed up under players and then damaged", func(ctx SpecContext) {
 		restoreDamagedWorld(ctx, group)
-		Expect(filesOnClaim(ctx, framework.Namespace, podspec.DataClaimName(server))).To(ContainSubstring("world/griefed"), "the old claim")
+		Expect(filesOnClaim(ctx, framework.Namespace, naming.DataClaimName(server))).To(ContainSubstring("world/griefed"), "the old claim")
 	})
 
 	It("survive the deletion of their namespace", func(ctx SpecContext) {
@@ -170,11 +170,11 @@ var _ = Describe(backupSpecs+" in S3", Label("backup", slowLabel), orderBackups,
 		scaleGroup(ctx, group, 1)
 		kubectl(ctx, "wait", "--for=delete", "pod", second, inNetwork, timeoutArg)
 		runToEnd(ctx, "backup", group, "--ordinal=1")
-		orphan := findIn(runToEnd(ctx, "backup", "--claim", podspec.DataClaimName(server)), createdBackup)
+		orphan := findIn(runToEnd(ctx, "backup", "--claim", naming.DataClaimName(server)), createdBackup)
 
 		for original, args := range map[string][]string{second: {"restore", group, "--ordinal=1"}, server: {"restore", orphan}} {
 			restored := findIn(runToEnd(ctx, args...), restoredClaim)
-			expectSameFiles(filesOnClaim(ctx, framework.Namespace, restored), filesOnClaim(ctx, framework.Namespace, podspec.DataClaimName(original)))
+			expectSameFiles(filesOnClaim(ctx, framework.Namespace, restored), filesOnClaim(ctx, framework.Namespace, naming.DataClaimName(original)))
 		}
 
 		By("checking that the orphan's snapshot is not taken for the ordinal's newest")

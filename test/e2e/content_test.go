@@ -17,7 +17,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // mapsClaim defines a PersistentVolumeClaim and a pod that writes a file to it, as a user's Job
@@ -148,7 +148,7 @@ var _ = Describe("Server content", Label("content"), orderContent, func() {
 func waitForPrepareFailure(ctx context.Context, group, detail string) {
 	GinkgoHelper()
 	Eventually(ctx, func() (string, error) {
-		return cluster.Kubectl(ctx, "", "get", "servers", inNetwork, "-l", podspec.LabelGroup+"="+group,
+		return cluster.Kubectl(ctx, "", "get", "servers", inNetwork, "-l", naming.LabelGroup+"="+group,
 			"-o", `jsonpath={range .items[*].status.conditions[?(@.type=="Ready")]}{.reason} {.message}{"\n"}{end}`)
 	}).Should(ContainSubstring("PrepareFailed Preparing the game failed: " + detail))
 }

@@ -14,7 +14,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -76,7 +76,7 @@ var _ = Describe("A world on a stopped node", Label("persistent", slowLabel), or
 		By("checking the world")
 		expectSameClaim(ctx, claim)
 		// If the npm server ran on that node, it has failed, and its group would keep it for inspection.
-		kubectl(ctx, "delete", "servers", inNetwork, "-l", podspec.LabelGroup+"="+npm, "--wait=false")
+		kubectl(ctx, "delete", "servers", inNetwork, "-l", naming.LabelGroup+"="+npm, "--wait=false")
 		resetNetwork(ctx)
 		players.Address = waitForAddress(ctx, edge)
 		Expect(joinWorld(ctx, players, "Xaver", group.name)).To(Equal(joins + 1))
@@ -87,7 +87,7 @@ var _ = Describe("A world on a stopped node", Label("persistent", slowLabel), or
 func moveSystemPodsOff(ctx context.Context, node string) {
 	GinkgoHelper()
 	kubectl(ctx, "cordon", node)
-	kubectl(ctx, "delete", "pods", "--all-namespaces", "--field-selector=spec.nodeName="+node, "--selector=!"+podspec.LabelRole, timeoutArg)
+	kubectl(ctx, "delete", "pods", "--all-namespaces", "--field-selector=spec.nodeName="+node, "--selector=!"+naming.LabelRole, timeoutArg)
 	kubectl(ctx, "rollout", "status", managerDeployment, inSystem, timeoutArg)
 	Expect(managerPod(ctx).Spec.NodeName).NotTo(Equal(node))
 	kubectl(ctx, "uncordon", node)

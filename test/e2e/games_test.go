@@ -14,7 +14,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 	"github.com/spawnery/spawnery-operator/test/peers"
@@ -89,7 +89,7 @@ var _ = Describe("A game server", Label("agent"), orderGames, func() {
   image: spawnery.test/flying-squid:dev
   server: {flavor: Custom, forwarding: None}
 `})[group]
-		Expect(kubectl(ctx, "logs", server, inNetwork, "-c", podspec.ContainerServer)).
+		Expect(kubectl(ctx, "logs", server, inNetwork, "-c", naming.ContainerServer)).
 			To(ContainSubstring("Server listening on port 25565, version 1.21.4"))
 
 		By("waiting until the proxy sends players to flying-squid")

@@ -17,6 +17,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -35,7 +36,7 @@ head -c 64 /dev/urandom >'plugins/My Plugin/key' && chmod 600 'plugins/My Plugin
 // inWorld runs a script in a server's data directory.
 func inWorld(ctx context.Context, namespace, server, script string) string {
 	GinkgoHelper()
-	return kubectl(ctx, "exec", server, "-n", namespace, "-c", podspec.ContainerServer, "--", "/bin/sh", "-c", script)
+	return kubectl(ctx, "exec", server, "-n", namespace, "-c", naming.ContainerServer, "--", "/bin/sh", "-c", script)
 }
 
 // readerPod runs a script on a claim, as the user of the servers.
@@ -125,7 +126,7 @@ func createBackedUpGroup(ctx context.Context, group persistentGroup, repository 
 	})
 	createPersistentGroups(ctx, group)
 	for ordinal := range int32(group.replicas) {
-		inWorld(ctx, framework.Namespace, podspec.PersistentServerName(name, ordinal), buildWorld)
+		inWorld(ctx, framework.Namespace, naming.PersistentServerName(name, ordinal), buildWorld)
 	}
 }
 
@@ -160,7 +161,7 @@ func printRunsOnFailure(ctx context.Context) {
 		{"get", "mcbackup,mcrestore", "-A", "-o", `custom-columns=NAME:.metadata.name,PHASE:.status.phase,MESSAGE:.status.conditions[0].message`},
 		{"get", "pods,pvc", "-A", "-o", "wide"},
 		{"logs", inNetwork, "-l", v1alpha1.LabelWorldOf, "--prefix", "--tail=15", "--ignore-errors", "--max-log-requests=50"},
-		{"logs", inNetwork, "-l", podspec.LabelClaim + "," + podspec.LabelServer, "--all-containers", "--prefix", "--tail=15", "--ignore-errors"},
+		{"logs", inNetwork, "-l", podspec.LabelClaim + "," + naming.LabelServer, "--all-containers", "--prefix", "--tail=15", "--ignore-errors"},
 	} {
 		out, err := cluster.Kubectl(ctx, "", args...)
 		GinkgoWriter.Printf("--- kubectl %v (error: %v)\n%s\n", args, err, lastLines(out))

@@ -16,7 +16,7 @@ import (
 	"github.com/onsi/gomega/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -128,8 +128,8 @@ func newPlayers(address string) *framework.Players {
 // logged a violation of the Minecraft protocol.
 func expectNoProtocolViolations(ctx context.Context, namespace string) {
 	GinkgoHelper()
-	logs := kubectl(ctx, "logs", "-n", namespace, "-l", podspec.LabelRole+"="+string(podspec.RoleServer),
-		"-c", podspec.ContainerServer, "--tail=-1", "--prefix", "--max-log-requests=20", "--ignore-errors")
+	logs := kubectl(ctx, "logs", "-n", namespace, "-l", naming.LabelRole+"="+string(naming.RoleServer),
+		"-c", naming.ContainerServer, "--tail=-1", "--prefix", "--max-log-requests=20", "--ignore-errors")
 	violations := slices.DeleteFunc(strings.Split(logs, "\n"), func(line string) bool { return !strings.Contains(line, "broke a rule") })
 	Expect(violations).To(BeEmpty())
 }

@@ -15,7 +15,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // noScheduleTaint keeps new pods off a node.
@@ -62,11 +62,11 @@ func beBlockedByBudget(server string) types.GomegaMatcher {
 // lobbyNodes maps each lobby to its node. It omits lobbies whose pods are terminating.
 func lobbyNodes(ctx context.Context) map[string]string {
 	GinkgoHelper()
-	pods, err := cluster.Pods(ctx, podspec.RoleServer)
+	pods, err := cluster.Pods(ctx, naming.RoleServer)
 	Expect(err).NotTo(HaveOccurred())
 	nodes := map[string]string{}
 	for i := range pods {
-		if pods[i].Labels[podspec.LabelGroup] == hub && pods[i].DeletionTimestamp == nil {
+		if pods[i].Labels[naming.LabelGroup] == hub && pods[i].DeletionTimestamp == nil {
 			nodes[pods[i].Name] = pods[i].Spec.NodeName
 		}
 	}
@@ -79,9 +79,9 @@ func waitUntilProtected(ctx context.Context, group, server string) {
 	Eventually(ctx, func(g Gomega) {
 		var pod corev1.Pod
 		g.Expect(cluster.Get(ctx, networkKey(server), &pod)).To(Succeed())
-		g.Expect(podspec.OccupancyOf(&pod)).To(Equal(podspec.Occupied))
+		g.Expect(naming.OccupancyOf(&pod)).To(Equal(naming.Occupied))
 		var budget policyv1.PodDisruptionBudget
-		g.Expect(cluster.Get(ctx, networkKey(podspec.BudgetName(podspec.RoleServer, group)), &budget)).To(Succeed())
+		g.Expect(cluster.Get(ctx, networkKey(naming.BudgetName(naming.RoleServer, group)), &budget)).To(Succeed())
 		g.Expect(budget.Status).To(SatisfyAll(
 			HaveField("ObservedGeneration", budget.Generation),
 			HaveField("DisruptionsAllowed", BeZero()),

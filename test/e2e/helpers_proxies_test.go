@@ -15,18 +15,19 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func proxyPods(ctx context.Context) []corev1.Pod {
 	GinkgoHelper()
-	pods, err := cluster.Pods(ctx, podspec.RoleProxy)
+	pods, err := cluster.Pods(ctx, naming.RoleProxy)
 	Expect(err).NotTo(HaveOccurred())
 	return pods
 }
 
 // proxyNames returns the names of the network's proxy pods.
 func proxyNames(ctx context.Context) ([]string, error) {
-	pods, err := cluster.Pods(ctx, podspec.RoleProxy)
+	pods, err := cluster.Pods(ctx, naming.RoleProxy)
 	names := make([]string, len(pods))
 	for i := range pods {
 		names[i] = pods[i].Name

@@ -18,7 +18,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -117,10 +117,10 @@ func waitForJoinsOpen(ctx context.Context, server string, want bool) {
 
 // podImages returns the image of each server pod in a group.
 func podImages(ctx context.Context, group string) ([]string, error) {
-	pods, err := cluster.Pods(ctx, podspec.RoleServer)
+	pods, err := cluster.Pods(ctx, naming.RoleServer)
 	var images []string
 	for i := range pods {
-		if pods[i].Labels[podspec.LabelGroup] == group {
+		if pods[i].Labels[naming.LabelGroup] == group {
 			images = append(images, pods[i].Spec.Containers[0].Image)
 		}
 	}
@@ -207,7 +207,7 @@ spec:
 
 // execInGame runs a command in the game's container and returns its output.
 func execInGame(ctx context.Context, server string, command ...string) (string, error) {
-	args := append([]string{"exec", server, inNetwork, "-c", podspec.ContainerServer, "--"}, command...)
+	args := append([]string{"exec", server, inNetwork, "-c", naming.ContainerServer, "--"}, command...)
 	out, err := cluster.Kubectl(ctx, "", args...)
 	return strings.TrimSpace(out), err
 }
@@ -215,7 +215,7 @@ func execInGame(ctx context.Context, server string, command ...string) (string, 
 // attachToConsole sends a line to a game's console. It returns when ctx ends or the game exits.
 // kubectl may report an error in both cases, so the error is ignored.
 func attachToConsole(ctx context.Context, server, line string) {
-	_, _ = cluster.Kubectl(ctx, line+"\n", "attach", server, inNetwork, "-c", podspec.ContainerServer, "-i", "-q")
+	_, _ = cluster.Kubectl(ctx, line+"\n", "attach", server, inNetwork, "-c", naming.ContainerServer, "-i", "-q")
 }
 
 // runConsoleCommand sends a command to a game's console and waits until the game logs wantLog.
@@ -232,6 +232,6 @@ func runConsoleCommand(ctx context.Context, server, command, wantLog string) {
 		<-detached
 	}()
 	Eventually(ctx, func() (string, error) {
-		return cluster.Kubectl(ctx, "", "logs", server, inNetwork, "-c", podspec.ContainerServer, "--tail=5")
+		return cluster.Kubectl(ctx, "", "logs", server, inNetwork, "-c", naming.ContainerServer, "--tail=5")
 	}).Should(ContainSubstring(wantLog))
 }

@@ -18,7 +18,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
@@ -131,7 +131,7 @@ func startWorldNetwork(ctx context.Context, defaultGroup string, specs map[strin
 func deleteWorlds(ctx context.Context, groups []string) {
 	GinkgoHelper()
 	deleteGroups(ctx, groups)
-	kubectl(ctx, "delete", "pvc", inNetwork, "--wait=false", "-l", fmt.Sprintf("%s in (%s)", podspec.LabelGroup, strings.Join(groups, ",")))
+	kubectl(ctx, "delete", "pvc", inNetwork, "--wait=false", "-l", fmt.Sprintf("%s in (%s)", naming.LabelGroup, strings.Join(groups, ",")))
 }
 
 // hostOf returns the forced host of a group.

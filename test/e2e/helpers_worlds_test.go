@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -118,7 +118,7 @@ func createPersistentGroups(ctx context.Context, groups ...persistentGroup) {
 		names[i], items[i] = group.name, group.manifest()
 	}
 	DeferCleanup(func(ctx context.Context) {
-		selector := fmt.Sprintf("%s in (%s)", podspec.LabelGroup, strings.Join(names, ","))
+		selector := fmt.Sprintf("%s in (%s)", naming.LabelGroup, strings.Join(names, ","))
 		kubectl(ctx, append([]string{"delete", "servergroup", inNetwork, "--ignore-not-found"}, names...)...)
 		kubectl(ctx, "wait", "--for=delete", "pod", "-l", selector, inNetwork, timeoutArg)
 		kubectl(ctx, "delete", "pvc", "-l", selector, inNetwork)
@@ -183,7 +183,7 @@ func expectConsecutiveJoinCounts(players *framework.Players, server string) {
 func getClaim(ctx context.Context, server string) *corev1.PersistentVolumeClaim {
 	GinkgoHelper()
 	var claim corev1.PersistentVolumeClaim
-	Expect(cluster.Get(ctx, networkKey(podspec.DataClaimName(server)), &claim)).To(Succeed())
+	Expect(cluster.Get(ctx, networkKey(naming.DataClaimName(server)), &claim)).To(Succeed())
 	return &claim
 }
 

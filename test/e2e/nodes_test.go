@@ -8,7 +8,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -33,7 +33,7 @@ var _ = Describe("A node with lobbies", Label("proxy", "network"), orderNodes, f
 		affected := players.On(lobby)
 		node := lobbyNodes(ctx)[lobby]
 		waitUntilProtected(ctx, hub, lobby)
-		lobbyPods := podspec.LabelGroup + "=" + hub + "," + podspec.LabelRole + "=" + string(podspec.RoleServer)
+		lobbyPods := naming.LabelGroup + "=" + hub + "," + naming.LabelRole + "=" + string(naming.RoleServer)
 
 		By("checking that the occupied lobby cannot be evicted")
 		Expect(drainNode(ctx, node, lobbyPods, "--dry-run=server", "--timeout=3s")).To(beBlockedByBudget(lobby))

@@ -17,7 +17,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -98,7 +98,7 @@ func joinThroughBothProxies(ctx context.Context, players *framework.Players, nam
 	GinkgoHelper()
 	network := cluster.InNamespace(partyNamespace)
 	Eventually(ctx, network.ProxyGroup).WithArguments(edge).Should(HaveField("Status.ReadyReplicas", pointTo(2)))
-	proxies, err := network.Pods(ctx, podspec.RoleProxy)
+	proxies, err := network.Pods(ctx, naming.RoleProxy)
 	Expect(err).NotTo(HaveOccurred())
 	for batch := range slices.Chunk(names, 20) {
 		for i, name := range batch {

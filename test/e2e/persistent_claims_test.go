@@ -13,7 +13,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -59,8 +59,8 @@ spec:
   storageClassName: %s
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: 16Mi}}
-`, podspec.DataClaimName(podspec.PersistentServerName(group, 0)), framework.Namespace,
-		podspec.LabelManagedBy, podspec.ManagedBy, podspec.LabelGroup, group, localClass))
+`, naming.DataClaimName(naming.PersistentServerName(group, 0)), framework.Namespace,
+		naming.LabelManagedBy, naming.ManagedBy, naming.LabelGroup, group, localClass))
 }
 
 // parseOwnership maps each file in the output of ls -lan to its mode, user ID and group ID.

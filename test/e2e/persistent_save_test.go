@@ -15,7 +15,7 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -72,7 +72,7 @@ func startSlowSave(ctx context.Context) *slowSave {
 	// Detach the watches from ctx, because a later spec reads their output.
 	watchCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	save.stopWatching = cancel
-	save.gameLog = kubectlInBackground(watchCtx, "logs", "-f", slowSaveServer, inNetwork, "-c", podspec.ContainerServer, "--timestamps")
+	save.gameLog = kubectlInBackground(watchCtx, "logs", "-f", slowSaveServer, inNetwork, "-c", naming.ContainerServer, "--timestamps")
 	save.podUpdates = kubectlInBackground(watchCtx, "get", "pod", slowSaveServer, inNetwork, "--watch", "-o", "jsonpath="+terminationFormat)
 	kubectl(ctx, "delete", "pod", slowSaveServer, inNetwork, "--wait=false")
 	return save

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -74,7 +74,7 @@ var _ = Describe("A Persistent group", Label("persistent"), orderPersistent, fun
 				g.Expect(cluster.Get(ctx, networkKey(server), &pod)).To(Succeed())
 				g.Expect(string(pod.UID)).To(Equal(oldPod))
 				g.Expect(pod.Status.ContainerStatuses).To(ContainElement(
-					SatisfyAll(HaveField("Name", podspec.ContainerServer), HaveField("RestartCount", int32(1)))))
+					SatisfyAll(HaveField("Name", naming.ContainerServer), HaveField("RestartCount", int32(1)))))
 			}).Should(Succeed())
 			GinkgoWriter.Printf("%s was Ready %.1f s after /stop\n", server, time.Since(stopped).Seconds())
 			expectNoFailures(ctx, home.name)
@@ -152,7 +152,7 @@ var _ = Describe("A Persistent group", Label("persistent"), orderPersistent, fun
 			waitUntilProtected(ctx, nodeBound, nodeBoundServer)
 
 			By("draining the world whose volume every node can mount")
-			Expect(drainNode(ctx, drainedNode, podspec.LabelGroup+"="+movable, timeoutArg)).To(Succeed())
+			Expect(drainNode(ctx, drainedNode, naming.LabelGroup+"="+movable, timeoutArg)).To(Succeed())
 			waitUntilMoved(ctx, players, movableServer, "Wilma")
 			waitForNewPod(ctx, movableServer, movablePod)
 			var pod corev1.Pod
@@ -164,7 +164,7 @@ var _ = Describe("A Persistent group", Label("persistent"), orderPersistent, fun
 			By("draining the world whose volume is bound to the node")
 			drainResult := make(chan error, 1)
 			go func() {
-				drainResult <- drainNode(ctx, drainedNode, podspec.LabelGroup+"="+nodeBound, fmt.Sprint("--timeout=", 2*resyncPeriod))
+				drainResult <- drainNode(ctx, drainedNode, naming.LabelGroup+"="+nodeBound, fmt.Sprint("--timeout=", 2*resyncPeriod))
 			}()
 			waitForBlockedDrain(ctx, nodeBound, nodeBoundServer, drainedNode)
 			Consistently(ctx, func(g Gomega) {
@@ -294,7 +294,7 @@ func getClaims(ctx context.Context, group persistentGroup) map[string]*corev1.Pe
 	GinkgoHelper()
 	claims := map[string]*corev1.PersistentVolumeClaim{}
 	for ordinal := range int32(group.replicas) {
-		server := podspec.PersistentServerName(group.name, ordinal)
+		server := naming.PersistentServerName(group.name, ordinal)
 		claims[server] = getClaim(ctx, server)
 	}
 	return claims

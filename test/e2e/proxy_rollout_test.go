@@ -14,7 +14,7 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -54,11 +54,11 @@ var _ = Describe("A proxy rollout", Label("proxy", "network"), orderProxyRollout
 		By("changing the pod template")
 		patchProxyGroup(ctx, edge, `{"spec":{"drain":{"timeoutSeconds":300},"resources":{"requests":{"cpu":"11m"}}}}`)
 		Eventually(ctx, func(g Gomega) {
-			pods, err := cluster.Pods(ctx, podspec.RoleProxy)
+			pods, err := cluster.Pods(ctx, naming.RoleProxy)
 			g.Expect(err).NotTo(HaveOccurred())
 			var cordoned, serving []string
 			for i := range pods {
-				if pods[i].Annotations[podspec.AnnotationWithdrawnAt] != "" {
+				if pods[i].Annotations[naming.AnnotationWithdrawnAt] != "" {
 					cordoned = append(cordoned, pods[i].Name)
 				} else {
 					serving = append(serving, pods[i].Name)

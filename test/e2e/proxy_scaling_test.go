@@ -8,8 +8,8 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
@@ -33,7 +33,7 @@ var _ = Describe("Proxies that scale", Label("proxy"), orderProxies, func() {
 		expectSize := func(proxies, connected int) {
 			GinkgoHelper()
 			Eventually(ctx, func(g Gomega) {
-				g.Expect(network.Pods(ctx, podspec.RoleProxy)).To(HaveLen(proxies))
+				g.Expect(network.Pods(ctx, naming.RoleProxy)).To(HaveLen(proxies))
 				g.Expect(network.ProxyGroup(ctx, edge)).To(SatisfyAll(
 					HaveField("Generation", BeEquivalentTo(2)),
 					HaveField("Status.Scaling.DesiredReplicas", BeEquivalentTo(proxies)),
@@ -53,7 +53,7 @@ var _ = Describe("Proxies that scale", Label("proxy"), orderProxies, func() {
 
 		By("connecting more players to each proxy")
 		// They bypass the Service, which may not have the new proxies yet.
-		pods, err := network.Pods(ctx, podspec.RoleProxy)
+		pods, err := network.Pods(ctx, naming.RoleProxy)
 		Expect(err).NotTo(HaveOccurred())
 		var bots []*framework.TransferBot
 		for i := range pods {

@@ -14,7 +14,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -113,7 +113,7 @@ func createQueueNetwork(ctx context.Context) (*framework.Players, []string, stri
 	Expect(err).NotTo(HaveOccurred())
 	Expect(errorOf(network.WaitForAddress(ctx, edge, timeout))).To(Succeed())
 	kubectl(ctx, "wait", "--for=jsonpath={.status.readyReplicas}=2", "proxygroup", edge, "-n", queueNamespace, timeoutArg)
-	pods, err := network.Pods(ctx, podspec.RoleProxy)
+	pods, err := network.Pods(ctx, naming.RoleProxy)
 	Expect(err).NotTo(HaveOccurred())
 	Expect(pods).To(HaveLen(2))
 	proxies := []string{podAddress(pods[0]), podAddress(pods[1])}

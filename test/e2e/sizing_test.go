@@ -15,7 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -201,7 +201,7 @@ func waitForAllLobbiesOn(ctx context.Context, node string, count int) {
 
 // readyOnNode returns the names of the Ready servers whose pods are on a node.
 func readyOnNode(ctx context.Context, servers []v1alpha1.Server, node string) ([]string, error) {
-	pods, err := cluster.Pods(ctx, podspec.RoleServer)
+	pods, err := cluster.Pods(ctx, naming.RoleServer)
 	return slices.DeleteFunc(framework.ReadyNames(servers), func(name string) bool {
 		return !slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return pod.Name == name && pod.Spec.NodeName == node })
 	}), err

@@ -23,7 +23,8 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
@@ -184,7 +185,7 @@ func deleteNetwork(ctx context.Context, namespace string) {
 	GinkgoHelper()
 	for _, args := range [][]string{
 		{"delete", "proxygroups", "--all", "-n", namespace, timeoutArg},
-		{"wait", "--for=delete", "pod", "-l", podspec.LabelRole + "=" + string(podspec.RoleProxy), "-n", namespace, timeoutArg},
+		{"wait", "--for=delete", "pod", "-l", naming.LabelRole + "=" + string(naming.RoleProxy), "-n", namespace, timeoutArg},
 		{"delete", "namespace", namespace, timeoutArg},
 	} {
 		Expect(errorOf(cluster.Kubectl(ctx, "", args...))).To(Succeed(), func() string {
@@ -198,14 +199,14 @@ func deleteNetwork(ctx context.Context, namespace string) {
 func serviceAddress(ctx context.Context, namespace string) string {
 	GinkgoHelper()
 	var service corev1.Service
-	Expect(cluster.Get(ctx, client.ObjectKey{Namespace: namespace, Name: podspec.ProxyServiceName(edge)}, &service)).To(Succeed())
+	Expect(cluster.Get(ctx, client.ObjectKey{Namespace: namespace, Name: naming.ProxyServiceName(edge)}, &service)).To(Succeed())
 	return net.JoinHostPort(service.Spec.ClusterIP, strconv.Itoa(int(podspec.ProxyPort)))
 }
 
 // restartProxies starts a rollout of the edge group and waits until all old proxies are deleted.
 func restartProxies(ctx context.Context, namespace string) {
 	GinkgoHelper()
-	old, err := cluster.InNamespace(namespace).Pods(ctx, podspec.RoleProxy)
+	old, err := cluster.InNamespace(namespace).Pods(ctx, naming.RoleProxy)
 	Expect(err).NotTo(HaveOccurred())
 	kubectl(ctx, "annotate", "proxygroup", edge, "-n", namespace, "--overwrite",
 		v1alpha1.AnnotationRestartedAt+"="+time.Now().Format(time.RFC3339))

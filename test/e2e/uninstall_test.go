@@ -10,7 +10,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -30,7 +30,7 @@ var _ = Describe("Uninstalling the operator", Label("persistent"), orderUninstal
 		Expect(spawnery(ctx, "uninstall", inSystem, "--yes", timeoutArg)).To(MatchRegexp(`(?s)Stays:.*PersistentVolumeClaim minecraft/` + claim.Name))
 		left := kubectl(ctx, "get", "--ignore-not-found", "-k", operatorOverlay, "-o", "name")
 		Expect(strings.Fields(left)).To(ConsistOf("namespace/" + framework.SystemNamespace))
-		Expect(kubectl(ctx, "get", "pods", inNetwork, "-l", podspec.LabelRole, "-o", "name")).To(BeEmpty())
+		Expect(kubectl(ctx, "get", "pods", inNetwork, "-l", naming.LabelRole, "-o", "name")).To(BeEmpty())
 		expectSameClaim(ctx, claim)
 
 		By("installing the operator again")
@@ -38,6 +38,6 @@ var _ = Describe("Uninstalling the operator", Label("persistent"), orderUninstal
 		expectSameClaim(ctx, claim)
 		players.Address = waitForAddress(ctx, edge)
 		Expect(joinWorld(ctx, players, "Xaver", survival)).To(Equal(joins + 1))
-		Expect(getClaim(ctx, survivalServer).Labels).To(HaveKeyWithValue(podspec.LabelManagedBy, podspec.ManagedBy))
+		Expect(getClaim(ctx, survivalServer).Labels).To(HaveKeyWithValue(naming.LabelManagedBy, naming.ManagedBy))
 	})
 })

@@ -27,6 +27,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/scale/results"
 )
 
@@ -110,7 +111,7 @@ func checkKeepsWorlds(phase results.Phase) error {
 	return nil
 }
 
-func worldName(ordinal int32) string { return podspec.PersistentServerName(poolName, ordinal) }
+func worldName(ordinal int32) string { return naming.PersistentServerName(poolName, ordinal) }
 
 // fill creates the group, and assigns all its worlds.
 func (p *pool) fill(ctx context.Context) error {
@@ -198,7 +199,7 @@ func (p *pool) assignAsOwner(ctx context.Context, first int32) (*agentv1alpha1.P
 // expect records new worlds. It fails if one of them has an assignment or a claim already.
 func (p *pool) expect(worlds []*agentv1alpha1.PrivateWorld) error {
 	for _, world := range worlds {
-		if _, hasClaim := p.claims[podspec.DataClaimName(world.GetName())]; hasClaim || p.titles[world.GetName()] != "" {
+		if _, hasClaim := p.claims[naming.DataClaimName(world.GetName())]; hasClaim || p.titles[world.GetName()] != "" {
 			return fmt.Errorf("%s was given twice", world.GetName())
 		}
 		p.titles[world.GetName()] = world.GetTitle()
@@ -211,7 +212,7 @@ func (p *pool) expect(worlds []*agentv1alpha1.PrivateWorld) error {
 func (p *pool) visit(ctx context.Context) error {
 	var unvisited []int32
 	for ordinal := range p.replicas {
-		if _, hasClaim := p.claims[podspec.DataClaimName(worldName(ordinal))]; !hasClaim && p.titles[worldName(ordinal)] != "" {
+		if _, hasClaim := p.claims[naming.DataClaimName(worldName(ordinal))]; !hasClaim && p.titles[worldName(ordinal)] != "" {
 			unvisited = append(unvisited, ordinal)
 		}
 	}
@@ -232,7 +233,7 @@ func (p *pool) visit(ctx context.Context) error {
 
 // wakeFor lets a player wait for the world of a claim, and reads the claim when the world is Ready.
 func (p *pool) wakeFor(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
-	_, ordinal, _ := podspec.OrdinalOfDataClaim(claim.Name)
+	_, ordinal, _ := naming.OrdinalOfDataClaim(claim.Name)
 	ready := p.observer.servers().ready
 	defer p.fleet.WaitFor(poolName, worldName(ordinal))()
 	if err := waitUntil(ctx, stepTimeout, worldName(ordinal)+" is Ready", func() bool { return p.observer.servers().ready > ready }); err != nil {
@@ -300,7 +301,7 @@ func (p *pool) deleteClaim(ctx context.Context, ordinal int32) error {
 func (p *pool) verify(ctx context.Context) error {
 	var assignments v1alpha1.WorldAssignmentList
 	var stored corev1.PersistentVolumeClaimList
-	if err := errors.Join(p.env.Client.List(ctx, &assignments), p.env.Client.List(ctx, &stored, client.MatchingLabels{podspec.LabelGroup: poolName})); err != nil {
+	if err := errors.Join(p.env.Client.List(ctx, &assignments), p.env.Client.List(ctx, &stored, client.MatchingLabels{naming.LabelGroup: poolName})); err != nil {
 		return err
 	}
 	titles, found := map[string]string{}, map[string]claimIdentity{}

@@ -20,6 +20,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/scale/fleet"
 	"github.com/spawnery/spawnery-operator/test/scale/results"
 )
@@ -83,7 +84,7 @@ func (s sleepers) patchGroup(ctx context.Context, patch string) error {
 
 func (s sleepers) backup(ordinal int32, name string) *v1alpha1.Backup {
 	return &v1alpha1.Backup{
-		ObjectMeta: metav1.ObjectMeta{Namespace: gameNamespace, Name: podspec.PersistentServerName(s.groupName(0), ordinal) + name},
+		ObjectMeta: metav1.ObjectMeta{Namespace: gameNamespace, Name: naming.PersistentServerName(s.groupName(0), ordinal) + name},
 		Spec:       v1alpha1.BackupSpec{GroupRef: v1alpha1.GroupReference{Name: s.groupName(0)}, Ordinal: &ordinal},
 	}
 }
@@ -109,14 +110,14 @@ func (s sleepers) storeBackups(ctx context.Context, first, end int) error {
 func (s sleepers) storeBackup(ctx context.Context, ordinal int32, number int) error {
 	at := new(metav1.NewTime(time.Now().Add(-time.Duration(2+number) * day)))
 	backup := s.backup(ordinal, at.UTC().Format("-20060102-1504"))
-	backup.Labels = podspec.LabelsForGroup(s.group())
+	backup.Labels = naming.LabelsForGroup(s.group())
 	if number < keptBackups {
 		backup.Labels[v1alpha1.LabelBackupTrigger] = string(v1alpha1.TriggerSchedule)
 	}
 	if err := s.env.Client.Create(ctx, backup); err != nil {
 		return fmt.Errorf("creating Backup %s: %w", backup.Name, err)
 	}
-	claim := podspec.DataClaimName(podspec.PersistentServerName(s.groupName(0), ordinal))
+	claim := naming.DataClaimName(naming.PersistentServerName(s.groupName(0), ordinal))
 	backup.Status = v1alpha1.BackupStatus{
 		Phase: v1alpha1.RunSucceeded, PodName: podspec.RunPodName(podspec.KindBackup, backup), StartedAt: at, CompletedAt: at, SnapshotTime: at,
 		SnapshotID: fleet.SnapshotID(ordinal, number), ClaimName: claim, Repository: repository.Key(), RepositoryID: fleet.RepositoryID,

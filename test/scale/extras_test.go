@@ -15,7 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
 )
 
 // These flags make the benchmark harder. Each has a variable in hack/bench.mk.

@@ -23,6 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/scale/fleet"
 	"github.com/spawnery/spawnery-operator/test/scale/results"
 )
@@ -132,7 +133,7 @@ func (s sleepers) waitForSleepers(ctx context.Context, want int) error {
 // wakeLast lets a player wait for the last world. It fails unless that world, and no other, starts.
 func (s sleepers) wakeLast(ctx context.Context, phase *results.Phase) error {
 	group, ready, began := s.groupName(s.groups-1), s.observer.servers().ready, time.Now()
-	world := podspec.PersistentServerName(group, int32(s.replicas-1))
+	world := naming.PersistentServerName(group, int32(s.replicas-1))
 	leave := s.fleet.WaitFor(group, world)
 	err := waitUntil(ctx, stepTimeout, world+" is Ready", func() bool { return s.observer.servers().ready > ready })
 	phase.CompleteSeconds = time.Since(began).Seconds()

@@ -23,8 +23,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 	"github.com/spawnery/spawnery-operator/test/scale/fleet"
 )
@@ -135,8 +135,8 @@ func (b *testbed) waitForCA(ctx context.Context, t testing.TB) string {
 	t.Helper()
 	var ca string
 	must(t, waitUntil(ctx, stepTimeout, "the manager has published its CA", func() bool {
-		if found, err := b.kube.CoreV1().ConfigMaps(gameNamespace).Get(ctx, podspec.ChannelConfigMap, metav1.GetOptions{}); err == nil {
-			ca = found.Data[podspec.ChannelCAKey]
+		if found, err := b.kube.CoreV1().ConfigMaps(gameNamespace).Get(ctx, naming.ChannelConfigMap, metav1.GetOptions{}); err == nil {
+			ca = found.Data[naming.ChannelCAKey]
 		}
 		return ca != ""
 	}))

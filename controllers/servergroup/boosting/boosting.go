@@ -24,6 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=scaleboosts,verbs=create;delete
@@ -125,7 +126,7 @@ type boostWriter struct {
 func (w *boostWriter) create(ctx context.Context, wanted boosts.Boost) bool {
 	exists := w.attempt(wanted, func() error {
 		boost := podspec.BuildBoost(w.group, wanted.Name, int32(wanted.Replicas), wanted.ExpiresAt)
-		boost.Labels[podspec.LabelSchedule] = wanted.Schedule
+		boost.Labels[naming.LabelSchedule] = wanted.Schedule
 		created, err := w.createOrFind(ctx, boost)
 		if created {
 			boostAddedEvent.Record(ctx, w.r.Events, w.group, boost, fmt.Sprintf("schedule %s adds %s until %s",

@@ -12,11 +12,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
-	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
+	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Members is what Direct needs to know about a group.
@@ -38,9 +39,9 @@ func (r Reconciler) Direct(ctx context.Context, m Members) result.Outcome {
 	if closed.Err != nil {
 		return closed
 	}
-	name := podspec.ExposedName(m.Group.Name)
+	name := naming.ExposedName(m.Group.Name)
 	var pods []*corev1.Pod
-	if login != podspec.NoLogin {
+	if login != naming.NoLogin {
 		pods = slices.Collect(maps.Values(m.Pods))
 	}
 	return result.Join(
@@ -51,18 +52,18 @@ func (r Reconciler) Direct(ctx context.Context, m Members) result.Outcome {
 }
 
 // decideLogin returns which pods direct players may reach, and the problem to report.
-func (r Reconciler) decideLogin(ctx context.Context, m Members) (podspec.Login, result.Outcome) {
+func (r Reconciler) decideLogin(ctx context.Context, m Members) (naming.Login, result.Outcome) {
 	if !authentication.IsExposed(m.Group) {
-		return podspec.NoLogin, result.Continue()
+		return naming.NoLogin, result.Continue()
 	}
 	rules, err := kube.ListJoinRules(ctx, r.Client, m.Network.Namespace, m.Network.Name)
 	if err != nil {
-		return podspec.NoLogin, result.Retry(err)
+		return naming.NoLogin, result.Retry(err)
 	}
 	state := joinrules.State{Rules: joinrules.InEffect(rules, m.Network.Name, m.Now)}
 	guards := authentication.Guards{Offline: !authentication.IsOnline(m.Network), Allowlist: state.AllowlistIsOn()}
 	if closure := authentication.CheckExposure(m.Group, guards); closure.Reason != "" {
-		return podspec.NoLogin, result.Block(closure.Reason, closure.Message)
+		return naming.NoLogin, result.Block(closure.Reason, closure.Message)
 	}
 	if err := podspec.ValidateExposedPorts(m.Group); err != nil {
 		return podspec.LoginIn(m.Network), result.Block(v1alpha1.ReasonServiceRefused, err.Error())

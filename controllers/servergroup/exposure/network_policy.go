@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Policy reconciles the NetworkPolicy that restricts access to the group's servers. A policy that
@@ -29,7 +30,7 @@ func (r Reconciler) Policy(ctx context.Context, group *v1alpha1.ServerGroup, net
 		return result.Continue()
 	}
 	desired := podspec.BuildServerPolicy(network, group, r.Manager, slices.Collect(maps.Values(pods))...)
-	return kube.OutcomeOfWrite(r.syncPolicy(ctx, group, podspec.PolicyName(group.Name), desired), v1alpha1.ReasonPolicyRefused)
+	return kube.OutcomeOfWrite(r.syncPolicy(ctx, group, naming.PolicyName(group.Name), desired), v1alpha1.ReasonPolicyRefused)
 }
 
 // syncPolicy creates, updates or deletes the policy. A nil policy means that none should exist.

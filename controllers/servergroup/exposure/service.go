@@ -15,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // +kubebuilder:rbac:groups="",resources=services,verbs=get;list;watch;create;patch;delete
@@ -26,7 +27,7 @@ func (r Reconciler) Service(ctx context.Context, group *v1alpha1.ServerGroup, ne
 	if network == nil {
 		return result.Continue()
 	}
-	return kube.OutcomeOfWrite(r.syncService(ctx, group, podspec.ServerServiceName(group.Name), podspec.BuildServerService(group)), v1alpha1.ReasonServiceRefused)
+	return kube.OutcomeOfWrite(r.syncService(ctx, group, naming.ServerServiceName(group.Name), podspec.BuildServerService(group)), v1alpha1.ReasonServiceRefused)
 }
 
 // syncService creates, updates or deletes the Service. A nil Service means that none should exist.

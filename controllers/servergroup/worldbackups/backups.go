@@ -19,8 +19,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=backups,verbs=get;list;watch;create;delete
@@ -101,7 +101,7 @@ var backupNotes = map[v1alpha1.BackupTrigger]string{
 // buildBackup builds a Backup without an owner, so that it still names its snapshot after the group
 // was deleted by mistake.
 func buildBackup(group *v1alpha1.ServerGroup, creation backups.Creation) (client.Object, string) {
-	labels := podspec.LabelsForGroup(group)
+	labels := naming.LabelsForGroup(group)
 	labels[v1alpha1.LabelBackupTrigger] = string(creation.Trigger)
 	return &v1alpha1.Backup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: group.Namespace, Name: creation.Name, Labels: labels},

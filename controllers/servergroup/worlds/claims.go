@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -158,7 +159,7 @@ func (r Observer) listClaimUsers(ctx context.Context, mounts []claims.Mount) ([]
 	namespace := mounts[0].Namespace
 	var servers corev1.PodList
 	err := r.Client.List(ctx, &servers, client.InNamespace(namespace),
-		client.MatchingLabels{podspec.LabelRole: string(podspec.RoleServer)}, client.UnsafeDisableDeepCopy)
+		client.MatchingLabels{naming.LabelRole: string(naming.RoleServer)}, client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return nil, fmt.Errorf("list the server pods of namespace %s: %w", namespace, err)
 	}

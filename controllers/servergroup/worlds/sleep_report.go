@@ -15,8 +15,8 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
@@ -98,7 +98,7 @@ func worldNames(group *v1alpha1.ServerGroup, worlds []v1alpha1.WorldStatus, matc
 	var names []string
 	for i := range worlds {
 		if matches(&worlds[i]) {
-			names = append(names, podspec.PersistentServerName(group.Name, int32(i)))
+			names = append(names, naming.PersistentServerName(group.Name, int32(i)))
 		}
 	}
 	return shorten.Join(names, maxListedServers)
@@ -145,7 +145,7 @@ func RecordEvents(ctx context.Context, events recorder.EventRecorder, group *v1a
 	worlds := map[worldChange][]status.Member{}
 	for i := range min(len(before), len(after)) {
 		if change, ok := changeOf(&before[i], &after[i]); ok {
-			name := podspec.PersistentServerName(group.Name, int32(i))
+			name := naming.PersistentServerName(group.Name, int32(i))
 			worlds[change] = append(worlds[change], &v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Namespace: group.Namespace, Name: name}})
 		}
 	}

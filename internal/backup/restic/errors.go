@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
 // exitIncomplete is the exit code of a backup that wrote a snapshot without some of the files.

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
 // maxPasses limits how often the world is copied because files changed during the copy. Paper writes

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
 // Whether a copy is good is known only after restic has written its snapshot. Tagging it then would

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
 func TestWhatTheSnapshotLacksIsNamed(t *testing.T) {

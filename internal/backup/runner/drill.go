@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
 // maxDrillAttempts limits how often a drill starts again because a prune has changed the repository.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
 // maxMessageBytes is the limit of a message as JSON. It leaves room for the rest of the result in a

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
 // A process that lives stands for one in another pod, because restic does not find its lock stale either.

@@ -10,8 +10,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 

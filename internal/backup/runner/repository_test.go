@@ -19,7 +19,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
 func TestBackupFailsUntilDamagedRepositoryIsRepaired(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
 func TestRestoreRefusesBeforeWriting(t *testing.T) {

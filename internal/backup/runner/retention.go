@@ -7,7 +7,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
 // overdueCopies is the number of surplus good copies from which a backup waits longer for its turn

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
 // history builds a catalog from copies in the order of their age, oldest first. A copy is

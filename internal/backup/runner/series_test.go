@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
 // runSeries backs up some worlds, and returns how often restic has checked and pruned the repository.

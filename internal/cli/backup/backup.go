@@ -19,7 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
@@ -135,7 +135,7 @@ func (f *follower) eachWorld(spec v1alpha1.BackupSpec, group *v1alpha1.ServerGro
 			spec.Ordinal = &ordinal
 			specs = append(specs, spec)
 		case status.Title != "":
-			unvisited = append(unvisited, podspec.PersistentServerName(group.Name, ordinal))
+			unvisited = append(unvisited, naming.PersistentServerName(group.Name, ordinal))
 		}
 	}
 	if len(unvisited) > 0 {
@@ -177,10 +177,10 @@ func (o *backupOptions) groupOfClaim(ctx context.Context) (string, error) {
 	if err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Client.Namespace, Name: o.claim}, &claim); err != nil {
 		return "", fmt.Errorf("reading the claim of --claim: %w", explainRefusal(err))
 	}
-	group := podspec.GroupOfClaim(&claim)
+	group := naming.GroupOfClaim(&claim)
 	if group == "" {
 		return "", fmt.Errorf("claim %s belongs to no group; to hand it over, label it %s=%s and %s=GROUP",
-			o.claim, podspec.LabelManagedBy, podspec.ManagedBy, v1alpha1.LabelWorldOf)
+			o.claim, naming.LabelManagedBy, naming.ManagedBy, v1alpha1.LabelWorldOf)
 	}
 	return group, nil
 }
@@ -191,7 +191,7 @@ func (f *follower) metadata(group string, ordinal *int32, word string) metav1.Ob
 	if ordinal != nil {
 		prefix += strconv.Itoa(int(*ordinal)) + "-"
 	}
-	return metav1.ObjectMeta{Namespace: f.Client.Namespace, GenerateName: prefix + word + "-", Labels: map[string]string{podspec.LabelGroup: group}}
+	return metav1.ObjectMeta{Namespace: f.Client.Namespace, GenerateName: prefix + word + "-", Labels: map[string]string{naming.LabelGroup: group}}
 }
 
 func explainRefusal(err error) error { return cluster.NameRole(cluster.Explain(err), "spawnery-admin") }

@@ -11,6 +11,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // drillOptions holds the flags of the drill command. It selects worlds as the backup command does.
@@ -85,5 +86,5 @@ func (o *drillOptions) build(ctx context.Context, args []string) ([]*v1alpha1.Re
 }
 
 func drilledWorld(drill *v1alpha1.Restore) string {
-	return podspec.PersistentServerName(drill.Spec.GroupRef.Name, *drill.Spec.Source.Ordinal)
+	return naming.PersistentServerName(drill.Spec.GroupRef.Name, *drill.Spec.Source.Ordinal)
 }

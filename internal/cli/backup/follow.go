@@ -19,7 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/await"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // logLines is the number of a pod's newest lines that each poll reads.
@@ -42,21 +42,21 @@ type run struct {
 }
 
 func backupRun(b *v1alpha1.Backup) *run {
-	return &run{kind: "Backup", object: b, phase: &b.Status.Phase, conditions: &b.Status.Conditions, podLabel: podspec.LabelBackup}
+	return &run{kind: "Backup", object: b, phase: &b.Status.Phase, conditions: &b.Status.Conditions, podLabel: naming.LabelBackup}
 }
 
 func restoreRun(r *v1alpha1.Restore) *run {
-	return &run{kind: "Restore", object: r, phase: &r.Status.Phase, conditions: &r.Status.Conditions, podLabel: podspec.LabelRestore}
+	return &run{kind: "Restore", object: r, phase: &r.Status.Phase, conditions: &r.Status.Conditions, podLabel: naming.LabelRestore}
 }
 
 func drillRun(d *v1alpha1.Restore) *run {
 	r := restoreRun(d)
-	r.podLabel = podspec.LabelDrill
+	r.podLabel = naming.LabelDrill
 	return r
 }
 
 func (r *run) String() string {
-	if r.podLabel == podspec.LabelDrill {
+	if r.podLabel == naming.LabelDrill {
 		return "drill " + r.object.GetName()
 	}
 	return r.kind + " " + r.object.GetName()
@@ -181,7 +181,7 @@ func (f *follower) readLog(ctx context.Context, r *run) (string, error) {
 	// A node that does not answer must not hold up the next poll for long.
 	ctx, cancel := context.WithTimeout(ctx, 10*await.PollInterval)
 	defer cancel()
-	log, err := api.GetLogs(pods.Items[0].Name, &corev1.PodLogOptions{Container: podspec.ContainerRestic, Timestamps: true, TailLines: new(logLines)}).Do(ctx).Raw()
+	log, err := api.GetLogs(pods.Items[0].Name, &corev1.PodLogOptions{Container: naming.ContainerRestic, Timestamps: true, TailLines: new(logLines)}).Do(ctx).Raw()
 	return string(log), err
 }
 

@@ -22,7 +22,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // listOptions holds the flags of the backups command.
@@ -122,7 +122,7 @@ func worldOf(spec *v1alpha1.BackupSpec) string {
 	if spec.Ordinal == nil {
 		return spec.ClaimName
 	}
-	return podspec.PersistentServerName(spec.GroupRef.Name, *spec.Ordinal)
+	return naming.PersistentServerName(spec.GroupRef.Name, *spec.Ordinal)
 }
 
 // shortID returns the part of a snapshot's ID that restic prints.

@@ -14,7 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // nextStep is the change of a group that starts a server on a restored claim.
@@ -33,7 +33,7 @@ type nextStep struct {
 
 func (n nextStep) text() string {
 	if ordinal := n.user(); ordinal != nil {
-		return fmt.Sprintf("ServerGroup %s already gives the claim to %s.\n", n.name, podspec.PersistentServerName(n.name, *ordinal))
+		return fmt.Sprintf("ServerGroup %s already gives the claim to %s.\n", n.name, naming.PersistentServerName(n.name, *ordinal))
 	}
 	if n.title == "" && n.group != nil && n.group.HasPrivateWorlds() {
 		return "The claim has no title, so no private world can use it. To give the snapshot to a player, restore it again with --title.\n"
@@ -41,7 +41,7 @@ func (n nextStep) text() string {
 	if n.ordinal == nil {
 		return n.withoutOrdinal()
 	}
-	server, entries := podspec.PersistentServerName(n.name, *n.ordinal), n.entries()
+	server, entries := naming.PersistentServerName(n.name, *n.ordinal), n.entries()
 	text := fmt.Sprintf("No server uses the claim yet. To start %s on it, put this into the manifest of ServerGroup %s:\n\n%s\n",
 		server, n.name, render(entries))
 	if n.group == nil {
@@ -52,7 +52,7 @@ func (n nextStep) text() string {
 	patch := fmt.Sprintf(`patch servergroup %s --type merge -p '{"spec":{"storage":{"existingClaims":%s}}}'`,
 		n.name, strings.ReplaceAll(string(list), "'", `'\''`))
 	text += fmt.Sprintf("If no tool applies that manifest, this command makes the same change. Edit the manifest too,\n"+
-		"because a group that is created again without the entry uses %s.\n\n%s\n\n", podspec.DataClaimName(server), n.command(patch))
+		"because a group that is created again without the entry uses %s.\n\n%s\n\n", naming.DataClaimName(server), n.command(patch))
 	if *n.ordinal >= ptr.Deref(n.group.Spec.Replicas, 0) {
 		return text + fmt.Sprintf("%s starts when replicas is at least %d.\n", server, *n.ordinal+1)
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // recovery lists what is left to do for a group. It is computed from the cluster and the repository, so an
@@ -108,7 +108,7 @@ func (in recoveryInput) whyLeftOut(world *claims.World, stored v1alpha1.StoredWo
 func (p *recovery) add(in recoveryInput, world *claims.World, stored v1alpha1.StoredWorld) {
 	step := recoveryStep{name: withTitle(world.Name, stored.Title)}
 	running := slices.IndexFunc(in.restores, func(r v1alpha1.Restore) bool {
-		return !r.Status.Phase.Ended() && podspec.RestoredClaimName(&r) == world.Next.Claim
+		return !r.Status.Phase.Ended() && naming.RestoredClaimName(&r) == world.Next.Claim
 	})
 	switch claim := world.NextClaim; {
 	case world.Next.SubPath != "":
@@ -148,7 +148,7 @@ func buildRecovery(world *claims.World, stored v1alpha1.StoredWorld) *v1alpha1.R
 		GroupRef: v1alpha1.GroupReference{Name: world.Next.Group}, TargetOrdinal: &world.Ordinal,
 		Source: v1alpha1.RestoreSource{SnapshotID: stored.SnapshotID, Title: stored.Title},
 	}}
-	if world.Next.Claim != podspec.RestoredClaimName(restore) {
+	if world.Next.Claim != naming.RestoredClaimName(restore) {
 		restore.Spec.ClaimName = world.Next.Claim
 	}
 	return restore

@@ -13,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // poolToRecover has two ordinals, and a snapshot of Ada's world at the first.
@@ -76,7 +77,7 @@ func TestWhatARecoveryDoesForAWorld(t *testing.T) {
 		plan := planRecovery(p.recoveryInput)
 		var steps []string
 		for _, step := range plan.steps {
-			steps = append(steps, fmt.Sprintf("%s/%s/%t", step.restore.Name, podspec.RestoredClaimName(step.restore), step.assignment != nil))
+			steps = append(steps, fmt.Sprintf("%s/%s/%t", step.restore.Name, naming.RestoredClaimName(step.restore), step.assignment != nil))
 		}
 		if text := fmt.Sprint(plan.notes, plan.problems); strings.Join(steps, " ") != test.wantStep || !strings.Contains(text, test.wantText) {
 			t.Errorf("%s: got the steps %q and %s, want %q and %q", name, steps, text, test.wantStep, test.wantText)

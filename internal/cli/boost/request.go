@@ -17,7 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // request is a requested boost or pin, with the state that it is checked against.
@@ -61,7 +61,7 @@ func (r *request) build() (*v1alpha1.ScaleBoost, error) {
 			Namespace: r.group.Namespace,
 			// Of two pins from the same second, the greater name applies. So names grow with time.
 			Name:   r.group.Name + "-" + strconv.FormatInt(r.now.UnixMicro(), 36),
-			Labels: map[string]string{podspec.LabelGroup: r.group.Name},
+			Labels: map[string]string{naming.LabelGroup: r.group.Name},
 			OwnerReferences: []metav1.OwnerReference{{
 				APIVersion: v1alpha1.GroupVersion.String(), Kind: string(cluster.ServerGroup), Name: r.group.Name, UID: r.group.UID,
 			}},

@@ -16,7 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/gitops"
+	"github.com/spawnery/spawnery-operator/internal/objects/gitops"
 )
 
 // unboostOptions holds the flags of unboost.

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Kind is a kind of Spawnery's API that a command can take as an argument.
@@ -129,7 +129,7 @@ func (c *Client) get(ctx context.Context, kind Kind, name string) (client.Object
 		}
 	}
 	// Players are listed on the server of an ExternalServer, which has a longer name.
-	if external, cut := strings.CutSuffix(name, podspec.ExternalName("")); cut && kind == ExternalServer && apierrors.IsNotFound(err) {
+	if external, cut := strings.CutSuffix(name, naming.ExternalName("")); cut && kind == ExternalServer && apierrors.IsNotFound(err) {
 		err = c.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: external}, object)
 	}
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // World is one ordinal of a Persistent group. It has no Server while it sleeps or is stopped.
@@ -47,7 +47,7 @@ func WorldTitled(group *v1alpha1.ServerGroup, title string) (World, error) {
 func (w World) IsUnassigned() bool { return w.Group.HasPrivateWorlds() && w.Status().Title == "" }
 
 // Name returns the name that the world's Server has while it runs.
-func (w World) Name() string { return podspec.PersistentServerName(w.Group.Name, w.Ordinal) }
+func (w World) Name() string { return naming.PersistentServerName(w.Group.Name, w.Ordinal) }
 
 // Exists reports whether the group's spec.replicas includes the world.
 func (w World) Exists() bool {
@@ -116,7 +116,7 @@ func (c *Client) FindWithWorlds(ctx context.Context, argument string, kinds ...K
 
 // worldNamed returns the ordinal of a Persistent group that has the name. It may be beyond replicas.
 func (c *Client) worldNamed(ctx context.Context, name string) (World, bool) {
-	groupName, ordinal, ok := podspec.OrdinalOfDataClaim(podspec.DataClaimName(name))
+	groupName, ordinal, ok := naming.OrdinalOfDataClaim(naming.DataClaimName(name))
 	if !ok {
 		return World{}, false
 	}

@@ -21,8 +21,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/rcon"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // games runs commands in the games of a namespace.
@@ -157,7 +157,7 @@ func findGames(ctx context.Context, c *cluster.Client, target client.Object) (re
 	}
 	var found report
 	for i := range pods {
-		if podexec.IsRunning(&pods[i], podspec.ContainerServer) {
+		if podexec.IsRunning(&pods[i], naming.ContainerServer) {
 			found.Servers = append(found.Servers, result{Server: pods[i].Name})
 		} else {
 			found.Skipped = append(found.Skipped, pods[i].Name)

@@ -15,7 +15,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/cli/logs"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -91,7 +91,7 @@ func (c *console) interact(ctx context.Context, screen device, source logs.Sourc
 func followLog(ctx context.Context, source logs.Source, show, warn func(string)) {
 	reader := logs.Reader{
 		Source: source, MaxPods: 1, Note: warn,
-		Options: corev1.PodLogOptions{Container: podspec.ContainerServer, Follow: true, TailLines: new(int64(recentLines))},
+		Options: corev1.PodLogOptions{Container: naming.ContainerServer, Follow: true, TailLines: new(int64(recentLines))},
 		Print: func(logged logs.Line) {
 			if !connectionNotice.MatchString(logged.Text) {
 				show(logged.Text)

@@ -11,8 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func checkAddresses(_ *Facts, namespace *Namespace, found *findings) {
@@ -28,12 +28,12 @@ func checkAddresses(_ *Facts, namespace *Namespace, found *findings) {
 	for i := range namespace.ProxyGroups {
 		group := &namespace.ProxyGroups[i]
 		remedy := seeConditions("proxygroup", group)
-		if checkService(namespace, podspec.ProxyServiceName(group.Name), remedy, found) && group.Status.Address == "" {
+		if checkService(namespace, naming.ProxyServiceName(group.Name), remedy, found) && group.Status.Address == "" {
 			found.warn(describe("ProxyGroup", group), "It has no address, which it gets when a proxy is ready.", remedy)
 		}
 	}
 	for i := range exposed {
-		checkService(namespace, podspec.ExposedName(exposed[i].Name), seeConditions("servergroup", &exposed[i]), found)
+		checkService(namespace, naming.ExposedName(exposed[i].Name), seeConditions("servergroup", &exposed[i]), found)
 	}
 }
 
@@ -47,7 +47,7 @@ func checkService(namespace *Namespace, name, remedy string, found *findings) bo
 	switch at := slices.IndexFunc(services, func(service corev1.Service) bool { return service.Name == name }); {
 	case at < 0:
 		found.fail(object, "The manager has not created it, so players cannot connect.", remedy)
-	case services[at].Spec.Selector[podspec.LabelGameLogin] == string(podspec.NoLogin):
+	case services[at].Spec.Selector[naming.LabelGameLogin] == string(naming.NoLogin):
 		found.fail(object, "The manager keeps it closed, so players cannot connect.", remedy)
 	case services[at].Spec.Type == corev1.ServiceTypeLoadBalancer && len(services[at].Status.LoadBalancer.Ingress) == 0:
 		found.fail(object, "Its load balancer has no address, so players cannot connect.",

@@ -9,7 +9,7 @@ import (
 
 	"k8s.io/client-go/util/cert"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // overdue is a day less than the time before its expiry at which the manager rotates its CA.
@@ -18,7 +18,7 @@ const overdue = 29 * 24 * time.Hour
 // checkCertificates reads the public CA. The serving certificate is in a Secret, and is not checked.
 func checkCertificates(facts *Facts, namespace *Namespace, found *findings) {
 	const remedy = "A running manager repairs this. If it does not, read its log and the Network's condition NamespacePrepared."
-	object := named("ConfigMap", namespace.Name, podspec.ChannelConfigMap)
+	object := named("ConfigMap", namespace.Name, naming.ChannelConfigMap)
 	if found.skip(namespace.Channel.Gap) {
 		return
 	}
@@ -26,7 +26,7 @@ func checkCertificates(facts *Facts, namespace *Namespace, found *findings) {
 		found.fail(object, "It is missing, so no pod can start. The manager creates it for an accepted Network.", remedy)
 		return
 	}
-	bundle, err := cert.ParseCertsPEM([]byte(namespace.Channel.Object.Data[podspec.ChannelCAKey]))
+	bundle, err := cert.ParseCertsPEM([]byte(namespace.Channel.Object.Data[naming.ChannelCAKey]))
 	if err != nil {
 		found.fail(object, "Its key ca.crt holds no certificate, so pods cannot verify the manager.", remedy)
 		return

@@ -20,7 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
 	"github.com/spawnery/spawnery-operator/internal/cli/velocity"
 	"github.com/spawnery/spawnery-operator/internal/cli/version"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Facts is everything that the checks know.
@@ -158,13 +158,13 @@ func (f *Facts) gatherNamespaces(ctx context.Context, c *cluster.Client, selecte
 }
 
 func (n *Namespace) gather(ctx context.Context, c *cluster.Client) {
-	ours := client.MatchingLabels(podspec.ManagedLabels())
+	ours := client.MatchingLabels(naming.ManagedLabels())
 	n.Externals = installation.List[v1alpha1.ExternalServer, v1alpha1.ExternalServerList](ctx, c, "externalservers.spawnery.cloud", n.Name).Items
 	n.Pods = installation.List[corev1.Pod, corev1.PodList](ctx, c, "pods", n.Name, ours)
 	n.Claims = installation.List[corev1.PersistentVolumeClaim, corev1.PersistentVolumeClaimList](ctx, c, "persistentvolumeclaims", n.Name, ours)
 	n.Services = installation.List[corev1.Service, corev1.ServiceList](ctx, c, "services", n.Name, ours)
 	n.Quotas = installation.List[corev1.ResourceQuota, corev1.ResourceQuotaList](ctx, c, "resourcequotas", n.Name)
-	n.Channel = installation.Get[corev1.ConfigMap](ctx, c, "configmaps", client.ObjectKey{Namespace: n.Name, Name: podspec.ChannelConfigMap})
+	n.Channel = installation.Get[corev1.ConfigMap](ctx, c, "configmaps", client.ObjectKey{Namespace: n.Name, Name: naming.ChannelConfigMap})
 }
 
 // group is what the checks need of a ServerGroup or a ProxyGroup.

@@ -8,8 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // checkImages reports each image once per group.
@@ -18,11 +18,11 @@ func checkImages(facts *Facts, namespace *Namespace, found *findings) {
 	seen := map[[2]string]bool{}
 	for i := range namespace.Pods.Items {
 		pod := &namespace.Pods.Items[i]
-		if podspec.IsRunPod(pod) {
+		if naming.IsRunPod(pod) {
 			// Its Backup or Restore reports the image.
 			continue
 		}
-		object := named(ownerKind(pod), pod.Namespace, pod.Labels[podspec.LabelGroup])
+		object := named(ownerKind(pod), pod.Namespace, pod.Labels[naming.LabelGroup])
 		for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 			key := [2]string{object, container.Image}
 			if !podstatus.PullFailed(container.State.Waiting) || pod.DeletionTimestamp != nil || seen[key] {
@@ -42,12 +42,12 @@ func checkImages(facts *Facts, namespace *Namespace, found *findings) {
 
 // ownerKind returns the kind of the object that a pod's LabelGroup names.
 func ownerKind(pod *corev1.Pod) string {
-	switch podspec.Role(pod.Labels[podspec.LabelRole]) {
-	case podspec.RoleProxy:
+	switch naming.Role(pod.Labels[naming.LabelRole]) {
+	case naming.RoleProxy:
 		return "ProxyGroup"
-	case podspec.RoleExternal:
+	case naming.RoleExternal:
 		return "ExternalServer"
-	case podspec.RoleServer:
+	case naming.RoleServer:
 	}
 	return "ServerGroup"
 }

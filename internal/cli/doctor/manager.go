@@ -15,8 +15,8 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/objects/leaderversion"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 const unknownNamespaces installation.Gap = "the manager takes --watch-namespaces from a ConfigMap or a Secret"

@@ -10,7 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const platformsPage = " See docs/operations/platforms.md."
@@ -26,7 +26,7 @@ func checkPlatform(facts *Facts, namespace *Namespace, found *findings) {
 	}
 	for i := range namespace.ProxyGroups {
 		group := &namespace.ProxyGroups[i]
-		at := slices.IndexFunc(namespace.Services.Items, func(service corev1.Service) bool { return service.Name == podspec.ProxyServiceName(group.Name) })
+		at := slices.IndexFunc(namespace.Services.Items, func(service corev1.Service) bool { return service.Name == naming.ProxyServiceName(group.Name) })
 		if at >= 0 && group.Spec.Expose.Type == v1alpha1.ExposeLoadBalancer {
 			checkAWSLoadBalancer(group, &namespace.Services.Items[at], namespace.Pods.Items, found)
 		}
@@ -117,6 +117,6 @@ func checkAWSLoadBalancer(group *v1alpha1.ProxyGroup, service *corev1.Service, p
 
 func hasReadinessGate(group *v1alpha1.ProxyGroup) func(corev1.Pod) bool {
 	return func(pod corev1.Pod) bool {
-		return pod.Labels[podspec.LabelGroup] == group.Name && len(pod.Spec.ReadinessGates) > 0
+		return pod.Labels[naming.LabelGroup] == group.Name && len(pod.Spec.ReadinessGates) > 0
 	}
 }

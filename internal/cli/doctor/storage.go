@@ -13,7 +13,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // provisioningTime is how long a claim may wait for its volume without a warning.
@@ -29,7 +29,7 @@ func checkStorage(facts *Facts, namespace *Namespace, found *findings) {
 	hasClaim := map[string]bool{}
 	for i := range namespace.Claims.Items {
 		claim := &namespace.Claims.Items[i]
-		hasClaim[claim.Labels[podspec.LabelGroup]] = true
+		hasClaim[claim.Labels[naming.LabelGroup]] = true
 		switch claim.Status.Phase {
 		case corev1.ClaimBound:
 		case corev1.ClaimLost:

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
 	"github.com/spawnery/spawnery-operator/internal/cli/velocity"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // readVelocityConfig returns nil if path is empty. The path "-" is the standard input.
@@ -51,7 +51,7 @@ func (f *Facts) velocityTargets() []velocity.Target {
 // complete adds what the namespace has for a target.
 func (n *Namespace) complete(target velocity.Target) velocity.Target {
 	for i := range n.Services.Items {
-		if service := &n.Services.Items[i]; service.Name == podspec.ProxyServiceName(target.Group.Name) {
+		if service := &n.Services.Items[i]; service.Name == naming.ProxyServiceName(target.Group.Name) {
 			target.Service = service
 		}
 	}

@@ -20,8 +20,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/leaderversion"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -109,9 +109,9 @@ func (i *Installation) askServer(ctx context.Context, c *cluster.Client) error {
 // likelyNamespaces returns where to look for the manager of the selected namespace.
 func likelyNamespaces(ctx context.Context, c *cluster.Client) []string {
 	namespaces := []string{c.Namespace, DefaultNamespace}
-	channel := Get[corev1.ConfigMap](ctx, c, "configmaps", client.ObjectKey{Namespace: c.Namespace, Name: podspec.ChannelConfigMap})
+	channel := Get[corev1.ConfigMap](ctx, c, "configmaps", client.ObjectKey{Namespace: c.Namespace, Name: naming.ChannelConfigMap})
 	if channel.Object != nil {
-		if host := strings.Split(channel.Object.Data[podspec.ChannelEndpointKey], "."); len(host) > 2 && host[0] == ChannelService {
+		if host := strings.Split(channel.Object.Data[naming.ChannelEndpointKey], "."); len(host) > 2 && host[0] == ChannelService {
 			namespaces = append(namespaces, host[1])
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
+	"github.com/spawnery/spawnery-operator/internal/objects/leaderversion"
 )
 
 type marks = map[string]string

@@ -14,7 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/version"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
+	"github.com/spawnery/spawnery-operator/internal/objects/leaderversion"
 )
 
 // ManagerContainer is the name of the manager's container.

@@ -20,8 +20,8 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // restartOwner is the field manager of the restart annotation. Flux removes the fields of every
@@ -194,14 +194,14 @@ func (o *operation) readProxies(ctx context.Context, name string) (groupState, e
 		return groupState{}, fmt.Errorf("reading group %s: %w", name, err)
 	}
 	var pods corev1.PodList
-	selector := client.MatchingLabels{podspec.LabelRole: string(podspec.RoleProxy), podspec.LabelGroup: name}
+	selector := client.MatchingLabels{naming.LabelRole: string(naming.RoleProxy), naming.LabelGroup: name}
 	if err := o.Client.List(ctx, &pods, client.InNamespace(o.Client.Namespace), selector); err != nil {
 		return groupState{}, fmt.Errorf("listing the proxies of %s: %w", name, err)
 	}
 	state := groupState{object: group, noun: "proxies", minimum: int(group.MinReplicas()), conditions: group.Status.Conditions}
 	for i := range pods.Items {
 		pod := &pods.Items[i]
-		state.members = append(state.members, member{pod.Annotations[podspec.AnnotationPodHash], podstatus.IsTrue(pod, corev1.PodReady)})
+		state.members = append(state.members, member{pod.Annotations[naming.AnnotationPodHash], podstatus.IsTrue(pod, corev1.PodReady)})
 	}
 	return state, nil
 }

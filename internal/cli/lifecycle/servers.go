@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // reread returns the current state of a Server. It returns nil if the Server is gone, even if
@@ -42,7 +42,7 @@ func (o *operation) readGroup(ctx context.Context, name string) (*v1alpha1.Serve
 
 func (o *operation) listServers(ctx context.Context, group string) ([]v1alpha1.Server, error) {
 	var list v1alpha1.ServerList
-	if err := o.Client.List(ctx, &list, client.InNamespace(o.Client.Namespace), client.MatchingLabels{podspec.LabelGroup: group}); err != nil {
+	if err := o.Client.List(ctx, &list, client.InNamespace(o.Client.Namespace), client.MatchingLabels{naming.LabelGroup: group}); err != nil {
 		return nil, fmt.Errorf("listing the servers of %s: %w", group, err)
 	}
 	return list.Items, nil

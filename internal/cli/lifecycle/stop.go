@@ -12,7 +12,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/gitops"
+	"github.com/spawnery/spawnery-operator/internal/objects/gitops"
 )
 
 // NewStopCommand returns the stop command.

@@ -17,7 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // timeFormat has a fixed width, so that the lines align.
@@ -69,7 +69,7 @@ With --follow, the command also follows pods that start later and containers tha
 	flags.BoolVar(&opts.timestamps, "timestamps", false, "start each line with its time in UTC")
 	flags.IntVar(&opts.maxPods, "max-log-requests", 100, "highest number of pods to read at once")
 	cobra.CheckErr(cmd.RegisterFlagCompletionFunc("container", cobra.FixedCompletions(
-		append(podspec.PreparingContainers(), podspec.ContainerServer, podspec.ContainerAgent, podspec.ContainerProxy), cobra.ShellCompDirectiveNoFileComp)))
+		append(naming.PreparingContainers(), naming.ContainerServer, naming.ContainerAgent, naming.ContainerProxy), cobra.ShellCompDirectiveNoFileComp)))
 	return cmd
 }
 
@@ -113,9 +113,9 @@ func (o options) run(cmd *cobra.Command, connection *cluster.Connection, name st
 		return err
 	}
 	if _, proxies := owner.(*v1alpha1.ProxyGroup); proxies {
-		selected.Container = cmp.Or(selected.Container, podspec.ContainerProxy)
+		selected.Container = cmp.Or(selected.Container, naming.ContainerProxy)
 	}
-	selected.Container = cmp.Or(selected.Container, podspec.ContainerServer)
+	selected.Container = cmp.Or(selected.Container, naming.ContainerServer)
 	_, onePod := owner.(*v1alpha1.Server)
 	colours := terminal.ColoursFor(cmd.OutOrStdout())
 	ctx, cancel := context.WithCancel(cmd.Context())

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Drills is the state of a group's drills.
@@ -35,7 +35,7 @@ func drillsOf(group *v1alpha1.ServerGroup) *Drills {
 	for i := range group.Status.Backup.Worlds {
 		world := &group.Status.Backup.Worlds[i]
 		drills.Worlds = append(drills.Worlds, Drill{
-			World:  podspec.PersistentServerName(group.Name, ptr.Deref(world.Ordinal, 0)),
+			World:  naming.PersistentServerName(group.Name, ptr.Deref(world.Ordinal, 0)),
 			Result: world.Drill.Result, Reason: world.Drill.Reason, CompletedAt: world.Drill.CompletedAt,
 		})
 	}

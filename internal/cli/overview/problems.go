@@ -13,8 +13,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Severity is the weight of a problem.
@@ -93,7 +93,7 @@ func commandFor(problem *Problem) string {
 	case problem.Kind == KindServerGroup && (problem.Reason == v1alpha1.ReasonBackupFailed || problem.Reason == v1alpha1.ReasonBackupOverdue):
 		return "spawnery backups " + problem.Name
 	case problem.Kind == KindServerGroup && (problem.Reason == v1alpha1.ReasonDrillFailed || problem.Reason == v1alpha1.ReasonDrillOverdue):
-		return "get mcrestore -l " + podspec.LabelGroup + "=" + problem.Name
+		return "get mcrestore -l " + naming.LabelGroup + "=" + problem.Name
 	case problem.Kind == KindNetwork || problem.Kind == KindScaleBoost || problem.Kind == KindJoinRule:
 		return "describe " + resource + "." + v1alpha1.GroupName + "/" + problem.Name
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // World is an entry of a group's status.worlds, with the name of its Server.
@@ -23,7 +23,7 @@ type World struct {
 func worldsOf(group *v1alpha1.ServerGroup) []World {
 	worlds := make([]World, len(group.Status.Worlds))
 	for i, status := range group.Status.Worlds {
-		worlds[i] = World{podspec.PersistentServerName(group.Name, ptr.Deref(status.Ordinal, 0)), status}
+		worlds[i] = World{naming.PersistentServerName(group.Name, ptr.Deref(status.Ordinal, 0)), status}
 	}
 	return slices.DeleteFunc(worlds, func(world World) bool { return world.State == v1alpha1.WorldUnassigned })
 }

@@ -18,9 +18,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // add gives the subject a rule with the terms of the flags.
@@ -31,7 +31,7 @@ func (r *ruleChange) add(ctx context.Context) error {
 	}
 	wanted := joinrules.Addition{Subject: r.Subject, UUID: r.uuid, Reason: r.reason, Seconds: int64(length / time.Second)}
 	// The name leaves out the player, because logs and bug reports contain the names of objects.
-	wanted.Name = strings.ToLower(string(r.Kind)) + "-" + podspec.ShortDigest(uuid.NewString())
+	wanted.Name = strings.ToLower(string(r.Kind)) + "-" + naming.ShortDigest(uuid.NewString())
 	if err := joinrules.CheckTerms(wanted.Reason, wanted.Seconds); err != nil {
 		return err
 	}

@@ -11,10 +11,10 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	enforced "github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
+	enforced "github.com/spawnery/spawnery-operator/internal/players/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 )
 
 func newNetwork() *network {

@@ -18,7 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // concurrency limits the proxies that are asked at once.
@@ -54,7 +54,7 @@ type proxies struct {
 
 // findProxies returns the running proxies: those of a ProxyGroup, or all for any other scope.
 func findProxies(ctx context.Context, c *cluster.Client, scope client.Object) (proxies, error) {
-	selector := client.MatchingLabels{podspec.LabelManagedBy: podspec.ManagedBy, podspec.LabelRole: string(podspec.RoleProxy)}
+	selector := client.MatchingLabels{naming.LabelManagedBy: naming.ManagedBy, naming.LabelRole: string(naming.RoleProxy)}
 	if _, ok := scope.(*v1alpha1.ProxyGroup); ok {
 		selector = podexec.Selector(scope)
 	}
@@ -64,9 +64,9 @@ func findProxies(ctx context.Context, c *cluster.Client, scope client.Object) (p
 	}
 	found := proxies{run: podexec.NewRunner(c), groups: map[string]string{}}
 	for i := range pods {
-		if podexec.IsRunning(&pods[i], podspec.ContainerProxy) {
+		if podexec.IsRunning(&pods[i], naming.ContainerProxy) {
 			found.names = append(found.names, pods[i].Name)
-			found.groups[pods[i].Name] = pods[i].Labels[podspec.LabelGroup]
+			found.groups[pods[i].Name] = pods[i].Labels[naming.LabelGroup]
 		}
 	}
 	if len(found.names) == 0 {

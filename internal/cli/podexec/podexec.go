@@ -24,7 +24,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -70,14 +70,14 @@ func NewRunner(c *cluster.Client) Runner {
 // AskProxy sends a request to the proxy in a pod.
 func (run Runner) AskProxy(ctx context.Context, pod string, request admin.Request) ([]admin.Player, error) {
 	command := []string{"/proxy", "--" + admin.ProxyFlag + "=" + request.String()}
-	response, err := run.ask(ctx, Process{Pod: pod, Container: podspec.ContainerProxy, Command: command}, proxyTimeout)
+	response, err := run.ask(ctx, Process{Pod: pod, Container: naming.ContainerProxy, Command: command}, proxyTimeout)
 	return response.Players, err
 }
 
 // AskGame runs a command in the game of a pod, and returns the answer.
 func (run Runner) AskGame(ctx context.Context, pod, line string, timeout time.Duration) (string, error) {
 	command := []string{"/agent", admin.AgentCommand, "--timeout=" + timeout.String(), "--", line}
-	response, err := run.ask(ctx, Process{Pod: pod, Container: podspec.ContainerAgent, Command: command}, timeout)
+	response, err := run.ask(ctx, Process{Pod: pod, Container: naming.ContainerAgent, Command: command}, timeout)
 	return response.Answer, err
 }
 

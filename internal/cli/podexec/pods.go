@@ -14,19 +14,19 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // Selector returns the labels of the pods of a ServerGroup, a ProxyGroup or a Server.
 func Selector(owner client.Object) client.MatchingLabels {
 	switch owner.(type) {
 	case *v1alpha1.ServerGroup:
-		return podspec.GroupPods(podspec.RoleServer, owner.GetName())
+		return naming.GroupPods(naming.RoleServer, owner.GetName())
 	case *v1alpha1.ProxyGroup:
-		return podspec.GroupPods(podspec.RoleProxy, owner.GetName())
+		return naming.GroupPods(naming.RoleProxy, owner.GetName())
 	}
-	return client.MatchingLabels{podspec.LabelManagedBy: podspec.ManagedBy, podspec.LabelServer: owner.GetName()}
+	return client.MatchingLabels{naming.LabelManagedBy: naming.ManagedBy, naming.LabelServer: owner.GetName()}
 }
 
 // Pods returns the selected pods of the caller's namespace, sorted by name.

@@ -22,8 +22,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/cli/version"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/leaderversion"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // collection holds what was read. Nothing in it is redacted before files is called.
@@ -65,7 +65,7 @@ func collect(ctx context.Context, c *cluster.Client, o *options) (*collection, e
 			all.read(ctx, namespace.Name, v1alpha1.GroupVersion.WithKind(kind))
 		}
 		for _, kind := range []string{"Pod", "PersistentVolumeClaim", "Service"} {
-			all.read(ctx, namespace.Name, core(kind), client.MatchingLabels(podspec.ManagedLabels()))
+			all.read(ctx, namespace.Name, core(kind), client.MatchingLabels(naming.ManagedLabels()))
 		}
 		pods, namespaces = append(pods, namespace.Pods.Items...), append(namespaces, namespace.Name)
 	}

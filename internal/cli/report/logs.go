@@ -16,8 +16,8 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 const (
@@ -44,12 +44,12 @@ func (l *containerLog) path() string {
 
 // urgency puts the pods first whose logs most likely show a problem.
 func urgency(pod *corev1.Pod) int {
-	switch role := podspec.Role(pod.Labels[podspec.LabelRole]); {
+	switch role := naming.Role(pod.Labels[naming.LabelRole]); {
 	case role == "":
 		return 0
 	case !podstatus.Available(pod):
 		return 1
-	case role == podspec.RoleProxy:
+	case role == naming.RoleProxy:
 		return 2
 	}
 	return 3
@@ -62,9 +62,9 @@ func (c *collection) chooseLogs(pods []corev1.Pod) []*containerLog {
 		c.leaveOut(fmt.Sprintf("the logs of %d pods", len(pods)-c.maxPods), "--max-pods limits them")
 		pods = pods[:c.maxPods]
 	}
-	containers := []string{installation.ManagerContainer, podspec.ContainerProxy, podspec.ContainerAgent}
+	containers := []string{installation.ManagerContainer, naming.ContainerProxy, naming.ContainerAgent}
 	if c.gameLogs {
-		containers = slices.Concat(containers, podspec.PreparingContainers(), []string{podspec.ContainerServer})
+		containers = slices.Concat(containers, naming.PreparingContainers(), []string{naming.ContainerServer})
 	} else {
 		c.leaveOut("the logs of games and of the containers that prepare their files", "they can hold chat and configuration; --game-logs adds them")
 	}
@@ -86,18 +86,18 @@ func (c *collection) chooseLogs(pods []corev1.Pod) []*containerLog {
 }
 
 func belongsTo(pod *corev1.Pod, container string) bool {
-	role := podspec.RoleServer
+	role := naming.RoleServer
 	switch container {
 	case installation.ManagerContainer:
 		role = ""
-	case podspec.ContainerProxy:
-		role = podspec.RoleProxy
-	case podspec.ContainerAgent:
-		if podspec.ExternalOf(pod) != "" {
+	case naming.ContainerProxy:
+		role = naming.RoleProxy
+	case naming.ContainerAgent:
+		if naming.ExternalOf(pod) != "" {
 			return true
 		}
 	}
-	return pod.Labels[podspec.LabelRole] == string(role)
+	return pod.Labels[naming.LabelRole] == string(role)
 }
 
 func (c *collection) readLogs(ctx context.Context, pods []corev1.Pod) {

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // redacted replaces every text that is not known to be harmless.
@@ -66,8 +66,8 @@ var (
 
 // keptMarks holds the labels and annotations whose values a program chooses.
 var keptMarks = sets.New(
-	podspec.LabelManagedBy, podspec.LabelNetwork, podspec.LabelGroup, podspec.LabelServer, podspec.LabelRole, podspec.LabelOccupied, podspec.LabelSchedule,
-	podspec.AnnotationPodHash, podspec.AnnotationStandby, podspec.AnnotationSurge, v1alpha1.AnnotationConfirmOnlineMode,
+	naming.LabelManagedBy, naming.LabelNetwork, naming.LabelGroup, naming.LabelServer, naming.LabelRole, naming.LabelOccupied, naming.LabelSchedule,
+	naming.AnnotationPodHash, naming.AnnotationStandby, naming.AnnotationSurge, v1alpha1.AnnotationConfirmOnlineMode,
 	"app.kubernetes.io/name", "app.kubernetes.io/component", "app.kubernetes.io/version", "app.kubernetes.io/managed-by",
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
 )
 
 // minSecretLength keeps values such as "true" and "20" from being removed from every message.

@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -116,7 +116,7 @@ func (o *options) run(cmd *cobra.Command) error {
   kubectl spawnery status -n %[2]s --watch
 `, o.file, o.Namespace)
 	if o.OneServer {
-		steps += fmt.Sprintf("\nPlayers join through this Service:\n\n  kubectl get service %s -n %s\n", podspec.ExposedName("survival"), o.Namespace)
+		steps += fmt.Sprintf("\nPlayers join through this Service:\n\n  kubectl get service %s -n %s\n", naming.ExposedName("survival"), o.Namespace)
 	}
 	_, err = io.WriteString(cmd.OutOrStdout(), cluster.HintsOf(cmd.Flags()).Complete(steps))
 	return err

@@ -11,7 +11,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // snapshot is the namespace at one time. It is never modified.
@@ -101,7 +101,7 @@ func (s *snapshot) server(name string) *overview.Server {
 
 // world returns the world with the name. It may be beyond the group's replicas.
 func (s *snapshot) world(name string) (cluster.World, bool) {
-	groupName, ordinal, ok := podspec.OrdinalOfDataClaim(podspec.DataClaimName(name))
+	groupName, ordinal, ok := naming.OrdinalOfDataClaim(naming.DataClaimName(name))
 	group := named(s.objects.ServerGroups.Items, groupName)
 	return cluster.World{Group: group, Ordinal: ordinal}, ok && group != nil && !group.IsEphemeral()
 }

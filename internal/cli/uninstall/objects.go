@@ -15,6 +15,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // object is the metadata of an object of any kind.
@@ -91,7 +92,7 @@ func listNetworks(ctx context.Context, c client.Reader, namespaces []string) ([]
 		}
 		objects = append(objects, found...)
 	}
-	pods, err := list(ctx, c, namespaces, core("Pod"), client.MatchingLabels(podspec.ManagedLabels()))
+	pods, err := list(ctx, c, namespaces, core("Pod"), client.MatchingLabels(naming.ManagedLabels()))
 	// The label alone does not prove that the operator created a pod.
 	return append(objects, where(pods, func(pod object) bool {
 		return podspec.IsAnchored(pod) || slices.ContainsFunc(pod.OwnerReferences, isSpawnery)

@@ -14,7 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
+	"github.com/spawnery/spawnery-operator/internal/objects/leaderversion"
 )
 
 const (

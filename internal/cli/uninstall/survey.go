@@ -18,7 +18,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // survey is what the plan is made from.
@@ -109,7 +109,7 @@ func (s *survey) readKept(ctx context.Context, c *cluster.Client) error {
 		namespaces = append([]string{s.namespace}, namespaces...)
 	}
 	for _, kind := range []string{"PersistentVolumeClaim", "Secret", "ConfigMap", "ServiceAccount"} {
-		objects, err := list(ctx, c, namespaces, core(kind), client.MatchingLabels(podspec.ManagedLabels()))
+		objects, err := list(ctx, c, namespaces, core(kind), client.MatchingLabels(naming.ManagedLabels()))
 		if err := s.optional(err, kind); err != nil {
 			return err
 		}

@@ -18,7 +18,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // NewCommand returns the velocity command.
@@ -47,7 +47,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 			target := Target{Group: group}
 			if host != "" && group.Spec.Expose.Type == v1alpha1.ExposeNodePort {
 				target.Service = &corev1.Service{}
-				if err := c.Get(cmd.Context(), client.ObjectKey{Namespace: group.Namespace, Name: podspec.ProxyServiceName(group.Name)}, target.Service); err != nil {
+				if err := c.Get(cmd.Context(), client.ObjectKey{Namespace: group.Namespace, Name: naming.ProxyServiceName(group.Name)}, target.Service); err != nil {
 					return fmt.Errorf("reading the node ports: %w", err)
 				}
 			}

@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Target is a ProxyGroup as Velocity reaches it.
@@ -28,7 +28,7 @@ func (t Target) entries() []v1alpha1.UpstreamEntry { return t.Group.Spec.Upstrea
 
 // serviceHost omits the cluster's domain, which the API does not tell.
 func (t Target) serviceHost() string {
-	return podspec.ProxyServiceName(t.Group.Name) + "." + t.Group.Namespace + ".svc"
+	return naming.ProxyServiceName(t.Group.Name) + "." + t.Group.Namespace + ".svc"
 }
 
 // isServiceHost reports whether a host is known to be the Service.

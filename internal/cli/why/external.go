@@ -6,6 +6,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func (e *explainer) explainExternal() {
@@ -21,7 +22,7 @@ func (e *explainer) explainExternal() {
 	e.addProblemsOf(overview.KindNetwork, object.Spec.NetworkRef.Name)
 	e.addProblemsOf(overview.KindExternalServer, e.Name)
 
-	pod := podspec.ExternalName(e.Name)
+	pod := naming.ExternalName(e.Name)
 	e.reason("The server runs outside the cluster. Pod %s grants its %d seats (spec.maxPlayers) and relays its players.", pod, object.Spec.MaxPlayers)
 	for _, kind := range []string{v1alpha1.ConditionReachable, v1alpha1.ConditionForwardingActive} {
 		if condition := conditionOf(object.Status.Conditions, kind); condition.Message != "" {

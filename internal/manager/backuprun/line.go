@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -79,7 +80,7 @@ func (d *Driver) observeQueue(ctx context.Context, reader client.Reader, observe
 	if observed.FarBack = !observed.Started() && d.heads.isBehind(own, observed.Now); observed.FarBack {
 		return nil
 	}
-	roles, err := labels.NewRequirement(podspec.LabelRole, selection.In, []string{podspec.RunRoleBackup, podspec.RunRoleRestore, podspec.RunRoleDrill})
+	roles, err := labels.NewRequirement(naming.LabelRole, selection.In, []string{naming.RunRoleBackup, naming.RunRoleRestore, naming.RunRoleDrill})
 	if err != nil {
 		return fmt.Errorf("build the selector for the pods of runs: %w", err)
 	}
@@ -112,7 +113,7 @@ func (d *Driver) observeOthers(ctx context.Context, observed *Observation) error
 	}
 	for i := range restores {
 		restore := &restores[i]
-		observed.addOther(OfRestore(restore), podspec.RestoredClaimName(restore), restore.Spec.Repository)
+		observed.addOther(OfRestore(restore), naming.RestoredClaimName(restore), restore.Spec.Repository)
 	}
 	slices.SortFunc(observed.Others, compareEntries)
 	return nil

@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Observation is what both controllers read about a run. Its objects may share memory with the cache
@@ -163,11 +164,11 @@ func (o *Observation) CheckRepository() Decision {
 }
 
 func (o *Observation) isWorld(name string) bool {
-	byName, _, _ := podspec.OrdinalOfDataClaim(name)
+	byName, _, _ := naming.OrdinalOfDataClaim(name)
 	if name == o.Claim || o.findGroup(byName) != nil {
 		return true
 	}
-	if claim := o.RepositoryClaim; claim != nil && claim.Labels[podspec.LabelManagedBy] == podspec.ManagedBy && podspec.GroupOfClaim(claim) != "" {
+	if claim := o.RepositoryClaim; claim != nil && claim.Labels[naming.LabelManagedBy] == naming.ManagedBy && naming.GroupOfClaim(claim) != "" {
 		return true
 	}
 	return slices.ContainsFunc(o.Groups, func(group v1alpha1.ServerGroup) bool {

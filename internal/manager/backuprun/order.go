@@ -13,8 +13,9 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // maxBackups is the number of backups that may run at the same time in one namespace. A restore does
@@ -133,9 +134,9 @@ func (o *Observation) TakeTurn() Decision {
 func (o *Observation) slotsOfPods() slots {
 	used := slots{claims: map[string]string{}, repositories: map[string]string{}}
 	for i := range o.Pods {
-		if pod := &o.Pods[i]; o.isWorking(pod) && (o.Run.Drill || !podspec.IsDrillPod(pod)) {
+		if pod := &o.Pods[i]; o.isWorking(pod) && (o.Run.Drill || !naming.IsDrillPod(pod)) {
 			kind := podspec.KindRestore
-			if pod.Labels[podspec.LabelRole] == podspec.RunRoleBackup {
+			if pod.Labels[naming.LabelRole] == naming.RunRoleBackup {
 				kind = podspec.KindBackup
 			}
 			run := "pod " + pod.Name
@@ -157,7 +158,7 @@ func (o *Observation) GiveWay() Decision {
 		return Decision{}
 	}
 	for i := range o.Pods {
-		if pod := &o.Pods[i]; o.isWorking(pod) && !podspec.IsDrillPod(pod) && pod.Annotations[podspec.AnnotationRepository] == podspec.RepositoryKey(o.Repository) {
+		if pod := &o.Pods[i]; o.isWorking(pod) && !naming.IsDrillPod(pod) && pod.Annotations[podspec.AnnotationRepository] == podspec.RepositoryKey(o.Repository) {
 			return Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("the drill has no result, because it gave way to pod %s. That pod also needs "+
 				"claim %s, which is not ReadWriteMany. Drill again at a time without backups", pod.Name, o.Repository.ClaimName))
 		}

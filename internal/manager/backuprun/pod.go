@@ -12,9 +12,10 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // firstProbeTime is the time within which the kubelet reports the first readiness probe of a container.
@@ -37,9 +38,9 @@ func (o *Observation) FollowPod(startTimeout time.Duration) Decision {
 	if decision := decideEnd(o.Pod, age); decision.Made() {
 		return decision
 	}
-	if restic := podstatus.Container(o.Pod.Status.ContainerStatuses, podspec.ContainerRestic); restic != nil && restic.State.Running != nil {
+	if restic := podstatus.Container(o.Pod.Status.ContainerStatuses, naming.ContainerRestic); restic != nil && restic.State.Running != nil {
 		return Decision{Phase: v1alpha1.RunRunning, Reason: v1alpha1.ReasonRunning, Recheck: podspec.RunDeadline - age, Message: fmt.Sprintf(
-			"restic is running. Follow it with: kubectl logs -f %s -c %s -n %s", o.Pod.Name, podspec.ContainerRestic, o.Pod.Namespace)}
+			"restic is running. Follow it with: kubectl logs -f %s -c %s -n %s", o.Pod.Name, naming.ContainerRestic, o.Pod.Namespace)}
 	}
 	cause := causes.OfRun(o.Pod, o.Now)
 	decision := Decision{
@@ -58,7 +59,7 @@ func (o *Observation) FollowPod(startTimeout time.Duration) Decision {
 // WaitsForLock reports whether restic cannot work, because the repository is locked. The readiness probe of
 // a backup's pod fails meanwhile. It has not passed yet in the first seconds of any pod.
 func (o *Observation) WaitsForLock() bool {
-	restic := podstatus.Container(o.Pod.Status.ContainerStatuses, podspec.ContainerRestic)
+	restic := podstatus.Container(o.Pod.Status.ContainerStatuses, naming.ContainerRestic)
 	return restic != nil && restic.State.Running != nil && !restic.Ready && o.Now.Sub(restic.State.Running.StartedAt.Time) >= firstProbeTime &&
 		podstatus.Condition(o.Pod, corev1.ContainersReady).Status == corev1.ConditionFalse
 }
@@ -104,11 +105,11 @@ func decideEnd(pod *corev1.Pod, age time.Duration) Decision {
 }
 
 func decideExits(pod *corev1.Pod) Decision {
-	install := podstatus.Container(pod.Status.InitContainerStatuses, podspec.ContainerInstall)
+	install := podstatus.Container(pod.Status.InitContainerStatuses, naming.ContainerInstall)
 	if install != nil && install.State.Terminated != nil && install.State.Terminated.ExitCode != 0 {
 		return decideExit(install.Name, install.State.Terminated)
 	}
-	if restic := podstatus.Container(pod.Status.ContainerStatuses, podspec.ContainerRestic); restic != nil && restic.State.Terminated != nil {
+	if restic := podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerRestic); restic != nil && restic.State.Terminated != nil {
 		return decideExit(restic.Name, restic.State.Terminated)
 	}
 	return Decision{}

@@ -13,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var now = time.Date(2026, 12, 1, 4, 0, 0, 0, time.UTC)
@@ -29,7 +30,7 @@ func running(changes ...func(*corev1.Pod)) *corev1.Pod {
 
 func podIn(state corev1.ContainerState, changes ...func(*corev1.Pod)) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "p"}}
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: podspec.ContainerRestic, State: state}}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: naming.ContainerRestic, State: state}}
 	for _, change := range changes {
 		change(pod)
 	}
@@ -44,7 +45,7 @@ func disrupted(pod *corev1.Pod) {
 
 func installFailed(pod *corev1.Pod) {
 	pod.Status.InitContainerStatuses = exited(1, "no space left").Status.ContainerStatuses
-	pod.Status.InitContainerStatuses[0].Name = podspec.ContainerInstall
+	pod.Status.InitContainerStatuses[0].Name = naming.ContainerInstall
 }
 
 func TestFollowPod(t *testing.T) {

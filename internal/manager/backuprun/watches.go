@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Lister returns the cached runs of one kind in a namespace that have not ended.
@@ -34,7 +35,7 @@ func NewController(mgr ctrl.Manager, kind client.Object, list Lister) *builder.B
 // enqueues the runs that wait for their turn, and the drills, which may have to give way.
 func (list Lister) runsForPod(ctx context.Context, object client.Object) []reconcile.Request {
 	pod, ok := object.(*corev1.Pod)
-	if !ok || (podspec.WorldClaim(pod) == "" && !podspec.IsRunPod(pod)) {
+	if !ok || (podspec.WorldClaim(pod) == "" && !naming.IsRunPod(pod)) {
 		return nil
 	}
 	all, err := list(ctx, pod.Namespace)
@@ -43,7 +44,7 @@ func (list Lister) runsForPod(ctx context.Context, object client.Object) []recon
 	}
 	var requests []reconcile.Request
 	for _, run := range all {
-		if !run.Over() && (podspec.IsRunPod(pod) && (run.Waiting() || run.Drill) || run.Status.ClaimName == podspec.WorldClaim(pod)) {
+		if !run.Over() && (naming.IsRunPod(pod) && (run.Waiting() || run.Drill) || run.Status.ClaimName == podspec.WorldClaim(pod)) {
 			requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(run)})
 		}
 	}

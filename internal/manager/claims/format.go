@@ -11,7 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/duration"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // deleteWarning is the warning that is printed with a list of orphans.
@@ -54,7 +54,7 @@ func (i *Inventory) Text(scope string, now time.Time) string {
 		text.WriteString("\nBeing deleted:\n" + claimTable(deleting, now))
 	}
 	if unrelated := i.InState(Unrelated); len(unrelated) > 0 {
-		fmt.Fprintf(&text, "\nLabelled %s=%s, but not named like a world's claim:\n%s", podspec.LabelManagedBy, podspec.ManagedBy, claimTable(unrelated, now))
+		fmt.Fprintf(&text, "\nLabelled %s=%s, but not named like a world's claim:\n%s", naming.LabelManagedBy, naming.ManagedBy, claimTable(unrelated, now))
 	}
 	return text.String()
 }
@@ -95,7 +95,7 @@ func claimTable(claims []Claim, now time.Time) string {
 func waitTable(waits []WaitingOrdinal) string {
 	rows := [][]string{{"NAMESPACE", "SERVER", "CLAIM", "REASON", "WHY"}}
 	for _, wait := range waits {
-		server := podspec.PersistentServerName(wait.Group, wait.Ordinal.Ordinal)
+		server := naming.PersistentServerName(wait.Group, wait.Ordinal.Ordinal)
 		rows = append(rows, []string{wait.Namespace, server, cmp.Or(wait.Claim, "none yet"), string(wait.Reason), wait.Message})
 	}
 	return table(rows)

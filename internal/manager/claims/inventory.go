@@ -17,7 +17,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Input holds the objects of one or more namespaces. The caller must list the claims before the
@@ -163,7 +163,7 @@ func Classify(in Input) Inventory {
 	var inventory Inventory
 	claimNames := map[objectKey]string{}
 	for i := range in.Claims {
-		if in.Claims[i].Labels[podspec.LabelManagedBy] == podspec.ManagedBy {
+		if in.Claims[i].Labels[naming.LabelManagedBy] == naming.ManagedBy {
 			claim := idx.classifyClaim(&in.Claims[i])
 			idx.keepIfNeeded(&claim, &in.Claims[i])
 			claimNames[objectKey{claim.Namespace, claim.Name}] = claim.Name
@@ -224,8 +224,8 @@ func (idx *index) classifyClaim(object *corev1.PersistentVolumeClaim) Claim {
 // another group than the claim's name does, that group is a candidate with the ordinal -1.
 func (idx *index) candidates(claim *corev1.PersistentVolumeClaim) []Ordinal {
 	found := slices.Clone(idx.namedBy[objectKey{claim.Namespace, claim.Name}])
-	byName, ordinal, isDataClaim := podspec.OrdinalOfDataClaim(claim.Name)
-	if group := podspec.GroupOfClaim(claim); group != byName {
+	byName, ordinal, isDataClaim := naming.OrdinalOfDataClaim(claim.Name)
+	if group := naming.GroupOfClaim(claim); group != byName {
 		found = append(found, Ordinal{claim.Namespace, group, -1})
 	}
 	if isDataClaim {
@@ -252,12 +252,12 @@ func (idx *index) classifyOrdinal(ordinal Ordinal, claim string) (State, string)
 		return Orphaned, fmt.Sprintf("ServerGroup %s has replicas %d", ordinal.Group, replicas(group))
 	case staysWithoutServer(group, ordinal.Ordinal) && WorldStatus(group, ordinal.Ordinal).State == v1alpha1.WorldUnassigned:
 		// The assignment may only be waiting to be restored.
-		return InService, podspec.PersistentServerName(ordinal.Group, ordinal.Ordinal) + " has no valid WorldAssignment, and the claim keeps its ordinal from other players"
+		return InService, naming.PersistentServerName(ordinal.Group, ordinal.Ordinal) + " has no valid WorldAssignment, and the claim keeps its ordinal from other players"
 	case staysWithoutServer(group, ordinal.Ordinal):
-		return InService, podspec.PersistentServerName(ordinal.Group, ordinal.Ordinal) + " sleeps or is stopped"
+		return InService, naming.PersistentServerName(ordinal.Group, ordinal.Ordinal) + " sleeps or is stopped"
 	}
 	return Waiting, fmt.Sprintf("ServerGroup %s has replicas %d and no Server %s",
-		ordinal.Group, replicas(group), podspec.PersistentServerName(ordinal.Group, ordinal.Ordinal))
+		ordinal.Group, replicas(group), naming.PersistentServerName(ordinal.Group, ordinal.Ordinal))
 }
 
 // staysWithoutServer reports whether an ordinal rests. The worlds of a group that is being deleted are
@@ -270,7 +270,7 @@ func staysWithoutServer(group *v1alpha1.ServerGroup, ordinal int32) bool {
 func claimOf(group *v1alpha1.ServerGroup, ordinal int32) string { return MountOf(group, ordinal).Claim }
 
 func defaultClaim(group string, ordinal int32) string {
-	return podspec.DataClaimName(podspec.PersistentServerName(group, ordinal))
+	return naming.DataClaimName(naming.PersistentServerName(group, ordinal))
 }
 
 func replicas(group *v1alpha1.ServerGroup) int32 { return ptr.Deref(group.Spec.Replicas, 0) }

@@ -14,7 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const namespace = "minecraft"
@@ -27,11 +27,11 @@ func ago(d time.Duration) metav1.Time { return metav1.NewTime(now.Add(-d)) }
 // claim returns a bound claim that is two days old and has the labels that the operator sets.
 func claim(name string, change ...func(*corev1.PersistentVolumeClaim)) corev1.PersistentVolumeClaim {
 	object := corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
-		Namespace: namespace, Name: name, CreationTimestamp: ago(48 * time.Hour), Labels: podspec.ManagedLabels(),
+		Namespace: namespace, Name: name, CreationTimestamp: ago(48 * time.Hour), Labels: naming.ManagedLabels(),
 	}}
-	if group, ordinal, isDataClaim := podspec.OrdinalOfDataClaim(name); isDataClaim {
-		object.Labels[podspec.LabelGroup] = group
-		object.Labels[podspec.LabelServer] = podspec.PersistentServerName(group, ordinal)
+	if group, ordinal, isDataClaim := naming.OrdinalOfDataClaim(name); isDataClaim {
+		object.Labels[naming.LabelGroup] = group
+		object.Labels[naming.LabelServer] = naming.PersistentServerName(group, ordinal)
 	}
 	object.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("10Gi")}
 	object.Status.Capacity = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("12Gi")}
@@ -42,7 +42,7 @@ func claim(name string, change ...func(*corev1.PersistentVolumeClaim)) corev1.Pe
 }
 
 func server(group string, ordinal int32) v1alpha1.Server {
-	object := v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: podspec.PersistentServerName(group, ordinal)}}
+	object := v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: naming.PersistentServerName(group, ordinal)}}
 	object.Spec.GroupRef.Name, object.Spec.Ordinal = group, &ordinal
 	return object
 }
@@ -77,7 +77,7 @@ func label(key, value string) func(*corev1.PersistentVolumeClaim) {
 	return func(c *corev1.PersistentVolumeClaim) { c.Labels[key] = value }
 }
 
-func onlyManagedByLabel(c *corev1.PersistentVolumeClaim) { c.Labels = podspec.ManagedLabels() }
+func onlyManagedByLabel(c *corev1.PersistentVolumeClaim) { c.Labels = naming.ManagedLabels() }
 
 func TestClassifyClaim(t *testing.T) {
 	type result struct {
@@ -195,13 +195,13 @@ func TestClassifyClaim(t *testing.T) {
 			result{claims.InService, "survival", 1, "Server survival-1"},
 		},
 		"labels name a deleted group": {
-			claim("survival-1-data", label(podspec.LabelGroup, "gone"), label(podspec.LabelServer, "gone-9")),
+			claim("survival-1-data", label(naming.LabelGroup, "gone"), label(naming.LabelServer, "gone-9")),
 			[]v1alpha1.Server{server("survival", 1)},
 			[]v1alpha1.ServerGroup{group("survival", 2)},
 			result{claims.InService, "survival", 1, "Server survival-1"},
 		},
 		"labels name another existing Server": {
-			claim("survival-5-data", label(podspec.LabelServer, "survival-1")),
+			claim("survival-5-data", label(naming.LabelServer, "survival-1")),
 			[]v1alpha1.Server{server("survival", 1)},
 			[]v1alpha1.ServerGroup{group("survival", 2)},
 			result{claims.Orphaned, "survival", 5, aboveReplicas},
@@ -234,7 +234,7 @@ func TestClassifyClaim(t *testing.T) {
 			result{claims.Unrelated, "", -1, notMounted},
 		},
 		"ordinal is in the labels but not in the name": {
-			claim("survival-data", label(podspec.LabelGroup, "survival"), label(podspec.LabelServer, "survival-7")),
+			claim("survival-data", label(naming.LabelGroup, "survival"), label(naming.LabelServer, "survival-7")),
 			nil,
 			[]v1alpha1.ServerGroup{group("survival", 2)},
 			result{claims.Unrelated, "", -1, notMounted},
@@ -258,7 +258,7 @@ func TestClassifyClaim(t *testing.T) {
 
 func TestUnmanagedClaimIsIgnored(t *testing.T) {
 	for name, labels := range map[string]map[string]string{
-		"no labels": nil, "another manager": {podspec.LabelManagedBy: "helm"}, "only the group": {podspec.LabelGroup: "survival"},
+		"no labels": nil, "another manager": {naming.LabelManagedBy: "helm"}, "only the group": {naming.LabelGroup: "survival"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			unmanaged := claim("survival-1-data", func(c *corev1.PersistentVolumeClaim) { c.Labels = labels })
@@ -351,7 +351,7 @@ func TestOnlyRequiredOrdinalsWithoutServerAreWaiting(t *testing.T) {
 	})
 	var waits []string
 	for _, wait := range inventory.Waiting {
-		waits = append(waits, podspec.PersistentServerName(wait.Group, wait.Ordinal.Ordinal)+"/"+wait.Claim)
+		waits = append(waits, naming.PersistentServerName(wait.Group, wait.Ordinal.Ordinal)+"/"+wait.Claim)
 	}
 	if diff := cmp.Diff([]string{"creative-0/", "survival-1/", "survival-2/survival-2-data"}, waits); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

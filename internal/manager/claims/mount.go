@@ -12,8 +12,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // Helm marks the objects of a release with helmRelease. An uninstallation reads helmPolicy from the
@@ -40,10 +41,10 @@ type Mount struct {
 
 // MountOf describes the mount of a new pod of an ordinal.
 func MountOf(group *v1alpha1.ServerGroup, ordinal int32) Mount {
-	entry, name := podspec.ExistingClaimOf(group, &ordinal), podspec.PersistentServerName(group.Name, ordinal)
+	entry, name := podspec.ExistingClaimOf(group, &ordinal), naming.PersistentServerName(group.Name, ordinal)
 	return Mount{
 		Namespace: group.Namespace, Group: group.Name, Server: name, Recovering: IsRecovering(group),
-		Claim: cmp.Or(entry.Name, podspec.DataClaimName(name)), SubPath: entry.SubPath, Existing: entry.Name != "",
+		Claim: cmp.Or(entry.Name, naming.DataClaimName(name)), SubPath: entry.SubPath, Existing: entry.Name != "",
 	}
 }
 
@@ -140,15 +141,15 @@ func (m Mount) checkRetention(claim *corev1.PersistentVolumeClaim) Problem {
 // checkLabels finds out whether a user has handed the claim to the operator and to the group.
 func (m Mount) checkLabels(claim *corev1.PersistentVolumeClaim) Problem {
 	handOver := fmt.Sprintf("kubectl label pvc %s -n %s --overwrite %s=%s %s=%s",
-		claim.Name, m.Namespace, podspec.LabelManagedBy, podspec.ManagedBy, v1alpha1.LabelWorldOf, m.Group)
-	managed := claim.Labels[podspec.LabelManagedBy] == podspec.ManagedBy
-	switch group := podspec.GroupOfClaim(claim); {
+		claim.Name, m.Namespace, naming.LabelManagedBy, naming.ManagedBy, v1alpha1.LabelWorldOf, m.Group)
+	managed := claim.Labels[naming.LabelManagedBy] == naming.ManagedBy
+	switch group := naming.GroupOfClaim(claim); {
 	case group == m.Group && managed:
 		return Problem{}
 	case group == m.Group:
 		return Problem{v1alpha1.ReasonClaimNotOurs, fmt.Sprintf(
 			"claim %s exists and is not managed by this operator; label it %s=%s to hand it over",
-			claim.Name, podspec.LabelManagedBy, podspec.ManagedBy)}
+			claim.Name, naming.LabelManagedBy, naming.ManagedBy)}
 	case group != "" && (managed || claim.Labels[v1alpha1.LabelWorldOf] != ""):
 		return Problem{v1alpha1.ReasonClaimNotOurs, fmt.Sprintf(
 			"claim %s belongs to ServerGroup %s; name another claim in storage.existingClaims, or take it from that group with: %s",
@@ -190,7 +191,7 @@ func (m Mount) isWorldOf(pod *corev1.Pod) bool {
 }
 
 func isServer(pod *corev1.Pod) bool {
-	return pod.Labels[podspec.LabelRole] == string(podspec.RoleServer)
+	return pod.Labels[naming.LabelRole] == string(naming.RoleServer)
 }
 
 // writesWorld reports whether a container has a writable mount of the volume that overlaps with the
@@ -217,10 +218,10 @@ func (m Mount) InUseBy(pod *corev1.Pod) Problem {
 			"if that node is permanently off, because it may still be writing to the world", pod.Spec.NodeName)
 	case m.isWorldOf(pod):
 		detail = fmt.Sprintf(" of ServerGroup %s, and only one server can use a world. Give that ordinal another claim and wait "+
-			"until it has stopped, or delete its Server", pod.Labels[podspec.LabelGroup])
+			"until it has stopped, or delete its Server", pod.Labels[naming.LabelGroup])
 	case isServer(pod):
 		detail = fmt.Sprintf(" of ServerGroup %s, which can write to the world. Remove the claim from that group's volumes, or make it "+
-			"read-only there. Then wait until that server is replaced, or delete its Server", pod.Labels[podspec.LabelGroup])
+			"read-only there. Then wait until that server is replaced, or delete its Server", pod.Labels[naming.LabelGroup])
 	case len(pod.OwnerReferences) > 0:
 		detail = fmt.Sprintf(" of %s %s, which can write to the world. Stop that workload, or make its mount read-only",
 			pod.OwnerReferences[0].Kind, pod.OwnerReferences[0].Name)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func worldOf(group string) func(*corev1.PersistentVolumeClaim) {
@@ -65,7 +65,7 @@ func TestFindUser(t *testing.T) {
 	mountAt := func(subPath string) func(*corev1.Pod) {
 		return func(p *corev1.Pod) { p.Spec.Containers[0].VolumeMounts[0].SubPath = subPath }
 	}
-	asServer := func(p *corev1.Pod) { p.Labels = map[string]string{podspec.LabelRole: string(podspec.RoleServer)} }
+	asServer := func(p *corev1.Pod) { p.Labels = map[string]string{naming.LabelRole: string(naming.RoleServer)} }
 	sharing := func(p *corev1.Pod) {
 		asServer(p)
 		p.Spec.Volumes[0].Name, p.Spec.Containers[0].VolumeMounts[0].Name = "shared", "shared"
@@ -110,7 +110,7 @@ func TestFindUser(t *testing.T) {
 }
 
 func TestClassifyExistingClaim(t *testing.T) {
-	naming := func(name string, replicas, ordinal int32, claim string) []v1alpha1.ServerGroup {
+	groupNaming := func(name string, replicas, ordinal int32, claim string) []v1alpha1.ServerGroup {
 		object := group(name, replicas)
 		object.Spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: &ordinal, Name: claim}}
 		return []v1alpha1.ServerGroup{object}
@@ -132,23 +132,23 @@ func TestClassifyExistingClaim(t *testing.T) {
 		state   claims.State
 		message string
 	}{
-		"an imported claim":                {old, runningOn("old"), naming("survival", 1, 0, "old"), claims.InService, "Server survival-0"},
-		"named, and the Server is missing": {old, nil, naming("survival", 1, 0, "old"), claims.Waiting, "and no Server survival-0"},
-		"named for a surplus ordinal":      {old, nil, naming("survival", 1, 1, "old"), claims.Orphaned, "has replicas 1"},
-		"named, and not mounted yet":       {old, runningOn(""), naming("survival", 1, 0, "old"), claims.InService, "Server survival-0"},
-		"replaced, and still mounted":      {old, runningOn("old"), naming("survival", 1, 0, "new"), claims.InService, "Server survival-0"},
-		"replaced":                         {old, runningOn("new"), naming("survival", 1, 0, "new"), claims.Orphaned, "does not name it"},
+		"an imported claim":                {old, runningOn("old"), groupNaming("survival", 1, 0, "old"), claims.InService, "Server survival-0"},
+		"named, and the Server is missing": {old, nil, groupNaming("survival", 1, 0, "old"), claims.Waiting, "and no Server survival-0"},
+		"named for a surplus ordinal":      {old, nil, groupNaming("survival", 1, 1, "old"), claims.Orphaned, "has replicas 1"},
+		"named, and not mounted yet":       {old, runningOn(""), groupNaming("survival", 1, 0, "old"), claims.InService, "Server survival-0"},
+		"replaced, and still mounted":      {old, runningOn("old"), groupNaming("survival", 1, 0, "new"), claims.InService, "Server survival-0"},
+		"replaced":                         {old, runningOn("new"), groupNaming("survival", 1, 0, "new"), claims.Orphaned, "does not name it"},
 		"restored, and not named":          {restored, runningOn(""), []v1alpha1.ServerGroup{group("survival", 1)}, claims.Orphaned, "may hold the newest world"},
 		"mounted while its group is gone":  {old, runningOn("old"), nil, claims.InService, "Server survival-0"},
 		"a volume of another group":        {old, nil, []v1alpha1.ServerGroup{sharing}, claims.InService, "creative has it in volumes"},
 		"its group is gone":                {old, nil, nil, claims.Orphaned, "there is no ServerGroup survival"},
-		"a default claim, still mounted":   {first, runningOn(""), naming("survival", 1, 0, "new"), claims.InService, "Server survival-0"},
-		"a replaced default claim":         {first, runningOn("new"), naming("survival", 1, 0, "new"), claims.Orphaned, "gives ordinal 0 the claim new"},
-		"replaced by a mistyped name":      {old, nil, naming("survival", 1, 0, "nwe"), claims.InService, "cannot start on claim nwe"},
-		"another ordinal is mistyped":      {claim("survival-2-data"), nil, naming("survival", 1, 0, "nwe"), claims.Orphaned, "has replicas 1"},
-		"named by a new group":             {first, nil, naming("creative", 1, 0, "survival-0-data"), claims.Waiting, "no Server creative-0"},
+		"a default claim, still mounted":   {first, runningOn(""), groupNaming("survival", 1, 0, "new"), claims.InService, "Server survival-0"},
+		"a replaced default claim":         {first, runningOn("new"), groupNaming("survival", 1, 0, "new"), claims.Orphaned, "gives ordinal 0 the claim new"},
+		"replaced by a mistyped name":      {old, nil, groupNaming("survival", 1, 0, "nwe"), claims.InService, "cannot start on claim nwe"},
+		"another ordinal is mistyped":      {claim("survival-2-data"), nil, groupNaming("survival", 1, 0, "nwe"), claims.Orphaned, "has replicas 1"},
+		"named by a new group":             {first, nil, groupNaming("creative", 1, 0, "survival-0-data"), claims.Waiting, "no Server creative-0"},
 		"a default claim that its group needs": {
-			first, nil, append(naming("creative", 0, 0, "survival-0-data"), group("survival", 1)), claims.Waiting, "no Server survival-0",
+			first, nil, append(groupNaming("creative", 0, 0, "survival-0-data"), group("survival", 1)), claims.Waiting, "no Server survival-0",
 		},
 	}
 	for name, test := range tests {

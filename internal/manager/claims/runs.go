@@ -8,8 +8,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // IsRestoring reports whether a Restore has created a claim and has not succeeded. The mark is on the
@@ -47,7 +48,7 @@ func notRestored(claim *corev1.PersistentVolumeClaim) Problem {
 func (m Mount) CheckBackups(pods []corev1.Pod) Problem {
 	for i := range pods {
 		pod := &pods[i]
-		name := pod.Labels[podspec.LabelBackup]
+		name := pod.Labels[naming.LabelBackup]
 		if name != "" && podspec.RunClaim(pod) == m.Claim && pod.DeletionTimestamp == nil && !podstatus.Finished(pod) {
 			return Problem{v1alpha1.ReasonClaimBeingBackedUp, fmt.Sprintf(
 				"Backup %s is copying claim %s, and the server starts when it has ended. To start the server now, delete that Backup", name, m.Claim)}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // MaxOrdinal is the highest ordinal that the API accepts.
@@ -49,8 +50,8 @@ func (w *World) Moves() bool { return w.Mounted != "" && w.Mounted != w.Next.Cla
 
 // Exists reports whether Claim holds the ordinal's world, so that a backup of it is one of that world.
 func (w *World) Exists() bool {
-	complete := w.Claim != nil && podspec.GroupOfClaim(w.Claim) == w.Next.Group && !IsRestoring(w.Claim) &&
-		w.Claim.Labels[podspec.LabelManagedBy] == podspec.ManagedBy
+	complete := w.Claim != nil && naming.GroupOfClaim(w.Claim) == w.Next.Group && !IsRestoring(w.Claim) &&
+		w.Claim.Labels[naming.LabelManagedBy] == naming.ManagedBy
 	return complete && (w.Mounted != "" || !w.Next.Existing || w.Problem.Reason != v1alpha1.ReasonClaimOfAnotherWorld)
 }
 
@@ -84,7 +85,7 @@ func NewSurvey(group *v1alpha1.ServerGroup, assignments []v1alpha1.WorldAssignme
 func (s *Survey) AddClaim(claim *corev1.PersistentVolumeClaim) {
 	s.claims[claim.Name] = claim
 	title := TitleOf(claim)
-	if title == "" || podspec.GroupOfClaim(claim) != s.group.Name || IsRestoring(claim) || claim.DeletionTimestamp != nil {
+	if title == "" || naming.GroupOfClaim(claim) != s.group.Name || IsRestoring(claim) || claim.DeletionTimestamp != nil {
 		return
 	}
 	if other := s.titled[title]; other == nil || cmp.Or(claim.CreationTimestamp.Compare(other.CreationTimestamp.Time), cmp.Compare(claim.Name, other.Name)) > 0 {
@@ -102,7 +103,7 @@ func (s *Survey) AddServer(server *v1alpha1.Server) {
 
 // AddPod adds the claim of a server pod, which can outlive its Server. Call it after AddServer.
 func (s *Survey) AddPod(pod *corev1.Pod) {
-	if group, ordinal, ok := podspec.OrdinalOfDataClaim(podspec.DataClaimName(pod.Name)); ok && group == s.group.Name {
+	if group, ordinal, ok := naming.OrdinalOfDataClaim(naming.DataClaimName(pod.Name)); ok && group == s.group.Name {
 		s.mounted[ordinal] = cmp.Or(podspec.WorldClaim(pod), s.mounted[ordinal])
 	}
 }
@@ -154,7 +155,7 @@ func (s *Survey) ordinalOf(claim string) (int32, bool) {
 			return ptr.Deref(entry.Ordinal, 0), true
 		}
 	}
-	group, ordinal, ok := podspec.OrdinalOfDataClaim(claim)
+	group, ordinal, ok := naming.OrdinalOfDataClaim(claim)
 	return ordinal, ok && group == s.group.Name && ordinal <= MaxOrdinal
 }
 

@@ -17,15 +17,15 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/listing"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/entrance"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
+	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/players/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/entrance"
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
+	"github.com/spawnery/spawnery-operator/internal/players/routing"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
@@ -88,7 +88,7 @@ func (o Objects) directory() *agentv1alpha1.Directory {
 		listing.AddExternal(listed, external)
 		if external.Status.Players != nil && apimeta.IsStatusConditionTrue(external.Status.Conditions, v1alpha1.ConditionReady) {
 			listed.Servers = append(listed.Servers, &agentv1alpha1.DirectoryServer{
-				Name: podspec.ExternalName(external.Name), Group: external.Name, Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN,
+				Name: naming.ExternalName(external.Name), Group: external.Name, Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN,
 				Slots: external.Spec.MaxPlayers, Players: external.Status.Players,
 			})
 		}

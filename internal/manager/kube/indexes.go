@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -40,15 +40,15 @@ func RegisterIndexes(ctx context.Context, indexer client.FieldIndexer) error {
 		addIndex(ctx, indexer, byPodUID, func(o *v1alpha1.Server) string { return o.Status.PodUID }),
 		addIndex(ctx, indexer, byStartingWorld, func(o *v1alpha1.Server) string { return strconv.FormatBool(isStartingWorld(o)) }),
 		addIndex(ctx, indexer, byRoleAndGroup, func(o *corev1.Pod) string {
-			return podKey(podspec.Role(o.Labels[podspec.LabelRole]), o.Labels[podspec.LabelGroup])
+			return podKey(naming.Role(o.Labels[naming.LabelRole]), o.Labels[naming.LabelGroup])
 		}),
 		addIndex(ctx, indexer, byRoleAndNetwork, func(o *corev1.Pod) string {
-			return podKey(podspec.Role(o.Labels[podspec.LabelRole]), o.Labels[podspec.LabelNetwork])
+			return podKey(naming.Role(o.Labels[naming.LabelRole]), o.Labels[naming.LabelNetwork])
 		}),
 	)
 }
 
-func podKey(role podspec.Role, owner string) string { return string(role) + "/" + owner }
+func podKey(role naming.Role, owner string) string { return string(role) + "/" + owner }
 
 func isStartingWorld(server *v1alpha1.Server) bool {
 	return server.Spec.Ordinal != nil && (server.Status.Phase == v1alpha1.ServerPending || server.Status.Phase == v1alpha1.ServerStarting)
@@ -73,7 +73,7 @@ func addIndex[T any, P object[T]](ctx context.Context, indexer client.FieldIndex
 
 // ListGroupPods returns the pods with the labels of one group. They share memory with the cache and
 // must not be modified.
-func ListGroupPods(ctx context.Context, reader client.Reader, namespace string, role podspec.Role, group string) ([]corev1.Pod, error) {
+func ListGroupPods(ctx context.Context, reader client.Reader, namespace string, role naming.Role, group string) ([]corev1.Pod, error) {
 	var list corev1.PodList
 	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byRoleAndGroup: podKey(role, group)}, client.UnsafeDisableDeepCopy)
 	return list.Items, Wrap(err, "list %s pods of group %s", role, group)
@@ -84,7 +84,7 @@ func ListGroupPods(ctx context.Context, reader client.Reader, namespace string, 
 func ListProxyPods(ctx context.Context, reader client.Reader, namespace, network string) ([]corev1.Pod, error) {
 	var list corev1.PodList
 	err := reader.List(ctx, &list, client.InNamespace(namespace),
-		client.MatchingFields{byRoleAndNetwork: podKey(podspec.RoleProxy, network)}, client.UnsafeDisableDeepCopy)
+		client.MatchingFields{byRoleAndNetwork: podKey(naming.RoleProxy, network)}, client.UnsafeDisableDeepCopy)
 	return list.Items, Wrap(err, "list proxy pods of network %s", network)
 }
 

@@ -17,11 +17,11 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
-	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
@@ -75,7 +75,7 @@ func AddExternal(directory *sessions.Directory, external *v1alpha1.ExternalServe
 // because it may keep an old spec for long. find returns the Server with a name, or nil.
 func GameAuthenticates(group *v1alpha1.ServerGroup, find func(name string) *v1alpha1.Server) bool {
 	if !group.IsEphemeral() {
-		if server := find(podspec.PersistentServerName(group.Name, 0)); server != nil && ptr.Deref(server.Status.Registered, false) {
+		if server := find(naming.PersistentServerName(group.Name, 0)); server != nil && ptr.Deref(server.Status.Registered, false) {
 			return server.GameAuthenticates()
 		}
 	}

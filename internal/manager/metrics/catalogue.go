@@ -14,7 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Type is the type of a metric.
@@ -70,7 +70,7 @@ var (
 	groupLabel     = Label{Name: "group"}
 	networkLabel   = Label{Name: "network"}
 	typeLabel      = Label{Name: "type"}
-	roleLabel      = enum("role", podspec.RoleServer, podspec.RoleProxy)
+	roleLabel      = enum("role", naming.RoleServer, naming.RoleProxy)
 	causeLabel     = enum("cause", causeDemand, causeBoost, causeRollout, causePin)
 	stateLabel     = enum("state", stateReporting, stateSilent, stateDisconnected)
 	outcomeLabel   = enum("outcome", phase.DrainCompleted, phase.DrainTimedOut, phase.DrainInterrupted)
@@ -101,7 +101,7 @@ var (
 
 	agentPanicsMetric = perGroup(Gauge, "spawnery_agent_panics",
 		"Panics that the running agents of a ServerGroup or an ExternalServer have survived. Each ended one connection or one request.",
-		enum("role", podspec.RoleServer, podspec.RoleExternal))
+		enum("role", naming.RoleServer, naming.RoleExternal))
 
 	externalJoinableMetric = perGroup(Gauge, "spawnery_externalserver_joinable",
 		"1 if the ExternalServer is Ready and its condition Joinable is not False, otherwise 0. One that has lost its name has no series.")

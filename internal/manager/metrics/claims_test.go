@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const claimsAndFailures = `_orphaned_|_ordinals|_consecutive_|servergroup_degraded`
@@ -23,7 +23,7 @@ func persistent(name string, replicas int32) *v1alpha1.ServerGroup {
 }
 
 func dataClaim(name, capacity string) *corev1.PersistentVolumeClaim {
-	object := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "minecraft", Name: name, Labels: podspec.ManagedLabels()}}
+	object := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "minecraft", Name: name, Labels: naming.ManagedLabels()}}
 	if capacity != "" {
 		object.Status.Capacity = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(capacity)}
 	}

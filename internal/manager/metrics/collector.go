@@ -19,9 +19,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // scrapeTimeout limits the time to read the cache. Reading is slow only until the cache has synced.
@@ -106,7 +106,7 @@ func (c *Collector) collectServerGroups(ctx context.Context, out output) error {
 		}
 	}
 	for name, totals := range groups {
-		past := c.Recorder.snapshot(groupKey{podspec.RoleServer, name})
+		past := c.Recorder.snapshot(groupKey{naming.RoleServer, name})
 		totals.collect(out.forObject(name), past)
 		collectWorlds(out.forObject(name), totals.group.Status.Worlds, past.wakes, now)
 		out.forObject(name).set(queueLengthMetric, int64(c.Sessions.QueueLength(name)))
@@ -121,7 +121,7 @@ func (c *Collector) collectProxyGroups(ctx context.Context, out output) error {
 	}
 	for i := range groups.Items {
 		group := &groups.Items[i]
-		pods, err := kube.ListGroupPods(ctx, c.Reader, group.Namespace, podspec.RoleProxy, group.Name)
+		pods, err := kube.ListGroupPods(ctx, c.Reader, group.Namespace, naming.RoleProxy, group.Name)
 		if err != nil {
 			return err
 		}
@@ -137,8 +137,8 @@ func (c *Collector) collectProxyGroups(ctx context.Context, out output) error {
 		out.set(proxyPlayersMetric, valueOf(group.Status.ConnectedPlayers))
 		out.set(proxiesMetric, int64(group.DesiredReplicas()))
 		out.set(readyProxiesMetric, valueOf(group.Status.ReadyReplicas))
-		out.setEach(peersMetric, peers, string(podspec.RoleProxy))
-		out.setEach(drainsMetric, c.Recorder.snapshot(groupKey{podspec.RoleProxy, name}).drains, string(podspec.RoleProxy))
+		out.setEach(peersMetric, peers, string(naming.RoleProxy))
+		out.setEach(drainsMetric, c.Recorder.snapshot(groupKey{naming.RoleProxy, name}).drains, string(naming.RoleProxy))
 	}
 	return nil
 }
@@ -161,7 +161,7 @@ func (c *Collector) collectExternals(ctx context.Context, out output) error {
 		out.set(externalJoinableMetric, oneIf(observe.TakesPlayers(external)))
 		out.set(externalPlayersMetric, valueOf(external.Status.Players))
 		out.set(externalSeatsMetric, int64(external.Spec.MaxPlayers))
-		out.set(agentPanicsMetric, int64(c.Sessions.Server(types.UID(external.Status.PodUID)).Report.GetPanics()), string(podspec.RoleExternal))
+		out.set(agentPanicsMetric, int64(c.Sessions.Server(types.UID(external.Status.PodUID)).Report.GetPanics()), string(naming.RoleExternal))
 	}
 	return nil
 }

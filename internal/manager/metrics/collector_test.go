@@ -31,9 +31,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var (
@@ -154,7 +154,7 @@ func hubServer(name string, status v1alpha1.ServerStatus) *v1alpha1.Server {
 
 func proxyPod(state types.UID, phase corev1.PodPhase) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: named("edge-" + string(state)), Status: corev1.PodStatus{Phase: phase}}
-	pod.UID, pod.Labels = state, map[string]string{podspec.LabelRole: string(podspec.RoleProxy), podspec.LabelGroup: "edge"}
+	pod.UID, pod.Labels = state, map[string]string{naming.LabelRole: string(naming.RoleProxy), naming.LabelGroup: "edge"}
 	return pod
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Recorder holds the last plan and the counters of each group. It is safe for concurrent use. The
@@ -27,7 +27,7 @@ type Recorder struct {
 
 // groupKey identifies a ServerGroup or a ProxyGroup.
 type groupKey struct {
-	role podspec.Role
+	role naming.Role
 	name types.NamespacedName
 }
 
@@ -71,7 +71,7 @@ type Plan struct {
 
 // RecordPlan stores the last plan of a ServerGroup.
 func (r *Recorder) RecordPlan(group types.NamespacedName, plan Plan) {
-	r.update(groupKey{podspec.RoleServer, group}, func(past *record) { past.plan, past.planned = plan, true })
+	r.update(groupKey{naming.RoleServer, group}, func(past *record) { past.plan, past.planned = plan, true })
 }
 
 // RecordPhase counts a Server's change of phase. Call it after the new phase has been written, so that
@@ -81,7 +81,7 @@ func (r *Recorder) RecordPhase(server *v1alpha1.Server, in phase.Input, decision
 		return
 	}
 	group := types.NamespacedName{Namespace: server.Namespace, Name: server.Spec.GroupRef.Name}
-	r.update(groupKey{podspec.RoleServer, group}, func(past *record) {
+	r.update(groupKey{naming.RoleServer, group}, func(past *record) {
 		switch {
 		case in.Phase == v1alpha1.ServerDraining:
 			past.drains[string(phase.OutcomeOfDrain(in))]++
@@ -96,7 +96,7 @@ func (r *Recorder) RecordPhase(server *v1alpha1.Server, in phase.Input, decision
 
 // RecordProxyDrain counts the end of a proxy's drain.
 func (r *Recorder) RecordProxyDrain(group types.NamespacedName, outcome phase.DrainOutcome) {
-	r.update(groupKey{podspec.RoleProxy, group}, func(past *record) { past.drains[string(outcome)]++ })
+	r.update(groupKey{naming.RoleProxy, group}, func(past *record) { past.drains[string(outcome)]++ })
 }
 
 func (r *Recorder) update(key groupKey, change func(*record)) {
@@ -133,7 +133,7 @@ func (r *Recorder) Prune(ctx context.Context, cache client.Reader) error {
 	defer r.mu.Unlock()
 	for key := range r.groups {
 		var group client.Object = &v1alpha1.ServerGroup{}
-		if key.role == podspec.RoleProxy {
+		if key.role == naming.RoleProxy {
 			group = &v1alpha1.ProxyGroup{}
 		}
 		switch err := cache.Get(ctx, key.name, group, client.UnsafeDisableDeepCopy); {

@@ -12,7 +12,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // serverTotals holds the sums over the Servers of a group.
@@ -59,7 +59,7 @@ func (t *serverTotals) collect(out output, past record) {
 	out.set(boostedMetric, valueOf(status.BoostedReplicas))
 	out.set(pinnedMetric, oneIf(status.PinnedReplicas != nil))
 	out.set(overdueMetric, t.overdue)
-	out.set(agentPanicsMetric, t.panics, string(podspec.RoleServer))
+	out.set(agentPanicsMetric, t.panics, string(naming.RoleServer))
 	out.set(failuresMetric, valueOf(status.ConsecutiveFailures), string(spec.Type))
 	out.set(degradedMetric, oneIf(apimeta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionDegraded)), string(spec.Type))
 	unjoinable := map[string]int{}
@@ -68,8 +68,8 @@ func (t *serverTotals) collect(out output, past record) {
 	}
 	out.setEach(unjoinableMetric, unjoinable)
 	out.setEach(serversMetric, t.phases)
-	out.setEach(peersMetric, t.peers, string(podspec.RoleServer))
-	out.setEach(drainsMetric, past.drains, string(podspec.RoleServer))
+	out.setEach(peersMetric, t.peers, string(naming.RoleServer))
+	out.setEach(drainsMetric, past.drains, string(naming.RoleServer))
 	out.setEach(failedServersMetric, past.failures)
 	out.setStartTimes(past.starts)
 	collectSchedules(out, status)

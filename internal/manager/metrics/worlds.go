@@ -12,7 +12,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var (
@@ -39,7 +39,7 @@ type wakes struct {
 
 // RecordWorlds takes the next value of a group's status.worlds. A repeated call counts no wake twice.
 func (r *Recorder) RecordWorlds(group *v1alpha1.ServerGroup, next []v1alpha1.WorldStatus, now time.Time) {
-	r.update(groupKey{podspec.RoleServer, client.ObjectKeyFromObject(group)}, func(past *record) {
+	r.update(groupKey{naming.RoleServer, client.ObjectKeyFromObject(group)}, func(past *record) {
 		known := past.wakes.since
 		past.wakes.since = nil
 		for i := range next {

@@ -9,6 +9,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // BoostsOf converts ScaleBoosts to the input of boosts.EffectAt. It skips those that are being deleted.
@@ -35,7 +36,7 @@ func BoostsOfGroup(group *v1alpha1.ServerGroup, objects []v1alpha1.ScaleBoost) [
 	for i := range objects {
 		for _, boost := range BoostsOf(objects[i : i+1]) {
 			if podspec.BoostBelongsTo(&objects[i], group) {
-				boost.Schedule = objects[i].Labels[podspec.LabelSchedule]
+				boost.Schedule = objects[i].Labels[naming.LabelSchedule]
 			}
 			all = append(all, boost)
 		}

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Neighbours are the objects of a Network that can have the name of an ExternalServer or of its server.
@@ -50,14 +50,14 @@ func (n Neighbours) RivalOf(external *v1alpha1.ExternalServer) NameRival {
 func (n Neighbours) rivals(name string) []NameRival {
 	var rivals []NameRival
 	for i := range n.Groups {
-		if group := &n.Groups[i]; group.Name == name || group.Name == podspec.ExternalName(name) {
+		if group := &n.Groups[i]; group.Name == name || group.Name == naming.ExternalName(name) {
 			rivals = append(rivals, NameRival{"ServerGroup " + group.Name, TakesPlayers(group)})
 		} else if isWorldOf(group, name) {
 			rivals = append(rivals, NameRival{"a world of ServerGroup " + group.Name, TakesPlayers(n.Server)})
 		}
 	}
 	for i := range n.Externals {
-		if other := &n.Externals[i]; podspec.ExternalName(other.Name) == name {
+		if other := &n.Externals[i]; naming.ExternalName(other.Name) == name {
 			rivals = append(rivals, NameRival{"the server of ExternalServer " + other.Name, TakesPlayers(other)})
 		}
 	}
@@ -86,5 +86,5 @@ func TakesPlayers(object client.Object) bool {
 func isWorldOf(group *v1alpha1.ServerGroup, name string) bool {
 	suffix, found := strings.CutPrefix(name, group.Name+"-")
 	ordinal, err := strconv.ParseInt(suffix, 10, 32)
-	return found && err == nil && group.Spec.Type == v1alpha1.GroupPersistent && podspec.PersistentServerName(group.Name, int32(ordinal)) == name
+	return found && err == nil && group.Spec.Type == v1alpha1.GroupPersistent && naming.PersistentServerName(group.Name, int32(ordinal)) == name
 }

@@ -29,7 +29,7 @@ type Lifecycle struct {
 
 	// Node is the state of the server's node.
 	Node model.NodeState
-	// AwaitsNode is true for a standby server (see podspec.AnnotationStandby) whose pod is not
+	// AwaitsNode is true for a standby server (see naming.AnnotationStandby) whose pod is not
 	// scheduled yet. Its startup deadline does not run.
 	AwaitsNode bool
 

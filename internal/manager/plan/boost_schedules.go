@@ -12,7 +12,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // maxBoostName is the length of a label value. Tools copy the names of objects into labels.
@@ -142,7 +142,7 @@ func (e *boostEntry) unchanged() v1alpha1.BoostScheduleStatus {
 // boostFor returns the boost of a window. Every leader computes the same name. An edit of the entry
 // gives another name, so a boost is replaced and never updated.
 func (e *boostEntry) boostFor(start, end time.Time) boosts.Boost {
-	digest := podspec.ShortDigest(fmt.Sprintf("%s/%s/%d/%d/%d", e.group, e.spec.Name, start.Unix(), end.Unix(), e.spec.Replicas))
+	digest := naming.ShortDigest(fmt.Sprintf("%s/%s/%d/%d/%d", e.group, e.spec.Name, start.Unix(), end.Unix(), e.spec.Replicas))
 	prefix := e.group + "-" + e.spec.Name
 	prefix = prefix[:min(len(prefix), maxBoostName-len(digest)-1)]
 	return boosts.Boost{Name: prefix + "-" + digest, Mode: v1alpha1.BoostAdd, Schedule: e.spec.Name, Replicas: int(e.spec.Replicas), ExpiresAt: end}

@@ -48,7 +48,7 @@ type Input struct {
 	// spec is valid.
 	InvalidSpec string
 	// Stranded names the servers of an ephemeral group that are on leaving nodes and for which no
-	// node could run a replacement. Standby names the servers that have podspec.AnnotationStandby.
+	// node could run a replacement. Standby names the servers that have naming.AnnotationStandby.
 	Stranded, Standby []string
 	// RolloutsAhead names the groups that keep the rollout of an ephemeral group from its turn.
 	RolloutsAhead []string

@@ -17,7 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Sleep is the input for the worlds of a persistent group that sleep or are stopped.
@@ -177,7 +177,7 @@ func stoppedOrdinals(group *v1alpha1.ServerGroup) map[int]bool {
 func ordinalOf(group *v1alpha1.ServerGroup, name string) (int, bool) {
 	ordinal, err := strconv.ParseInt(strings.TrimPrefix(name, group.Name+"-"), 10, 32)
 	inRange := err == nil && ordinal >= 0 && int32(ordinal) < ptr.Deref(group.Spec.Replicas, 0)
-	return int(ordinal), inRange && podspec.PersistentServerName(group.Name, int32(ordinal)) == name
+	return int(ordinal), inRange && naming.PersistentServerName(group.Name, int32(ordinal)) == name
 }
 
 func ordinalsOf(group *v1alpha1.ServerGroup, names []string) map[int]bool {

@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // A restore keeps labels, annotations and finalizers, but drops UIDs, owner references and status
@@ -17,10 +18,10 @@ import (
 // FormerGroup returns the group in the labels of an object that the operator created and that has
 // no controller. For any other object it returns "".
 func FormerGroup(object metav1.Object) string {
-	if metav1.GetControllerOfNoCopy(object) != nil || object.GetLabels()[LabelManagedBy] != ManagedBy {
+	if metav1.GetControllerOfNoCopy(object) != nil || object.GetLabels()[naming.LabelManagedBy] != naming.ManagedBy {
 		return ""
 	}
-	return object.GetLabels()[LabelGroup]
+	return object.GetLabels()[naming.LabelGroup]
 }
 
 // IsFormerServer reports whether a Server without a controller can belong to the group. Its labels
@@ -34,15 +35,15 @@ func IsFormerServer(server *v1alpha1.Server, group *v1alpha1.ServerGroup) bool {
 // Server now. It is false for a detached pod (see IsDetached), which status.podUID links to its
 // Server.
 func IsFormerServerPod(pod *corev1.Pod, group string) bool {
-	return isFormerPod(pod, RoleServer, group) && isServerAccount(pod.Spec.ServiceAccountName) &&
-		pod.Labels[LabelServer] == pod.Name && !IsAnchored(pod)
+	return isFormerPod(pod, naming.RoleServer, group) && isServerAccount(pod.Spec.ServiceAccountName) &&
+		pod.Labels[naming.LabelServer] == pod.Name && !IsAnchored(pod)
 }
 
 // IsFormerProxyPod reports whether a pod was built as a proxy of the group, and has no controller.
 func IsFormerProxyPod(pod *corev1.Pod, group string) bool {
-	return isFormerPod(pod, RoleProxy, group) && pod.Spec.ServiceAccountName == ProxyServiceAccount
+	return isFormerPod(pod, naming.RoleProxy, group) && pod.Spec.ServiceAccountName == naming.ProxyServiceAccount
 }
 
-func isFormerPod(pod *corev1.Pod, role Role, group string) bool {
-	return group != "" && FormerGroup(pod) == group && pod.Labels[LabelRole] == string(role)
+func isFormerPod(pod *corev1.Pod, role naming.Role, group string) bool {
+	return group != "" && FormerGroup(pod) == group && pod.Labels[naming.LabelRole] == string(role)
 }

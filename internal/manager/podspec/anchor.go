@@ -7,6 +7,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const anchorAPIVersion, anchorKind = "v1", "ConfigMap"
@@ -19,13 +21,13 @@ const anchorAPIVersion, anchorKind = "v1", "ConfigMap"
 // (kubernetes/kubernetes v1.37.2, pkg/controller/garbagecollector, attemptToDeleteItem). The
 // ConfigMap has no owner, so it outlives Servers, groups and Networks.
 func Anchor(configMap types.UID) metav1.OwnerReference {
-	return metav1.OwnerReference{APIVersion: anchorAPIVersion, Kind: anchorKind, Name: ChannelConfigMap, UID: configMap}
+	return metav1.OwnerReference{APIVersion: anchorAPIVersion, Kind: anchorKind, Name: naming.ChannelConfigMap, UID: configMap}
 }
 
 // IsAnchored reports whether a pod has the reference that Anchor returns.
 func IsAnchored(pod metav1.Object) bool {
 	return slices.ContainsFunc(pod.GetOwnerReferences(), func(owner metav1.OwnerReference) bool {
-		return owner.APIVersion == anchorAPIVersion && owner.Kind == anchorKind && owner.Name == ChannelConfigMap
+		return owner.APIVersion == anchorAPIVersion && owner.Kind == anchorKind && owner.Name == naming.ChannelConfigMap
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // BuildBoost returns a ScaleBoost that the group owns. It has none of the group's own labels, so a
@@ -20,7 +21,7 @@ func BuildBoost(group *v1alpha1.ServerGroup, name string, replicas int32, until 
 			Replicas: &replicas, ExpiresAt: new(metav1.NewTime(until)),
 		},
 	}
-	boost.Labels = LabelsForGroup(group)
+	boost.Labels = naming.LabelsForGroup(group)
 	return boost
 }
 

@@ -10,16 +10,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // BuildDataClaim builds the claim for an ordinal of a Persistent group. The claim has no owner, so
 // that deleting a group by mistake cannot delete a world. The operator reads only LabelManagedBy.
 // The other labels help users find a world.
 func BuildDataClaim(group *v1alpha1.ServerGroup, ordinal int32) *corev1.PersistentVolumeClaim {
-	server := PersistentServerName(group.Name, ordinal)
-	labels := LabelsForGroup(group)
-	labels[LabelServer] = server
-	meta := unownedMeta(group.Namespace, DataClaimName(server), labels)
+	server := naming.PersistentServerName(group.Name, ordinal)
+	labels := naming.LabelsForGroup(group)
+	labels[naming.LabelServer] = server
+	meta := unownedMeta(group.Namespace, naming.DataClaimName(server), labels)
 	meta.Annotations = maps.Clone(group.Spec.Storage.Annotations)
 	return buildClaim(meta, group.Spec.Storage)
 }
@@ -45,29 +46,18 @@ func accessModes(configured []v1alpha1.AccessMode) []corev1.PersistentVolumeAcce
 	return modes
 }
 
-// RestoredClaimName returns the name of the claim that a Restore creates, or "" for a drill.
-func RestoredClaimName(restore *v1alpha1.Restore) string {
-	if restore.IsDrill() {
-		return ""
-	}
-	if target := restore.Spec.TargetOrdinal; target != nil {
-		return cmp.Or(restore.Spec.ClaimName, DataClaimName(PersistentServerName(restore.Spec.GroupRef.Name, *target)))
-	}
-	return cmp.Or(restore.Spec.ClaimName, restore.Name)
-}
-
 // BuildRestoredClaim builds the claim of a Restore. group may be nil. The claim has no owner. It
 // already has the labels that hand it to the group, and LabelRestoring keeps servers off it.
 func BuildRestoredClaim(restore *v1alpha1.Restore, group *v1alpha1.ServerGroup) *corev1.PersistentVolumeClaim {
 	storage := *cmp.Or(group, &v1alpha1.ServerGroup{}).Spec.Storage.DeepCopy()
 	storage.Size = cmp.Or(restore.Spec.Size, storage.Size)
 	storage.StorageClassName = cmp.Or(restore.Spec.StorageClassName, storage.StorageClassName)
-	labels := ManagedLabels()
+	labels := naming.ManagedLabels()
 	if target := restore.Spec.TargetOrdinal; target != nil && restore.Spec.ClaimName == "" && group != nil {
 		labels = BuildDataClaim(group, *target).Labels
 	}
 	labels[v1alpha1.LabelWorldOf], labels[v1alpha1.LabelRestoring] = restore.Spec.GroupRef.Name, restore.Name
-	meta := unownedMeta(restore.Namespace, RestoredClaimName(restore), labels)
+	meta := unownedMeta(restore.Namespace, naming.RestoredClaimName(restore), labels)
 	meta.Annotations = storage.Annotations
 	metav1.SetMetaDataAnnotation(&meta, v1alpha1.AnnotationRestoreUID, string(restore.UID))
 	return WithTitle(buildClaim(meta, storage), restore.Spec.Source.Title)

@@ -14,15 +14,16 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // annotationConfigMaps lists the ConfigMaps that the agent follows, separated by commas. A pod has it
 // only if its group sets rolloutOnConfigMapChange.
-const annotationConfigMaps = prefix + "config-maps"
+const annotationConfigMaps = naming.Prefix + "config-maps"
 
 // FollowedConfigMaps returns the sorted names of the ConfigMaps whose changes the agent of an existing
 // pod reports.
-func FollowedConfigMaps(pod *corev1.Pod) []string { return listed(pod, annotationConfigMaps) }
+func FollowedConfigMaps(pod *corev1.Pod) []string { return naming.Listed(pod, annotationConfigMaps) }
 
 // configMapUse is one place in which a pod uses a ConfigMap.
 type configMapUse struct {
@@ -159,10 +160,10 @@ func (p serverPod) followConfigMaps(pod *corev1.Pod) {
 		return
 	}
 	containers := pod.Spec.InitContainers
-	agent := &containers[slices.IndexFunc(containers, func(c corev1.Container) bool { return c.Name == ContainerAgent })]
+	agent := &containers[slices.IndexFunc(containers, func(c corev1.Container) bool { return c.Name == naming.ContainerAgent })]
 	agent.VolumeMounts = append(agent.VolumeMounts, mounts...)
 
-	recorder := agentCommand(ContainerConfigMaps, p.OperatorImage, "configmaps", p.agentResources())
+	recorder := agentCommand(naming.ContainerConfigMaps, p.OperatorImage, "configmaps", p.agentResources())
 	recorder.Env = []corev1.EnvVar{{Name: serverspec.Variable, Value: p.document}}
 	recorder.VolumeMounts = append([]corev1.VolumeMount{writable(volumeRun, serverspec.RunDir)}, mounts...)
 	pod.Spec.InitContainers = slices.Insert(containers, 0, recorder)

@@ -15,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // podFollowing builds a pod of the group "lobby" with rolloutOnConfigMapChange and more fields.
@@ -77,9 +78,9 @@ func TestAgentFollowsTheKeysThatThePodUses(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			pod := podFollowing(t, tt.fields)
-			compare(t, tt.want, describeFollowed(t, pod, podspec.ContainerAgent))
-			compare(t, tt.want, describeFollowed(t, pod, podspec.ContainerConfigMaps))
-			compare(t, podspec.ContainerConfigMaps, pod.Spec.InitContainers[0].Name)
+			compare(t, tt.want, describeFollowed(t, pod, naming.ContainerAgent))
+			compare(t, tt.want, describeFollowed(t, pod, naming.ContainerConfigMaps))
+			compare(t, naming.ContainerConfigMaps, pod.Spec.InitContainers[0].Name)
 			compare(t, "a", podspec.FollowedConfigMaps(pod)[0])
 		})
 	}
@@ -88,5 +89,5 @@ func TestAgentFollowsTheKeysThatThePodUses(t *testing.T) {
 func TestUnmountedVolumeIsNotFollowed(t *testing.T) {
 	pod := podFollowing(t, "volumes: [{name: v, configMap: {name: a}}]")
 	compare(t, nil, podspec.FollowedConfigMaps(pod))
-	compare(t, podspec.ContainerPrepare, pod.Spec.InitContainers[0].Name)
+	compare(t, naming.ContainerPrepare, pod.Spec.InitContainers[0].Name)
 }

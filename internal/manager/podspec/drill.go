@@ -7,10 +7,11 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // AnnotationMembers on a Backup holds the MembersDigest of the players that its snapshot records.
-const AnnotationMembers = prefix + "members-digest"
+const AnnotationMembers = naming.Prefix + "members-digest"
 
 // MembersDigest returns a hash of the players of a private world, or "" if there are none.
 func MembersDigest(players []string) string {
@@ -26,7 +27,7 @@ func BuildDrill(group *v1alpha1.ServerGroup, ordinal int32, title string) *v1alp
 	drill := &v1alpha1.Restore{ObjectMeta: ownedMeta(KindServerGroup, group, ""), Spec: v1alpha1.RestoreSpec{
 		GroupRef: v1alpha1.GroupReference{Name: group.Name}, Source: v1alpha1.RestoreSource{Ordinal: &ordinal, Title: title}, Drill: new(true),
 	}}
-	drill.Labels = map[string]string{LabelGroup: group.Name}
+	drill.Labels = map[string]string{naming.LabelGroup: group.Name}
 	return drill
 }
 

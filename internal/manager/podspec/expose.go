@@ -16,19 +16,14 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-// Login is a value of LabelGameLogin.
-type Login string
-
-// NoLogin is the value of no pod. A closed Service selects it, and so keeps its address.
-const NoLogin Login = "closed"
-
-var logins = map[bool]Login{true: "online", false: "offline"}
+var logins = map[bool]naming.Login{true: "online", false: "offline"}
 
 // LoginIn returns the value of the pods that direct players may reach in a Network.
-func LoginIn(network *v1alpha1.Network) Login { return logins[authentication.IsOnline(network)] }
+func LoginIn(network *v1alpha1.Network) naming.Login { return logins[authentication.IsOnline(network)] }
 
 // forwardingOf returns the forwarding that the agent is told. With server.authentication: Game, a change of
 // server.forwarding therefore replaces no pod.
@@ -45,7 +40,7 @@ func (p serverPod) markOwnLogin(pod *corev1.Pod) {
 	if p.spec.Forwarding != serverspec.ForwardingGame {
 		return
 	}
-	pod.Labels[LabelGameLogin] = string(logins[p.onlineMode])
+	pod.Labels[naming.LabelGameLogin] = string(logins[p.onlineMode])
 	if p.spec.GameIsOnline() {
 		pod.Spec.Containers[0].StartupProbe = readinessProbe(serverspec.StartedPath, serverspec.Port, math.MaxInt32)
 	}
@@ -53,30 +48,27 @@ func (p serverPod) markOwnLogin(pod *corev1.Pod) {
 
 // AuthenticationOf returns status.authentication for the Server of a pod.
 func AuthenticationOf(pod *corev1.Pod) v1alpha1.Authentication {
-	if pod.Labels[LabelGameLogin] == "" {
+	if pod.Labels[naming.LabelGameLogin] == "" {
 		return ""
 	}
 	return v1alpha1.AuthenticationGame
 }
 
-// ExposedName returns the name of the Service and of the NetworkPolicy for a group's direct players.
-func ExposedName(group string) string { return group + "-game" }
-
 // exposedPods selects by a label of the running pod, so that neither object reaches a pod of another mode,
 // however late it is updated.
-func exposedPods(group string, login Login) map[string]string {
-	labels := GroupPods(RoleServer, group)
-	labels[LabelGameLogin] = string(login)
+func exposedPods(group string, login naming.Login) map[string]string {
+	labels := naming.GroupPods(naming.RoleServer, group)
+	labels[naming.LabelGameLogin] = string(login)
 	return labels
 }
 
 // BuildExposedService builds the Service of spec.expose, or returns nil if the group has none.
-func BuildExposedService(group *v1alpha1.ServerGroup, login Login) *corev1.Service {
+func BuildExposedService(group *v1alpha1.ServerGroup, login naming.Login) *corev1.Service {
 	if !authentication.IsExposed(group) {
 		return nil
 	}
 	expose := group.Spec.Expose
-	service := buildService(group, ExposedName(group.Name), v1alpha1.ServerService{
+	service := buildService(group, naming.ExposedName(group.Name), v1alpha1.ServerService{
 		Type: expose.Type, Ports: expose.Ports, Annotations: expose.Annotations, ExternalTrafficPolicy: expose.ExternalTrafficPolicy,
 	})
 	service.Spec.Selector = exposedPods(group.Name, login)
@@ -99,17 +91,17 @@ func ValidateExposedPorts(group *v1alpha1.ServerGroup) error {
 
 // BuildExposedPolicy builds the NetworkPolicy that opens the game's port to every client. It returns nil
 // unless one of the pods has the login, and has passed the startup probe of its running game.
-func BuildExposedPolicy(network *v1alpha1.Network, group *v1alpha1.ServerGroup, login Login, pods ...*corev1.Pod) *networkingv1.NetworkPolicy {
+func BuildExposedPolicy(network *v1alpha1.Network, group *v1alpha1.ServerGroup, login naming.Login, pods ...*corev1.Pod) *networkingv1.NetworkPolicy {
 	at := slices.IndexFunc(pods, func(pod *corev1.Pod) bool {
-		return pod.Labels[LabelGameLogin] == string(login) && slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
-			return status.Name == ContainerServer && ptr.Deref(status.Started, false)
+		return pod.Labels[naming.LabelGameLogin] == string(login) && slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
+			return status.Name == naming.ContainerServer && ptr.Deref(status.Started, false)
 		})
 	})
 	if at < 0 || !authentication.IsExposed(group) || network.Spec.NetworkPolicy == v1alpha1.PolicyDisabled {
 		return nil
 	}
-	meta := ownedMeta(KindServerGroup, group, ExposedName(group.Name))
-	meta.Labels = groupLabels(RoleServer, network.Name, group.Name)
+	meta := ownedMeta(KindServerGroup, group, naming.ExposedName(group.Name))
+	meta.Labels = groupLabels(naming.RoleServer, network.Name, group.Name)
 	return &networkingv1.NetworkPolicy{ObjectMeta: meta, Spec: networkingv1.NetworkPolicySpec{
 		PodSelector: metav1.LabelSelector{MatchLabels: exposedPods(group.Name, login)},
 		PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},

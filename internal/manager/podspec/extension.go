@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // extension holds what a user adds to a server's pod. It is part of the digest, so its JSON tags
@@ -57,8 +58,8 @@ func resolveMetadata(configured *v1alpha1.PodMetadata) podMetadata {
 
 // addTo adds the user's entries to a pod's metadata. The operator's entries take precedence.
 func (m podMetadata) addTo(meta *metav1.ObjectMeta) {
-	meta.Labels = replaceKeys(m.Labels, meta.Labels)
-	meta.Annotations = replaceKeys(m.Annotations, meta.Annotations)
+	meta.Labels = naming.ReplaceKeys(m.Labels, meta.Labels)
+	meta.Annotations = naming.ReplaceKeys(m.Annotations, meta.Annotations)
 }
 
 // resolveVolumes converts the volumes and sorts them, so that their order does not affect the

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func extendedPod(t *testing.T) *corev1.Pod {
@@ -34,8 +35,8 @@ func TestUserContainersStartAroundPrepareAndTheAgent(t *testing.T) {
 		"agent keeps running: true", "upload keeps running: true",
 	}, got)
 	compare(t, 1, len(pod.Spec.Containers))
-	compare(t, []string{"fetch"}, podspec.UserInitContainers(pod))
-	compare(t, []string{"upload"}, podspec.Sidecars(pod))
+	compare(t, []string{"fetch"}, naming.UserInitContainers(pod))
+	compare(t, []string{"upload"}, naming.Sidecars(pod))
 	compare(t, []string{"maps"}, podspec.LayerClaims(pod))
 }
 
@@ -59,13 +60,13 @@ func TestUserContainersMountOnlyWhatTheyName(t *testing.T) {
 func TestPodMetadataCannotReplaceTheOperators(t *testing.T) {
 	network, group := load[v1alpha1.Network](t, "network"), load[v1alpha1.ProxyGroup](t, "front")
 	group.Spec.PodMetadata = &v1alpha1.PodMetadata{
-		Labels:      map[string]v1alpha1.LabelValue{"team": "edge", podspec.LabelRole: "server"},
-		Annotations: map[string]string{"note": "text", podspec.AnnotationPodHash: "other"},
+		Labels:      map[string]v1alpha1.LabelValue{"team": "edge", naming.LabelRole: "server"},
+		Annotations: map[string]string{"note": "text", naming.AnnotationPodHash: "other"},
 	}
 	inputs := podspec.ResolveProxy(network, group)
 	pod := podspec.BuildProxyPod(inputs, podspec.ProxyRuntime{Group: group, Name: "front-proxy-aaaa"})
 	compare(t, []string{"edge", "proxy", "text", podspec.ProxyDigest(inputs)},
-		[]string{pod.Labels["team"], pod.Labels[podspec.LabelRole], pod.Annotations["note"], pod.Annotations[podspec.AnnotationPodHash]})
+		[]string{pod.Labels["team"], pod.Labels[naming.LabelRole], pod.Annotations["note"], pod.Annotations[naming.AnnotationPodHash]})
 }
 
 // If this digest changes, an upgrade replaces the servers of every group that extends its pods.

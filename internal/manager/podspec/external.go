@@ -15,29 +15,15 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
-	// RoleExternal marks the pod, the NetworkPolicy and the budget of an ExternalServer. LabelGroup has its name.
-	RoleExternal Role = "external"
 	// ExternalDrainSeconds is the grace period of that pod, in which the proxies move its players.
 	ExternalDrainSeconds = 60
 
 	volumeExternalSecret = "spawnery-external"
 )
-
-// ExternalName returns the name of an ExternalServer's pod and NetworkPolicy. The proxies know the
-// ExternalServer as a group whose only server has this name. Two pods never grant its seats at once.
-func ExternalName(external string) string { return external + "-" + string(RoleExternal) }
-
-// ExternalOf returns the name of the ExternalServer for which a pod or a NetworkPolicy was built, or "".
-func ExternalOf(object metav1.Object) string {
-	labels := object.GetLabels()
-	if labels[LabelManagedBy] != ManagedBy || labels[LabelRole] != string(RoleExternal) || object.GetName() != ExternalName(labels[LabelGroup]) {
-		return ""
-	}
-	return labels[LabelGroup]
-}
 
 // externalInputs returns the Network's settings that apply to the pod of an ExternalServer.
 func externalInputs(network *v1alpha1.Network) shared {
@@ -65,10 +51,10 @@ func BuildExternalPod(network *v1alpha1.Network, external *v1alpha1.ExternalServ
 	if err != nil {
 		return nil, fmt.Errorf("encode the agent's settings: %w", err)
 	}
-	meta.Annotations = OccupancyAnnotations(Vacant)
-	meta.Annotations[AnnotationPodHash] = ExternalDigest(network, external)
+	meta.Annotations = naming.OccupancyAnnotations(naming.Vacant)
+	meta.Annotations[naming.AnnotationPodHash] = ExternalDigest(network, external)
 
-	agent := agentCommand(ContainerAgent, operatorImage, serverspec.ExternalCommand, in.resources)
+	agent := agentCommand(naming.ContainerAgent, operatorImage, serverspec.ExternalCommand, in.resources)
 	agent.Env = []corev1.EnvVar{{Name: serverspec.Variable, Value: escapeEnvValue(string(document))}}
 	agent.Ports = []corev1.ContainerPort{tcpPort(gamePortName, serverspec.RelayPort), tcpPort("agent", serverspec.Port)}
 	agent.ReadinessProbe = readinessProbe(serverspec.ReadyPath, serverspec.Port, 1)
@@ -78,8 +64,8 @@ func BuildExternalPod(network *v1alpha1.Network, external *v1alpha1.ExternalServ
 		readOnly(volumeToken, path.Dir(serverspec.TokenFile)),
 	}
 	volumes := []corev1.Volume{
-		secretVolume(volumeForwarding, cmp.Or(in.forwardingSecret, ForwardingSecretName(network.Name))),
-		configVolume(volumeChannel, ChannelConfigMap),
+		secretVolume(volumeForwarding, cmp.Or(in.forwardingSecret, naming.ForwardingSecretName(network.Name))),
+		configVolume(volumeChannel, naming.ChannelConfigMap),
 		tokenVolume(),
 	}
 	if name := external.Spec.ForwardingSecretRef.Name; name != "" {
@@ -87,7 +73,7 @@ func BuildExternalPod(network *v1alpha1.Network, external *v1alpha1.ExternalServ
 		agent.VolumeMounts = append(agent.VolumeMounts, readOnly(volumeExternalSecret, serverspec.ExternalSecretDir))
 	}
 	pod := &corev1.Pod{ObjectMeta: meta, Spec: corev1.PodSpec{
-		ServiceAccountName:            ServerServiceAccount,
+		ServiceAccountName:            naming.ServerServiceAccount,
 		AutomountServiceAccountToken:  new(false),
 		EnableServiceLinks:            new(false),
 		RestartPolicy:                 corev1.RestartPolicyAlways,
@@ -105,7 +91,7 @@ func BuildExternalPod(network *v1alpha1.Network, external *v1alpha1.ExternalServ
 // It is optional, so that the agent starts and can report that it is missing.
 func externalSecretVolume(secret string) corev1.Volume {
 	volume := secretVolume(volumeExternalSecret, secret)
-	volume.Secret.Optional, volume.Secret.Items = new(true), []corev1.KeyToPath{{Key: ForwardingSecretKey, Path: serverspec.ForwardingKey}}
+	volume.Secret.Optional, volume.Secret.Items = new(true), []corev1.KeyToPath{{Key: naming.ForwardingSecretKey, Path: serverspec.ForwardingKey}}
 	return volume
 }
 
@@ -113,7 +99,7 @@ func externalSecretVolume(secret string) corev1.Volume {
 // ExternalServer. It does not limit egress, because a host name has no fixed address.
 func BuildExternalPolicy(external *v1alpha1.ExternalServer) *networkingv1.NetworkPolicy {
 	return &networkingv1.NetworkPolicy{ObjectMeta: externalMeta(external), Spec: networkingv1.NetworkPolicySpec{
-		PodSelector: metav1.LabelSelector{MatchLabels: GroupPods(RoleExternal, external.Name)},
+		PodSelector: metav1.LabelSelector{MatchLabels: naming.GroupPods(naming.RoleExternal, external.Name)},
 		PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
 		Ingress:     []networkingv1.NetworkPolicyIngressRule{proxyIngress(external.Spec.NetworkRef.Name, policyPort(corev1.ProtocolTCP, serverspec.RelayPort))},
 	}}
@@ -121,11 +107,11 @@ func BuildExternalPolicy(external *v1alpha1.ExternalServer) *networkingv1.Networ
 
 // BuildExternalBudget builds the PodDisruptionBudget for the pod of an ExternalServer.
 func BuildExternalBudget(external *v1alpha1.ExternalServer, occupied int32) *policyv1.PodDisruptionBudget {
-	return buildBudget(externalMeta(external), GroupPods(RoleExternal, external.Name), occupied)
+	return buildBudget(externalMeta(external), naming.GroupPods(naming.RoleExternal, external.Name), occupied)
 }
 
 func externalMeta(external *v1alpha1.ExternalServer) metav1.ObjectMeta {
-	meta := ownedMeta(KindExternalServer, external, ExternalName(external.Name))
-	meta.Labels = groupLabels(RoleExternal, external.Spec.NetworkRef.Name, external.Name)
+	meta := ownedMeta(KindExternalServer, external, naming.ExternalName(external.Name))
+	meta.Labels = groupLabels(naming.RoleExternal, external.Spec.NetworkRef.Name, external.Name)
 	return meta
 }

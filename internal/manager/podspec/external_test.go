@@ -11,6 +11,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func newExternal() (*v1alpha1.Network, *v1alpha1.ExternalServer) {
@@ -25,7 +26,7 @@ func newExternal() (*v1alpha1.Network, *v1alpha1.ExternalServer) {
 
 func TestExternalPodCannotMountTheTicketKey(t *testing.T) {
 	network, external := newExternal()
-	external.Spec.ForwardingSecretRef.Name = podspec.TicketSecretName(network.Name)
+	external.Spec.ForwardingSecretRef.Name = naming.TicketSecretName(network.Name)
 	pod, err := podspec.BuildExternalPod(network, external, "operator")
 	if err != nil {
 		t.Fatal(err)

@@ -12,7 +12,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Defaults for unset fields. Default values are omitted from digests, so changing any of them
@@ -166,7 +167,7 @@ func resolveShared(
 ) shared {
 	defaults := defaultsOf(network)
 	secret := network.Spec.ForwardingSecretRef.Name
-	if secret == ForwardingSecretName(network.Name) {
+	if secret == naming.ForwardingSecretName(network.Name) {
 		secret = ""
 	}
 	result := shared{

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func TestProxyMountsLuckPermsSecret(t *testing.T) {
@@ -16,7 +17,7 @@ func TestProxyMountsLuckPermsSecret(t *testing.T) {
 	before := podspec.ProxyDigest(podspec.ResolveProxy(network, group))
 	network.Spec.LuckPerms.SecretRef.Name = "permissions"
 	pod := podspec.BuildProxyPod(podspec.ResolveProxy(network, group), podspec.ProxyRuntime{Group: group})
-	if pod.Annotations[podspec.AnnotationPodHash] == before {
+	if pod.Annotations[naming.AnnotationPodHash] == before {
 		t.Error("the digest is unchanged, so no proxy would get the Secret")
 	}
 	compare(t, &corev1.SecretVolumeSource{

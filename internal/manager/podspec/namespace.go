@@ -5,16 +5,8 @@ package podspec
 import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-)
 
-// Keys of the objects mounted into pods.
-const (
-	// ChannelEndpointKey is the key of the manager's host:port in the channel ConfigMap.
-	ChannelEndpointKey = "endpoint"
-	// ChannelCAKey is the key of the PEM bundle that verifies the manager's certificate.
-	ChannelCAKey = "ca.crt"
-	// ForwardingSecretKey is the key of the secret with which proxies sign player identities.
-	ForwardingSecretKey = "secret"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Channel holds the settings that agents and proxies need to connect to the manager.
@@ -29,9 +21,9 @@ type Channel struct {
 // permissions. Their tokens are used only to identify a pod to the manager.
 func BuildServiceAccounts(namespace string) []*corev1.ServiceAccount {
 	accounts := make([]*corev1.ServiceAccount, 0, 2)
-	for _, name := range []string{ServerServiceAccount, ProxyServiceAccount} {
+	for _, name := range []string{naming.ServerServiceAccount, naming.ProxyServiceAccount} {
 		accounts = append(accounts, &corev1.ServiceAccount{
-			ObjectMeta:                   unownedMeta(namespace, name, ManagedLabels()),
+			ObjectMeta:                   unownedMeta(namespace, name, naming.ManagedLabels()),
 			AutomountServiceAccountToken: new(false),
 		})
 	}
@@ -42,10 +34,10 @@ func BuildServiceAccounts(namespace string) []*corev1.ServiceAccount {
 // a new endpoint or CA needs no restart.
 func BuildChannelConfig(namespace string, channel Channel) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
-		ObjectMeta: unownedMeta(namespace, ChannelConfigMap, ManagedLabels()),
+		ObjectMeta: unownedMeta(namespace, naming.ChannelConfigMap, naming.ManagedLabels()),
 		Data: map[string]string{
-			ChannelEndpointKey: channel.Endpoint,
-			ChannelCAKey:       string(channel.CA),
+			naming.ChannelEndpointKey: channel.Endpoint,
+			naming.ChannelCAKey:       string(channel.CA),
 		},
 	}
 }
@@ -53,12 +45,12 @@ func BuildChannelConfig(namespace string, channel Channel) *corev1.ConfigMap {
 // BuildForwardingSecret builds the default forwarding Secret of a Network. It has no owner, so that
 // a recreated Network reuses it and existing worlds keep working.
 func BuildForwardingSecret(namespace, network string, secret []byte) *corev1.Secret {
-	return networkSecret(namespace, network, ForwardingSecretName(network), ForwardingSecretKey, secret)
+	return networkSecret(namespace, network, naming.ForwardingSecretName(network), naming.ForwardingSecretKey, secret)
 }
 
 func networkSecret(namespace, network, name, key string, value []byte) *corev1.Secret {
-	labels := ManagedLabels()
-	labels[LabelNetwork] = network
+	labels := naming.ManagedLabels()
+	labels[naming.LabelNetwork] = network
 	return &corev1.Secret{
 		ObjectMeta: unownedMeta(namespace, name, labels),
 		Type:       corev1.SecretTypeOpaque,

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -15,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const operatorImage = "images.test/spawnery-operator:v1.2.3"
@@ -46,7 +48,7 @@ func serverOf(group *v1alpha1.ServerGroup) *v1alpha1.Server {
 	server := &v1alpha1.Server{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: group.Namespace,
-			Name:      podspec.EphemeralServerName(group.Name, func(int) int { return 1 }),
+			Name:      naming.EphemeralServerName(group.Name, func(int) int { return 1 }),
 			UID:       types.UID("99999999-9999-9999-9999-999999999999"),
 		},
 		Spec: v1alpha1.ServerSpec{
@@ -55,7 +57,7 @@ func serverOf(group *v1alpha1.ServerGroup) *v1alpha1.Server {
 		},
 	}
 	if !group.IsEphemeral() {
-		server.Name, server.Spec.Ordinal = podspec.PersistentServerName(group.Name, 1), new(int32(1))
+		server.Name, server.Spec.Ordinal = naming.PersistentServerName(group.Name, 1), new(int32(1))
 	}
 	return server
 }
@@ -65,7 +67,7 @@ func proxyPod(t *testing.T, network, group string) *corev1.Pod {
 	proxies := load[v1alpha1.ProxyGroup](t, group)
 	return podspec.BuildProxyPod(podspec.ResolveProxy(load[v1alpha1.Network](t, network), proxies), podspec.ProxyRuntime{
 		Group:         proxies,
-		Name:          podspec.ProxyPodName(group, func(int) int { return 1 }),
+		Name:          naming.ProxyPodName(group, func(int) int { return 1 }),
 		OperatorImage: operatorImage,
 	})
 }
@@ -109,7 +111,7 @@ func checkContainer(t *testing.T, container corev1.Container) {
 	if !isFalse(security.AllowPrivilegeEscalation) || !slices.Contains(security.Capabilities.Drop, "ALL") {
 		t.Errorf("container security %v of %s is not restricted", security, container.Name)
 	}
-	if container.Name != podspec.ContainerServer && !isTrue(security.ReadOnlyRootFilesystem) {
+	if container.Name != naming.ContainerServer && !isTrue(security.ReadOnlyRootFilesystem) {
 		t.Errorf("%s has a writable root file system, want read-only", container.Name)
 	}
 	if container.LivenessProbe != nil || container.StartupProbe != nil {
@@ -293,5 +295,12 @@ func TestDisabledManagementServerIsPassedToGameAndAgent(t *testing.T) {
 		if spec, err := serverspec.Decode([]byte(container.Env[0].Value)); err != nil || !spec.ManagementDisabled {
 			t.Errorf("%s: spec = %+v, %v, want ManagementDisabled", container.Name, spec, err)
 		}
+	}
+}
+
+func compare[T any](t *testing.T, want, got T) {
+	t.Helper()
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("unexpected (-want +got):\n%s", diff)
 	}
 }

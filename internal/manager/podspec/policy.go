@@ -11,6 +11,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // ManagerAddress identifies the manager as the destination of an egress rule.
@@ -26,10 +27,10 @@ type ManagerAddress struct {
 // Network disables policies. Probes and the preStop hook need no rule, because a kubelet can always
 // reach its pods. pods are the group's existing pods, which may have the ports of an older spec.
 func BuildServerPolicy(network *v1alpha1.Network, group *v1alpha1.ServerGroup, manager ManagerAddress, pods ...*corev1.Pod) *networkingv1.NetworkPolicy {
-	meta := ownedMeta(KindServerGroup, group, PolicyName(group.Name))
-	meta.Labels = groupLabels(RoleServer, network.Name, group.Name)
+	meta := ownedMeta(KindServerGroup, group, naming.PolicyName(group.Name))
+	meta.Labels = groupLabels(naming.RoleServer, network.Name, group.Name)
 	policy := &networkingv1.NetworkPolicy{ObjectMeta: meta, Spec: networkingv1.NetworkPolicySpec{
-		PodSelector: metav1.LabelSelector{MatchLabels: GroupPods(RoleServer, group.Name)},
+		PodSelector: metav1.LabelSelector{MatchLabels: naming.GroupPods(naming.RoleServer, group.Name)},
 		PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
 		Ingress:     ingressRules(network.Name, group, openPortsOf(group, pods)),
 	}}
@@ -46,8 +47,8 @@ func BuildServerPolicy(network *v1alpha1.Network, group *v1alpha1.ServerGroup, m
 
 // proxyIngress returns the rule that admits a Network's proxies to the game's ports and to the agent.
 func proxyIngress(network string, game ...networkingv1.NetworkPolicyPort) networkingv1.NetworkPolicyIngressRule {
-	proxies := ManagedLabels()
-	proxies[LabelNetwork], proxies[LabelRole] = network, string(RoleProxy)
+	proxies := naming.ManagedLabels()
+	proxies[naming.LabelNetwork], proxies[naming.LabelRole] = network, string(naming.RoleProxy)
 	return networkingv1.NetworkPolicyIngressRule{
 		From:  []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: proxies}}},
 		Ports: append(game, policyPort(corev1.ProtocolTCP, serverspec.Port)),
@@ -69,7 +70,7 @@ func ingressRules(network string, group *v1alpha1.ServerGroup, open openPorts) [
 	}
 	// A backup asks the agent to turn autosave off.
 	return append(rules, networkingv1.NetworkPolicyIngressRule{
-		From:  []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: runLabels(RunRoleBackup, group.Name)}}},
+		From:  []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: runLabels(naming.RunRoleBackup, group.Name)}}},
 		Ports: []networkingv1.NetworkPolicyPort{policyPort(corev1.ProtocolTCP, serverspec.Port)},
 	})
 }

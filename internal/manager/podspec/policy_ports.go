@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // policyPort takes no name, because OVN-Kubernetes drops names, and opens every port of a protocol
@@ -48,7 +49,7 @@ func openPortsOf(group *v1alpha1.ServerGroup, pods []*corev1.Pod) openPorts {
 		open.add(numberedPort{corev1.Protocol(cmp.Or(port.Protocol, v1alpha1.ProtocolTCP)), port.Port}, byName[port.Name])
 	}
 	for _, pod := range pods {
-		for _, port := range containerNamed(pod.Spec.Containers, ContainerServer).Ports {
+		for _, port := range containerNamed(pod.Spec.Containers, naming.ContainerServer).Ports {
 			if wanted, declared := byName[port.Name]; declared {
 				open.add(numberedPort{port.Protocol, port.ContainerPort}, wanted)
 			}

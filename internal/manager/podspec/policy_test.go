@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // manager is the manager's address in these tests.
@@ -135,7 +136,7 @@ func policyFixture(t *testing.T, mode v1alpha1.PolicyMode) (map[string]peer, []*
 		{Name: "metrics", Port: 9940},
 	}
 	other := proxyPod(t, "network", "front")
-	other.Labels[podspec.LabelNetwork] = "another"
+	other.Labels[naming.LabelNetwork] = "another"
 	peers := map[string]peer{
 		"proxy":            {pod: proxyPod(t, "network", "front"), namespace: "minecraft"},
 		"other proxy":      {pod: other, namespace: "minecraft"},

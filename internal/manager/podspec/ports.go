@@ -2,7 +2,11 @@
 
 package podspec
 
-import corev1 "k8s.io/api/core/v1"
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+)
 
 const (
 	// ProxyPort is the port on which proxies accept players.
@@ -26,7 +30,7 @@ func (p serverPod) gamePorts() []corev1.ContainerPort {
 
 // GamePort returns the game port in an existing server pod's spec.
 func GamePort(pod *corev1.Pod) int32 {
-	for _, port := range containerNamed(pod.Spec.Containers, ContainerServer).Ports {
+	for _, port := range containerNamed(pod.Spec.Containers, naming.ContainerServer).Ports {
 		if port.Name == gamePortName {
 			return port.ContainerPort
 		}

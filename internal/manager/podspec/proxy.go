@@ -11,12 +11,11 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/authentication"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
-	// ContainerProxy is the name of the only container in a proxy pod.
-	ContainerProxy = "proxy"
 	// ProxyGraceMarginSeconds is added to the drain timeout to get a proxy's grace period. It
 	// leaves time to send a disconnect message to the remaining players.
 	ProxyGraceMarginSeconds = 30
@@ -85,13 +84,13 @@ func BuildProxyPod(in ProxyInputs, runtime ProxyRuntime) *corev1.Pod {
 	group := runtime.Group
 	network := group.Spec.NetworkRef.Name
 	meta := ownedMeta(KindProxyGroup, group, runtime.Name)
-	meta.Labels = groupLabels(RoleProxy, network, group.Name)
-	meta.Annotations = OccupancyAnnotations(Vacant)
-	meta.Annotations[AnnotationPodHash] = ProxyDigest(in)
+	meta.Labels = groupLabels(naming.RoleProxy, network, group.Name)
+	meta.Annotations = naming.OccupancyAnnotations(naming.Vacant)
+	meta.Annotations[naming.AnnotationPodHash] = ProxyDigest(in)
 	in.metadata.addTo(&meta)
 
 	pod := &corev1.Pod{ObjectMeta: meta, Spec: corev1.PodSpec{
-		ServiceAccountName:            ProxyServiceAccount,
+		ServiceAccountName:            naming.ProxyServiceAccount,
 		AutomountServiceAccountToken:  new(false),
 		EnableServiceLinks:            new(false),
 		RestartPolicy:                 corev1.RestartPolicyAlways,
@@ -102,8 +101,8 @@ func BuildProxyPod(in ProxyInputs, runtime ProxyRuntime) *corev1.Pod {
 		Volumes: []corev1.Volume{
 			emptyVolume(volumeState),
 			runVolume(),
-			secretVolume(volumeForwarding, cmp.Or(in.forwardingSecret, ForwardingSecretName(network))),
-			configVolume(volumeChannel, ChannelConfigMap),
+			secretVolume(volumeForwarding, cmp.Or(in.forwardingSecret, naming.ForwardingSecretName(network))),
+			configVolume(volumeChannel, naming.ChannelConfigMap),
 			tokenVolume(),
 		},
 	}}
@@ -146,7 +145,7 @@ func proxyContainer(in ProxyInputs, runtime ProxyRuntime) corev1.Container {
 	game := tcpPort(gamePortName, ProxyPort)
 	game.HostPort = in.hostPort
 	return corev1.Container{
-		Name:                     ContainerProxy,
+		Name:                     naming.ContainerProxy,
 		Image:                    cmp.Or(in.image, runtime.OperatorImage),
 		Command:                  []string{proxyProgram},
 		Args:                     proxyFlags(runtime),
@@ -171,7 +170,7 @@ func proxyFlags(runtime ProxyRuntime) []string {
 		"--listen=:" + strconv.Itoa(int(ProxyPort)),
 		"--channel-dir=" + serverspec.ChannelDir,
 		"--token-file=" + serverspec.TokenFile,
-		"--secret-file=" + path.Join(serverspec.ForwardingDir, ForwardingSecretKey),
+		"--secret-file=" + path.Join(serverspec.ForwardingDir, naming.ForwardingSecretKey),
 		"--state-dir=" + stateDir,
 		"--http=:" + strconv.Itoa(int(ProxyHTTPPort)),
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func TestAgentRequestReplacesDefaultLimitOfSameResource(t *testing.T) {
@@ -46,7 +47,7 @@ func TestPrepareIsToldItsMemoryLimit(t *testing.T) {
 		var spec serverspec.Spec
 		for _, container := range pod.Spec.InitContainers {
 			for _, variable := range container.Env {
-				if container.Name == podspec.ContainerPrepare && variable.Name == serverspec.Variable {
+				if container.Name == naming.ContainerPrepare && variable.Name == serverspec.Variable {
 					compare(t, nil, json.Unmarshal([]byte(variable.Value), &spec))
 				}
 			}

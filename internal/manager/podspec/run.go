@@ -19,38 +19,21 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-)
-
-// Labels on the pod of a Backup, a Restore or a drill. Each holds the name of that object.
-const (
-	LabelBackup  = prefix + "backup"
-	LabelRestore = prefix + "restore"
-	LabelDrill   = prefix + "drill"
-)
-
-// Values of LabelRole on these pods. They have no LabelGroup and no LabelNetwork, so no selector for
-// the pods of a group or a Network matches them.
-const (
-	RunRoleBackup  = "backup"
-	RunRoleRestore = "restore"
-	RunRoleDrill   = "drill"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
 	// AnnotationRepository holds the RepositoryKey of the repository that a pod uses.
-	AnnotationRepository = prefix + "repository"
+	AnnotationRepository = naming.Prefix + "repository"
 	// AnnotationServerPod holds the UID of the server pod that ran when a backup's pod was created.
-	AnnotationServerPod = prefix + "server-pod"
+	AnnotationServerPod = naming.Prefix + "server-pod"
 
 	// labelNoVelero keeps Velero from starting the pod again when it restores a namespace
 	// (vmware-tanzu/velero, test/e2e/resource-filtering).
 	labelNoVelero = "velero.io/exclude-from-backup"
 )
-
-// ContainerRestic is the main container in the pod of a Backup or a Restore.
-const ContainerRestic = "restic"
 
 // DefaultResticImage is Alpine with /usr/bin/restic and CA certificates. It sets no user
 // (restic/restic, docker/Dockerfile.release).
@@ -105,27 +88,16 @@ func RepositoryKey(repository v1alpha1.BackupRepository) string {
 	return "Secret " + repository.SecretRef.Name
 }
 
-// IsRunPod reports whether a pod was built for a Backup or a Restore.
-func IsRunPod(pod *corev1.Pod) bool {
-	role := pod.Labels[LabelRole]
-	return (role == RunRoleBackup && pod.Labels[LabelBackup] != "") || (role == RunRoleRestore && pod.Labels[LabelRestore] != "") || IsDrillPod(pod)
-}
-
-// IsDrillPod reports whether a pod was built for a drill.
-func IsDrillPod(pod *corev1.Pod) bool {
-	return pod.Labels[LabelRole] == RunRoleDrill && pod.Labels[LabelDrill] != ""
-}
-
 // RunClaim returns the claim that a pod backs up or restores, or "".
 func RunClaim(pod *corev1.Pod) string {
-	if !IsRunPod(pod) {
+	if !naming.IsRunPod(pod) {
 		return ""
 	}
 	return claimOfVolume(pod, volumeWorld)
 }
 
 func runLabels(role, group string) map[string]string {
-	return map[string]string{LabelManagedBy: ManagedBy, LabelRole: role, v1alpha1.LabelWorldOf: group}
+	return map[string]string{naming.LabelManagedBy: naming.ManagedBy, naming.LabelRole: role, v1alpha1.LabelWorldOf: group}
 }
 
 // Inputs returns the settings of the group and the Network, or the defaults where they do not exist.
@@ -162,7 +134,7 @@ func BuildRunPod(run Run, group string) (*corev1.Pod, error) {
 	}}
 	if run.Network != nil {
 		// Pull secrets and OpenShift's constraints that a user gave the servers' account also apply here.
-		pod.Spec.ServiceAccountName = ServerServiceAccount
+		pod.Spec.ServiceAccountName = naming.ServerServiceAccount
 	}
 	if affinity := in.scheduling.Affinity; affinity != nil && affinity.NodeAffinity != nil {
 		pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: affinity.NodeAffinity}
@@ -177,11 +149,11 @@ func BuildRunPod(run Run, group string) (*corev1.Pod, error) {
 func (r Run) task() (string, string, string) {
 	switch {
 	case r.Drill:
-		return RunRoleDrill, LabelDrill, job.CommandDrill
+		return naming.RunRoleDrill, naming.LabelDrill, job.CommandDrill
 	case r.Kind == KindRestore:
-		return RunRoleRestore, LabelRestore, job.CommandRestore
+		return naming.RunRoleRestore, naming.LabelRestore, job.CommandRestore
 	}
-	return RunRoleBackup, LabelBackup, job.CommandBackup
+	return naming.RunRoleBackup, naming.LabelBackup, job.CommandBackup
 }
 
 func (r Run) meta(group string) metav1.ObjectMeta {
@@ -193,7 +165,7 @@ func (r Run) meta(group string) metav1.ObjectMeta {
 		meta.Labels[LabelClaim] = ClaimLabelValue(r.Claim)
 	}
 	// An eviction fails the run, so node autoscalers are asked to wait.
-	meta.Annotations = OccupancyAnnotations(Occupied)
+	meta.Annotations = naming.OccupancyAnnotations(naming.Occupied)
 	meta.Annotations[AnnotationRepository] = RepositoryKey(r.Repository)
 	return meta
 }
@@ -213,7 +185,7 @@ func (r Run) container(document string) corev1.Container {
 	if r.Repository.ClaimName != "" {
 		mounts = append(mounts, corev1.VolumeMount{Name: volumeRepository, MountPath: job.RepositoryDir, ReadOnly: r.Drill})
 	}
-	container := agentCommand(ContainerRestic, cmp.Or(r.Repository.Image, r.ResticImage, DefaultResticImage), command, *resources.DeepCopy())
+	container := agentCommand(naming.ContainerRestic, cmp.Or(r.Repository.Image, r.ResticImage, DefaultResticImage), command, *resources.DeepCopy())
 	container.Command = []string{path.Join(serverspec.ProgramDir, path.Base(agentProgram))}
 	container.WorkingDir = job.ScratchDir
 	container.Env = []corev1.EnvVar{
@@ -275,7 +247,7 @@ func containerNamed(containers []corev1.Container, name string) corev1.Container
 // dataMount returns the mount of a server's data directory. It reads a container of the operator,
 // because users can add mounts to the game's.
 func dataMount(server *corev1.Pod) corev1.VolumeMount {
-	for _, mount := range containerNamed(server.Spec.InitContainers, ContainerPrepare).VolumeMounts {
+	for _, mount := range containerNamed(server.Spec.InitContainers, naming.ContainerPrepare).VolumeMounts {
 		if mount.Name == volumeData {
 			return mount
 		}
@@ -290,7 +262,7 @@ func (r Run) dataLayout(in Inputs) (string, []string) {
 	dataDir, mounts, volumes := in.dataDir, in.extension.VolumeMounts, in.extension.Volumes
 	if r.Server != nil {
 		dataDir, volumes = dataMount(r.Server).MountPath, r.Server.Spec.Volumes
-		mounts = containerNamed(r.Server.Spec.Containers, ContainerServer).VolumeMounts
+		mounts = containerNamed(r.Server.Spec.Containers, naming.ContainerServer).VolumeMounts
 	}
 	dataDir = path.Clean(dataDir)
 	var others []string
@@ -308,7 +280,7 @@ func (r Run) dataLayout(in Inputs) (string, []string) {
 // in the pod's preStop hook.
 func agentOf(server *corev1.Pod) *job.Agent {
 	agent := &job.Agent{Address: net.JoinHostPort(server.Status.PodIP, strconv.Itoa(serverspec.Port))}
-	hooks := containerNamed(server.Spec.Containers, ContainerServer).Lifecycle
+	hooks := containerNamed(server.Spec.Containers, naming.ContainerServer).Lifecycle
 	if hooks == nil || hooks.PreStop == nil || hooks.PreStop.HTTPGet == nil {
 		return agent
 	}

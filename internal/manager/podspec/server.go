@@ -15,30 +15,8 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
-
-// Names of the containers of a server pod.
-const (
-	// ContainerConfigMaps records the content of the pod's ConfigMaps, for rolloutOnConfigMapChange.
-	ContainerConfigMaps = "spawnery-configmaps"
-	// ContainerInstall copies the agent binary to a volume, so that ContainerTemplate can run it in
-	// the game image.
-	ContainerInstall = "install"
-	// ContainerTemplate copies the template layers into the data directory.
-	ContainerTemplate = "template"
-	// ContainerPrepare writes the game's configuration files before the game starts.
-	ContainerPrepare = "prepare"
-	// ContainerAgent is the sidecar that reports the game's state to the manager.
-	ContainerAgent = "agent"
-	// ContainerServer runs the user's game image.
-	ContainerServer = "server"
-)
-
-// PreparingContainers returns the names of the init containers that must finish before the game
-// server starts, in the order in which they run.
-func PreparingContainers() []string {
-	return []string{ContainerConfigMaps, ContainerInstall, ContainerTemplate, ContainerPrepare}
-}
 
 // agentFailureThreshold tolerates ten seconds of failed probes. The threshold is high, because a
 // server fails when it loses readiness three times.
@@ -133,17 +111,17 @@ func describeData(runtime Runtime) string {
 func (p serverPod) render() *corev1.Pod {
 	server := p.Server
 	meta := ownedMeta(KindServer, server, server.Name)
-	meta.Labels = groupLabels(RoleServer, server.Spec.NetworkRef.Name, server.Spec.GroupRef.Name)
-	meta.Labels[LabelServer] = server.Name
+	meta.Labels = groupLabels(naming.RoleServer, server.Spec.NetworkRef.Name, server.Spec.GroupRef.Name)
+	meta.Labels[naming.LabelServer] = server.Name
 	p.extension.addWriterLabels(meta.Labels)
-	meta.Annotations = OccupancyAnnotations(Vacant)
-	listContainers(meta.Annotations, annotationInitContainers, p.extension.InitContainers)
-	listContainers(meta.Annotations, annotationSidecars, p.extension.Sidecars)
+	meta.Annotations = naming.OccupancyAnnotations(naming.Vacant)
+	listContainers(meta.Annotations, naming.AnnotationInitContainers, p.extension.InitContainers)
+	listContainers(meta.Annotations, naming.AnnotationSidecars, p.extension.Sidecars)
 	p.metadata.addTo(&meta)
 
 	volumes, mounts := userVolumes(p.mounts)
 	pod := &corev1.Pod{ObjectMeta: meta, Spec: corev1.PodSpec{
-		ServiceAccountName:            ServerServiceAccount,
+		ServiceAccountName:            naming.ServerServiceAccount,
 		AutomountServiceAccountToken:  new(false),
 		EnableServiceLinks:            new(false),
 		RestartPolicy:                 p.restartPolicy(),
@@ -178,13 +156,13 @@ func (p serverPod) volumes() []corev1.Volume {
 	if p.Server.Spec.Ordinal != nil {
 		data = claimVolume(volumeData, claimSource{ClaimName: p.claimName()})
 	}
-	secret := cmp.Or(p.forwardingSecret, ForwardingSecretName(p.Server.Spec.NetworkRef.Name))
+	secret := cmp.Or(p.forwardingSecret, naming.ForwardingSecretName(p.Server.Spec.NetworkRef.Name))
 	return []corev1.Volume{
 		data,
 		emptyVolume(volumeTemp),
 		runVolume(),
 		secretVolume(volumeForwarding, secret),
-		configVolume(volumeChannel, ChannelConfigMap),
+		configVolume(volumeChannel, naming.ChannelConfigMap),
 		tokenVolume(),
 	}
 }
@@ -193,7 +171,7 @@ func (p serverPod) volumes() []corev1.Volume {
 // ServiceAccount token. It mounts the data volume at the same path as the game container, so that
 // its errors show the paths that users expect.
 func (p serverPod) prepareContainer() corev1.Container {
-	container := agentCommand(ContainerPrepare, p.OperatorImage, "prepare", p.agentResources())
+	container := agentCommand(naming.ContainerPrepare, p.OperatorImage, "prepare", p.agentResources())
 	container.Env = append([]corev1.EnvVar{{Name: serverspec.Variable, Value: p.document}}, p.overlayEnvironment()...)
 	container.EnvFrom = p.envFromToCheck()
 	container.VolumeMounts = append([]corev1.VolumeMount{
@@ -209,7 +187,7 @@ func (p serverPod) prepareContainer() corev1.Container {
 // is ready.
 func (p serverPod) agentContainer() corev1.Container {
 	return corev1.Container{
-		Name:                     ContainerAgent,
+		Name:                     naming.ContainerAgent,
 		Image:                    p.OperatorImage,
 		Command:                  []string{agentProgram},
 		Args:                     []string{"run"},
@@ -236,7 +214,7 @@ func (p serverPod) agentContainer() corev1.Container {
 // HTTP so that it needs no program in the image.
 func (p serverPod) gameContainer(mounts []corev1.VolumeMount) corev1.Container {
 	return corev1.Container{
-		Name:                     ContainerServer,
+		Name:                     naming.ContainerServer,
 		Image:                    p.image,
 		Command:                  p.extension.Command,
 		Args:                     p.extension.Args,

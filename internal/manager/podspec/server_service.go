@@ -11,10 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
-
-// ServerServiceName returns the name of a ServerGroup's Service.
-func ServerServiceName(group string) string { return group + "-" + string(RoleServer) }
 
 // BuildServerService builds the Service for the additional ports of a group, or returns nil if the
 // group has none. It refers to the pods' ports by name, because old and new pods can have different
@@ -23,16 +21,16 @@ func BuildServerService(group *v1alpha1.ServerGroup) *corev1.Service {
 	if len(group.Spec.Service.Ports) == 0 {
 		return nil
 	}
-	return buildService(group, ServerServiceName(group.Name), group.Spec.Service)
+	return buildService(group, naming.ServerServiceName(group.Name), group.Spec.Service)
 }
 
 func buildService(group *v1alpha1.ServerGroup, name string, configured v1alpha1.ServerService) *corev1.Service {
 	meta := ownedMeta(KindServerGroup, group, name)
-	meta.Labels = groupLabels(RoleServer, group.Spec.NetworkRef.Name, group.Name)
+	meta.Labels = groupLabels(naming.RoleServer, group.Spec.NetworkRef.Name, group.Name)
 	meta.Annotations = copiedAnnotations(configured.Annotations)
 	service := &corev1.Service{ObjectMeta: meta, Spec: corev1.ServiceSpec{
 		Type:     corev1.ServiceType(cmp.Or(configured.Type, v1alpha1.ServiceClusterIP)),
-		Selector: GroupPods(RoleServer, group.Name),
+		Selector: naming.GroupPods(naming.RoleServer, group.Name),
 	}}
 	if service.Spec.Type != corev1.ServiceTypeClusterIP {
 		policy := cmp.Or(configured.ExternalTrafficPolicy, v1alpha1.TrafficLocal)
@@ -55,7 +53,7 @@ func buildService(group *v1alpha1.ServerGroup, name string, configured v1alpha1.
 // the node ports that the cluster has chosen, and the annotations of other clients.
 func UpdatedServerService(existing, desired *corev1.Service) *corev1.Service {
 	updated := existing.DeepCopy()
-	updated.Annotations = replaceKeys(existing.Annotations, desired.Annotations, StaleAnnotations(existing, desired)...)
+	updated.Annotations = naming.ReplaceKeys(existing.Annotations, desired.Annotations, StaleAnnotations(existing, desired)...)
 	spec := &updated.Spec
 	spec.Type, spec.ExternalTrafficPolicy = desired.Spec.Type, desired.Spec.ExternalTrafficPolicy
 	spec.Selector, spec.Ports = maps.Clone(desired.Spec.Selector), slices.Clone(desired.Spec.Ports)

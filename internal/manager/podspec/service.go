@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // EntryPortPrefix starts the name of each Service port that belongs to an entry of spec.upstream.
@@ -22,13 +23,13 @@ const EntryPortPrefix = "entry-"
 
 // BuildService builds the Service of a ProxyGroup.
 func BuildService(group *v1alpha1.ProxyGroup) *corev1.Service {
-	meta := ownedMeta(KindProxyGroup, group, ProxyServiceName(group.Name))
-	meta.Labels = groupLabels(RoleProxy, group.Spec.NetworkRef.Name, group.Name)
+	meta := ownedMeta(KindProxyGroup, group, naming.ProxyServiceName(group.Name))
+	meta.Labels = groupLabels(naming.RoleProxy, group.Spec.NetworkRef.Name, group.Name)
 	service := &corev1.Service{
 		ObjectMeta: meta,
 		Spec: corev1.ServiceSpec{
 			Type:     corev1.ServiceTypeClusterIP,
-			Selector: GroupPods(RoleProxy, group.Name),
+			Selector: naming.GroupPods(naming.RoleProxy, group.Name),
 			Ports: []corev1.ServicePort{{
 				Name:       gamePortName,
 				Protocol:   corev1.ProtocolTCP,
@@ -59,18 +60,18 @@ func copiedAnnotations(configured map[string]string) map[string]string {
 		return nil
 	}
 	annotations := maps.Clone(configured)
-	annotations[AnnotationCopiedKeys] = strings.Join(slices.Sorted(maps.Keys(configured)), ",")
+	annotations[naming.AnnotationCopiedKeys] = strings.Join(slices.Sorted(maps.Keys(configured)), ",")
 	return annotations
 }
 
 // StaleAnnotations returns the annotation keys to remove from service because the group no longer sets
 // them. It never returns annotations that other controllers added.
 func StaleAnnotations(service, desired *corev1.Service) []string {
-	list, ok := service.Annotations[AnnotationCopiedKeys]
+	list, ok := service.Annotations[naming.AnnotationCopiedKeys]
 	if !ok {
 		return nil
 	}
-	return slices.DeleteFunc(append(strings.Split(list, ","), AnnotationCopiedKeys), func(key string) bool {
+	return slices.DeleteFunc(append(strings.Split(list, ","), naming.AnnotationCopiedKeys), func(key string) bool {
 		_, configured := desired.Annotations[key]
 		return configured
 	})
@@ -100,24 +101,24 @@ func applyExpose(spec *corev1.ServiceSpec, expose v1alpha1.Expose) {
 // BuildServerBudget builds the PodDisruptionBudget that prevents the eviction of servers with
 // players. occupied is the number of pods that have LabelOccupied or are about to get it.
 func BuildServerBudget(group *v1alpha1.ServerGroup, occupied int32) *policyv1.PodDisruptionBudget {
-	meta := ownedMeta(KindServerGroup, group, BudgetName(RoleServer, group.Name))
-	meta.Labels = groupLabels(RoleServer, group.Spec.NetworkRef.Name, group.Name)
-	return buildBudget(meta, GroupPods(RoleServer, group.Name), occupied)
+	meta := ownedMeta(KindServerGroup, group, naming.BudgetName(naming.RoleServer, group.Name))
+	meta.Labels = groupLabels(naming.RoleServer, group.Spec.NetworkRef.Name, group.Name)
+	return buildBudget(meta, naming.GroupPods(naming.RoleServer, group.Name), occupied)
 }
 
 // BuildProxyBudget is like BuildServerBudget, but for proxies. Cordoned proxies do not have
 // LabelOccupied and are not counted in occupied.
 func BuildProxyBudget(group *v1alpha1.ProxyGroup, occupied int32) *policyv1.PodDisruptionBudget {
-	meta := ownedMeta(KindProxyGroup, group, BudgetName(RoleProxy, group.Name))
-	meta.Labels = groupLabels(RoleProxy, group.Spec.NetworkRef.Name, group.Name)
-	return buildBudget(meta, GroupPods(RoleProxy, group.Name), occupied)
+	meta := ownedMeta(KindProxyGroup, group, naming.BudgetName(naming.RoleProxy, group.Name))
+	meta.Labels = groupLabels(naming.RoleProxy, group.Spec.NetworkRef.Name, group.Name)
+	return buildBudget(meta, naming.GroupPods(naming.RoleProxy, group.Name), occupied)
 }
 
 // buildBudget builds a PodDisruptionBudget. It uses an absolute minAvailable, because a percentage
 // requires an owner with a scale subresource. It keeps the default eviction policy for unhealthy
 // pods, because a pod that is not ready can still have players.
 func buildBudget(meta metav1.ObjectMeta, pods map[string]string, occupied int32) *policyv1.PodDisruptionBudget {
-	pods[LabelOccupied] = OccupiedTrue
+	pods[naming.LabelOccupied] = naming.OccupiedTrue
 	return &policyv1.PodDisruptionBudget{
 		ObjectMeta: meta,
 		Spec: policyv1.PodDisruptionBudgetSpec{
@@ -128,8 +129,8 @@ func buildBudget(meta metav1.ObjectMeta, pods map[string]string, occupied int32)
 }
 
 // groupLabels returns the labels for a group's pods and group-wide objects.
-func groupLabels(role Role, network, group string) map[string]string {
-	labels := GroupPods(role, group)
-	labels[LabelNetwork] = network
+func groupLabels(role naming.Role, network, group string) map[string]string {
+	labels := naming.GroupPods(role, group)
+	labels[naming.LabelNetwork] = network
 	return labels
 }

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -21,7 +22,7 @@ const (
 )
 
 func isServerAccount(name string) bool {
-	return name == ServerServiceAccount || strings.HasPrefix(name, v1alpha1.GameAccountPrefix)
+	return name == naming.ServerServiceAccount || strings.HasPrefix(name, v1alpha1.GameAccountPrefix)
 }
 
 // validateServiceAccount repeats the rule of the CRD, because a pod gets all rights of its account.

@@ -11,26 +11,6 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
 
-// These annotations list the user's containers in a pod, separated by commas. They tell them from
-// containers that an admission webhook has added, and outlast changes to the group.
-const (
-	annotationInitContainers = prefix + "init-containers"
-	annotationSidecars       = prefix + "sidecars"
-)
-
-// UserInitContainers returns the names of the containers of spec.initContainers in an existing pod.
-func UserInitContainers(pod *corev1.Pod) []string { return listed(pod, annotationInitContainers) }
-
-// Sidecars returns the names of the containers of spec.sidecars in an existing pod.
-func Sidecars(pod *corev1.Pod) []string { return listed(pod, annotationSidecars) }
-
-func listed(pod *corev1.Pod, annotation string) []string {
-	if names := pod.Annotations[annotation]; names != "" {
-		return strings.Split(names, ",")
-	}
-	return nil
-}
-
 // listContainers records the names of containers in an annotation, unless there are none.
 func listContainers(annotations map[string]string, key string, containers []userContainer) {
 	names := make([]string, 0, len(containers))

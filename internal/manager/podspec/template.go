@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const volumeProgram = "spawnery-program"
@@ -66,7 +67,7 @@ func (p serverPod) templateContainers() []corev1.Container {
 	if len(p.template) == 0 {
 		return nil
 	}
-	copier := agentCommand(ContainerTemplate, p.OperatorImage, "template", p.templateResources())
+	copier := agentCommand(naming.ContainerTemplate, p.OperatorImage, "template", p.templateResources())
 	copier.Env = []corev1.EnvVar{{Name: serverspec.Variable, Value: p.document}}
 	copier.VolumeMounts = p.layerMounts()
 	if !p.copiesFromGame() {
@@ -81,7 +82,7 @@ func (p serverPod) templateContainers() []corev1.Container {
 }
 
 func installContainer(operatorImage string, in Inputs) corev1.Container {
-	container := agentCommand(ContainerInstall, operatorImage, "install", in.agentResources())
+	container := agentCommand(naming.ContainerInstall, operatorImage, "install", in.agentResources())
 	container.VolumeMounts = []corev1.VolumeMount{writable(volumeProgram, serverspec.ProgramDir)}
 	return container
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func TestAPodWithLayersIsGolden(t *testing.T) {
@@ -30,7 +31,7 @@ func TestTemplateContainerMountsEveryLayer(t *testing.T) {
 		{Origin: "claim maps", Root: "/spawnery/layers/3", Path: "/season-4", Mode: serverspec.LayerIfMissing},
 	}, spec.Layers)
 	compare(t, []string{"maps"}, podspec.LayerClaims(pod))
-	copier := containerNamed(t, pod, podspec.ContainerTemplate)
+	copier := containerNamed(t, pod, naming.ContainerTemplate)
 	for i, layer := range spec.Layers {
 		mounted := layer.Root == "/" || slices.ContainsFunc(copier.VolumeMounts, func(m corev1.VolumeMount) bool {
 			return m.MountPath == layer.Root && m.ReadOnly
@@ -81,7 +82,7 @@ func TestTemplateContainerUsesGameImageOnlyForItsLayers(t *testing.T) {
 			}
 			compare(t, test.want, names)
 			if test.image != "" {
-				compare(t, test.image, containerNamed(t, pod, podspec.ContainerTemplate).Image)
+				compare(t, test.image, containerNamed(t, pod, naming.ContainerTemplate).Image)
 			}
 		})
 	}
@@ -90,7 +91,7 @@ func TestTemplateContainerUsesGameImageOnlyForItsLayers(t *testing.T) {
 func TestTemplateContainersMountNoCredentials(t *testing.T) {
 	pod := serverPod(t, load[v1alpha1.Network](t, "network"), load[v1alpha1.ServerGroup](t, "layered"))
 	var mounted []string
-	for _, name := range []string{podspec.ContainerInstall, podspec.ContainerTemplate} {
+	for _, name := range []string{naming.ContainerInstall, naming.ContainerTemplate} {
 		for _, mount := range containerNamed(t, pod, name).VolumeMounts {
 			mounted = append(mounted, name+" "+mount.MountPath)
 		}
@@ -161,7 +162,7 @@ func TestValidateTemplateChecksVersionOnlyForImageLayers(t *testing.T) {
 // specOf returns the spec that is passed to the pod's template container.
 func specOf(t *testing.T, pod *corev1.Pod) serverspec.Spec {
 	t.Helper()
-	value := variable(t, containerNamed(t, pod, podspec.ContainerTemplate), serverspec.Variable)
+	value := variable(t, containerNamed(t, pod, naming.ContainerTemplate), serverspec.Variable)
 	spec, err := serverspec.Decode([]byte(value))
 	if err != nil {
 		t.Fatal(err)

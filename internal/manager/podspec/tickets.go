@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -23,14 +24,14 @@ const (
 // BuildTicketSecret builds the Secret with a Network's ticket key. It has no owner, because proxies
 // can outlive their Network.
 func BuildTicketSecret(namespace, network string, key []byte) *corev1.Secret {
-	return networkSecret(namespace, network, TicketSecretName(network), TicketSecretKey, key)
+	return networkSecret(namespace, network, naming.TicketSecretName(network), TicketSecretKey, key)
 }
 
 // mountTicketKey mounts the ticket key into a proxy. It adds no flag, because older proxy images
 // would not know it, and it is not part of the digest, so that an upgrade replaces no pod. The volume
 // is required, because a proxy without the key makes all proxies accept the forwarding secret.
 func mountTicketKey(pod *corev1.PodSpec, network string) {
-	mountInProxy(pod, secretVolume(volumeTickets, TicketSecretName(network)), path.Join(proxyConfigDir, "tickets"))
+	mountInProxy(pod, secretVolume(volumeTickets, naming.TicketSecretName(network)), path.Join(proxyConfigDir, "tickets"))
 }
 
 // MountsTicketKey reports whether a proxy pod mounts the ticket key. Pods from earlier releases do not.
@@ -40,7 +41,7 @@ func MountsTicketKey(pod *corev1.Pod) bool {
 
 // validateSecrets returns an error for each field that would give the ticket key to a server's pod.
 func validateSecrets(spec v1alpha1.ServerGroupSpec) []error {
-	reserved := TicketSecretName(spec.NetworkRef.Name)
+	reserved := naming.TicketSecretName(spec.NetworkRef.Name)
 	var errs []error
 	check := func(field, secret string) {
 		if secret == reserved {

@@ -6,6 +6,8 @@ import (
 	"path"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -21,5 +23,5 @@ func addUpstream(pod *corev1.PodSpec, secret string) {
 	}
 	mountInProxy(pod, secretVolume(volumeUpstream, secret), upstreamDir)
 	proxy := &pod.Containers[0]
-	proxy.Args = append(proxy.Args, "--upstream-secret-file="+path.Join(upstreamDir, ForwardingSecretKey))
+	proxy.Args = append(proxy.Args, "--upstream-secret-file="+path.Join(upstreamDir, naming.ForwardingSecretKey))
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func TestProxyBehindUpstreamNeedsItsSecretAndFlag(t *testing.T) {
@@ -18,7 +19,7 @@ func TestProxyBehindUpstreamNeedsItsSecretAndFlag(t *testing.T) {
 	group.Spec.Upstream.TrustedCIDRs = []string{"10.0.0.0/8"}
 	group.Spec.Upstream.Entries = []v1alpha1.UpstreamEntry{{Name: "lobby", Group: "hub", Port: 25601}}
 	pod := podspec.BuildProxyPod(podspec.ResolveProxy(network, group), podspec.ProxyRuntime{Group: group})
-	compare(t, before, pod.Annotations[podspec.AnnotationPodHash])
+	compare(t, before, pod.Annotations[naming.AnnotationPodHash])
 	compare(t, &corev1.SecretVolumeSource{SecretName: "velocity", DefaultMode: new(int32(0o444))}, pod.Spec.Volumes[len(pod.Spec.Volumes)-1].Secret)
 	proxy := pod.Spec.Containers[0]
 	compare(t, corev1.VolumeMount{Name: "spawnery-upstream", MountPath: "/etc/spawnery/upstream", ReadOnly: true}, proxy.VolumeMounts[len(proxy.VolumeMounts)-1])

@@ -11,18 +11,19 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // LabelClaim is set on a server pod whose world is not on the claim that is named after the pod. It
 // lets the API server find the pods of one claim. Its value comes from ClaimLabelValue.
-const LabelClaim = prefix + "claim"
+const LabelClaim = naming.Prefix + "claim"
 
 // ClaimLabelValue returns a hash of a claim's name, because the name may be too long for a label.
 func ClaimLabelValue(claim string) string { return shortHash(claim) }
 
 // WriterLabel returns the key of the label that a server pod has if its group's volumes contain the
 // claim, and the volume is not read-only. It lets the API server find these pods.
-func WriterLabel(claim string) string { return prefix + "writes-" + shortHash(claim) }
+func WriterLabel(claim string) string { return naming.Prefix + "writes-" + shortHash(claim) }
 
 // addWriterLabels sets WriterLabel for each writable claim in the group's volumes.
 func (e extension) addWriterLabels(labels map[string]string) {
@@ -51,13 +52,13 @@ func ExistingClaimOf(group *v1alpha1.ServerGroup, ordinal *int32) v1alpha1.Exist
 
 // NextClaim returns the name of the claim that a new pod of a persistent Server would mount.
 func NextClaim(group *v1alpha1.ServerGroup, server *v1alpha1.Server) string {
-	return cmp.Or(ExistingClaimOf(group, server.Spec.Ordinal).Name, DataClaimName(server.Name))
+	return cmp.Or(ExistingClaimOf(group, server.Spec.Ordinal).Name, naming.DataClaimName(server.Name))
 }
 
 // CurrentClaim returns the name of the claim that a persistent Server's pod mounts. If pod is nil,
 // it returns the claim in the Server's spec.
 func CurrentClaim(server *v1alpha1.Server, pod *corev1.Pod) string {
-	return cmp.Or(WorldClaim(pod), server.Spec.ClaimName, DataClaimName(server.Name))
+	return cmp.Or(WorldClaim(pod), server.Spec.ClaimName, naming.DataClaimName(server.Name))
 }
 
 // WorldClaim returns the name of the claim that holds the world of a server pod. It returns "" if
@@ -69,19 +70,12 @@ func WorldClaim(pod *corev1.Pod) string {
 	return claimOfVolume(pod, volumeData)
 }
 
-// GroupOfClaim returns the name of the only group whose servers may keep a world on a claim, or "".
-// A label has one value, so two groups never have a right to the same claim.
-func GroupOfClaim(claim *corev1.PersistentVolumeClaim) string {
-	byName, _, _ := OrdinalOfDataClaim(claim.Name)
-	return cmp.Or(claim.Labels[v1alpha1.LabelWorldOf], byName)
-}
-
 // ServerDigest returns the digest of one Server's pod, given the Digest of its group. The two differ
 // only if the ordinal's world is not at the root of its default claim. A change of one ordinal's
 // claim therefore replaces no other server. An empty groupDigest stays empty.
 func ServerDigest(groupDigest string, group *v1alpha1.ServerGroup, server *v1alpha1.Server) string {
 	entry := ExistingClaimOf(group, server.Spec.Ordinal)
-	if groupDigest == "" || entry.Name == "" || (entry.Name == DataClaimName(server.Name) && entry.SubPath == "") {
+	if groupDigest == "" || entry.Name == "" || (entry.Name == naming.DataClaimName(server.Name) && entry.SubPath == "") {
 		return groupDigest
 	}
 	return shortHash(path.Join(groupDigest, entry.Name, entry.SubPath))
@@ -89,13 +83,13 @@ func ServerDigest(groupDigest string, group *v1alpha1.ServerGroup, server *v1alp
 
 // claimName returns the name of the claim of a persistent server.
 func (r Runtime) claimName() string {
-	return cmp.Or(r.ExistingClaim.Name, DataClaimName(r.Server.Name))
+	return cmp.Or(r.ExistingClaim.Name, naming.DataClaimName(r.Server.Name))
 }
 
 // applyExistingClaim sets LabelClaim, and moves all mounts of the data volume below the claim's
 // subPath. The pod must have all its containers.
 func (r Runtime) applyExistingClaim(pod *corev1.Pod) {
-	if name := r.claimName(); name != DataClaimName(r.Server.Name) {
+	if name := r.claimName(); name != naming.DataClaimName(r.Server.Name) {
 		pod.Labels[LabelClaim] = ClaimLabelValue(name)
 	}
 	if r.ExistingClaim.SubPath == "" {

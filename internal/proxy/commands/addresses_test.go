@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/players/joinrules"
 )
 
 func TestAddressBansAreGuarded(t *testing.T) {

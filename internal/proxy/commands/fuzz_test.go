@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 )
 
 // FuzzLine passes arbitrary command lines to Run and Suggest, for a player with several

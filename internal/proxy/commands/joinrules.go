@@ -10,9 +10,9 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/players/joinrules"
 )
 
 // newRuleConsole returns a console whose caller may run all commands for rules, and may bypass the

@@ -13,8 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 )
 
 // These tests name the step that is missing after a subcommand was added to the table in cloud.go.

@@ -13,7 +13,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 )
 
 const (

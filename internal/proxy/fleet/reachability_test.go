@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/directory"
 )
 
 func TestCheckFindsTheAddressThatDoesNotAnswer(t *testing.T) {

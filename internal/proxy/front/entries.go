@@ -14,7 +14,7 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/front/admission"
 	"github.com/spawnery/spawnery-operator/internal/proxy/front/serverlist"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"

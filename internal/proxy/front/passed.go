@@ -9,11 +9,11 @@ import (
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/front/admission"
 	"github.com/spawnery/spawnery-operator/internal/proxy/front/serverlist"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/passthrough"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )

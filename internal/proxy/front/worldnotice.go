@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 )
 
 var worldNotices = map[directory.WorldState]messages.Key{directory.Asleep: messages.MOTDAsleep, directory.Starting: messages.MOTDStarting}

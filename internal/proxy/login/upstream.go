@@ -9,7 +9,7 @@ import (
 	"net/netip"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 )
 
 // ErrNotForwarded means that a login did not come from the upstream proxy.

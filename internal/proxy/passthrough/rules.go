@@ -10,11 +10,11 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/entrance"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/joinrules"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/entrance"
+	"github.com/spawnery/spawnery-operator/internal/players/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 )
 
 // identity returns what may grant something to the client. In online mode that is the name, because the game

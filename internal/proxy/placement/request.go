@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
+	"github.com/spawnery/spawnery-operator/internal/players/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/routing"
 )
 
 // Request describes a search for a seat.

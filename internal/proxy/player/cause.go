@@ -4,7 +4,7 @@ package player
 
 import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 )
 
 // moveCause is why a player is moved. It decides how the move treats queues and the player's waits.

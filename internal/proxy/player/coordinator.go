@@ -11,10 +11,10 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/routing"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
-	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player/relay"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player/wait"
 )

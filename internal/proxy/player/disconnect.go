@@ -6,8 +6,8 @@ import (
 	"context"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
 // Done returns a channel that is closed when the session has ended and is cleaned up.

@@ -9,12 +9,12 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/entrance"
+	"github.com/spawnery/spawnery-operator/internal/players/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/entrance"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/routing"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
-	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
 )
 
 // moveRequest is a request to move the player to another server. The player stays on the current

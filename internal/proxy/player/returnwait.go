@@ -10,10 +10,10 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/entrance"
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/entrance"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/backend"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player/wait"

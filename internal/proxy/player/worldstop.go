@@ -9,9 +9,9 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
-	"github.com/spawnery/spawnery-operator/internal/proxy/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/routing"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/backend"
-	"github.com/spawnery/spawnery-operator/internal/proxy/placement/routing"
 )
 
 const (

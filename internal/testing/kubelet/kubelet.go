@@ -19,6 +19,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // tokenSeconds outlasts every test, so that tokens need no rotation.
@@ -91,7 +92,7 @@ func Token(ctx context.Context, c client.Client, pod *corev1.Pod, audiences ...s
 // channel's ConfigMap, the name in the manager's certificate, and a token.
 func MountChannel(ctx context.Context, c client.Client, pod *corev1.Pod, managerNamespace, folder string) error {
 	var config corev1.ConfigMap
-	if err := c.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: podspec.ChannelConfigMap}, &config); err != nil {
+	if err := c.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: naming.ChannelConfigMap}, &config); err != nil {
 		return err
 	}
 	token, err := Token(ctx, c, pod, podspec.TokenAudience)

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Group gets a ServerGroup of the network.
@@ -58,9 +58,9 @@ func (c *Cluster) Servers(ctx context.Context, group string) ([]v1alpha1.Server,
 }
 
 // Pods lists the network's pods with the given role.
-func (c *Cluster) Pods(ctx context.Context, role podspec.Role) ([]corev1.Pod, error) {
+func (c *Cluster) Pods(ctx context.Context, role naming.Role) ([]corev1.Pod, error) {
 	var list corev1.PodList
-	err := c.List(ctx, &list, client.InNamespace(c.namespace), client.MatchingLabels{podspec.LabelRole: string(role)})
+	err := c.List(ctx, &list, client.InNamespace(c.namespace), client.MatchingLabels{naming.LabelRole: string(role)})
 	return list.Items, err
 }
 

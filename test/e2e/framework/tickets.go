@@ -13,6 +13,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
@@ -22,8 +23,8 @@ type Signer struct{ Secret, Key string }
 
 // The signers of the Network "production".
 var (
-	ForwardingSecret = Signer{podspec.ForwardingSecretName("production"), podspec.ForwardingSecretKey}
-	TicketKey        = Signer{podspec.TicketSecretName("production"), podspec.TicketSecretKey}
+	ForwardingSecret = Signer{naming.ForwardingSecretName("production"), naming.ForwardingSecretKey}
+	TicketKey        = Signer{naming.TicketSecretName("production"), podspec.TicketSecretKey}
 )
 
 // SignTicket signs a ticket for the Network "production" with one value. The ticket is valid from

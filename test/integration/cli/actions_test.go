@@ -17,7 +17,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	plugin "github.com/spawnery/spawnery-operator/internal/cli"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -74,9 +74,9 @@ func (n actionNetwork) boosts(ctx context.Context) []v1alpha1.ScaleBoost {
 func (n actionNetwork) addServer(ctx context.Context, group, name string, players int32) {
 	GinkgoHelper()
 	server := &v1alpha1.Server{ObjectMeta: n.meta(name)}
-	server.Labels, server.Finalizers = map[string]string{podspec.LabelGroup: group}, []string{v1alpha1.FinalizerDrain}
+	server.Labels, server.Finalizers = map[string]string{naming.LabelGroup: group}, []string{v1alpha1.FinalizerDrain}
 	server.Spec.GroupRef.Name, server.Spec.NetworkRef.Name = group, "production"
-	if _, ordinal, isWorld := podspec.OrdinalOfDataClaim(podspec.DataClaimName(name)); isWorld {
+	if _, ordinal, isWorld := naming.OrdinalOfDataClaim(naming.DataClaimName(name)); isWorld {
 		server.Spec.Ordinal = &ordinal
 	}
 	Expect(env.Client.Create(ctx, server)).To(Succeed())

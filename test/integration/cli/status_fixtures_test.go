@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -79,7 +80,7 @@ func statusServer(ctx context.Context, c client.Client, group *v1alpha1.ServerGr
 	return statusCreate(ctx, c, &v1alpha1.Server{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: group.Namespace, Name: name, Finalizers: []string{v1alpha1.FinalizerDrain},
-			Labels:          map[string]string{podspec.LabelManagedBy: podspec.ManagedBy, podspec.LabelNetwork: "production", podspec.LabelGroup: group.Name},
+			Labels:          map[string]string{naming.LabelManagedBy: naming.ManagedBy, naming.LabelNetwork: "production", naming.LabelGroup: group.Name},
 			OwnerReferences: []metav1.OwnerReference{podspec.ControlledBy(podspec.KindServerGroup, group)},
 		},
 		Spec: v1alpha1.ServerSpec{

@@ -19,8 +19,8 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/doctor"
 	"github.com/spawnery/spawnery-operator/internal/cli/version"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/leaderversion"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -61,7 +61,7 @@ func addRestoredClaim(ctx context.Context, group, labels string) {
 	GinkgoHelper()
 	add(ctx, fmt.Sprintf(`{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: world-0-restored, namespace: minecraft,
   annotations: {%s: "1"}, labels: {%s: %s, %s: %s, %s}}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}`,
-		v1alpha1.AnnotationRestoreUID, podspec.LabelManagedBy, podspec.ManagedBy, v1alpha1.LabelWorldOf, group, labels))
+		v1alpha1.AnnotationRestoreUID, naming.LabelManagedBy, naming.ManagedBy, v1alpha1.LabelWorldOf, group, labels))
 }
 
 func condition(conditionType, status, reason, message string) string {
@@ -151,7 +151,7 @@ var _ = Describe("doctor", func() {
 			patch(ctx, ours("ProxyGroup", "edge"), `{"spec":{"expose":{"type":"HostPort","hostPort":{"port":25565}}}}`)
 		}, "failed pod-security ProxyGroup minecraft/edge: Its next pod violates PodSecurity .*hostPort"),
 		Entry("a load balancer without an address", func(ctx context.Context) {
-			setStatus(ctx, core("Service", podspec.ProxyServiceName("edge")), `{"loadBalancer":{"ingress":null}}`)
+			setStatus(ctx, core("Service", naming.ProxyServiceName("edge")), `{"loadBalancer":{"ingress":null}}`)
 		}, "failed addresses Service minecraft/edge.*: Its load balancer has no address"),
 		Entry("a server outside the cluster that is down", func(ctx context.Context) {
 			addExternal(ctx, condition("Reachable", "False", "Unreachable", "it does not answer pings"))

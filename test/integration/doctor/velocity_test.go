@@ -12,7 +12,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("velocity.toml", func() {
@@ -41,7 +41,7 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata: {name: inner-proxy, namespace: minecraft, labels: {`+podspec.LabelManagedBy+`: `+podspec.ManagedBy+`}}
+metadata: {name: inner-proxy, namespace: minecraft, labels: {`+naming.LabelManagedBy+`: `+naming.ManagedBy+`}}
 spec: {type: NodePort, ports: [{name: a, port: 25565, nodePort: 30565}, {name: b, port: 25601, nodePort: 30601}]}`)
 		setStatus(ctx, ours("ProxyGroup", "inner"), `{"address":"192.0.2.1"}`)
 		expectFindings(ctx, "-n minecraft", "skipped velocity : .*--velocity-config")

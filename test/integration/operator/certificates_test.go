@@ -23,8 +23,8 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
@@ -129,9 +129,9 @@ func (c *cluster) publishedCAs() string { return c.publishedCAsIn(c.namespace) }
 func (c *cluster) publishedCAsIn(namespace string) string {
 	GinkgoHelper()
 	var config corev1.ConfigMap
-	key := client.ObjectKey{Namespace: namespace, Name: podspec.ChannelConfigMap}
+	key := client.ObjectKey{Namespace: namespace, Name: naming.ChannelConfigMap}
 	Expect(client.IgnoreNotFound(c.Client.Get(ctx, key, &config))).To(Succeed())
-	return config.Data[podspec.ChannelCAKey]
+	return config.Data[naming.ChannelCAKey]
 }
 
 // renewingProxy is a proxy's channel client that renews its session twice a second. Each renewal
@@ -175,7 +175,7 @@ func startRenewingProxy(c *cluster, pod *corev1.Pod) *renewingProxy {
 // trust replaces the proxy's CA bundle atomically, as the kubelet does.
 func (p *renewingProxy) trust(bundle string) {
 	GinkgoHelper()
-	file := filepath.Join(p.directory, podspec.ChannelCAKey)
+	file := filepath.Join(p.directory, naming.ChannelCAKey)
 	Expect(os.WriteFile(file+".new", []byte(bundle), 0o600)).To(Succeed())
 	Expect(os.Rename(file+".new", file)).To(Succeed())
 }

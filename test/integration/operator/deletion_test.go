@@ -16,6 +16,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -52,7 +53,7 @@ var _ = Describe("A server with players, under Kubernetes' garbage collector", O
 		if found, err := current(); !apierrors.IsNotFound(err) {
 			Expect(found.UID).NotTo(Equal(pod.UID), "the pod outlived its Server")
 		}
-		Expect(c.claim(podspec.DataClaimName(pod.Name)).DeletionTimestamp).To(BeNil())
+		Expect(c.claim(naming.DataClaimName(pod.Name)).DeletionTimestamp).To(BeNil())
 	}
 
 	DescribeTable("is drained before its pod is deleted",
@@ -75,7 +76,7 @@ var _ = Describe("A server with players, under Kubernetes' garbage collector", O
 	It("keeps its pod when the channel ConfigMap is deleted", func() {
 		pod := c.startOccupiedWorld("zeta")
 		var configMap corev1.ConfigMap
-		Expect(c.Client.Get(ctx, c.key(podspec.ChannelConfigMap), &configMap)).To(Succeed())
+		Expect(c.Client.Get(ctx, c.key(naming.ChannelConfigMap), &configMap)).To(Succeed())
 		owner := HaveField("OwnerReferences", ContainElement(HaveField("UID", configMap.UID)))
 		Expect(pod).To(owner)
 
@@ -95,7 +96,7 @@ func (c *cluster) startOccupiedWorld(name string) *corev1.Pod {
 	group := newSurvivalGroup(1)
 	group.Name = name
 	group.Spec.Drain.TimeoutSeconds = 600
-	server := podspec.PersistentServerName(name, 0)
+	server := naming.PersistentServerName(name, 0)
 	c.kubelet.setPlayers(server, 1)
 	c.create(group)
 	Eventually(c.server).WithArguments(server).Should(And(

@@ -16,7 +16,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("docs/guides/server-files.md", Label("docs"), func() {
@@ -67,7 +67,7 @@ var _ = Describe("docs/guides/server-files.md", Label("docs"), func() {
 func podsWithOverlay(c *cluster) []*corev1.Pod {
 	GinkgoHelper()
 	var pods corev1.PodList
-	Expect(c.Client.List(ctx, &pods, client.InNamespace(c.namespace), client.MatchingLabels{podspec.LabelGroup: "hub"})).To(Succeed())
+	Expect(c.Client.List(ctx, &pods, client.InNamespace(c.namespace), client.MatchingLabels{naming.LabelGroup: "hub"})).To(Succeed())
 	var found []*corev1.Pod
 	for i := range pods.Items {
 		for _, volume := range pods.Items[i].Spec.Volumes {

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/agenttest"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
@@ -71,7 +71,7 @@ func (k *fakeKubelet) syncPods(ctx context.Context) {
 				kubelet.SetReady(pod, "127.0.0.1")
 				_ = k.client.Status().Update(ctx, pod)
 			}
-		case pod.Labels[podspec.LabelRole] == string(podspec.RoleServer):
+		case pod.Labels[naming.LabelRole] == string(naming.RoleServer):
 			k.startAgent(ctx, pod)
 		}
 	}
@@ -121,7 +121,7 @@ func (k *fakeKubelet) startAgent(ctx context.Context, pod *corev1.Pod) {
 		return
 	}
 	var group v1alpha1.ServerGroup
-	key := client.ObjectKey{Namespace: pod.Namespace, Name: pod.Labels[podspec.LabelGroup]}
+	key := client.ObjectKey{Namespace: pod.Namespace, Name: pod.Labels[naming.LabelGroup]}
 	if k.client.Get(ctx, key, &group) != nil {
 		return
 	}

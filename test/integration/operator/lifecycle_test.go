@@ -21,7 +21,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/rbacaudit"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
@@ -286,12 +286,12 @@ var _ = Describe("The operator", Ordered, orderLong, Label("lifecycle"), func() 
 	It("keeps all servers and pods after a restart of the manager", func() {
 		before := c.serverUIDs()
 		stopManager()
-		leftover := &v1alpha1.ScaleBoost{ObjectMeta: metav1.ObjectMeta{Name: "hub-thursday", Labels: podspec.ManagedLabels()}}
+		leftover := &v1alpha1.ScaleBoost{ObjectMeta: metav1.ObjectMeta{Name: "hub-thursday", Labels: naming.ManagedLabels()}}
 		leftover.Spec = v1alpha1.ScaleBoostSpec{
 			GroupRef: v1alpha1.GroupReference{Name: "hub"}, Replicas: new(int32(2)), ExpiresAt: new(metav1.NewTime(time.Now().Add(-time.Hour))),
 		}
 		c.create(leftover)
-		ban := &v1alpha1.JoinRule{ObjectMeta: metav1.ObjectMeta{Name: "ban", Labels: podspec.ManagedLabels()}}
+		ban := &v1alpha1.JoinRule{ObjectMeta: metav1.ObjectMeta{Name: "ban", Labels: naming.ManagedLabels()}}
 		ban.Spec = v1alpha1.JoinRuleSpec{
 			NetworkRef: v1alpha1.NetworkReference{Name: "production"}, Type: v1alpha1.JoinRuleBan,
 			Players: []string{"Griefer"}, ExpiresAt: leftover.Spec.ExpiresAt,
@@ -419,7 +419,7 @@ func waitForProtection(c *cluster, name string, count int32) {
 	Eventually(func(g Gomega) {
 		var pod corev1.Pod
 		g.Expect(c.Client.Get(ctx, c.key(name), &pod)).To(Succeed())
-		g.Expect(podspec.OccupancyOf(&pod)).To(Equal(podspec.Occupied))
+		g.Expect(naming.OccupancyOf(&pod)).To(Equal(naming.Occupied))
 		var budget policyv1.PodDisruptionBudget
 		g.Expect(c.Client.Get(ctx, c.key("hub-server"), &budget)).To(Succeed())
 		g.Expect(budget.Status.ObservedGeneration).To(Equal(budget.Generation), "the disruption controller has not observed the budget yet")
@@ -461,7 +461,7 @@ func nodesByPod(c *cluster) map[string]string {
 	GinkgoHelper()
 	var pods corev1.PodList
 	Expect(c.Client.List(ctx, &pods, client.InNamespace(c.namespace),
-		client.MatchingLabels{podspec.LabelRole: string(podspec.RoleServer)})).To(Succeed())
+		client.MatchingLabels{naming.LabelRole: string(naming.RoleServer)})).To(Succeed())
 	nodes := map[string]string{}
 	for i := range pods.Items {
 		if pods.Items[i].DeletionTimestamp == nil {

@@ -18,9 +18,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -56,7 +57,7 @@ func (p *storedPool) finishPods(ctx context.Context) {
 		}
 		message, _ := json.Marshal(p.run(spec, podspec.RunClaim(pod)))
 		pod.Status.Phase, pod.Status.ContainerStatuses = corev1.PodSucceeded, []corev1.ContainerStatus{{
-			Name: podspec.ContainerRestic, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(message)}},
+			Name: naming.ContainerRestic, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(message)}},
 		}}
 		_ = p.Client.Status().Update(ctx, pod)
 	}

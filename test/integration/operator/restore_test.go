@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -181,7 +181,7 @@ func (c *cluster) waitForRecovery() {
 	Eventually(func(g Gomega) {
 		existing := c.uids(laterKinds...)
 		for _, name := range []string{
-			"Service/" + podspec.ProxyServiceName("front"), "NetworkPolicy/hub-server", "NetworkPolicy/survival-server",
+			"Service/" + naming.ProxyServiceName("front"), "NetworkPolicy/hub-server", "NetworkPolicy/survival-server",
 			"PodDisruptionBudget/front-proxy", "PodDisruptionBudget/hub-server", "PodDisruptionBudget/survival-server",
 		} {
 			g.Expect(existing).To(HaveKey(name))
@@ -201,7 +201,7 @@ func (c *cluster) waitForRecovery() {
 		g.Expect(len(c.readyHubs())).To(BeNumerically(">=", 2))
 		var proxies corev1.PodList
 		g.Expect(c.Client.List(ctx, &proxies, client.InNamespace(c.namespace),
-			client.MatchingLabels(podspec.GroupPods(podspec.RoleProxy, "front")))).To(Succeed())
+			client.MatchingLabels(naming.GroupPods(naming.RoleProxy, "front")))).To(Succeed())
 		g.Expect(proxies.Items).To(HaveLen(1))
 	}).WithPolling(4 * pollInterval).Should(Succeed())
 }

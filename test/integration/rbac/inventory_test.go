@@ -19,7 +19,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("The inventory of claims", Ordered, ContinueOnFailure, Label("inventory"), func() {
@@ -35,7 +35,7 @@ var _ = Describe("The inventory of claims", Ordered, ContinueOnFailure, Label("i
 		}})
 		allowed, forbidden, empty = sharedEnv.Namespace(t), sharedEnv.Namespace(t), sharedEnv.Namespace(t)
 		for _, namespace := range []string{allowed, forbidden} {
-			create(labeledClaim(namespace, "gone-0-data", podspec.ManagedLabels()))
+			create(labeledClaim(namespace, "gone-0-data", naming.ManagedLabels()))
 			create(labeledClaim(namespace, "theirs-0-data", nil))
 		}
 		bind(allowed, "anna", "view")
@@ -83,7 +83,7 @@ var _ = Describe("The inventory of claims", Ordered, ContinueOnFailure, Label("i
 
 	It("names the remedy if the CRDs are missing", func() {
 		namespace := policyEnv.Namespace(GinkgoTB())
-		Expect(policyEnv.Client.Create(ctx, labeledClaim(namespace, "gone-0-data", podspec.ManagedLabels()))).To(Succeed())
+		Expect(policyEnv.Client.Create(ctx, labeledClaim(namespace, "gone-0-data", naming.ManagedLabels()))).To(Succeed())
 		Expect(listOrphans(policyEnv.Client, namespace)).Error().To(MatchError(HavePrefix(
 			"cannot determine which claims are needed, because the Spawnery CRDs are not installed; install them, " +
 				`or list all claims that the operator created with "kubectl get pvc -A -l spawnery.cloud/managed-by=spawnery-operator"`)))

@@ -18,6 +18,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -64,7 +65,7 @@ var _ = Describe("A restricted namespace", Ordered, ContinueOnFailure, Label("ad
 			create(podspec.BuildProxyBudget(group, 1))
 			create(podspec.BuildProxyPod(podspec.ResolveProxy(network, group), podspec.ProxyRuntime{
 				Group:         group,
-				Name:          podspec.ProxyPodName(name, func(int) int { return 1 }),
+				Name:          naming.ProxyPodName(name, func(int) int { return 1 }),
 				OperatorImage: operatorImage,
 			}))
 		},
@@ -90,7 +91,7 @@ func createRestrictedNamespace(namespace string) {
 
 	// Admission refuses a pod until its cache has the PriorityClass. Then Pod Security refuses this one.
 	probe := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "probe"}, Spec: corev1.PodSpec{
-		PriorityClassName: "worlds", ServiceAccountName: podspec.ServerServiceAccount,
+		PriorityClassName: "worlds", ServiceAccountName: naming.ServerServiceAccount,
 		Containers: []corev1.Container{{Name: "probe", Image: "example.test/probe"}},
 	}}
 	Eventually(func() error { return sharedEnv.Client.Create(ctx, probe, client.DryRunAll) }, 30*time.Second).
@@ -102,7 +103,7 @@ func newServer(group *v1alpha1.ServerGroup) *v1alpha1.Server {
 	server := &v1alpha1.Server{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace:       group.Namespace,
-			Name:            podspec.EphemeralServerName(group.Name, func(int) int { return 1 }),
+			Name:            naming.EphemeralServerName(group.Name, func(int) int { return 1 }),
 			OwnerReferences: []metav1.OwnerReference{podspec.ControlledBy(podspec.KindServerGroup, group)},
 			Finalizers:      []string{v1alpha1.FinalizerDrain},
 		},
@@ -112,7 +113,7 @@ func newServer(group *v1alpha1.ServerGroup) *v1alpha1.Server {
 		},
 	}
 	if !group.IsEphemeral() {
-		server.Name, server.Spec.Ordinal = podspec.PersistentServerName(group.Name, 0), new(int32(0))
+		server.Name, server.Spec.Ordinal = naming.PersistentServerName(group.Name, 0), new(int32(0))
 	}
 	return server
 }

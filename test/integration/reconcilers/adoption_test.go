@@ -17,6 +17,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("An object without an owner", Label("adoption"), func() {
@@ -60,16 +61,16 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 			Expect(f.isDeleted(serverKind, "survival-0")).To(Equal(wantReplaced))
 		},
 		Entry("with the current digest", unchanged, false),
-		Entry("with an older digest", func(p *corev1.Pod) { p.Annotations[podspec.AnnotationPodHash] = "older" }, true),
-		Entry("without a digest", func(p *corev1.Pod) { delete(p.Annotations, podspec.AnnotationPodHash) }, true),
-		Entry("of another Network", func(p *corev1.Pod) { p.Labels[podspec.LabelNetwork] = "earlier" }, true),
+		Entry("with an older digest", func(p *corev1.Pod) { p.Annotations[naming.AnnotationPodHash] = "older" }, true),
+		Entry("without a digest", func(p *corev1.Pod) { delete(p.Annotations, naming.AnnotationPodHash) }, true),
+		Entry("of another Network", func(p *corev1.Pod) { p.Labels[naming.LabelNetwork] = "earlier" }, true),
 	)
 
 	It("is adopted and replaced if it is a proxy of another Network", func() {
 		f.startProxies(1)
 		old := f.get.proxyNames()[0]
 		f.proxies.reportSynced(old, 5)
-		edit(old, func(p *corev1.Pod) { p.OwnerReferences, p.Labels[podspec.LabelNetwork] = nil, "earlier" })
+		edit(old, func(p *corev1.Pod) { p.OwnerReferences, p.Labels[naming.LabelNetwork] = nil, "earlier" })
 		f.reconcile(proxyGroupKind, "front")
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		Expect(metav1.GetControllerOf(get[corev1.Pod](old))).To(HaveField("Name", "front"))
@@ -82,8 +83,8 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 			Expect(f.get.serverCondition("survival-0", "Accepted")).To(HavePrefix("False PodNameConflict"))
 			Expect(get[corev1.Pod](pod.Name).ResourceVersion).To(Equal(pod.ResourceVersion))
 		},
-		Entry("without the managed-by label", func(p *corev1.Pod) { delete(p.Labels, podspec.LabelManagedBy) }),
-		Entry("with another group's label", func(p *corev1.Pod) { p.Labels[podspec.LabelGroup] = "other" }),
+		Entry("without the managed-by label", func(p *corev1.Pod) { delete(p.Labels, naming.LabelManagedBy) }),
+		Entry("with another group's label", func(p *corev1.Pod) { p.Labels[naming.LabelGroup] = "other" }),
 		Entry("with another ServiceAccount", func(p *corev1.Pod) { p.Spec.ServiceAccountName = "default" }),
 		Entry("with another controller", func(p *corev1.Pod) {
 			p.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: "survival", UID: "1", Controller: new(true)}}
@@ -91,7 +92,7 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 	)
 
 	It("is drained if it is an occupied pod whose new Server was never Ready", func() {
-		restoreWorld(func(p *corev1.Pod) { podspec.SetOccupancy(p, podspec.Occupied) })
+		restoreWorld(func(p *corev1.Pod) { naming.SetOccupancy(p, naming.Occupied) })
 		f.deleteServer("survival-0")
 		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerDraining))
 		Expect(f.isDeleted(&corev1.Pod{}, "survival-0")).To(BeFalse())

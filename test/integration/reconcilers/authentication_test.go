@@ -17,7 +17,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("A world whose game logs its players in", Label("servergroup", "authentication"), func() {
@@ -41,7 +41,7 @@ var _ = Describe("A world whose game logs its players in", Label("servergroup", 
 	setStarted := func(started bool) {
 		GinkgoHelper()
 		f.kubelet.setPodStatus(world, func(pod *corev1.Pod) {
-			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: podspec.ContainerServer, Started: &started, Ready: started}}
+			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: naming.ContainerServer, Started: &started, Ready: started}}
 		})
 		f.reconcileUntilStable(serverGroupKind, "survival")
 	}
@@ -80,7 +80,7 @@ var _ = Describe("A world whose game logs its players in", Label("servergroup", 
 		By("opening the port only while the running game has passed its startup probe")
 		Expect(get[corev1.Pod](world).Spec.Containers[0].StartupProbe).NotTo(BeNil())
 		setStarted(true)
-		Expect(get[networkingv1.NetworkPolicy](service).Spec.PodSelector.MatchLabels).To(HaveKeyWithValue(podspec.LabelGameLogin, "online"))
+		Expect(get[networkingv1.NetworkPolicy](service).Spec.PodSelector.MatchLabels).To(HaveKeyWithValue(naming.LabelGameLogin, "online"))
 		setStarted(false)
 		Expect(f.isGone(&networkingv1.NetworkPolicy{}, service)).To(BeTrue())
 	})
@@ -117,7 +117,7 @@ var _ = Describe("A world whose game logs its players in", Label("servergroup", 
 		f.restartManager()
 		f.reconcileAll()
 		Expect(f.get.terminatingServers()).To(BeEmpty())
-		Expect(get[corev1.Pod](world).Labels).NotTo(HaveKey(podspec.LabelGameLogin))
+		Expect(get[corev1.Pod](world).Labels).NotTo(HaveKey(naming.LabelGameLogin))
 		Expect(f.get.groupCondition("survival", "Progressing")).To(MatchRegexp(`^True AuthenticationHeld: .*confirm-authentication=Game$`))
 		Expect(f.get.groupCondition("survival", "Stalled")).To(ContainSubstring("AuthenticationHeld"))
 		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) {

@@ -14,10 +14,10 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers/backup"
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func ofClaim(name string) func(*v1alpha1.Backup) {
@@ -183,6 +183,6 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		} {
 			Expect(createBackup(name, tt.change).succeeded()).To(HavePrefix(tt.want))
 		}
-		Expect(f.get.pods(podspec.RunRoleBackup)).To(BeEmpty())
+		Expect(f.get.pods(naming.RunRoleBackup)).To(BeEmpty())
 	})
 })

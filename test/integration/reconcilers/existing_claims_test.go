@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("An existing claim", Label("server", "storage", "import"), func() {
@@ -229,7 +230,7 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 })
 
 func worldLabels(group string) map[string]string {
-	return map[string]string{podspec.LabelManagedBy: podspec.ManagedBy, v1alpha1.LabelWorldOf: group}
+	return map[string]string{naming.LabelManagedBy: naming.ManagedBy, v1alpha1.LabelWorldOf: group}
 }
 
 // shareClaim gives all servers of a group a writable mount of a claim.

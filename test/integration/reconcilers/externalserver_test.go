@@ -22,8 +22,8 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const modded, moddedPod = "modded", "modded-external"
@@ -115,7 +115,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		expect("ForwardingActive", "True Forwarding")
 		Expect(f.get.health(externalKind, modded)).To(HavePrefix("Current"))
 		Expect(get[v1alpha1.ExternalServer](modded).Status.Players).To(HaveValue(BeEquivalentTo(3)))
-		Expect(f.get.occupiedPods(podspec.RoleExternal)).To(ConsistOf(moddedPod))
+		Expect(f.get.occupiedPods(naming.RoleExternal)).To(ConsistOf(moddedPod))
 
 		f.create(&v1alpha1.JoinRule{ObjectMeta: metav1.ObjectMeta{Name: "queue"}, Spec: v1alpha1.JoinRuleSpec{
 			NetworkRef: v1alpha1.NetworkReference{Name: "production"}, Type: v1alpha1.JoinRuleQueue, GroupRef: v1alpha1.GroupReference{Name: modded},
@@ -200,7 +200,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		others := readyExternal(3)
 		others.Relayed = new(int32(0))
 		reportExternal(others)
-		Expect(f.get.occupiedPods(podspec.RoleExternal)).To(BeEmpty(), "the players did not come through the pod")
+		Expect(f.get.occupiedPods(naming.RoleExternal)).To(BeEmpty(), "the players did not come through the pod")
 		f.reconcileAfter(time.Minute, externalKind, modded)
 		Expect(budget().Spec.MinAvailable.IntVal).To(BeZero())
 	})
@@ -270,7 +270,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		for name, holder := range map[string]string{"hub": "ServerGroup hub", server: "Server " + server, "survival-5": "a world of ServerGroup survival", moddedPod: "the server of"} {
 			createExternal(name)
 			f.reconcileAndExpect(externalKind, name, "Accepted", "False NameTaken: the name is taken by "+holder)
-			Expect(f.isGone(&corev1.Pod{}, podspec.ExternalName(name))).To(BeTrue())
+			Expect(f.isGone(&corev1.Pod{}, naming.ExternalName(name))).To(BeTrue())
 		}
 		Expect(directoryOfOldProxy().GetGroups()).To(HaveLen(3))
 	})
@@ -288,7 +288,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 	It("admits only proxies to its pod, unless the Network disables policies", func() {
 		startExternal()
 		Expect(get[networkingv1.NetworkPolicy](moddedPod).Spec.Ingress).To(ConsistOf(
-			HaveField("From", ConsistOf(HaveField("PodSelector.MatchLabels", HaveKeyWithValue(podspec.LabelRole, "proxy"))))))
+			HaveField("From", ConsistOf(HaveField("PodSelector.MatchLabels", HaveKeyWithValue(naming.LabelRole, "proxy"))))))
 		edit("production", func(network *v1alpha1.Network) { network.Spec.NetworkPolicy = v1alpha1.PolicyDisabled })
 		expect("Ready", "True")
 		Expect(f.isGone(&networkingv1.NetworkPolicy{}, moddedPod)).To(BeTrue())

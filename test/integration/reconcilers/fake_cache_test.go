@@ -23,7 +23,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // fakeCache imitates the manager's cache on top of a live client. It supports the manager's indexes
@@ -113,7 +113,7 @@ func trim(object runtime.Object) error {
 func isFilteredOut(object client.Object) bool {
 	switch object.(type) {
 	case *corev1.Pod, *corev1.PersistentVolumeClaim, *corev1.Service, *policyv1.PodDisruptionBudget:
-		return object.GetLabels()[podspec.LabelManagedBy] != podspec.ManagedBy
+		return object.GetLabels()[naming.LabelManagedBy] != naming.ManagedBy
 	}
 	return false
 }

@@ -14,7 +14,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
@@ -77,7 +77,7 @@ func (k *fakeKubelet) runPodOn(pod, node string) {
 func (k *fakeKubelet) exitGame(name string, code int32) {
 	GinkgoHelper()
 	k.setPodStatus(name, func(pod *corev1.Pod) {
-		game := kubelet.Exited(pod, podspec.ContainerServer, corev1.ContainerStateTerminated{ExitCode: code, FinishedAt: metav1.NewTime(k.clock.Now())})
+		game := kubelet.Exited(pod, naming.ContainerServer, corev1.ContainerStateTerminated{ExitCode: code, FinishedAt: metav1.NewTime(k.clock.Now())})
 		pod.Status.Phase, pod.Status.ContainerStatuses = corev1.PodRunning, []corev1.ContainerStatus{game}
 		pod.Status.Conditions = nil
 	})

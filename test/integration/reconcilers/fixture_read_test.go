@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // reader reads the objects of a spec from the API server. Its methods are f.get.
@@ -69,11 +69,11 @@ func (r reader) servers() []v1alpha1.Server {
 	return list.Items
 }
 
-func (r reader) pods(role podspec.Role) []corev1.Pod {
+func (r reader) pods(role naming.Role) []corev1.Pod {
 	GinkgoHelper()
 	var list corev1.PodList
 	Expect(r.api.Client.List(r.api.ctx, &list, client.InNamespace(r.api.namespace),
-		client.MatchingLabels{podspec.LabelRole: string(role)})).To(Succeed())
+		client.MatchingLabels{naming.LabelRole: string(role)})).To(Succeed())
 	return list.Items
 }
 
@@ -107,8 +107,8 @@ func (r reader) retireReason(name string) v1alpha1.RetireReason {
 }
 
 // occupiedPods returns the names of a role's pods that are labelled as occupied.
-func (r reader) occupiedPods(role podspec.Role) []string {
-	return namesOf(r.pods(role), func(pod *corev1.Pod) bool { return podspec.OccupancyOf(pod) == podspec.Occupied })
+func (r reader) occupiedPods(role naming.Role) []string {
+	return namesOf(r.pods(role), func(pod *corev1.Pod) bool { return naming.OccupancyOf(pod) == naming.Occupied })
 }
 
 // consecutiveFailures returns status.consecutiveFailures of the group "survival".
@@ -118,7 +118,7 @@ func (r reader) consecutiveFailures() int {
 
 // proxyNames returns the names of the proxy pods that are not terminating.
 func (r reader) proxyNames() []string {
-	return namesOf(r.pods(podspec.RoleProxy), func(pod *corev1.Pod) bool { return pod.DeletionTimestamp == nil })
+	return namesOf(r.pods(naming.RoleProxy), func(pod *corev1.Pod) bool { return pod.DeletionTimestamp == nil })
 }
 
 // onlyNewProxy expects exactly one proxy besides the given ones and returns its name.

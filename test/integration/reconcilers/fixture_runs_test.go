@@ -17,8 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var (
@@ -122,7 +123,7 @@ func (r run) setStatus(status corev1.PodStatus) {
 }
 
 func resticIn(phase corev1.PodPhase, state corev1.ContainerState) corev1.PodStatus {
-	return corev1.PodStatus{Phase: phase, ContainerStatuses: []corev1.ContainerStatus{{Name: podspec.ContainerRestic, State: state}}}
+	return corev1.PodStatus{Phase: phase, ContainerStatuses: []corev1.ContainerStatus{{Name: naming.ContainerRestic, State: state}}}
 }
 
 // exit ends the run's pod with a result. It does not reconcile.

@@ -18,7 +18,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
@@ -261,7 +261,7 @@ func (f *fixture) reconcileAll() time.Duration {
 				due = result.Soonest(due, requeue.RequeueAfter)
 			}
 		}
-		for _, pod := range f.get.pods(podspec.RoleServer) {
+		for _, pod := range f.get.pods(naming.RoleServer) {
 			if pod.DeletionTimestamp != nil {
 				Expect(client.IgnoreNotFound(f.Client.Delete(f.ctx, &pod, client.GracePeriodSeconds(0)))).To(Succeed())
 			}

@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("The health that GitOps tools compute", Label("health"), func() {
@@ -71,7 +71,7 @@ var _ = Describe("The health that GitOps tools compute", Label("health"), func()
 		Expect(f.get.health(serverGroupKind, "hub")).To(HavePrefix("InProgress: RollingOut"))
 		replacement := f.get.serversExcept(old)[0]
 		f.reconcileUntilStable(serverKind, replacement)
-		f.kubelet.setWaiting(replacement, podspec.ContainerServer, "ErrImagePull", pullError)
+		f.kubelet.setWaiting(replacement, naming.ContainerServer, "ErrImagePull", pullError)
 		f.resyncHubWithPlayers(map[string]int32{old: 5})
 		Expect(f.get.health(serverGroupKind, "hub")).To(And(HavePrefix("Failed: ImagePullFailed"), ContainSubstring(pullError)))
 		f.startServer(replacement, 0)
@@ -102,7 +102,7 @@ var _ = Describe("The health that GitOps tools compute", Label("health"), func()
 		Expect(f.get.health(proxyGroupKind, "front")).To(HavePrefix("InProgress"), "the edit is not observed yet")
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		Expect(f.get.health(proxyGroupKind, "front")).To(HavePrefix("InProgress: RollingOut"))
-		f.kubelet.setExited(f.get.onlyNewProxy(old), podspec.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 2})
+		f.kubelet.setExited(f.get.onlyNewProxy(old), naming.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 2})
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		Expect(f.get.health(proxyGroupKind, "front")).To(HavePrefix("Failed: CrashLoopBackoff"))
 		f.runProxies()

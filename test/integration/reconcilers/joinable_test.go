@@ -15,7 +15,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("Whether players can join", Label("servergroup", "joinable"), func() {
@@ -120,7 +120,7 @@ var _ = Describe("Whether players can join", Label("servergroup", "joinable"), f
 		f.reconcileAndExpect(serverKind, world, "Accepted", "False VersionHeld")
 		f.reconcileAll()
 		Expect(f.get.groupCondition("survival", "Accepted")).To(MatchRegexp("^False VersionHeld: .*No world starts"))
-		Expect(f.get.pods(podspec.RoleServer)).To(BeEmpty())
+		Expect(f.get.pods(naming.RoleServer)).To(BeEmpty())
 		f.editSurvival(withVersion("26.1.2"))
 		f.startServer(world, 0)
 		expectPodWith("26.1.2")
@@ -154,9 +154,9 @@ var _ = Describe("Whether players can join", Label("servergroup", "joinable"), f
 		awaitRest(v1alpha1.WorldAsleep)
 		requestWorld(world)
 		f.reconcileAll()
-		Expect(f.get.occupiedPods(podspec.RoleServer)).To(BeEmpty())
+		Expect(f.get.occupiedPods(naming.RoleServer)).To(BeEmpty())
 		reportProxy(&agentv1alpha1.ProxyReport{Waiting: []*agentv1alpha1.WaitingPlayers{{Group: "survival", Server: world, Players: 1}}})
 		f.reconcileAll()
-		Expect(f.get.occupiedPods(podspec.RoleServer)).To(ConsistOf(world))
+		Expect(f.get.occupiedPods(naming.RoleServer)).To(ConsistOf(world))
 	})
 })

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = DescribeTable("A change of onlineMode", Label("network"),
@@ -23,9 +24,9 @@ var _ = DescribeTable("A change of onlineMode", Label("network"),
 		Expect(f.get.networkCondition("production", "OnlineModeSettled")).To(MatchRegexp(wantCondition))
 	},
 	Entry("needs a confirmation if a claim was handed over with only the managed-by label",
-		podspec.ManagedLabels(), true, "^False ConfirmationRequired.*"+claimName),
+		naming.ManagedLabels(), true, "^False ConfirmationRequired.*"+claimName),
 	Entry("needs a confirmation if a claim was created under another Network's name",
-		map[string]string{podspec.LabelManagedBy: podspec.ManagedBy, podspec.LabelNetwork: "earlier"}, true, "^False ConfirmationRequired.*"+claimName),
+		map[string]string{naming.LabelManagedBy: naming.ManagedBy, naming.LabelNetwork: "earlier"}, true, "^False ConfirmationRequired.*"+claimName),
 	Entry("needs no confirmation if the operator does not manage the claim",
-		map[string]string{podspec.LabelNetwork: "production"}, false, "^True OnlineModeInForce"),
+		map[string]string{naming.LabelNetwork: "production"}, false, "^True OnlineModeInForce"),
 )

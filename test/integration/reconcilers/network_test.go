@@ -14,7 +14,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // namespaceCheckInterval is how long a Network trusts that its ServiceAccounts and ConfigMap exist.
@@ -84,25 +84,25 @@ var _ = Describe("A Network", Label("network"), func() {
 
 	It("repairs the channel's ConfigMap", func() {
 		f.createNetwork()
-		edit(podspec.ChannelConfigMap, func(c *corev1.ConfigMap) { c.Data = map[string]string{"endpoint": "elsewhere"} })
+		edit(naming.ChannelConfigMap, func(c *corev1.ConfigMap) { c.Data = map[string]string{"endpoint": "elsewhere"} })
 		f.reconcileAfter(f.reconcileUntilStable(networkKind, "production").RequeueAfter, networkKind, "production")
-		config := get[corev1.ConfigMap](podspec.ChannelConfigMap)
-		Expect(config.Data).To(HaveKeyWithValue(podspec.ChannelEndpointKey, f.channel.Endpoint))
+		config := get[corev1.ConfigMap](naming.ChannelConfigMap)
+		Expect(config.Data).To(HaveKeyWithValue(naming.ChannelEndpointKey, f.channel.Endpoint))
 		f.channel.CA = []byte("other certificates")
 		f.reconcileUntilStable(networkKind, "production")
-		Expect(get[corev1.ConfigMap](podspec.ChannelConfigMap).Data).To(
-			HaveKeyWithValue(podspec.ChannelCAKey, "other certificates"))
+		Expect(get[corev1.ConfigMap](naming.ChannelConfigMap).Data).To(
+			HaveKeyWithValue(naming.ChannelCAKey, "other certificates"))
 	})
 
 	It("reports a foreign ConfigMap and does not change it", func() {
-		f.create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: podspec.ChannelConfigMap}, Data: map[string]string{"own": "data"}})
+		f.create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: naming.ChannelConfigMap}, Data: map[string]string{"own": "data"}})
 		f.create(&v1alpha1.Network{ObjectMeta: metav1.ObjectMeta{Name: "production"}})
 		result := f.reconcileUntilStable(networkKind, "production")
 		Expect(f.get.networkCondition("production", "NamespacePrepared")).To(And(
-			HavePrefix("False NamespaceNotPrepared"), ContainSubstring("config map "+podspec.ChannelConfigMap)))
-		Expect(get[corev1.ConfigMap](podspec.ChannelConfigMap).Data).To(Equal(map[string]string{"own": "data"}))
+			HavePrefix("False NamespaceNotPrepared"), ContainSubstring("config map "+naming.ChannelConfigMap)))
+		Expect(get[corev1.ConfigMap](naming.ChannelConfigMap).Data).To(Equal(map[string]string{"own": "data"}))
 		Expect(result.RequeueAfter).To(Equal(30 * time.Second))
-		edit(podspec.ChannelConfigMap, func(c *corev1.ConfigMap) { c.Labels = podspec.ManagedLabels() })
+		edit(naming.ChannelConfigMap, func(c *corev1.ConfigMap) { c.Labels = naming.ManagedLabels() })
 		f.reconcileAndExpect(networkKind, "production", "NamespacePrepared", "True")
 	})
 

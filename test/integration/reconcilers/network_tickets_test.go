@@ -15,7 +15,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("The ticket key", Label("network"), func() {
@@ -35,7 +35,7 @@ var _ = Describe("The ticket key", Label("network"), func() {
 	createEarlierProxy := func(like string) *corev1.Pod {
 		current := get[corev1.Pod](like)
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "side-proxy-old", Labels: current.Labels}, Spec: current.Spec}
-		pod.Labels[podspec.LabelGroup] = "side"
+		pod.Labels[naming.LabelGroup] = "side"
 		pod.Spec.Volumes, pod.Spec.Containers[0].VolumeMounts = nil, nil
 		f.create(pod)
 		return pod

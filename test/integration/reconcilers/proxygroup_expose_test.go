@@ -14,7 +14,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("Exposing a ProxyGroup", Label("proxygroup", "expose"), func() {
@@ -39,7 +39,7 @@ var _ = Describe("Exposing a ProxyGroup", Label("proxygroup", "expose"), func() 
 
 	It("reports a foreign Service and does not adopt it", func() {
 		f.create(&corev1.Service{
-			ObjectMeta: metav1.ObjectMeta{Name: "front-proxy", Labels: podspec.ManagedLabels()},
+			ObjectMeta: metav1.ObjectMeta{Name: "front-proxy", Labels: naming.ManagedLabels()},
 			Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
 		})
 		f.startProxies(1)

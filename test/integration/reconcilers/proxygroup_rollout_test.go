@@ -14,7 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("A ProxyGroup rollout", Label("proxygroup", "rollout"), func() {
@@ -122,7 +122,7 @@ var _ = Describe("A ProxyGroup rollout", Label("proxygroup", "rollout"), func() 
 		f.reconcileUntilStable(proxyGroupKind, "side")
 		pods := func(group string) []string {
 			return slices.DeleteFunc(f.get.proxyNames(), func(name string) bool {
-				return get[corev1.Pod](name).Labels[podspec.LabelGroup] != group
+				return get[corev1.Pod](name).Labels[naming.LabelGroup] != group
 			})
 		}
 		old := pods("front")[0]
@@ -224,7 +224,7 @@ var _ = Describe("A ProxyGroup rollout", Label("proxygroup", "rollout"), func() 
 
 func isProxyCordoned(pod string) bool {
 	GinkgoHelper()
-	return get[corev1.Pod](pod).Annotations[podspec.AnnotationWithdrawnAt] != ""
+	return get[corev1.Pod](pod).Annotations[naming.AnnotationWithdrawnAt] != ""
 }
 
 func changeProxyImage() {

@@ -14,7 +14,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("A ProxyGroup that scales", Label("proxygroup"), func() {
@@ -88,7 +88,7 @@ var _ = Describe("A ProxyGroup that scales", Label("proxygroup"), func() {
 		after(0, few)
 		after(5*time.Minute, few)
 		Expect(isProxyCordoned(second)).To(BeTrue())
-		Expect(f.get.occupiedPods(podspec.RoleProxy)).To(ConsistOf(first, second))
+		Expect(f.get.occupiedPods(naming.RoleProxy)).To(ConsistOf(first, second))
 		Expect(f.proxies.lastSettings(second).GetDrainSeconds()).To(BeNumerically(">", 365*24*3600), "no player is warned")
 
 		after(time.Hour, few)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
@@ -26,14 +27,14 @@ var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
 		f.proxies.report(names[1], 2)
 		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 1 })
 		Expect(f.takeEvents()).To(ContainSubstring("Normal ProxyWithdrawn " + names[1] + ": replicas is 1"))
-		Expect(get[corev1.Pod](names[1]).Annotations).To(HaveKey(podspec.AnnotationWithdrawnAt), "the proxy with the fewest players is cordoned")
-		Expect(get[corev1.Pod](names[0]).Annotations).NotTo(HaveKey(podspec.AnnotationWithdrawnAt))
+		Expect(get[corev1.Pod](names[1]).Annotations).To(HaveKey(naming.AnnotationWithdrawnAt), "the proxy with the fewest players is cordoned")
+		Expect(get[corev1.Pod](names[0]).Annotations).NotTo(HaveKey(naming.AnnotationWithdrawnAt))
 		Expect(f.proxies.lastSettings(names[1]).GetWithdrawn()).To(BeTrue())
 		Expect(f.get.proxyNames()).To(HaveLen(2))
 
 		By("raising replicas again")
 		editAndReconcile("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Replicas = 2 })
-		Expect(get[corev1.Pod](names[1]).Annotations).NotTo(HaveKey(podspec.AnnotationWithdrawnAt))
+		Expect(get[corev1.Pod](names[1]).Annotations).NotTo(HaveKey(naming.AnnotationWithdrawnAt))
 		Expect(f.proxies.lastSettings(names[1]).GetWithdrawn()).To(BeFalse())
 		Expect(f.takeEvents()).To(ContainSubstring("Normal ProxyTakenBack " + names[1] + ": replicas is 2 again"))
 		Expect(f.get.proxyNames()).To(ConsistOf(names), "the proxy is reused instead of replaced")
@@ -137,7 +138,7 @@ var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
 		f.cache.hidePods = true
 		f.createProxyGroup(1, exposeClusterIP())
 		result := f.reconcile(proxyGroupKind, "front")
-		Expect(f.get.pods(podspec.RoleProxy)).To(HaveLen(1))
+		Expect(f.get.pods(naming.RoleProxy)).To(HaveLen(1))
 		Expect(result.RequeueAfter).To(BeNumerically("~", 30*time.Second, time.Second))
 	})
 
@@ -211,13 +212,13 @@ var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
 // pods that are labelled as occupied.
 func proxyBudget() (int, []string) {
 	GinkgoHelper()
-	return get[policyv1.PodDisruptionBudget]("front-proxy").Spec.MinAvailable.IntValue(), f.get.occupiedPods(podspec.RoleProxy)
+	return get[policyv1.PodDisruptionBudget]("front-proxy").Spec.MinAvailable.IntValue(), f.get.occupiedPods(naming.RoleProxy)
 }
 
 // setProxyWaiting marks the container of the only proxy as waiting and reconciles the group.
 func setProxyWaiting(reason string, status corev1.ContainerStatus) {
 	GinkgoHelper()
-	status.Name, status.State.Waiting = podspec.ContainerProxy, &corev1.ContainerStateWaiting{Reason: reason}
+	status.Name, status.State.Waiting = naming.ContainerProxy, &corev1.ContainerStateWaiting{Reason: reason}
 	f.kubelet.setPodStatus(f.get.proxyNames()[0], func(pod *corev1.Pod) { pod.Status.ContainerStatuses = []corev1.ContainerStatus{status} })
 	f.reconcileUntilStable(proxyGroupKind, "front")
 }

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
@@ -56,7 +56,7 @@ var _ = Describe("The Accepted condition", Label("server", "servergroup", "proxy
 
 	It("reports a missing ServiceAccount until the Network recreates it", func() {
 		f.createProxyAndPersistentGroups()
-		for _, name := range []string{podspec.ServerServiceAccount, podspec.ProxyServiceAccount} {
+		for _, name := range []string{naming.ServerServiceAccount, naming.ProxyServiceAccount} {
 			f.delete(get[corev1.ServiceAccount](name))
 			pod := newProbePod()
 			pod.Spec.ServiceAccountName = name

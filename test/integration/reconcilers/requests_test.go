@@ -15,7 +15,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("A plugin request", Label("requests"), func() {
@@ -26,8 +26,8 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 		Expect(f.get.boosts()).To(HaveLen(1))
 		boost := f.get.boosts()[0]
 		Expect(kube.OwnedBy(&boost, get[v1alpha1.ServerGroup]("hub").UID)).To(BeTrue(), "the group owns the boost")
-		Expect(boost.Labels).To(HaveKeyWithValue(podspec.LabelServer, name))
-		Expect(boost.Labels).To(HaveKeyWithValue(podspec.LabelManagedBy, podspec.ManagedBy))
+		Expect(boost.Labels).To(HaveKeyWithValue(naming.LabelServer, name))
+		Expect(boost.Labels).To(HaveKeyWithValue(naming.LabelManagedBy, naming.ManagedBy))
 		Expect(boost.Spec.Mode).To(Equal(v1alpha1.BoostAdd))
 		Expect(boost.Spec.ExpiresAt.Time).To(BeTemporally("~", f.clock.Now().Add(2*time.Hour), time.Second))
 		Expect(response.GetBoosts()[0].GetName()).To(Equal(boost.Name))
@@ -82,7 +82,7 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 	It("ends only a boost that the same server created", func() {
 		name := f.startRequester()
 		f.create(&v1alpha1.ScaleBoost{
-			ObjectMeta: metav1.ObjectMeta{Name: "friday", Labels: map[string]string{podspec.LabelServer: name}},
+			ObjectMeta: metav1.ObjectMeta{Name: "friday", Labels: map[string]string{naming.LabelServer: name}},
 			Spec:       v1alpha1.ScaleBoostSpec{GroupRef: v1alpha1.GroupReference{Name: "hub"}, Replicas: new(int32(1))},
 		})
 		created := f.sendRequest(name, addBoostRequest("a", 1, 0)).GetBoosts()[0].GetName()

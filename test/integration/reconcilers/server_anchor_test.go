@@ -16,6 +16,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("The second owner of a server pod", Label("server", "cleanup"), func() {
@@ -37,7 +38,7 @@ var _ = Describe("The second owner of a server pod", Label("server", "cleanup"),
 		Expect(after.Spec).To(Equal(before.Spec))
 		Expect(after.OwnerReferences).To(HaveExactElements(
 			podspec.ControlledBy(podspec.KindServer, get[v1alpha1.Server](name)),
-			podspec.Anchor(get[corev1.ConfigMap](podspec.ChannelConfigMap).UID),
+			podspec.Anchor(get[corev1.ConfigMap](naming.ChannelConfigMap).UID),
 		))
 	})
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("The claim of a Server", coreRules, Label("server", "storage"), func() {
@@ -34,14 +35,14 @@ var _ = Describe("The claim of a Server", coreRules, Label("server", "storage"),
 		Expect(f.takeEvents()).To(MatchRegexp("^Warning ClaimNotOurs [^\n]*$"), "repeated reconciles record only one event")
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		Expect(f.get.groupStatus("survival").ConsecutiveFailures).To(HaveValue(BeZero()))
-		Expect(f.get.pods(podspec.RoleServer)).To(BeEmpty())
+		Expect(f.get.pods(naming.RoleServer)).To(BeEmpty())
 
 		By("adding the label")
-		edit(claimName, func(c *corev1.PersistentVolumeClaim) { c.Labels = podspec.ManagedLabels() })
+		edit(claimName, func(c *corev1.PersistentVolumeClaim) { c.Labels = naming.ManagedLabels() })
 		f.reconcileAndExpect(serverKind, "survival-0", "Accepted", "True Accepted")
-		Expect(f.get.pods(podspec.RoleServer)).To(HaveLen(1), "the label is enough to hand the claim over")
+		Expect(f.get.pods(naming.RoleServer)).To(HaveLen(1), "the label is enough to hand the claim over")
 		Expect(f.get.serverStatus("survival-0").StartedAt.Time).To(BeTemporally("~", f.clock.Now(), time.Second))
-		Expect(f.get.claim().Labels).To(Equal(podspec.ManagedLabels()), "the operator adds no labels")
+		Expect(f.get.claim().Labels).To(Equal(naming.ManagedLabels()), "the operator adds no labels")
 	})
 
 	It("is created after a foreign claim with its name is deleted", func() {
@@ -51,7 +52,7 @@ var _ = Describe("The claim of a Server", coreRules, Label("server", "storage"),
 		edit(claimName, func(c *corev1.PersistentVolumeClaim) { c.Finalizers = nil })
 		f.delete(f.get.claim())
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.get.claim().Labels).To(HaveKeyWithValue(podspec.LabelManagedBy, podspec.ManagedBy))
+		Expect(f.get.claim().Labels).To(HaveKeyWithValue(naming.LabelManagedBy, naming.ManagedBy))
 		Expect(f.get.serverStatus("survival-0").PodName).To(Equal("survival-0"))
 	})
 
@@ -60,7 +61,7 @@ var _ = Describe("The claim of a Server", coreRules, Label("server", "storage"),
 	It("is mounted unchanged if it already exists", func() {
 		f.createPersistentGroup()
 		claim := podspec.BuildDataClaim(get[v1alpha1.ServerGroup]("survival"), 0)
-		claim.Labels[podspec.LabelGroup], claim.Labels[podspec.LabelNetwork], claim.Labels[podspec.LabelServer] = "other", "other", "other-7"
+		claim.Labels[naming.LabelGroup], claim.Labels[naming.LabelNetwork], claim.Labels[naming.LabelServer] = "other", "other", "other-7"
 		claim.Spec.StorageClassName = new("fast")
 		claim.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteMany}
 		f.create(claim)
@@ -79,7 +80,7 @@ var _ = Describe("The claim of a Server", coreRules, Label("server", "storage"),
 		Expect(f.get.serverCondition("survival-0", "Accepted")).To(And(
 			HavePrefix("False ClaimTerminating: claim survival-0-data is being deleted"),
 			ContainSubstring("an empty claim replaces it"), ContainSubstring("kubernetes.io/pvc-protection")))
-		Expect(f.get.pods(podspec.RoleServer)).To(BeEmpty(), "a pod would block the deletion of the claim")
+		Expect(f.get.pods(naming.RoleServer)).To(BeEmpty(), "a pod would block the deletion of the claim")
 		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerPending), "a waiting server does not fail")
 		removeClaimFinalizers()
 		f.reconcileUntilStable(serverKind, "survival-0")
@@ -142,7 +143,7 @@ var _ = Describe("The claim of a Server", coreRules, Label("server", "storage"),
 func createForeignClaim() {
 	GinkgoHelper()
 	claim := podspec.BuildDataClaim(get[v1alpha1.ServerGroup]("survival"), 0)
-	delete(claim.Labels, podspec.LabelManagedBy)
+	delete(claim.Labels, naming.LabelManagedBy)
 	f.create(claim)
 }
 

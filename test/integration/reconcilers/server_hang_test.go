@@ -13,7 +13,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("A Server that stops reporting players", Label("server"), func() {
@@ -21,9 +21,9 @@ var _ = Describe("A Server that stops reporting players", Label("server"), func(
 		name, hang := f.startHungServer()
 		f.repeatReport(name, 5*time.Minute, hang)
 		Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerReady), "the game may still recover")
-		Expect(f.get.occupiedPods(podspec.RoleServer)).To(BeEmpty(), "the group has not been reconciled yet")
+		Expect(f.get.occupiedPods(naming.RoleServer)).To(BeEmpty(), "the group has not been reconciled yet")
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.get.occupiedPods(podspec.RoleServer)).To(ConsistOf(name), "a server with an unknown player count is occupied")
+		Expect(f.get.occupiedPods(naming.RoleServer)).To(ConsistOf(name), "a server with an unknown player count is occupied")
 		f.repeatReport(name, 5*time.Second, hang)
 		f.expectHungServerReplaced(name)
 	})
@@ -73,7 +73,7 @@ var _ = Describe("A Server that stops reporting players", Label("server"), func(
 		Expect(status.Players).To(BeNil())
 		Expect(f.get.serversExcept(name)).To(BeEmpty())
 		Expect(f.get.groupStatus("hub").FreeSlots).To(HaveValue(BeZero()), "the server's seats do not count as free")
-		Expect(podspec.OccupancyOf(get[corev1.Pod](name))).To(Equal(podspec.Occupied))
+		Expect(naming.OccupancyOf(get[corev1.Pod](name))).To(Equal(naming.Occupied))
 	})
 })
 

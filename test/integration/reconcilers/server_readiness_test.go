@@ -14,14 +14,14 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("The Server reconciler", Label("server"), func() {
 	It("reports a failure of the prepare container", func() {
 		f.createPersistentGroup()
 		f.reconcileUntilStable(serverKind, "survival-0")
-		f.terminateContainer("survival-0", initContainers, podspec.ContainerPrepare, corev1.ContainerStateTerminated{
+		f.terminateContainer("survival-0", initContainers, naming.ContainerPrepare, corev1.ContainerStateTerminated{
 			ExitCode: 1, Message: "server.properties: enable-rcon is not yours to set",
 		})
 		Expect(f.get.serverCondition("survival-0", "Ready")).To(Equal(
@@ -45,13 +45,13 @@ var _ = Describe("The Server reconciler", Label("server"), func() {
 		Expect(index).To(BeNumerically(">=", 0))
 		Expect(volumes[index].ConfigMap.Optional).To(HaveValue(BeTrue()))
 		const message = "the ConfigMap tuning does not exist or is empty: create it, because spec.configOverlay reads spigot.yml from its key spigot.yml"
-		f.terminateContainer("tuned-0", initContainers, podspec.ContainerPrepare, corev1.ContainerStateTerminated{ExitCode: 1, Message: message})
+		f.terminateContainer("tuned-0", initContainers, naming.ContainerPrepare, corev1.ContainerStateTerminated{ExitCode: 1, Message: message})
 		Expect(f.get.serverCondition("tuned-0", "Ready")).To(Equal("False PrepareFailed: Preparing the game failed: " + message))
 	})
 
 	It("reports a game that ran out of memory", func() {
 		f.startSurvival(0)
-		f.terminateContainer("survival-0", mainContainers, podspec.ContainerServer, corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"})
+		f.terminateContainer("survival-0", mainContainers, naming.ContainerServer, corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"})
 		Expect(f.get.serverCondition("survival-0", "Ready")).To(And(
 			HavePrefix("False OutOfMemory"), ContainSubstring("resources.limits")))
 		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerFailed))

@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("A server with the user's containers", Label("server", "sidecars"), func() {
@@ -43,7 +43,7 @@ var _ = Describe("A server with the user's containers", Label("server", "sidecar
 
 	It("loses readiness if the agent stops beside a crashed sidecar", func() {
 		f.startServer(server, 3)
-		stopContainers("backup", podspec.ContainerAgent)
+		stopContainers("backup", naming.ContainerAgent)
 		Expect(f.get.serverStatus(server).Phase).To(Equal(v1alpha1.ServerStarting))
 	})
 
@@ -93,7 +93,7 @@ func stopContainers(crashed ...string) {
 			}
 		}
 		pod.Status.InitContainerStatuses = nil
-		for _, container := range []string{podspec.ContainerAgent, "backup"} {
+		for _, container := range []string{naming.ContainerAgent, "backup"} {
 			status, found := states[container]
 			if !found {
 				status = corev1.ContainerStatus{Name: container, Ready: true, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}

@@ -14,7 +14,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("A Server", Label("server"), func() {
@@ -62,7 +62,7 @@ var _ = Describe("A Server", Label("server"), func() {
 		f.reconcileUntilStable(serverKind, "survival-0")
 		Expect(f.get.serverCondition("survival-0", "Accepted")).To(HavePrefix("False GroupNotFound"),
 			"a recreated group with the same name does not own the Server")
-		Expect(f.get.pods(podspec.RoleServer)).To(BeEmpty())
+		Expect(f.get.pods(naming.RoleServer)).To(BeEmpty())
 	})
 
 	It("keeps running after the Network is deleted", func() {
@@ -169,7 +169,7 @@ var _ = Describe("A Server", Label("server"), func() {
 		f.reconcileUntilStable(serverKind, "survival-0")
 		f.deleteServer("survival-0")
 		Expect(f.isGone(serverKind, "survival-0")).To(BeTrue(), "a server that was never registered needs no drain")
-		Expect(f.get.pods(podspec.RoleServer)).To(BeEmpty())
+		Expect(f.get.pods(naming.RoleServer)).To(BeEmpty())
 	})
 
 	It("is kept for failedRetentionSeconds after a failure", func() {
@@ -269,7 +269,7 @@ var _ = Describe("A Server", Label("server"), func() {
 			f.reconcile(serverKind, "survival-0")
 		}
 		f.cache.unfreeze()
-		Expect(f.get.pods(podspec.RoleServer)).To(HaveLen(1))
+		Expect(f.get.pods(naming.RoleServer)).To(HaveLen(1))
 		f.reconcileUntilStable(serverKind, "survival-0")
 		Expect(f.get.serverStatus("survival-0").PodUID).To(BeEquivalentTo(get[corev1.Pod]("survival-0").UID))
 	})
@@ -301,7 +301,7 @@ var _ = Describe("A Server", Label("server"), func() {
 		Expect(f.get.serverStatus("survival-0")).To(Equal(before))
 		Expect(f.get.groupStatus("survival").OnlinePlayers).To(HaveValue(BeEquivalentTo(3)))
 		Expect(get[v1alpha1.Network]("production").Status.OnlinePlayers).To(HaveValue(BeEquivalentTo(3)))
-		Expect(get[corev1.Pod]("survival-0").Labels).To(HaveKeyWithValue(podspec.LabelOccupied, "true"))
+		Expect(get[corev1.Pod]("survival-0").Labels).To(HaveKeyWithValue(naming.LabelOccupied, "true"))
 		Expect(f.takeEvents()).To(BeEmpty())
 	})
 
@@ -321,7 +321,7 @@ var _ = Describe("A Server", Label("server"), func() {
 		f.reconcileUntilStable(serverKind, "survival-0")
 		f.reconcileAndExpect(serverKind, "survival-zero", "Accepted", "False DuplicateOrdinal: Server survival-0 ")
 		Expect(f.get.serverCondition("survival-0", "Accepted")).To(HavePrefix("True"))
-		Expect(f.get.pods(podspec.RoleServer)).To(HaveLen(1), "only one pod mounts the world")
+		Expect(f.get.pods(naming.RoleServer)).To(HaveLen(1), "only one pod mounts the world")
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		Expect(f.get.servers()).To(HaveLen(2), "the operator cannot know which Server is correct")
 	})

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("The PodDisruptionBudget of a ServerGroup", Label("servergroup", "budget"), func() {
@@ -26,9 +26,9 @@ var _ = Describe("The PodDisruptionBudget of a ServerGroup", Label("servergroup"
 		Expect(metav1.GetControllerOf(created)).To(HaveValue(And(
 			HaveField("UID", get[v1alpha1.ServerGroup]("hub").UID), HaveField("BlockOwnerDeletion", HaveValue(BeFalse())))))
 		Expect(created.Spec.Selector.MatchLabels).To(Equal(map[string]string{
-			podspec.LabelManagedBy: podspec.ManagedBy, podspec.LabelGroup: "hub", podspec.LabelRole: "server", podspec.LabelOccupied: "true",
+			naming.LabelManagedBy: naming.ManagedBy, naming.LabelGroup: "hub", naming.LabelRole: "server", naming.LabelOccupied: "true",
 		}))
-		f.cache.afterWrite = func() { Expect(minAvailable()).To(BeNumerically(">=", len(f.get.occupiedPods(podspec.RoleServer)))) }
+		f.cache.afterWrite = func() { Expect(minAvailable()).To(BeNumerically(">=", len(f.get.occupiedPods(naming.RoleServer)))) }
 		for _, players := range [][]int32{{1, 0, 0}, {1, 2, 3}, {0, 2, 0}, {4, 0, 5}, {0, 0, 0}} {
 			occupied := 0
 			for i, name := range names {
@@ -38,8 +38,8 @@ var _ = Describe("The PodDisruptionBudget of a ServerGroup", Label("servergroup"
 				}
 			}
 			f.reconcile(serverGroupKind, "hub")
-			Expect(f.get.occupiedPods(podspec.RoleServer)).To(HaveLen(occupied))
-			for _, name := range f.get.occupiedPods(podspec.RoleServer) {
+			Expect(f.get.occupiedPods(naming.RoleServer)).To(HaveLen(occupied))
+			for _, name := range f.get.occupiedPods(naming.RoleServer) {
 				Expect(get[corev1.Pod](name).Annotations).To(HaveKeyWithValue("karpenter.sh/do-not-disrupt", "true"))
 			}
 			f.clock.Step(5 * time.Second)
@@ -54,7 +54,7 @@ var _ = Describe("The PodDisruptionBudget of a ServerGroup", Label("servergroup"
 		Expect(minAvailable()).To(Equal(2))
 		f.agents.report(names[1], 0)
 		result := f.reconcile(serverGroupKind, "hub")
-		Expect(f.get.occupiedPods(podspec.RoleServer)).To(ConsistOf(names[0]))
+		Expect(f.get.occupiedPods(naming.RoleServer)).To(ConsistOf(names[0]))
 		Expect(minAvailable()).To(Equal(2), "other caches may still show the label")
 		Expect(result.RequeueAfter).To(BeNumerically("<=", 5*time.Second))
 		f.clock.Step(5 * time.Second)
@@ -73,10 +73,10 @@ var _ = Describe("The PodDisruptionBudget of a ServerGroup", Label("servergroup"
 		f.clock.Step(5 * time.Second)
 		f.reconcile(serverGroupKind, "hub")
 		Expect(minAvailable()).To(Equal(1), "the budget is lowered while the cache still shows 2")
-		f.cache.afterWrite = func() { Expect(minAvailable()).To(BeNumerically(">=", len(f.get.occupiedPods(podspec.RoleServer)))) }
+		f.cache.afterWrite = func() { Expect(minAvailable()).To(BeNumerically(">=", len(f.get.occupiedPods(naming.RoleServer)))) }
 		f.agents.report(names[1], 1)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.get.occupiedPods(podspec.RoleServer)).To(HaveLen(2))
+		Expect(f.get.occupiedPods(naming.RoleServer)).To(HaveLen(2))
 		Expect(minAvailable()).To(Equal(2))
 	})
 
@@ -92,7 +92,7 @@ var _ = Describe("The PodDisruptionBudget of a ServerGroup", Label("servergroup"
 		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix(
 			"False BudgetRefused: poddisruptionbudget hub-server exists and does not belong to this group; delete it"))
 		Expect(result.RequeueAfter).To(BeNumerically(">", 0))
-		Expect(f.get.occupiedPods(podspec.RoleServer)).To(HaveLen(1), "the pod is labelled even without a budget")
+		Expect(f.get.occupiedPods(naming.RoleServer)).To(HaveLen(1), "the pod is labelled even without a budget")
 		Expect(hubBudget().Spec).To(Equal(foreign.Spec))
 		f.delete(foreign)
 		f.reconcile(serverGroupKind, "hub")
@@ -120,7 +120,7 @@ var _ = Describe("The PodDisruptionBudget of a ServerGroup", Label("servergroup"
 		f.delete(get[v1alpha1.Network]("production"))
 		f.agents.report(names[0], 1)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.get.occupiedPods(podspec.RoleServer)).To(HaveLen(1))
+		Expect(f.get.occupiedPods(naming.RoleServer)).To(HaveLen(1))
 		Expect(minAvailable()).To(Equal(1))
 	})
 
@@ -140,11 +140,11 @@ var _ = Describe("The PodDisruptionBudget of a ServerGroup", Label("servergroup"
 		names := f.startEmptyHub(1)
 		f.clock.Step(20 * time.Second)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.get.occupiedPods(podspec.RoleServer)).To(ConsistOf(names[0]), "a server with an unknown player count is occupied")
+		Expect(f.get.occupiedPods(naming.RoleServer)).To(ConsistOf(names[0]), "a server with an unknown player count is occupied")
 		Expect(minAvailable()).To(Equal(1))
 		f.agents.report(names[0], 0)
 		f.reconcile(serverGroupKind, "hub")
-		Expect(f.get.occupiedPods(podspec.RoleServer)).To(BeEmpty())
+		Expect(f.get.occupiedPods(naming.RoleServer)).To(BeEmpty())
 	})
 })
 

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("The NetworkPolicy of a ServerGroup", Label("servergroup", "networkpolicy"), func() {
@@ -29,7 +29,7 @@ var _ = Describe("The NetworkPolicy of a ServerGroup", Label("servergroup", "net
 		created := hubPolicy()
 		Expect(metav1.GetControllerOf(created)).To(HaveValue(And(
 			HaveField("UID", get[v1alpha1.ServerGroup]("hub").UID), HaveField("BlockOwnerDeletion", HaveValue(BeFalse())))))
-		Expect(created.Labels).To(HaveKeyWithValue(podspec.LabelManagedBy, podspec.ManagedBy))
+		Expect(created.Labels).To(HaveKeyWithValue(naming.LabelManagedBy, naming.ManagedBy))
 		Expect(created.Spec.PolicyTypes).To(ConsistOf(networkingv1.PolicyTypeIngress))
 		// The API server adds no defaults to the policy, so a second reconcile writes nothing.
 		before := created.ResourceVersion

@@ -19,11 +19,12 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func newAssignment(ordinal int32, title string, players ...string) *v1alpha1.WorldAssignment {
 	return &v1alpha1.WorldAssignment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: f.namespace, Name: podspec.PersistentServerName("survival", ordinal)},
+		ObjectMeta: metav1.ObjectMeta{Namespace: f.namespace, Name: naming.PersistentServerName("survival", ordinal)},
 		Spec:       v1alpha1.WorldAssignmentSpec{GroupRef: v1alpha1.GroupReference{Name: "survival"}, Ordinal: &ordinal, Title: title, Players: players},
 	}
 }
@@ -230,7 +231,7 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 		Expect(f.get.serverCondition(first, "Accepted")).To(HavePrefix("False ClaimOfAnotherWorld"))
 		f.reconcile(serverKind, second)
 		Expect(f.get.serverCondition(second, "Accepted")).To(HavePrefix("False WorldNotAssigned"))
-		Expect(f.get.pods(podspec.RoleServer)).To(BeEmpty())
+		Expect(f.get.pods(naming.RoleServer)).To(BeEmpty())
 		Expect(f.isGone(&corev1.PersistentVolumeClaim{}, "survival-1-data")).To(BeTrue())
 	})
 
@@ -242,7 +243,7 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 		expectEnforced("False NoPrivateWorlds")
 		Expect(f.get.serverNames()).To(ConsistOf(first), "the free ordinals get no claims")
 		f.reconcileAndExpect(serverKind, first, "Accepted", "False ClaimOfAnotherWorld: claim survival-0-data holds a private world")
-		Expect(f.get.pods(podspec.RoleServer)).To(BeEmpty())
+		Expect(f.get.pods(naming.RoleServer)).To(BeEmpty())
 	})
 
 	It("reports what keeps an assignment from its world, and wakes nothing for an old proxy or a window", func() {
@@ -296,7 +297,7 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 			for i := 0; world(ordinal).Failures < failures; i++ {
 				Expect(i).To(BeNumerically("<", 40), "%+v", world(ordinal))
 				f.clock.Step(6 * time.Minute)
-				await(podspec.PersistentServerName("survival", int32(ordinal)))
+				await(naming.PersistentServerName("survival", int32(ordinal)))
 				f.reconcileAll()
 			}
 		}

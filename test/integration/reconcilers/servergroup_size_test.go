@@ -18,7 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers/servergroup/worldbackups"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // largestPool has 1,000 private worlds, the longest name of a group, other names of 63 characters, and an
@@ -46,7 +46,7 @@ func fullStatus(group *v1alpha1.ServerGroup) v1alpha1.ServerGroupStatus {
 			Claim: v1alpha1.WorldClaimUsable,
 		})
 		status.Backup.Worlds = append(status.Backup.Worlds, v1alpha1.WorldBackupStatus{
-			Ordinal: &ordinal, ClaimName: podspec.DataClaimName(podspec.PersistentServerName(group.Name, ordinal)), ClaimUID: string(group.UID),
+			Ordinal: &ordinal, ClaimName: naming.DataClaimName(naming.PersistentServerName(group.Name, ordinal)), ClaimUID: string(group.UID),
 			Title: title, Repository: group.Spec.Backup.Repository.Key(), Image: software.Image, VersionDigest: software.VersionDigest,
 			LastSuccessfulTime: now, LastFailureTime: now, LastScheduleTime: now, DueSince: now, StoppedAt: now,
 			Drill: v1alpha1.WorldDrillStatus{

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("A server template", Label("servergroup", "template"), func() {
@@ -37,7 +38,7 @@ var _ = Describe("A server template", Label("servergroup", "template"), func() {
 
 	It("fails the server if a layer cannot be copied", func() {
 		createOrdinalWithTemplate(templateLayers(false))
-		f.terminateContainer("survival-0", initContainers, podspec.ContainerTemplate, corev1.ContainerStateTerminated{
+		f.terminateContainer("survival-0", initContainers, naming.ContainerTemplate, corev1.ContainerStateTerminated{
 			ExitCode: 1, Message: "server.template, layer 2 (claim maps, path /lobby): the directory does not exist",
 		})
 		f.reconcileAndExpect(serverKind, "survival-0", "Ready",

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 var _ = Describe("A ServerGroup", Label("servergroup"), func() {
@@ -142,7 +142,7 @@ var _ = Describe("A ServerGroup", Label("servergroup"), func() {
 	It("picks another random name if a name is taken", func() {
 		f.createNetwork()
 		f.create(newEphemeralGroup())
-		createForeignServer(podspec.EphemeralServerName("hub", (&fixture{}).nextRandom))
+		createForeignServer(naming.EphemeralServerName("hub", (&fixture{}).nextRandom))
 		f.reconcileUntilStable(serverGroupKind, "hub")
 		Expect(f.get.servers()).To(HaveLen(2))
 		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("True"))

@@ -18,8 +18,8 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // The pod statuses and messages in this file imitate those of the kubelet and the scheduler in
@@ -41,20 +41,20 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 			block()
 			expectDocumentedCause(reason)
 		},
-		Entry("an image", "ImagePullFailed", func() { f.kubelet.setWaiting(world, podspec.ContainerServer, "ErrImagePull", pullError) }),
+		Entry("an image", "ImagePullFailed", func() { f.kubelet.setWaiting(world, naming.ContainerServer, "ErrImagePull", pullError) }),
 		Entry("a full cluster", "Unschedulable", func() { f.kubelet.refuseScheduling(world, noMemory+noPreemption) }),
 		Entry("a Secret in a variable", "ContainerNotStarted", func() {
-			f.kubelet.setWaiting(world, podspec.ContainerServer, "CreateContainerConfigError", `secret "database" not found`)
+			f.kubelet.setWaiting(world, naming.ContainerServer, "CreateContainerConfigError", `secret "database" not found`)
 		}),
-		Entry("the EULA", "GameExited", func() { f.kubelet.setExited(world, podspec.ContainerServer, corev1.ContainerStateTerminated{}) }),
+		Entry("the EULA", "GameExited", func() { f.kubelet.setExited(world, naming.ContainerServer, corev1.ContainerStateTerminated{}) }),
 		Entry("memory", "OutOfMemory", func() {
-			f.kubelet.setExited(world, podspec.ContainerServer, corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"})
+			f.kubelet.setExited(world, naming.ContainerServer, corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"})
 		}),
 		Entry("preparation", "PrepareFailed", func() {
-			f.kubelet.setExited(world, podspec.ContainerPrepare, corev1.ContainerStateTerminated{ExitCode: 1, Message: "…\n"})
+			f.kubelet.setExited(world, naming.ContainerPrepare, corev1.ContainerStateTerminated{ExitCode: 1, Message: "…\n"})
 		}),
 		Entry("the agent", "CrashLoopBackoff", func() {
-			f.kubelet.setExited(world, podspec.ContainerAgent, corev1.ContainerStateTerminated{ExitCode: 2, Message: "a log line"})
+			f.kubelet.setExited(world, naming.ContainerAgent, corev1.ContainerStateTerminated{ExitCode: 2, Message: "a log line"})
 		}),
 		Entry("forwarding", "NotForwarding", func() {
 			f.kubelet.runPod(world)
@@ -96,7 +96,7 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 	It("asks for the registry if the node refuses a short image name", func() {
 		f.createPersistentGroup()
 		f.reconcileUntilStable(serverKind, world)
-		f.kubelet.setWaiting(world, podspec.ContainerServer, "ImageInspectError", "short name mode is enforcing, but image name paper:1 returns ambiguous list")
+		f.kubelet.setWaiting(world, naming.ContainerServer, "ImageInspectError", "short name mode is enforcing, but image name paper:1 returns ambiguous list")
 		f.reconcile(serverGroupKind, "survival")
 		Expect(f.get.groupCondition("survival", "StartBlocked")).To(And(HavePrefix("True ImagePullFailed"), ContainSubstring("with its registry")))
 	})
@@ -134,7 +134,7 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 	It("is not rewritten while the kubelet retries a pull", func() {
 		name := f.createHub(1, 1)[0]
 		f.reconcileUntilStable(serverKind, name)
-		f.kubelet.setWaiting(name, podspec.ContainerServer, "ErrImagePull", "read tcp 10.0.0.1:40001: connection reset")
+		f.kubelet.setWaiting(name, naming.ContainerServer, "ErrImagePull", "read tcp 10.0.0.1:40001: connection reset")
 		f.reconcileUntilStable(serverGroupKind, "hub")
 		version := f.resourceVersion(serverGroupKind, "hub")
 		f.takeEvents()
@@ -143,12 +143,12 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 			{"ErrImagePull", "read tcp 10.0.0.1:40002: connection reset"},
 			{"ImagePullBackOff", `Back-off pulling image "papr:1"`},
 		} {
-			f.kubelet.setWaiting(name, podspec.ContainerServer, state[0], state[1])
+			f.kubelet.setWaiting(name, naming.ContainerServer, state[0], state[1])
 			f.reconcile(serverGroupKind, "hub")
 			Expect(f.resourceVersion(serverGroupKind, "hub")).To(Equal(version), state[1])
 		}
 		Expect(f.takeEvents()).To(BeEmpty())
-		f.kubelet.setWaiting(name, podspec.ContainerServer, "ErrImagePull", pullError)
+		f.kubelet.setWaiting(name, naming.ContainerServer, "ErrImagePull", pullError)
 		f.reconcile(serverGroupKind, "hub")
 		Expect(f.get.groupCondition("hub", "StartBlocked")).To(ContainSubstring(pullError), "another error replaces the message")
 
@@ -204,10 +204,10 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 			func() {},
 			func() { f.kubelet.refuseScheduling(world, unboundClaims) },
 			func() { setUnmounted(world) },
-			func() { f.kubelet.setWaiting(world, podspec.ContainerServer, "PodInitializing", "") },
-			func() { f.kubelet.setExited(world, podspec.ContainerPrepare, corev1.ContainerStateTerminated{}) },
+			func() { f.kubelet.setWaiting(world, naming.ContainerServer, "PodInitializing", "") },
+			func() { f.kubelet.setExited(world, naming.ContainerPrepare, corev1.ContainerStateTerminated{}) },
 			func() { f.startServer(world, 0) },
-			func() { f.kubelet.setExited(world, podspec.ContainerServer, corev1.ContainerStateTerminated{}) },
+			func() { f.kubelet.setExited(world, naming.ContainerServer, corev1.ContainerStateTerminated{}) },
 		} {
 			step()
 			f.reconcileUntilStable(serverKind, world)
@@ -231,7 +231,7 @@ var _ = Describe("The StartBlocked condition of a ProxyGroup", Label("proxygroup
 			f.runProxies()
 			Expect(f.get.proxyGroupCondition("StartBlocked")).To(HavePrefix("False NotBlocked"))
 		},
-		Entry("an image", "ImagePullFailed", pullError, func(pod string) { f.kubelet.setWaiting(pod, podspec.ContainerProxy, "ErrImagePull", pullError) }),
+		Entry("an image", "ImagePullFailed", pullError, func(pod string) { f.kubelet.setWaiting(pod, naming.ContainerProxy, "ErrImagePull", pullError) }),
 		Entry("a full cluster", "Unschedulable", noMemory, func(pod string) { f.kubelet.refuseScheduling(pod, noMemory) }),
 		Entry("a missing Secret", "VolumesNotMounted", "Secret production-forwarding", func(pod string) {
 			setUnmounted(pod)
@@ -240,13 +240,13 @@ var _ = Describe("The StartBlocked condition of a ProxyGroup", Label("proxygroup
 			f.clock.Step(wait)
 		}),
 		Entry("a missing program", "ContainerNotStarted", "no such file", func(pod string) {
-			f.kubelet.setExited(pod, podspec.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 128, StartedAt: metav1.Unix(0, 0), Message: "no such file"})
+			f.kubelet.setExited(pod, naming.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 128, StartedAt: metav1.Unix(0, 0), Message: "no such file"})
 		}),
 		Entry("memory", "OutOfMemory", "memory limit", func(pod string) {
-			f.kubelet.setExited(pod, podspec.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"})
+			f.kubelet.setExited(pod, naming.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"})
 		}),
 		Entry("a crash", "CrashLoopBackoff", "code 2", func(pod string) {
-			f.kubelet.setExited(pod, podspec.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 2})
+			f.kubelet.setExited(pod, naming.ContainerProxy, corev1.ContainerStateTerminated{ExitCode: 2})
 		}),
 	)
 

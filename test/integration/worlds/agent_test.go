@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/internal/channel"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/agenttest"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
@@ -69,7 +69,7 @@ func (n *fakeNode) stopAgent(uid types.UID) {
 // new certificate.
 func (n *fakeNode) refreshChannelFiles(ctx context.Context, pod *corev1.Pod, directory string) {
 	for sleep(ctx, time.Second); ctx.Err() == nil; sleep(ctx, time.Second) {
-		config, err := n.kube.CoreV1().ConfigMaps(pod.Namespace).Get(ctx, podspec.ChannelConfigMap, metav1.GetOptions{})
+		config, err := n.kube.CoreV1().ConfigMaps(pod.Namespace).Get(ctx, naming.ChannelConfigMap, metav1.GetOptions{})
 		if err == nil {
 			_ = kubelet.WriteFiles(directory, config.Data)
 		}

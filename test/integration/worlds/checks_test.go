@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/auditlog"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
@@ -33,7 +33,7 @@ type claimChange func(*corev1.PersistentVolumeClaim)
 // watch event for it to the monitor.
 func (f fixture) sendClaim(eventType watch.EventType, changes ...claimChange) {
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
-		Name: "survival-0-data", UID: "world", Labels: podspec.ManagedLabels(), ManagedFields: []metav1.ManagedFieldsEntry{managedFieldsEntry("spawnery-server", 0)},
+		Name: "survival-0-data", UID: "world", Labels: naming.ManagedLabels(), ManagedFields: []metav1.ManagedFieldsEntry{managedFieldsEntry("spawnery-server", 0)},
 	}}
 	claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("2Gi")}
 	for _, change := range changes {
@@ -98,7 +98,7 @@ func withSnapshot(p *corev1.Pod) {
 }
 
 func TestMonitorReportsViolationsOfRuns(t *testing.T) {
-	server, backup, restore := withLabel(podspec.LabelServer), withLabel(podspec.LabelBackup), withLabel(podspec.LabelRestore)
+	server, backup, restore := withLabel(naming.LabelServer), withLabel(naming.LabelBackup), withLabel(naming.LabelRestore)
 	checkMonitor(t, map[string]monitorCase{
 		"accepts a server after a restore": {func(f fixture) {
 			f.sendPod(watch.Added, "restore", corev1.PodSucceeded, restore, onRestoredClaim, withSnapshot)

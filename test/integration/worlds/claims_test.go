@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func requestedSize(claim *corev1.PersistentVolumeClaim) *resource.Quantity {
@@ -23,9 +23,9 @@ func requestedSize(claim *corev1.PersistentVolumeClaim) *resource.Quantity {
 // label.
 func createClaim(t *trial) {
 	ordinal, labelled, size := t.random.Int32N(maxReplicas), t.random.IntN(2) == 0, t.randomSize()
-	claim := t.user.newClaim(podspec.DataClaimName(podspec.PersistentServerName(groupName, ordinal)), size)
+	claim := t.user.newClaim(naming.DataClaimName(naming.PersistentServerName(groupName, ordinal)), size)
 	if labelled {
-		claim.Labels = podspec.ManagedLabels()
+		claim.Labels = naming.ManagedLabels()
 	}
 	t.user.record(t.userClient.Create(t.ctx, claim), "create claim %s of %s, with the operator's label: %v", claim.Name, &size, labelled)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -26,7 +27,7 @@ const (
 
 // claimOf returns the claim that a group's spec gives an ordinal.
 func claimOf(group *v1alpha1.ServerGroup, ordinal int32) string {
-	return cmp.Or(podspec.ExistingClaimOf(group, &ordinal).Name, podspec.DataClaimName(podspec.PersistentServerName(group.Name, ordinal)))
+	return cmp.Or(podspec.ExistingClaimOf(group, &ordinal).Name, naming.DataClaimName(naming.PersistentServerName(group.Name, ordinal)))
 }
 
 func removeEntry(group *v1alpha1.ServerGroup, ordinal int32) {

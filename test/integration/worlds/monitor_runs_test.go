@@ -11,12 +11,12 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-func isBackup(pod *corev1.Pod) bool  { return pod.Labels[podspec.LabelBackup] != "" }
-func isRestore(pod *corev1.Pod) bool { return pod.Labels[podspec.LabelRestore] != "" }
+func isBackup(pod *corev1.Pod) bool  { return pod.Labels[naming.LabelBackup] != "" }
+func isRestore(pod *corev1.Pod) bool { return pod.Labels[naming.LabelRestore] != "" }
 
 // pausesAutosave reports whether the pod of a backup was given an agent.
 func pausesAutosave(pod *corev1.Pod) bool {
@@ -50,7 +50,7 @@ func (m *monitor) isForRestore(pod *corev1.Pod, claim string) bool {
 }
 
 func (m *monitor) checkFirstPod(now time.Time, pod *corev1.Pod) {
-	run := pod.Labels[podspec.LabelBackup] + pod.Labels[podspec.LabelRestore] + pod.Labels[podspec.LabelDrill]
+	run := pod.Labels[naming.LabelBackup] + pod.Labels[naming.LabelRestore] + pod.Labels[naming.LabelDrill]
 	if run != "" && m.runsStarted[run] {
 		m.addViolation(now, "run %s got a second pod", run)
 	}
@@ -62,7 +62,7 @@ func (m *monitor) checkOverlap(now time.Time, pod, other *corev1.Pod) {
 	switch {
 	case isBackup(other) && other.DeletionTimestamp == nil:
 		m.addViolation(now, "pod %s started during the backup in pod %s", pod.Name, other.Name)
-	case isBackup(pod) && !isBackup(other) && other.Labels[podspec.LabelServer] != "" && !pausesAutosave(pod):
+	case isBackup(pod) && !isBackup(other) && other.Labels[naming.LabelServer] != "" && !pausesAutosave(pod):
 		m.addViolation(now, "pod %s copies the world of %s without turning autosave off", pod.Name, other.Name)
 	}
 }
@@ -85,7 +85,7 @@ func (m *monitor) observeRunEnd(pod *corev1.Pod) {
 // countRun counts the new pod of a run, and reports whether it is one.
 func (m *monitor) countRun(pod *corev1.Pod) bool {
 	switch {
-	case podspec.IsDrillPod(pod):
+	case naming.IsDrillPod(pod):
 	case isRestore(pod):
 		m.counters.increment(restoresStarted)
 		claim := mountedClaims(pod)[0]

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // observeRunning records that a pod ran at a time of the manager's clock, or later.
@@ -32,7 +32,7 @@ func (m *monitor) checkStops(now time.Time, ranAt map[string]time.Time, worlds [
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, world := range worlds {
-		name := podspec.PersistentServerName(groupName, *world.Ordinal)
+		name := naming.PersistentServerName(groupName, *world.Ordinal)
 		if ran := ranAt[name].Truncate(time.Second); world.StoppedAt != nil && ran.After(world.StoppedAt.Time) {
 			m.addViolation(now, "%s has run %s after its stoppedAt, and is %s", name, ran.Sub(world.StoppedAt.Time), world.State)
 		}

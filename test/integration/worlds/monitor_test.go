@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // userFieldManager is the field manager of the simulated users and the fake node.
@@ -77,7 +78,7 @@ func (m *monitor) observeClaim(now time.Time, eventType watch.EventType, claim *
 	defer m.mu.Unlock()
 	before := m.claims[claim.Name]
 	m.recordLocked(now, "claim %s %s: UID %s, %s requested, managed-by=%q, resourceVersion %s, written by %s", claim.Name,
-		strings.ToLower(string(eventType)), claim.UID, requestedSize(claim), claim.Labels[podspec.LabelManagedBy], claim.ResourceVersion,
+		strings.ToLower(string(eventType)), claim.UID, requestedSize(claim), claim.Labels[naming.LabelManagedBy], claim.ResourceVersion,
 		strings.Join(fieldManagers(claim), ", "))
 	if m.deleting[claim.UID] {
 		if eventType == watch.Deleted {
@@ -147,7 +148,7 @@ func noWriteBetween(earlier, later metav1.ManagedFieldsEntry) bool {
 }
 
 func isManaged(claim *corev1.PersistentVolumeClaim) bool {
-	return claim.Labels[podspec.LabelManagedBy] == podspec.ManagedBy
+	return claim.Labels[naming.LabelManagedBy] == naming.ManagedBy
 }
 
 // fieldManagers returns the names of the field managers that have written a claim.

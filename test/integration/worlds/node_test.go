@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
@@ -117,10 +117,10 @@ func (n *fakeNode) startPod(ctx context.Context, pod *corev1.Pod) {
 		if _, err := pods.UpdateStatus(ctx, current, metav1.UpdateOptions{FieldManager: userFieldManager}); err != nil {
 			continue
 		}
-		if current.Labels[podspec.LabelRole] == string(podspec.RoleServer) {
+		if current.Labels[naming.LabelRole] == string(naming.RoleServer) {
 			n.monitor.observeRunning(current.Name, startedAt)
 			n.startAgent(ctx, current)
-		} else if podspec.IsRunPod(current) {
+		} else if naming.IsRunPod(current) {
 			n.finishRun(ctx, current)
 		}
 		return

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // mistake describes a wrong state of the owner's manifests.
@@ -112,7 +112,7 @@ func (o *owner) dropField() {
 // checkFreeOrdinals requires that a mistake has generated no world at an ordinal that has none.
 func (o *owner) checkFreeOrdinals() {
 	for _, claim := range o.user.listClaims() {
-		if _, ordinal, isDefault := podspec.OrdinalOfDataClaim(claim.Name); isDefault && o.worldAt(ordinal) == nil {
+		if _, ordinal, isDefault := naming.OrdinalOfDataClaim(claim.Name); isDefault && o.worldAt(ordinal) == nil {
 			o.fail(mixedUp, "the free ordinal %d has got claim %s with the title %q", ordinal, claim.Name, claim.Annotations[v1alpha1.AnnotationWorldTitle])
 		}
 	}

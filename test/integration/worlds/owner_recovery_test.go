@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // loseCluster deletes all but the repository, the Network and sometimes the assignments, and recovers
@@ -68,7 +68,7 @@ func (o *owner) recoverGroup(flags ...string) {
 	for ordinal := range int32(poolSize) {
 		if unwanted := (&world{ordinal: ordinal}); o.worldAt(ordinal) == nil {
 			o.deleteAssignment(unwanted)
-			o.deleteClaim(podspec.DataClaimName(unwanted.name()))
+			o.deleteClaim(naming.DataClaimName(unwanted.name()))
 		}
 	}
 }

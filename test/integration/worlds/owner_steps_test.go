@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // ownerStep is one random step of an owner. It gets a world that has content.
@@ -183,7 +183,7 @@ func (o *owner) free(w *world) {
 	o.unassign(w)
 	o.user.editGroup(func(g *v1alpha1.ServerGroup) { removeEntry(g, w.ordinal) }, "remove the entry of %s", w)
 	for _, claim := range o.user.listClaims() {
-		if claim.Annotations[v1alpha1.AnnotationWorldTitle] == w.title || claim.Name == podspec.DataClaimName(w.name()) || o.storage.read(claim.UID).Seed == w.seed {
+		if claim.Annotations[v1alpha1.AnnotationWorldTitle] == w.title || claim.Name == naming.DataClaimName(w.name()) || o.storage.read(claim.UID).Seed == w.seed {
 			o.deleteClaim(claim.Name)
 		}
 	}

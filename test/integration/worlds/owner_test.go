@@ -27,6 +27,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -48,7 +49,7 @@ type world struct {
 	awake bool
 }
 
-func (w *world) name() string { return podspec.PersistentServerName(groupName, w.ordinal) }
+func (w *world) name() string { return naming.PersistentServerName(groupName, w.ordinal) }
 
 func (w *world) String() string {
 	return fmt.Sprintf("%s (title %q, seed %d)", w.name(), w.title, w.seed)

@@ -19,10 +19,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/backup/job"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
@@ -171,7 +172,7 @@ func (t *trial) checkRunsEnded() error {
 		return fmt.Errorf("%s %s has not ended: %+v", unfinished[0].Kind, unfinished[0].GetName(), unfinished[0].Status.Conditions)
 	}
 	for _, pod := range t.user.listPods() {
-		if podspec.IsRunPod(&pod) && metav1.GetControllerOf(&pod) != nil && !t.user.ownerIsGone(&pod) {
+		if naming.IsRunPod(&pod) && metav1.GetControllerOf(&pod) != nil && !t.user.ownerIsGone(&pod) {
 			return fmt.Errorf("pod %s is left over", pod.Name)
 		}
 	}

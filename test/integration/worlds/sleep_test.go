@@ -14,7 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // sleepAfterSeconds is a tenth of a real second.
@@ -58,7 +58,7 @@ func keepAwake(group *v1alpha1.ServerGroup, ordinal int32, until time.Time) {
 }
 
 func awakeAnnotation(ordinal int32) string {
-	return v1alpha1.AnnotationAwakePrefix + podspec.PersistentServerName(groupName, ordinal)
+	return v1alpha1.AnnotationAwakePrefix + naming.PersistentServerName(groupName, ordinal)
 }
 
 // stopWorld stops a world. In half of the cases, it waits for the stop.

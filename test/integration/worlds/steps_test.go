@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -255,7 +255,7 @@ func copyServer(t *trial) {
 	t.serverCopies++
 	duplicate := &v1alpha1.Server{ObjectMeta: t.user.objectMeta(fmt.Sprintf("%s-copy-%d", groupName, t.serverCopies)), Spec: server.Spec}
 	if useRegularName {
-		duplicate.Name = podspec.PersistentServerName(groupName, *server.Spec.Ordinal)
+		duplicate.Name = naming.PersistentServerName(groupName, *server.Spec.Ordinal)
 	}
 	duplicate.Labels, duplicate.OwnerReferences, duplicate.Finalizers = server.Labels, server.OwnerReferences, server.Finalizers
 	t.user.record(t.userClient.Create(t.ctx, duplicate), "copy Server %s to %s, ordinal %d", server.Name, duplicate.Name, *duplicate.Spec.Ordinal)

@@ -22,7 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // user reads and changes the objects in a trial's namespace, and records its actions in the history.
@@ -128,7 +128,7 @@ func (u *user) patchClaim(claim *corev1.PersistentVolumeClaim, change map[string
 
 // setManagedBy sets the managed-by label of a claim. A nil value removes it.
 func (u *user) setManagedBy(claim *corev1.PersistentVolumeClaim, value any) error {
-	return u.patchClaim(claim, map[string]any{"metadata": map[string]any{"labels": map[string]any{podspec.LabelManagedBy: value}}})
+	return u.patchClaim(claim, map[string]any{"metadata": map[string]any{"labels": map[string]any{naming.LabelManagedBy: value}}})
 }
 
 func (u *user) handOver(claim *corev1.PersistentVolumeClaim, group string) error {
@@ -137,7 +137,7 @@ func (u *user) handOver(claim *corev1.PersistentVolumeClaim, group string) error
 
 func (u *user) createImportedClaim(name string) {
 	claim := u.newClaim(name, resource.MustParse("1Gi"))
-	claim.Labels = map[string]string{podspec.LabelManagedBy: podspec.ManagedBy, v1alpha1.LabelWorldOf: groupName}
+	claim.Labels = map[string]string{naming.LabelManagedBy: naming.ManagedBy, v1alpha1.LabelWorldOf: groupName}
 	u.record(u.client.Create(u.ctx, claim), "create claim %s", name)
 }
 
@@ -182,7 +182,7 @@ func (u *user) resolveConflicts(group *v1alpha1.ServerGroup) {
 	}
 	for _, claim := range u.listClaims() {
 		if !isManaged(&claim) {
-			u.record(u.setManagedBy(&claim, podspec.ManagedBy), "add the operator's label to claim %s", claim.Name)
+			u.record(u.setManagedBy(&claim, naming.ManagedBy), "add the operator's label to claim %s", claim.Name)
 		}
 	}
 }
@@ -194,14 +194,14 @@ func (u *user) finishImports(group *v1alpha1.ServerGroup) {
 		u.record(err, "delete ServerGroup %s", rivalName)
 	}
 	for _, pod := range u.listPods() {
-		if pod.Labels[podspec.LabelGroup] != groupName && !podspec.IsRunPod(&pod) && len(mountedClaims(&pod)) > 0 && pod.DeletionTimestamp == nil {
+		if pod.Labels[naming.LabelGroup] != groupName && !naming.IsRunPod(&pod) && len(mountedClaims(&pod)) > 0 && pod.DeletionTimestamp == nil {
 			u.record(u.client.Delete(u.ctx, &pod), "delete pod %s of another workload", pod.Name)
 		}
 	}
 	exists := map[string]bool{}
 	for _, claim := range u.listClaims() {
 		exists[claim.Name] = true
-		if podspec.GroupOfClaim(&claim) != groupName {
+		if naming.GroupOfClaim(&claim) != groupName {
 			u.record(u.handOver(&claim, groupName), "hand claim %s to %s", claim.Name, groupName)
 		}
 	}
@@ -224,7 +224,7 @@ func (u *user) checkGroupRunning() error {
 	}
 	running := map[string][]string{}
 	for _, pod := range u.listPods() {
-		if pod.Labels[podspec.LabelGroup] != groupName {
+		if pod.Labels[naming.LabelGroup] != groupName {
 			continue
 		}
 		if pod.DeletionTimestamp != nil || pod.Status.Phase != corev1.PodRunning {
@@ -233,7 +233,7 @@ func (u *user) checkGroupRunning() error {
 		running[pod.Name] = mountedClaims(&pod)
 	}
 	for ordinal := range *group.Spec.Replicas {
-		name := podspec.PersistentServerName(groupName, ordinal)
+		name := naming.PersistentServerName(groupName, ordinal)
 		if got, want := running[name], []string{claimOf(&group, ordinal)}; !slices.Equal(got, want) {
 			return fmt.Errorf("pod %s is missing or mounts %v, want %v", name, got, want)
 		}

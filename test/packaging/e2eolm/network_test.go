@@ -18,7 +18,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
@@ -123,7 +123,7 @@ func replaceWorldPod(ctx context.Context, change func()) {
 // restartProxy starts a rollout of the ProxyGroup, and waits until its old pod is gone.
 func restartProxy(ctx context.Context) {
 	GinkgoHelper()
-	proxies, err := cluster.Pods(ctx, podspec.RoleProxy)
+	proxies, err := cluster.Pods(ctx, naming.RoleProxy)
 	Expect(err).NotTo(HaveOccurred())
 	kubectl(ctx, "annotate", "--overwrite", "proxygroup", edge, inNetwork, v1alpha1.AnnotationRestartedAt+"="+time.Now().Format(time.RFC3339))
 	kubectl(ctx, "wait", "--for=delete", "pod/"+proxies[0].Name, inNetwork, timeoutArg)
@@ -163,7 +163,7 @@ func (n *runningNetwork) expectUnchanged(ctx context.Context) {
 
 func containerRestarts(ctx context.Context) (map[string]int32, error) {
 	restarts := map[string]int32{}
-	for _, role := range []podspec.Role{podspec.RoleServer, podspec.RoleProxy} {
+	for _, role := range []naming.Role{naming.RoleServer, naming.RoleProxy} {
 		pods, err := cluster.Pods(ctx, role)
 		if err != nil {
 			return nil, err

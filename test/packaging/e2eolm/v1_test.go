@@ -14,7 +14,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
 )
 
@@ -95,7 +95,7 @@ func extension(ctx context.Context, jsonPath string) (string, error) {
 
 // policyPorts returns the names and numbers of the ports that a group's NetworkPolicy admits.
 func policyPorts(ctx context.Context, group string) ([]string, error) {
-	out, err := cluster.Kubectl(ctx, "", "get", "networkpolicy", podspec.PolicyName(group), inNetwork, "--output=jsonpath={.spec.ingress[*].ports[*].port}")
+	out, err := cluster.Kubectl(ctx, "", "get", "networkpolicy", naming.PolicyName(group), inNetwork, "--output=jsonpath={.spec.ingress[*].ports[*].port}")
 	return strings.Fields(out), err
 }
 

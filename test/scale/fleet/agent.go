@@ -11,7 +11,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/agenttest"
 )
 
@@ -34,7 +34,7 @@ type agent struct {
 // addAgent adds the agent of a new server. The first servers of a group start with their players,
 // and later servers stay empty.
 func (f *Fleet) addAgent(pod *corev1.Pod) *agent {
-	server, group := pod.Name, pod.Labels[podspec.LabelGroup]
+	server, group := pod.Name, pod.Labels[naming.LabelGroup]
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	a := &agent{
@@ -51,7 +51,7 @@ func (f *Fleet) addAgent(pod *corev1.Pod) *agent {
 }
 
 func (a *agent) run(ctx context.Context, tokenFile string) {
-	a.RunWith(ctx, a.fleet.channelConfig(podspec.RoleServer, tokenFile, agentCapabilities), agenttest.Hooks{
+	a.RunWith(ctx, a.fleet.channelConfig(naming.RoleServer, tokenFile, agentCapabilities), agenttest.Hooks{
 		EditReport: a.addPlayers, OnOrder: a.handleOrder, OnConnection: a.fleet.countConnection(&a.fleet.connectedAgents),
 	})
 }

@@ -16,7 +16,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
@@ -78,9 +78,9 @@ func Start(ctx context.Context, config Config) (*Fleet, error) {
 	if f.relay, err = startRelay(ctx, config.ManagerAddress, &f.running); err != nil {
 		return nil, err
 	}
-	for role, endpoint := range map[podspec.Role]string{podspec.RoleServer: config.ManagerAddress, podspec.RoleProxy: f.relay.address} {
+	for role, endpoint := range map[naming.Role]string{naming.RoleServer: config.ManagerAddress, naming.RoleProxy: f.relay.address} {
 		// All pods of a role share these files.
-		files := map[string]string{podspec.ChannelEndpointKey: endpoint, podspec.ChannelCAKey: config.CA, "serverName": config.ServerName}
+		files := map[string]string{naming.ChannelEndpointKey: endpoint, naming.ChannelCAKey: config.CA, "serverName": config.ServerName}
 		if err := kubelet.WriteFiles(filepath.Join(config.Directory, string(role)), files); err != nil {
 			return nil, fmt.Errorf("writing the channel's files: %w", err)
 		}
@@ -118,7 +118,7 @@ func (f *Fleet) Counts() Counts {
 	}
 }
 
-func (f *Fleet) channelConfig(role podspec.Role, tokenFile string, capabilities []string) channel.Config {
+func (f *Fleet) channelConfig(role naming.Role, tokenFile string, capabilities []string) channel.Config {
 	return channel.Config{
 		Directory: filepath.Join(f.config.Directory, string(role)), TokenFile: tokenFile,
 		Version: f.config.Version, Capabilities: capabilities, Clock: clock.RealClock{},

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
@@ -55,7 +56,7 @@ func (f *Fleet) RunPod(ctx context.Context, pod *corev1.Pod) {
 	number := f.pods
 	f.pods++
 	f.mu.Unlock()
-	if podspec.IsRunPod(pod) {
+	if naming.IsRunPod(pod) {
 		f.running.Go(func() { f.runRestic(ctx, pod.DeepCopy()) })
 		return
 	}
@@ -65,7 +66,7 @@ func (f *Fleet) RunPod(ctx context.Context, pod *corev1.Pod) {
 		switch {
 		case err != nil:
 			f.config.OnFailure(fmt.Errorf("starting pod %s: %w", pod.Name, err))
-		case pod.Labels[podspec.LabelRole] == string(podspec.RoleProxy):
+		case pod.Labels[naming.LabelRole] == string(naming.RoleProxy):
 			f.nextProxy().run(ctx, tokenFile)
 		default:
 			f.addAgent(pod).run(ctx, tokenFile)

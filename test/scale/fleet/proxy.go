@@ -10,7 +10,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // proxyCapabilities are those of internal/proxy.
@@ -50,7 +50,7 @@ func (p *proxy) run(ctx context.Context, tokenFile string) {
 		return p.fleet.config.WholeRosters && capability == agentv1alpha1.CapabilityRosterDeltas
 	})
 	// RunProxy returns only when ctx ends.
-	_ = channel.RunProxy(ctx, p.fleet.channelConfig(podspec.RoleProxy, tokenFile, capabilities), channel.ProxyPeer{
+	_ = channel.RunProxy(ctx, p.fleet.channelConfig(naming.RoleProxy, tokenFile, capabilities), channel.ProxyPeer{
 		Report: p.report, Changed: p.changed, OnOrder: p.handleOrder, OnConnection: p.fleet.countConnection(&p.fleet.connectedProxies),
 	})
 }

@@ -23,7 +23,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Name is the name of the Network and of the ServerGroup. It is fixed, so that the Role in
@@ -136,8 +136,8 @@ func (r *run) groupIsGone(ctx context.Context) (bool, error) {
 func (r *run) deleteNetwork(ctx context.Context) error {
 	err := cmp.Or(
 		ignoreNotFound(r.networks.Delete(ctx, Name, metav1.DeleteOptions{})),
-		ignoreNotFound(r.secrets.Delete(ctx, podspec.ForwardingSecretName(Name), metav1.DeleteOptions{})),
-		ignoreNotFound(r.secrets.Delete(ctx, podspec.TicketSecretName(Name), metav1.DeleteOptions{})),
+		ignoreNotFound(r.secrets.Delete(ctx, naming.ForwardingSecretName(Name), metav1.DeleteOptions{})),
+		ignoreNotFound(r.secrets.Delete(ctx, naming.TicketSecretName(Name), metav1.DeleteOptions{})),
 	)
 	if err != nil {
 		return fmt.Errorf("delete the Network %s and its Secrets: %w", Name, err)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // firstNodePort is the node port of a proxy whose old Service names none.
@@ -199,7 +199,7 @@ func (t *translation) addProxy(first *group, old entrance, routing v1alpha1.Rout
 	expose := v1alpha1.Expose{Type: v1alpha1.ExposeType(e.kind)}
 	switch e.kind {
 	case v1alpha1.ServiceClusterIP:
-		expose.ClusterIP.Address = podspec.ProxyServiceName(name) + "." + t.namespace + ".svc"
+		expose.ClusterIP.Address = naming.ProxyServiceName(name) + "." + t.namespace + ".svc"
 	case v1alpha1.ServiceNodePort:
 		expose.NodePort = v1alpha1.ExposeByNodePort{Port: cmp.Or(e.nodePort, firstNodePort+int32(len(t.proxies))), ExternalTrafficPolicy: e.policy}
 		if e.nodePort == 0 {

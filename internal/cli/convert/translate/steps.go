@@ -11,7 +11,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // Step is one instruction. Each of its commands is one line for a POSIX shell.
@@ -162,7 +162,7 @@ func (t *translation) oldServices() []string {
 		for _, service := range workload.Services {
 			isRouted := slices.ContainsFunc(setup.FieldsOf(service.Annotations), func(key string) bool { return strings.HasPrefix(key, setup.RouterPrefix) })
 			clashes := slices.ContainsFunc(t.groups, func(g *group) bool {
-				return slices.Contains([]string{podspec.ExposedName(g.name), podspec.ProxyServiceName(g.name + proxySuffix), podspec.ServerServiceName(g.name)}, service.Name)
+				return slices.Contains([]string{naming.ExposedName(g.name), naming.ProxyServiceName(g.name + proxySuffix), naming.ServerServiceName(g.name)}, service.Name)
 			})
 			if t.Compose == "" && (reach(&service) > 0 || isRouted || clashes) && !slices.Contains(names, service.Name) {
 				names = append(names, service.Name)
@@ -185,7 +185,7 @@ func (t *translation) freeServices() []string {
 }
 
 func (g *group) handOver() []string {
-	return []string{g.kubectl("label", "pvc", g.world.claim, "--overwrite", podspec.LabelManagedBy+"="+podspec.ManagedBy, v1alpha1.LabelWorldOf+"="+g.name)}
+	return []string{g.kubectl("label", "pvc", g.world.claim, "--overwrite", naming.LabelManagedBy+"="+naming.ManagedBy, v1alpha1.LabelWorldOf+"="+g.name)}
 }
 
 func (t *translation) back() []Step {
@@ -197,7 +197,7 @@ func (t *translation) back() []Step {
 	s.add("Stop the new server. This keeps the claim.", append(
 		[]string{t.kubectl(slices.Concat([]string{"delete"}, names, []string{"--cascade=foreground", "--ignore-not-found"})...)},
 		t.each(func(g *group) []string {
-			return []string{g.kubectl("label", "pvc", g.world.claim, podspec.LabelManagedBy+"-", v1alpha1.LabelWorldOf+"-")}
+			return []string{g.kubectl("label", "pvc", g.world.claim, naming.LabelManagedBy+"-", v1alpha1.LabelWorldOf+"-")}
 		})...)...)
 	if t.Compose != "" {
 		s.add("Copy the world back. Without this step, the old server has the world as it was before the move.", t.each((*group).copyBack)...)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // List lists the claims, Servers and ServerGroups of a namespace, or of all namespaces if namespace
@@ -30,7 +30,7 @@ func List(ctx context.Context, reader client.Reader, namespace string, options .
 		name    string
 		options []client.ListOption
 	}{
-		{&claimList, "persistentvolumeclaims", append(options, client.MatchingLabels(podspec.ManagedLabels()))},
+		{&claimList, "persistentvolumeclaims", append(options, client.MatchingLabels(naming.ManagedLabels()))},
 		{&servers, "servers.spawnery.cloud", options},
 		{&groups, "servergroups.spawnery.cloud", options},
 	} {
@@ -55,7 +55,7 @@ func Inventory(ctx context.Context, reader client.Reader, namespace string) (cla
 	switch {
 	case apimeta.IsNoMatchError(err):
 		return claims.Inventory{}, fmt.Errorf("cannot determine which claims are needed, because the Spawnery CRDs are not installed; "+
-			"install them, or list all claims that the operator created with \"kubectl get pvc -A -l %s=%s\": %w", podspec.LabelManagedBy, podspec.ManagedBy, err)
+			"install them, or list all claims that the operator created with \"kubectl get pvc -A -l %s=%s\": %w", naming.LabelManagedBy, naming.ManagedBy, err)
 	case apierrors.IsForbidden(err):
 		return claims.Inventory{}, fmt.Errorf("missing permissions; bind the ClusterRole view with %s: %w", requiredBinding(namespace), err)
 	case err != nil:

@@ -17,8 +17,9 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // pageSize limits the memory that a list of unrelated pods takes.
@@ -40,7 +41,7 @@ func WorldPods(ctx context.Context, reader client.Reader, mount claims.Mount) ([
 		return nil, fmt.Errorf("list the server pods of claim %s: %w", mount.Claim, err)
 	}
 	pods := labelled.Items
-	if name, found := strings.CutSuffix(mount.Claim, podspec.DataClaimName("")); found && name != mount.Server {
+	if name, found := strings.CutSuffix(mount.Claim, naming.DataClaimName("")); found && name != mount.Server {
 		var pod corev1.Pod
 		switch err := reader.Get(ctx, client.ObjectKey{Namespace: mount.Namespace, Name: name}, &pod); {
 		case err == nil:
@@ -86,7 +87,7 @@ func Writers(ctx context.Context, reader client.Reader, mount claims.Mount) ([]c
 // ForeignPods returns the pods of a namespace that mount a claim and are no servers or proxies. The
 // reader must not be the manager's cache, which lacks them.
 func ForeignPods(ctx context.Context, reader client.Reader, namespace string) ([]corev1.Pod, error) {
-	foreign, err := labels.NewRequirement(podspec.LabelRole, selection.NotIn, []string{string(podspec.RoleServer), string(podspec.RoleProxy)})
+	foreign, err := labels.NewRequirement(naming.LabelRole, selection.NotIn, []string{string(naming.RoleServer), string(naming.RoleProxy)})
 	if err != nil {
 		return nil, fmt.Errorf("build the selector for other pods: %w", err)
 	}

@@ -13,8 +13,8 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/gitops"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/gitops"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // userRetention is how long an object that a user created is kept after it expires, so that the user
@@ -29,7 +29,7 @@ func ShouldDelete(object client.Object, expiresAt *metav1.Time, now time.Time) b
 		return false
 	}
 	deleteAt := expiresAt.Time
-	if object.GetLabels()[podspec.LabelManagedBy] != podspec.ManagedBy {
+	if object.GetLabels()[naming.LabelManagedBy] != naming.ManagedBy {
 		deleteAt = deleteAt.Add(userRetention)
 	}
 	return !now.Before(deleteAt)

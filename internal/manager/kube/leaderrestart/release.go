@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderversion"
+	"github.com/spawnery/spawnery-operator/internal/objects/leaderversion"
 )
 
 // ReleaseLease releases the Lease if an earlier process in the given pod holds it. That process has

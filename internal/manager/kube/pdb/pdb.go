@@ -20,7 +20,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // LowerDelay is how long after the last change to a label or a budget its minAvailable may be
@@ -42,7 +42,7 @@ type Clients struct {
 // Pod is a pod of a group, together with the occupancy that its label and annotations should show.
 type Pod struct {
 	*corev1.Pod
-	Occupancy podspec.Occupancy
+	Occupancy naming.Occupancy
 }
 
 // Group is a group whose pods are protected.
@@ -119,7 +119,7 @@ type groupSync struct {
 func countProtected(pods []Pod) int32 {
 	var count int32
 	for _, pod := range pods {
-		if pod.DeletionTimestamp == nil && (pod.Occupancy == podspec.Occupied || podspec.OccupancyOf(pod.Pod) == podspec.Occupied) {
+		if pod.DeletionTimestamp == nil && (pod.Occupancy == naming.Occupied || naming.OccupancyOf(pod.Pod) == naming.Occupied) {
 			count++
 		}
 	}
@@ -208,11 +208,11 @@ func minAvailable(budget *policyv1.PodDisruptionBudget) int32 {
 func (p *groupSync) markPods(ctx context.Context) error {
 	var errs []error
 	for _, pod := range p.Pods {
-		if pod.DeletionTimestamp != nil || podspec.HasOccupancy(pod.Pod, pod.Occupancy) {
+		if pod.DeletionTimestamp != nil || naming.HasOccupancy(pod.Pod, pod.Occupancy) {
 			continue
 		}
 		marked := pod.DeepCopy()
-		podspec.SetOccupancy(marked, pod.Occupancy)
+		naming.SetOccupancy(marked, pod.Occupancy)
 		p.changed = p.now
 		// Clear the UID in the base, so that the patch contains the UID. The patch then cannot
 		// change a newer pod with the same name.

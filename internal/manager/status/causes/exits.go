@@ -10,8 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // statusDelay is how long the kubelet may take to mark a pod as not ready after a container exited.
@@ -52,7 +52,7 @@ func ofServerExits(pod *corev1.Pod, readySince time.Time) Cause {
 	for i := range containers {
 		exit, found := podstatus.LastExit(pod, &containers[i])
 		switch {
-		case slices.Contains(podspec.Sidecars(pod), exit.Container):
+		case slices.Contains(naming.Sidecars(pod), exit.Container):
 			// ofSidecars explains these.
 		case !found, !readySince.IsZero() && exit.FinishedAt.Time.Before(readySince):
 		case exit.Role == podstatus.RoleGame && readySince.IsZero():
@@ -81,11 +81,11 @@ func OfEarlyGameExit(exit podstatus.Exit) Cause {
 // the game only after it has seen each sidecar running, so even an exit with code 0 blocks it. Once
 // the game has started, a sidecar is never the cause.
 func ofSidecars(pod *corev1.Pod) Cause {
-	game := podstatus.Container(pod.Status.ContainerStatuses, podspec.ContainerServer)
+	game := podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerServer)
 	if game != nil && (game.State.Waiting == nil || game.LastTerminationState.Terminated != nil) {
 		return Cause{}
 	}
-	for _, name := range podspec.Sidecars(pod) {
+	for _, name := range naming.Sidecars(pod) {
 		if exit, found := podstatus.LastExit(pod, podstatus.Container(pod.Status.InitContainerStatuses, name)); found {
 			return OfExit(exit)
 		}

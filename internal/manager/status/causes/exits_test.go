@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func degrading(proxy corev1.ContainerStatus) Cause {
@@ -28,7 +28,7 @@ func TestRestartAfterLongRunIsNotCrashLoop(t *testing.T) {
 		"never started":   {time.Unix(0, 0), true},
 		"ran for a week":  {finishedAt.AddDate(0, 0, -7), false},
 	} {
-		status := corev1.ContainerStatus{Name: podspec.ContainerProxy, RestartCount: 5}
+		status := corev1.ContainerStatus{Name: naming.ContainerProxy, RestartCount: 5}
 		status.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{
 			StartedAt: metav1.NewTime(row.startedAt), FinishedAt: metav1.NewTime(finishedAt),
 		}
@@ -40,7 +40,7 @@ func TestRestartAfterLongRunIsNotCrashLoop(t *testing.T) {
 
 func TestUnavailableRegistryIsPullFailureBetweenBackOffs(t *testing.T) {
 	for _, reason := range []string{"RegistryUnavailable", "ImagePullBackOff"} {
-		status := corev1.ContainerStatus{Name: podspec.ContainerProxy}
+		status := corev1.ContainerStatus{Name: naming.ContainerProxy}
 		status.State.Waiting = &corev1.ContainerStateWaiting{Reason: reason}
 		if got := degrading(status); got.Reason != v1alpha1.ReasonImagePullFailed {
 			t.Errorf("%s: failure = %v, want ImagePullFailed", reason, got)

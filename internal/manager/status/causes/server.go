@@ -12,7 +12,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // OfServer returns why a Server is Pending, Starting or Failed. pod is nil if the Server has none.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel/countdown"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 

@@ -9,9 +9,9 @@ import (
 	"unicode/utf16"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
 // commandTimeout limits the run time of a player's command.

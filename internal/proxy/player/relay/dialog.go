@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
 const (

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
-	"github.com/spawnery/spawnery-operator/internal/proxy/messages"
 )
 
 // clientReadTimeout is the longest time allowed between two packets from a client. A live client

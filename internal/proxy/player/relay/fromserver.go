@@ -4,7 +4,7 @@ package relay
 
 import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/proxy/access/permissions"
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 )
 
 // relayAndSetPhase relays a packet that moves the client to the next phase.
