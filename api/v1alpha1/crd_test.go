@@ -5,6 +5,7 @@
 package v1alpha1_test
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,23 +14,46 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
-// maxCRDSize is the size limit for a CRD. A client-side apply stores the whole object in an
-// annotation, and annotations are limited to 256 KiB.
-const maxCRDSize = 200 * 1024
+// maxCRDSize leaves some room below the 262,144 bytes that an object's annotations may have
+// (k8s.io/apimachinery, TotalAnnotationSizeLimitB). A client-side apply stores the whole object in an
+// annotation, as compact JSON.
+const maxCRDSize = 240_000
 
 func TestEveryCRDFitsAClientSideApply(t *testing.T) {
-	for file, crd := range crds(t) {
-		info, err := os.Stat(file)
+	for _, crd := range crds(t) {
+		stored, err := json.Marshal(crd)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if info.Size() > maxCRDSize {
-			t.Errorf("%s has %d bytes, more than %d", crd.Name, info.Size(), maxCRDSize)
+		if len(stored) > maxCRDSize {
+			t.Errorf("%s has %d bytes as JSON, more than %d", crd.Name, len(stored), maxCRDSize)
+		}
+	}
+}
+
+// The API server refuses the whole status if it has one condition too many.
+func TestEveryKindHasRoomForAllItsConditions(t *testing.T) {
+	types := map[string][]string{}
+	for _, entry := range catalogue.Conditions() {
+		if !slices.Contains(types[entry.Kind], entry.Type) {
+			types[entry.Kind] = append(types[entry.Kind], entry.Type)
+		}
+	}
+	room := map[string]int64{}
+	for _, crd := range crds(t) {
+		status := crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["status"]
+		room[crd.Spec.Names.Kind] = ptr.Deref(status.Properties["conditions"].MaxItems, 0)
+	}
+	for kind, listed := range types {
+		if int64(len(listed)) > room[kind] {
+			t.Errorf("%s has %d types of conditions, and room for %d; raise MaxItems", kind, len(listed), room[kind])
 		}
 	}
 }
@@ -74,8 +98,7 @@ func TestKindsAreNamedAndListedAsDocumented(t *testing.T) {
 	}
 }
 
-// checkDescriptions reports every field without a description. It does not descend into Kubernetes types,
-// or into initContainers, which has the type of sidecars.
+// checkDescriptions reports every field without a description. It does not descend into Kubernetes types.
 func checkDescriptions(t *testing.T, kind, path string, schema *apiextensionsv1.JSONSchemaProps) {
 	t.Helper()
 	for name, property := range schema.Properties {
@@ -83,7 +106,7 @@ func checkDescriptions(t *testing.T, kind, path string, schema *apiextensionsv1.
 		if property.Description == "" && field != "metadata" {
 			t.Errorf("%s: %s has no description", kind, field)
 		}
-		if !slices.Contains(kubernetesFields, name) && name != "initContainers" {
+		if !slices.Contains(kubernetesFields, name) {
 			checkDescriptions(t, kind, field, &property)
 		}
 	}

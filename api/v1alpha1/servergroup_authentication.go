@@ -46,14 +46,15 @@ type ServerExpose struct {
 	// +kubebuilder:validation:Maximum=65535
 	Port int32 `json:"port,omitempty"`
 
-	// nodePort is the game's port on every node.
+	// nodePort is the game's port on every node. If unset, the cluster chooses one.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=65535
 	NodePort int32 `json:"nodePort,omitempty"`
 
-	// ports adds entries of the group's ports with from: Anywhere.
+	// ports selects entries of the group's ports to offer at the same address, such as those of
+	// Geyser or voice chat. Each needs from: Anywhere.
 	//
 	// +optional
 	// +listType=map

@@ -292,9 +292,10 @@ type GameServer struct {
 	// +kubebuilder:validation:XValidation:rule="self != 9357 && self != 9358",message="ports 9357 and 9358 belong to the operator's agent"
 	Port int32 `json:"port,omitempty"`
 
-	// authentication is Proxy or Game. With Game, the game logs its players in, so any software and
-	// version works, but they cannot switch servers. Game ignores forwarding, and needs a Persistent
-	// group with one world. A change replaces the server. Defaults to Proxy.
+	// authentication is Proxy or Game. With Game, the game logs its players in itself, so that any
+	// server software and version works. Players then cannot switch servers, and forwarding is ignored.
+	// Game needs a Persistent group with one world, and without privateWorlds or joinPermission. A
+	// change replaces the server. Defaults to Proxy.
 	//
 	// +optional
 	Authentication Authentication `json:"authentication,omitempty"`

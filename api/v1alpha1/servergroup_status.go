@@ -8,16 +8,14 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 //
 // +kubebuilder:validation:MinProperties=1
 type ServerGroupStatus struct {
-	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
-	// StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-	// ScalingLimited, and a Persistent group also has StorageResize. BackedUp, RestartScheduled and
-	// SleepReady are present if spec.backup, spec.scheduledRestart and spec.sleep are set.
-	// Reconciling and Stalled are present only while they are True, and Joinable while it is False.
+	// conditions describe the state of the group. Available says whether it has servers, and Progressing
+	// whether it is changing. Most other types report a wait or a problem, and many are present only
+	// while they apply. The manual's reference of conditions lists every type with its reasons.
 	//
 	// +optional
 	// +listType=map
 	// +listMapKey=type
-	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:MaxItems=32
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Conditions",xDescriptors={"urn:alm:descriptor:io.kubernetes.conditions"}
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
@@ -142,7 +140,8 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Allowed version"
 	AllowedVersion AllowedVersion `json:"allowedVersion,omitzero"`
 
-	// identitySource says from where a world has its players' UUIDs.
+	// identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
+	// between Name and Game needs a confirmation.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Source of UUIDs"

@@ -358,7 +358,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.5.0
-    createdAt: "2026-12-31T06:20:25Z"
+    createdAt: "2026-12-31T12:44:28Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1353,11 +1353,9 @@ spec:
         displayName: Boosted servers
         path: boostedReplicas
       - description: |-
-          conditions describe the state of the group. The types are Accepted, Available, Progressing,
-          StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-          ScalingLimited, and a Persistent group also has StorageResize. BackedUp, RestartScheduled and
-          SleepReady are present if spec.backup, spec.scheduledRestart and spec.sleep are set.
-          Reconciling and Stalled are present only while they are True, and Joinable while it is False.
+          conditions describe the state of the group. Available says whether it has servers, and Progressing
+          whether it is changing. Most other types report a wait or a problem, and many are present only
+          while they apply. The manual's reference of conditions lists every type with its reasons.
         displayName: Conditions
         path: conditions
         x-descriptors:
@@ -1388,7 +1386,9 @@ spec:
           runs, it keeps its value until the spec changes.
         displayName: Game
         path: game
-      - description: identitySource says from where a world has its players' UUIDs.
+      - description: |-
+          identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
+          between Name and Game needs a confirmation.
         displayName: Source of UUIDs
         path: identitySource
       - description: |-

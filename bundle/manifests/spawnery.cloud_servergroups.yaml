@@ -652,7 +652,8 @@ spec:
                     - Cluster
                     type: string
                   nodePort:
-                    description: nodePort is the game's port on every node.
+                    description: nodePort is the game's port on every node. If unset,
+                      the cluster chooses one.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -665,8 +666,9 @@ spec:
                     minimum: 1
                     type: integer
                   ports:
-                    description: 'ports adds entries of the group''s ports with from:
-                      Anywhere.'
+                    description: |-
+                      ports selects entries of the group's ports to offer at the same address, such as those of
+                      Geyser or voice chat. Each needs from: Anywhere.
                     items:
                       description: ServicePort is a port of a group's Service.
                       properties:
@@ -734,10 +736,15 @@ spec:
                 description: |-
                   initContainers run one after another, after server.template is copied and before the
                   operator writes the game's configuration. If one fails, the server fails to start.
-                  An entry has the same fields as one of sidecars.
                 items:
+                  description: |-
+                    Container is an init container or a sidecar of a server's pod. It runs as the game's user, with
+                    no capabilities, and has a token only if the group sets serviceAccountName. Each field has the same
+                    meaning as in a pod spec.
                   properties:
                     args:
+                      description: args replaces the image's arguments. $(NAME) is
+                        replaced with the value of a variable.
                       items:
                         maxLength: 16384
                         type: string
@@ -745,6 +752,8 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     command:
+                      description: command replaces the image's entrypoint. $(NAME)
+                        is replaced with the value of a variable.
                       items:
                         maxLength: 16384
                         type: string
@@ -752,11 +761,22 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     env:
+                      description: |-
+                        env lists environment variables. They can refer to SPAWNERY_NETWORK, SPAWNERY_GROUP,
+                        SPAWNERY_SERVER and, in a Persistent group, SPAWNERY_ORDINAL, which the operator sets.
                       items:
+                        description: ContainerEnvVar is an environment variable of
+                          an init container or a sidecar.
                         properties:
                           fieldRef:
+                            description: fieldRef reads the value from a field of
+                              the pod. Set it instead of value and valueFrom.
                             properties:
                               fieldPath:
+                                description: |-
+                                  fieldPath is metadata.name, metadata.namespace, metadata.uid, metadata.labels['KEY'],
+                                  metadata.annotations['KEY'], spec.nodeName, spec.serviceAccountName, status.hostIP,
+                                  status.hostIPs, status.podIP or status.podIPs.
                                 maxLength: 341
                                 minLength: 1
                                 pattern: ^(metadata\.(name|namespace|uid|(labels|annotations)\['[-A-Za-z0-9_./]+'\])|spec\.(nodeName|serviceAccountName)|status\.(host|pod)IPs?)$
@@ -765,43 +785,67 @@ spec:
                             - fieldPath
                             type: object
                           name:
+                            description: name is the name of the variable. Names that
+                              start with SPAWNERY_ are rejected.
                             maxLength: 128
                             minLength: 1
                             pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
                             type: string
                           value:
+                            description: value is the value of the variable. Defaults
+                              to the empty string.
                             maxLength: 4096
                             minLength: 0
                             type: string
                           valueFrom:
+                            description: valueFrom reads the value from a Secret or
+                              a ConfigMap when the container starts.
                             properties:
                               configMapKeyRef:
+                                description: configMapKeyRef selects a key of a ConfigMap.
                                 properties:
                                   key:
+                                    description: key is the key to select. The pod
+                                      does not start if the key is missing, unless
+                                      it is optional.
                                     maxLength: 253
                                     minLength: 1
                                     type: string
                                   name:
+                                    description: name is the name of a Secret or ConfigMap
+                                      in the same namespace.
                                     maxLength: 253
                                     minLength: 1
                                     type: string
                                   optional:
+                                    description: optional leaves the variable unset
+                                      if the object or the key does not exist. Defaults
+                                      to false.
                                     type: boolean
                                 required:
                                 - key
                                 - name
                                 type: object
                               secretKeyRef:
+                                description: secretKeyRef selects a key of a Secret.
                                 properties:
                                   key:
+                                    description: key is the key to select. The pod
+                                      does not start if the key is missing, unless
+                                      it is optional.
                                     maxLength: 253
                                     minLength: 1
                                     type: string
                                   name:
+                                    description: name is the name of a Secret or ConfigMap
+                                      in the same namespace.
                                     maxLength: 253
                                     minLength: 1
                                     type: string
                                   optional:
+                                    description: optional leaves the variable unset
+                                      if the object or the key does not exist. Defaults
+                                      to false.
                                     type: boolean
                                 required:
                                 - key
@@ -826,20 +870,31 @@ spec:
                       - name
                       x-kubernetes-list-type: map
                     envFrom:
+                      description: envFrom lists Secrets and ConfigMaps whose keys
+                        become environment variables.
                       items:
+                        description: EnvFromSource turns all keys of a Secret or a
+                          ConfigMap into environment variables.
                         properties:
                           configMapRef:
+                            description: configMapRef names a ConfigMap.
                             properties:
                               name:
+                                description: name is the name of an object in the
+                                  same namespace.
                                 maxLength: 253
                                 minLength: 1
                                 type: string
                               optional:
+                                description: optional lets the pod start if the object
+                                  does not exist. Defaults to false.
                                 type: boolean
                             required:
                             - name
                             type: object
                           prefix:
+                            description: prefix is put before each key to form the
+                              variable's name.
                             maxLength: 64
                             minLength: 1
                             pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
@@ -848,12 +903,17 @@ spec:
                             - message: names beginning SPAWNERY_ belong to the operator
                               rule: '!self.startsWith(''SPAWNERY_'')'
                           secretRef:
+                            description: secretRef names a Secret.
                             properties:
                               name:
+                                description: name is the name of an object in the
+                                  same namespace.
                                 maxLength: 253
                                 minLength: 1
                                 type: string
                               optional:
+                                description: optional lets the pod start if the object
+                                  does not exist. Defaults to false.
                                 type: boolean
                             required:
                             - name
@@ -868,16 +928,24 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     image:
+                      description: image is the container image. It is pulled with
+                        the same pull secrets as the game image.
                       maxLength: 512
                       minLength: 1
                       type: string
                     imagePullPolicy:
+                      description: |-
+                        imagePullPolicy is Always, IfNotPresent or Never. If unset, Kubernetes chooses by the image's
+                        tag.
                       enum:
                       - Always
                       - IfNotPresent
                       - Never
                       type: string
                     name:
+                      description: |-
+                        name is the name of the container. The names of the operator's containers, and names that
+                        start with spawnery-, are rejected.
                       maxLength: 63
                       minLength: 1
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -888,6 +956,8 @@ spec:
                         rule: '!(self in [''install'', ''template'', ''prepare'',
                           ''agent'', ''server'']) && !self.startsWith(''spawnery-'')'
                     resources:
+                      description: resources are the compute resources of the container.
+                        The Network's defaults do not apply.
                       properties:
                         claims:
                           items:
@@ -925,9 +995,16 @@ spec:
                           claims'
                         rule: '!has(self.claims)'
                     volumeMounts:
+                      description: |-
+                        volumeMounts lists the volumes to mount. The volume named data holds the server's data
+                        directory, which contains the forwarding secret.
                       items:
+                        description: VolumeMount mounts a volume in a container. Each
+                          field has the same meaning as in a pod spec.
                         properties:
                           mountPath:
+                            description: mountPath is the absolute path of the mount
+                              in the container.
                             maxLength: 255
                             minLength: 2
                             pattern: ^(/[^/:]+)+$
@@ -939,12 +1016,19 @@ spec:
                             - message: mountPath must not contain . or .. as a part
                               rule: '!self.matches(''/[.][.]?(/|$)'')'
                           name:
+                            description: name is the name of an entry in the group's
+                              volumes, or data for the server's data directory.
                             maxLength: 63
                             minLength: 1
                             type: string
                           readOnly:
+                            description: readOnly mounts the volume read-only. Defaults
+                              to false.
                             type: boolean
                           subPath:
+                            description: |-
+                              subPath is the relative path of the file or directory in the volume to mount. Defaults to the
+                              volume's root.
                             maxLength: 255
                             minLength: 1
                             type: string
@@ -953,6 +1037,9 @@ spec:
                                 as a part
                               rule: '!self.matches(''^/|(^|/)[.][.](/|$)'')'
                           subPathExpr:
+                            description: |-
+                              subPathExpr is like subPath, but $(NAME) is replaced with the value of a variable. Use
+                              $(SPAWNERY_SERVER) to give each server its own directory on a shared claim.
                             maxLength: 255
                             minLength: 1
                             type: string
@@ -975,6 +1062,8 @@ spec:
                       - mountPath
                       x-kubernetes-list-type: map
                     workingDir:
+                      description: workingDir is the absolute path of the working
+                        directory. Defaults to that of the image.
                       maxLength: 255
                       minLength: 1
                       pattern: ^/
@@ -1991,9 +2080,10 @@ spec:
                     type: boolean
                   authentication:
                     description: |-
-                      authentication is Proxy or Game. With Game, the game logs its players in, so any software and
-                      version works, but they cannot switch servers. Game ignores forwarding, and needs a Persistent
-                      group with one world. A change replaces the server. Defaults to Proxy.
+                      authentication is Proxy or Game. With Game, the game logs its players in itself, so that any
+                      server software and version works. Players then cannot switch servers, and forwarding is ignored.
+                      Game needs a Persistent group with one world, and without privateWorlds or joinPermission. A
+                      change replaces the server. Defaults to Proxy.
                     enum:
                     - Proxy
                     - Game
@@ -3449,11 +3539,9 @@ spec:
                 type: integer
               conditions:
                 description: |-
-                  conditions describe the state of the group. The types are Accepted, Available, Progressing,
-                  StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-                  ScalingLimited, and a Persistent group also has StorageResize. BackedUp, RestartScheduled and
-                  SleepReady are present if spec.backup, spec.scheduledRestart and spec.sleep are set.
-                  Reconciling and Stalled are present only while they are True, and Joinable while it is False.
+                  conditions describe the state of the group. Available says whether it has servers, and Progressing
+                  whether it is changing. Most other types report a wait or a problem, and many are present only
+                  while they apply. The manual's reference of conditions lists every type with its reasons.
                 items:
                   properties:
                     lastTransitionTime:
@@ -3488,7 +3576,7 @@ spec:
                   - status
                   - type
                   type: object
-                maxItems: 16
+                maxItems: 32
                 type: array
                 x-kubernetes-list-map-keys:
                 - type
@@ -3660,8 +3748,9 @@ spec:
                     type: string
                 type: object
               identitySource:
-                description: identitySource says from where a world has its players'
-                  UUIDs.
+                description: |-
+                  identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
+                  between Name and Game needs a confirmation.
                 enum:
                 - Forwarding
                 - Name

@@ -23,10 +23,6 @@ var embedded = map[string]bool{
 	"tolerations": true, "topologySpreadConstraints": true,
 }
 
-// repeated has the fields whose type another field of the same CRD describes, each with a sentence that
-// points there.
-var repeated = map[string]string{"initContainers": "\nAn entry has the same fields as one of sidecars."}
-
 func main() {
 	for _, file := range os.Args[1:] {
 		if err := trimFile(file); err != nil {
@@ -68,8 +64,8 @@ func trimFile(file string) error {
 // trim finds the fields of embedded types and removes the descriptions inside them.
 func trim(schema *apiextensionsv1.JSONSchemaProps) {
 	for name, property := range schema.Properties {
-		if embedded[name] || repeated[name] != "" {
-			description := property.Description + repeated[name]
+		if embedded[name] {
+			description := property.Description
 			strip(&property)
 			property.Description = description
 		} else {

@@ -999,11 +999,9 @@ spec:
         displayName: Boosted servers
         path: boostedReplicas
       - description: |-
-          conditions describe the state of the group. The types are Accepted, Available, Progressing,
-          StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-          ScalingLimited, and a Persistent group also has StorageResize. BackedUp, RestartScheduled and
-          SleepReady are present if spec.backup, spec.scheduledRestart and spec.sleep are set.
-          Reconciling and Stalled are present only while they are True, and Joinable while it is False.
+          conditions describe the state of the group. Available says whether it has servers, and Progressing
+          whether it is changing. Most other types report a wait or a problem, and many are present only
+          while they apply. The manual's reference of conditions lists every type with its reasons.
         displayName: Conditions
         path: conditions
         x-descriptors:
@@ -1034,7 +1032,9 @@ spec:
           runs, it keeps its value until the spec changes.
         displayName: Game
         path: game
-      - description: identitySource says from where a world has its players' UUIDs.
+      - description: |-
+          identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
+          between Name and Game needs a confirmation.
         displayName: Source of UUIDs
         path: identitySource
       - description: |-

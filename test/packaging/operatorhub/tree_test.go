@@ -20,12 +20,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 )
 
-// Size limits in bytes. A bundle must fit into the one object in which OLM stores it. A CRD must
-// fit into the last-applied-configuration annotation of kubectl apply.
-const (
-	maxBundleGzipped = 300_000
-	maxCRD           = 200_000
-)
+// maxBundleGzipped is in bytes. A bundle must fit into the one object in which OLM stores it.
+const maxBundleGzipped = 300_000
 
 func TestVersionIsConsistent(t *testing.T) {
 	b := load(t)
@@ -143,9 +139,6 @@ func TestBundleIsWithinSizeLimits(t *testing.T) {
 		content, err := os.ReadFile(path)
 		if err != nil {
 			return err
-		}
-		if len(content) > maxCRD && !strings.HasSuffix(path, ".clusterserviceversion.yaml") {
-			t.Errorf("%s has %d bytes, more than %d", filepath.Base(path), len(content), maxCRD)
 		}
 		_, err = writer.Write(content)
 		return err

@@ -23,9 +23,10 @@ type GameServerApplyConfiguration struct {
 	DataDir *string `json:"dataDir,omitempty"`
 	// port is the port that the game listens on. Defaults to 25565.
 	Port *int32 `json:"port,omitempty"`
-	// authentication is Proxy or Game. With Game, the game logs its players in, so any software and
-	// version works, but they cannot switch servers. Game ignores forwarding, and needs a Persistent
-	// group with one world. A change replaces the server. Defaults to Proxy.
+	// authentication is Proxy or Game. With Game, the game logs its players in itself, so that any
+	// server software and version works. Players then cannot switch servers, and forwarding is ignored.
+	// Game needs a Persistent group with one world, and without privateWorlds or joinPermission. A
+	// change replaces the server. Defaults to Proxy.
 	Authentication *apiv1alpha1.Authentication `json:"authentication,omitempty"`
 	// forwarding selects how the server learns a player's identity. With Velocity, the proxy sends
 	// a signed identity. With None, the server accepts any player name. The flavor Vanilla requires

@@ -17,9 +17,10 @@ type ServerExposeApplyConfiguration struct {
 	Type *apiv1alpha1.ServiceType `json:"type,omitempty"`
 	// port is the Service's port for the game. Defaults to 25565.
 	Port *int32 `json:"port,omitempty"`
-	// nodePort is the game's port on every node.
+	// nodePort is the game's port on every node. If unset, the cluster chooses one.
 	NodePort *int32 `json:"nodePort,omitempty"`
-	// ports adds entries of the group's ports with from: Anywhere.
+	// ports selects entries of the group's ports to offer at the same address, such as those of
+	// Geyser or voice chat. Each needs from: Anywhere.
 	Ports []ServicePortApplyConfiguration `json:"ports,omitempty"`
 	// annotations are added to the Service.
 	Annotations map[string]string `json:"annotations,omitempty"`

@@ -15,11 +15,9 @@ import (
 //
 // ServerGroupStatus is the observed state of a ServerGroup.
 type ServerGroupStatusApplyConfiguration struct {
-	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
-	// StartBlocked, BackingOff, Degraded and NodeDraining. An Ephemeral group also has
-	// ScalingLimited, and a Persistent group also has StorageResize. BackedUp, RestartScheduled and
-	// SleepReady are present if spec.backup, spec.scheduledRestart and spec.sleep are set.
-	// Reconciling and Stalled are present only while they are True, and Joinable while it is False.
+	// conditions describe the state of the group. Available says whether it has servers, and Progressing
+	// whether it is changing. Most other types report a wait or a problem, and many are present only
+	// while they apply. The manual's reference of conditions lists every type with its reasons.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// observedGeneration is the generation of the spec that this status is based on.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
@@ -62,7 +60,8 @@ type ServerGroupStatusApplyConfiguration struct {
 	Game *GameVersionApplyConfiguration `json:"game,omitempty"`
 	// allowedVersion is the variable VERSION with which the worlds of a Persistent group may start.
 	AllowedVersion *AllowedVersionApplyConfiguration `json:"allowedVersion,omitempty"`
-	// identitySource says from where a world has its players' UUIDs.
+	// identitySource says from where the worlds of a Persistent group have their players' UUIDs. A change
+	// between Name and Game needs a confirmation.
 	IdentitySource *apiv1alpha1.IdentitySource `json:"identitySource,omitempty"`
 	// backup summarizes the backups. It is unset unless spec.backup is set.
 	Backup *BackupPolicyStatusApplyConfiguration `json:"backup,omitempty"`
