@@ -184,6 +184,7 @@ const (
 	ReasonContainerNotStarted = "ContainerNotStarted"
 	ReasonServerNotAccepted   = "ServerNotAccepted"
 	ReasonServerFailed        = "ServerFailed"
+	ReasonOutdatedStart       = "OutdatedStart"
 )
 
 // Reasons of the condition ConfigMapsCurrent.

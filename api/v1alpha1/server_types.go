@@ -234,6 +234,21 @@ type ServerStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Readiness losses"
 	ReadinessLosses *int32 `json:"readinessLosses,omitempty"`
 
+	// readyRestartCount is the restart count of the game's container when the game was last ready. It
+	// tells a crash from a failed restart, and is unset until a restarted game has become ready.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Restarts when last ready"
+	ReadyRestartCount int32 `json:"readyRestartCount,omitempty"`
+
+	// lastRun describes the latest failed start, crash, freeze or intended stop of the game. It stays
+	// when the game runs again.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last run"
+	LastRun GameRun `json:"lastRun,omitzero"`
+
 	// disk describes the file system that holds a persistent world. It is unset until the agent has
 	// reported it, which an agent before 0.4.0 does not.
 	//

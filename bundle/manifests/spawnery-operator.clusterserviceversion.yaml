@@ -358,7 +358,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.5.0
-    createdAt: "2026-12-31T12:44:28Z"
+    createdAt: "2026-12-31T12:45:45Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1118,8 +1118,8 @@ spec:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           failedRetentionSeconds is the number of seconds for which a failed server is kept for
-          diagnosis. In a Persistent group, the server is not replaced during this time. Defaults to
-          3600.
+          diagnosis. In a Persistent group, the server is not replaced during this time, unless its spec
+          is corrected or its game is frozen. Defaults to 3600.
         displayName: Retention of failed servers in seconds
         path: failedRetentionSeconds
         x-descriptors:
@@ -1278,7 +1278,8 @@ spec:
       - description: |-
           startupDeadlineSeconds is the number of seconds that a server may take to become ready. After
           that time, the server fails. Large modpacks need 240 to 540 seconds. Defaults to the
-          manager's --startup-deadline, which is 300 seconds by default.
+          manager's --startup-deadline, which is 300 seconds by default. A persistent server whose game is
+          frozen for this time is restarted.
         displayName: Startup deadline in seconds
         path: startupDeadlineSeconds
         x-descriptors:
@@ -1578,6 +1579,11 @@ spec:
           like the player count.
         displayName: Published labels
         path: labels
+      - description: |-
+          lastRun describes the latest failed start, crash, freeze or intended stop of the game. It stays
+          when the game runs again.
+        displayName: Last run
+        path: lastRun
       - description: phase is the current stage in the server's lifecycle.
         displayName: Phase
         path: phase
@@ -1605,6 +1611,11 @@ spec:
           the server has been ready for ten minutes.
         displayName: Readiness losses
         path: readinessLosses
+      - description: |-
+          readyRestartCount is the restart count of the game's container when the game was last ready. It
+          tells a crash from a failed restart, and is unset until a restarted game has become ready.
+        displayName: Restarts when last ready
+        path: readyRestartCount
       - description: readySince is the time at which this server last became ready.
         displayName: Ready since
         path: readySince

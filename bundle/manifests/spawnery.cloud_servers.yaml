@@ -288,6 +288,39 @@ spec:
                 maxProperties: 8
                 minProperties: 1
                 type: object
+              lastRun:
+                description: |-
+                  lastRun describes the latest failed start, crash, freeze or intended stop of the game. It stays
+                  when the game runs again.
+                properties:
+                  endedAt:
+                    description: endedAt is the time at which the game exited, or
+                      at which its deadline passed.
+                    format: date-time
+                    type: string
+                  exitCode:
+                    description: exitCode is the exit code of the game. It is unset
+                      if the game did not exit.
+                    format: int32
+                    type: integer
+                  outcome:
+                    description: outcome says how the run ended.
+                    enum:
+                    - FailedStart
+                    - Crash
+                    - Freeze
+                    - Stop
+                    - Unready
+                    type: string
+                  restartCount:
+                    description: restartCount is the container's restart count during
+                      the run. It is unset for the first run.
+                    format: int32
+                    minimum: 1
+                    type: integer
+                required:
+                - outcome
+                type: object
               phase:
                 description: phase is the current stage in the server's lifecycle.
                 enum:
@@ -328,6 +361,13 @@ spec:
                   the server has been ready for ten minutes.
                 format: int32
                 minimum: 0
+                type: integer
+              readyRestartCount:
+                description: |-
+                  readyRestartCount is the restart count of the game's container when the game was last ready. It
+                  tells a crash from a failed restart, and is unset until a restarted game has become ready.
+                format: int32
+                minimum: 1
                 type: integer
               readySince:
                 description: readySince is the time at which this server last became

@@ -126,13 +126,13 @@ func (r *Reconciler) release(ctx context.Context, rs *reconcileState) result.Out
 }
 
 // deletePod orders the agent to save the world and then deletes the pod. A failed save does not
-// prevent the deletion.
+// prevent the deletion. A frozen game is not waited for, because the pod's preStop hook asks it again.
 func (r *Reconciler) deletePod(ctx context.Context, rs *reconcileState) result.Outcome {
 	if !rs.decision.Effects.Has(phase.DeletePod) || rs.observed.pod == nil {
 		return result.Continue()
 	}
 	saved, err := r.Sessions.RequestSave(rs.podUID)
-	if saved == sessions.SavePending {
+	if saved == sessions.SavePending && rs.server.Status.LastRun.Outcome != v1alpha1.RunFreeze {
 		return result.Wait(savePollInterval, "", "")
 	}
 	if saved == sessions.SaveFailed && !errors.Is(err, sessions.ErrNotConnected) {

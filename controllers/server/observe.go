@@ -40,6 +40,7 @@ type observation struct {
 	conflictingPod *corev1.Pod
 	podState       phase.Pod
 	podDetail      string
+	game           observe.GameContainer
 	// outage is a message that explains how a node that is down blocks a persistent server. It is
 	// empty otherwise.
 	outage string
@@ -160,9 +161,9 @@ func (r *Reconciler) observePod(ctx context.Context, server *v1alpha1.Server, ob
 	}
 	if r.ownsPod(server, cached) {
 		observed.pod = cached
-		observed.podState, observed.podDetail = podState(cached, roundInfo{
-			readySince: observe.ClocksOf(&server.Status).ReadySince, ended: server.Spec.Ordinal == nil && observe.RoundEnded(observed.agent, &server.Status),
-		})
+		round := roundInfoOf(server, observed)
+		observed.podState, observed.podDetail = podState(cached, round)
+		observed.game = gameContainerOf(cached, round)
 		return nil
 	}
 	created := server.Status.PodUID != ""
@@ -236,6 +237,7 @@ func (r *Reconciler) buildLifecycle(observed observation) *observe.Lifecycle {
 		AwaitsNode:      observed.awaitsNode,
 		Pod:             observed.podState,
 		PodDetail:       observed.podDetail,
+		Game:            observed.game,
 		Outage:          observed.outage,
 		Agent:           observed.agent,
 		Presence:        observed.presence,

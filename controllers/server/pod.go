@@ -6,29 +6,17 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
-
-// minRoundDuration is how long a game server must have been ready before an exit with code 0 counts
-// as the end of a round.
-const minRoundDuration = 60 * time.Second
-
-// roundInfo holds the facts that distinguish the end of a round from a failure.
-type roundInfo struct {
-	// readySince is the time at which the server last became ready. It is zero if the server was
-	// never ready.
-	readySince time.Time
-	// ended is true if a plugin reported the end of the round.
-	ended bool
-}
 
 // podState returns the state of the Server's pod, with details for the status. It checks the
 // containers, because the pod's phase stays Running until the agent has stopped too.
@@ -72,19 +60,22 @@ func failedInitContainer(pod *corev1.Pod) (podstatus.Exit, bool) {
 	return podstatus.Exit{}, false
 }
 
-// stateAfterGame returns the state of a pod whose game has stopped for good, with details.
+// stateAfterGame returns the state of a pod whose game has stopped for good or is in a crash loop, with
+// details. A world that does start has not failed, however often the kubelet has restarted it.
 func stateAfterGame(exit podstatus.Exit, round roundInfo) (phase.Pod, string) {
-	switch {
+	switch outcome := gameContainerOf(exit.Pod, round).LastExit.Outcome; {
+	case outcome == v1alpha1.RunStop && !round.claimDeleted:
+		return phase.PodFinished, ""
+	case outcome != v1alpha1.RunFailedStart && restartsInPlace(exit.Pod):
+		return phase.PodWaiting, waitingMessage(exit.Pod)
 	case exit.OutOfMemory():
 		return phase.PodOutOfMemory, causes.OfExit(exit).Message()
 	case round.readySince.IsZero():
 		return phase.PodGameExited, causes.OfEarlyGameExit(exit).Message()
-	case exit.ExitCode != 0:
+	case exit.ExitCode != 0, round.crashReported, restartsInPlace(exit.Pod):
 		return phase.PodGameExited, causes.OfExit(exit).Message()
-	case !round.ended && exit.FinishedAt.Sub(round.readySince) < minRoundDuration:
-		return phase.PodGameExited, fmt.Sprintf("exit code 0 less than %s after the server became ready, and no plugin reported the end of a round", minRoundDuration)
 	}
-	return phase.PodFinished, ""
+	return phase.PodGameExited, fmt.Sprintf("exit code 0 less than %s after the server became ready, and no plugin reported the end of a round", model.MinRoundDuration)
 }
 
 // waitingMessage returns the first message that explains why a pod is not running yet.

@@ -125,8 +125,8 @@ func reportReady(conditions *status.Conditions, rs *reconcileState) {
 		reason = v1alpha1.ReasonGameNotReady
 	case reason == "":
 		reason = previous.Reason
-		if rs.decision.Next == v1alpha1.ServerFailed {
-			// Keep the cause of the failure for as long as the failed Server is retained.
+		if rs.decision.Next == v1alpha1.ServerFailed || reason == v1alpha1.ReasonUnresponsive {
+			// Keep the cause of the failure for as long as the failed or frozen Server exists.
 			message = previous.Message
 		}
 	case reason == v1alpha1.ReasonDraining && isSurplusOrdinal(rs):

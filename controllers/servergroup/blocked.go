@@ -15,6 +15,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
@@ -63,19 +64,22 @@ func findStartProblems(observed observation) startProblems {
 	return found
 }
 
-// findOutdatedStart returns why the first start of a world has failed with an old spec. Its Server keeps
-// the corrected spec from starting until its retention ends, so the cause must stay visible. Where
-// worlds sleep, the plan deletes such a Server.
+// findOutdatedStart describes a world whose first start runs or has failed with an old spec. Its Server
+// keeps the corrected spec from starting, so the owner must learn how to end it.
 func findOutdatedStart(group *v1alpha1.ServerGroup, observed observation) causes.Cause {
-	if group.IsEphemeral() || group.Sleeps() {
+	if group.IsEphemeral() {
 		return causes.Cause{}
 	}
 	for i := range observed.servers {
 		server, object := &observed.servers[i], &observed.objects[i]
-		neverReady := server.Phase == v1alpha1.ServerFailed && server.ReadySince.IsZero()
-		// The advice to delete the Server would destroy a world whose claim is being deleted.
-		if neverReady && !server.Current() && !server.Leaving() && server.Claim == model.ClaimRetained {
+		switch {
+		case !server.ReadySince.IsZero(), server.Current(), server.Leaving(), server.Outage != model.OutageNone:
+		case server.Claim != model.ClaimRetained:
+			// The advice to delete the Server would destroy the world.
+		case server.Phase == v1alpha1.ServerFailed:
 			return causes.OfServer(object, observed.pods[types.UID(object.Status.PodUID)], observed.now).WithOldSpec(object)
+		case server.Phase == v1alpha1.ServerStarting && server.Game == model.GameMayRun:
+			return causes.OfOutdatedStart(object)
 		}
 	}
 	return causes.Cause{}
@@ -84,13 +88,15 @@ func findOutdatedStart(group *v1alpha1.ServerGroup, observed observation) causes
 // gameStateOf returns how far the game of a Server has come. pod may be nil.
 func gameStateOf(server *v1alpha1.Server, pod *corev1.Pod) model.GameState {
 	switch {
+	case server.Status.PodUID == "" && server.Status.Phase == v1alpha1.ServerFailed:
+		return model.GameNotStarted
 	case pod == nil:
 	case podstatus.NeverRan(podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerServer)):
 		return model.GameNotStarted
 	case apimeta.IsStatusConditionFalse(server.Status.Conditions, v1alpha1.ConditionForwardingActive):
 		return model.GameMisconfigured
 	}
-	return model.GameMayRun
+	return observe.GameAfterExit(&server.Status)
 }
 
 // reportBlocked sets the StartBlocked condition. It must run after reportAccepted.

@@ -3,6 +3,7 @@
 package servergroup
 
 import (
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -49,6 +50,13 @@ func specIsNew(group *v1alpha1.ServerGroup) bool {
 // reportJoinable sets the condition Joinable, and returns status.game.
 func reportJoinable(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation) v1alpha1.GameVersion {
 	game := reportGames(conditions, group, observed)
+	if authentication.IsExposed(group) {
+		for i := range observed.objects {
+			if server := &observed.objects[i].Status; server.Phase == v1alpha1.ServerReady {
+				joinable.ReportSidecars(conditions, observed.pods[types.UID(server.PodUID)])
+			}
+		}
+	}
 	if authentication.ByGame(group) {
 		// This problem is the most serious, so it replaces any other.
 		joinable.ReportRoutes(conditions, group, observed.proxyGroups, observed.version.proxies)

@@ -47,7 +47,9 @@ const lifecycleFoot = `
 * A server is *occupied* unless it is known to have no connected or connecting
   players. An unknown or stale player count means occupied, unless all proxies
   have reported the server as empty for 60 s. A server that was never in the
-  directory has no players.
+  directory has no players, and neither has a game that is restarting.
+* A *world* is a server of a Persistent group. [Crashes, freezes and stops](../concepts/crashes.md)
+  says when its game is *frozen*.
 * A pod is *lost* if it is missing, was evicted, or is terminating although the
   operator did not delete it. The server is replaced immediately, and this does
   not count as a failure.
@@ -56,7 +58,7 @@ const lifecycleFoot = `
 
 | status field | starts | limit |
 |---|---|---|
-| startedAt | when the server is accepted, when its pod name becomes free, and when it loses readiness | startupDeadlineSeconds |
+| startedAt | when the server is accepted, when its pod name becomes free, when it loses readiness, and when a world that is not ready is unretired | startupDeadlineSeconds |
 | readySince | when the server moves from Starting or Failed to Ready; a readiness loss does not clear it | 10 min, after which readinessLosses is reset to 0 |
 | retiringSince | when the server enters Retiring | update.maxStaleSeconds, for the reasons Changeover and Pin |
 | drainStartedAt | when the proxies start to move players | drain.timeoutSeconds |

@@ -151,6 +151,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	}
 	var loops sync.WaitGroup
 	loops.Go(func() { a.watcher.Run(ctx) })
+	loops.Go(func() { a.checkSilentGame(ctx) })
 	loops.Go(func() { a.pauser.Run(ctx) })
 	loops.Go(func() { a.runForwardingProbes(ctx) })
 	loops.Go(func() { a.watchVersion(ctx) })

@@ -235,6 +235,7 @@ func (s *state) report(pending int, admitted []seatrequest.Player) *agentv1alpha
 		Disk:         s.disk,
 		Panics:       s.panics,
 	}
+	report.SilentSeconds = int32(s.game.Silence.Seconds())
 	if s.overrides.PlayableSlots != nil {
 		report.PlayableSlots = new(int32(limits.Playable))
 	}

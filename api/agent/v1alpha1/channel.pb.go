@@ -2146,6 +2146,9 @@ type ServerReport struct {
 	// even if the game was ready only briefly. The field stays true after the exit. It is reset when
 	// a plugin opens the door again.
 	RoundEnded bool `protobuf:"varint,13,opt,name=round_ended,json=roundEnded,proto3" json:"round_ended,omitempty"`
+	// For how long the agent has asked a game that once answered, without any sign of life. It is 0 for
+	// the first ten seconds, and in the reports of an agent before 0.5.0.
+	SilentSeconds int32 `protobuf:"varint,200,opt,name=silent_seconds,json=silentSeconds,proto3" json:"silent_seconds,omitempty"`
 	// The labels that plugins have published.
 	Labels map[string]string `protobuf:"bytes,130,rep,name=labels,proto3" json:"labels,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// True while only a readiness gate keeps the game from being ready. The detail names the gate.
@@ -2316,6 +2319,13 @@ func (x *ServerReport) GetRoundEnded() bool {
 		return x.RoundEnded
 	}
 	return false
+}
+
+func (x *ServerReport) GetSilentSeconds() int32 {
+	if x != nil {
+		return x.SilentSeconds
+	}
+	return 0
 }
 
 func (x *ServerReport) GetLabels() map[string]string {
@@ -8966,7 +8976,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\breplicas\x18\x02 \x01(\x05R\breplicas\x129\n" +
 	"\n" +
-	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xb4\v\n" +
+	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xdc\v\n" +
 	"\fServerReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12A\n" +
@@ -8988,7 +8998,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\asent_at\x18\v \x01(\v2\x1a.google.protobuf.TimestampR\x06sentAt\x12;\n" +
 	"\badmitted\x18\f \x03(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\badmitted\x12\x1f\n" +
 	"\vround_ended\x18\r \x01(\bR\n" +
-	"roundEnded\x12J\n" +
+	"roundEnded\x12&\n" +
+	"\x0esilent_seconds\x18\xc8\x01 \x01(\x05R\rsilentSeconds\x12J\n" +
 	"\x06labels\x18\x82\x01 \x03(\v21.spawnery.agent.v1alpha1.ServerReport.LabelsEntryR\x06labels\x12\x15\n" +
 	"\x05gated\x18\x83\x01 \x01(\bR\x05gated\x12%\n" +
 	"\x0enetwork_wanted\x18\x0e \x01(\bR\rnetworkWanted\x12#\n" +

@@ -86,6 +86,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.FieldReferenceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ForcedHost"):
 		return &apiv1alpha1.ForcedHostApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("GameRun"):
+		return &apiv1alpha1.GameRunApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("GameServer"):
 		return &apiv1alpha1.GameServerApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("GameVersion"):

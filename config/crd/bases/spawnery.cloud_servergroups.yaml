@@ -722,8 +722,8 @@ spec:
                 default: 3600
                 description: |-
                   failedRetentionSeconds is the number of seconds for which a failed server is kept for
-                  diagnosis. In a Persistent group, the server is not replaced during this time. Defaults to
-                  3600.
+                  diagnosis. In a Persistent group, the server is not replaced during this time, unless its spec
+                  is corrected or its game is frozen. Defaults to 3600.
                 format: int32
                 maximum: 604800
                 minimum: 0
@@ -2825,7 +2825,8 @@ spec:
                 description: |-
                   startupDeadlineSeconds is the number of seconds that a server may take to become ready. After
                   that time, the server fails. Large modpacks need 240 to 540 seconds. Defaults to the
-                  manager's --startup-deadline, which is 300 seconds by default.
+                  manager's --startup-deadline, which is 300 seconds by default. A persistent server whose game is
+                  frozen for this time is restarted.
                 format: int32
                 maximum: 604800
                 minimum: 1

@@ -50,6 +50,9 @@ type Observation struct {
 	// Contact is incremented each time the game responds again after an interruption. A new value
 	// means that the game may have restarted without the agent noticing.
 	Contact int
+	// Silence is how long a game that once answered has given no sign of life. It is 0 until a sample
+	// would be stale.
+	Silence time.Duration
 }
 
 // source is the origin of the latest sample.
@@ -90,6 +93,7 @@ type tracker struct {
 	run          int
 	contact      int
 	roster       roster
+	silence      silence
 }
 
 // mayPing reports whether pings may be used, which is the case when the management protocol is
@@ -117,6 +121,7 @@ func (t *tracker) managementRefused(state managementState) { t.management = stat
 // statusRefused handles a refused status request by switching to pings, although the connection is
 // open. A stopping game is not pinged, because its port closes before it has saved the world.
 func (t *tracker) statusRefused(state managementState) {
+	t.silence.end()
 	if t.presence != Stopping {
 		t.management = state
 	}
@@ -137,6 +142,7 @@ func (t *tracker) managementTimedOut() {
 func (t *tracker) statusRequested() { t.roster.events = nil }
 
 func (t *tracker) statusReceived(requestedAt time.Time, status management.Status) {
+	t.silence.end()
 	t.management, t.protocol, t.version = managementConnected, status.Version.Protocol, status.Version.Name
 	t.roster.replace(status.Players)
 	t.source, t.sample = fromManagement, t.roster.sample(requestedAt)
@@ -150,6 +156,7 @@ func (t *tracker) statusReceived(requestedAt time.Time, status management.Status
 }
 
 func (t *tracker) handleNotification(at time.Time, n management.Notification) {
+	t.silence.end()
 	switch n.Event {
 	case management.EventJoined, management.EventLeft:
 		t.roster.record(n)
@@ -167,6 +174,7 @@ func (t *tracker) handleNotification(at time.Time, n management.Notification) {
 }
 
 func (t *tracker) pingSucceeded(requestedAt time.Time, status ping.Status) {
+	t.silence.end()
 	if t.source != fromPing || t.presence == Silent {
 		t.contact++
 	}
@@ -186,6 +194,7 @@ func (t *tracker) pingSucceeded(requestedAt time.Time, status ping.Status) {
 // pluginReported records a plugin's player list. It does not change t.presence: only a ping shows
 // whether the game is responding.
 func (t *tracker) pluginReported(sample occupancy.Sample) {
+	t.silence.end()
 	t.pluginSample = sample
 	if t.source == fromPing && t.presence == Answering && t.mayPing() {
 		t.sample = sample
@@ -220,6 +229,7 @@ func (t *tracker) observe(now time.Time) Observation {
 		Presence: t.presence, Detail: t.detail(),
 		Counted: t.source != noSource, Sample: t.sample,
 		Protocol: t.protocol, Version: t.version, Run: t.run, Contact: t.contact,
+		Silence: t.silence.measure(now),
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"os"
 	"strconv"
 	"sync"
 	"syscall"
@@ -125,6 +126,9 @@ func (w *Watcher) Push(online []seatrequest.Player) error {
 	w.cfg.OnObservation(w.tracker.observe(now))
 	return nil
 }
+
+// Heard records that the game has answered in a way that the Watcher does not see.
+func (w *Watcher) Heard() { w.update(func(t *tracker) { t.silence.end() }) }
 
 // Save saves the world to disk and waits until the game has finished.
 func (w *Watcher) Save(ctx context.Context) error {
@@ -390,7 +394,11 @@ func (w *Watcher) pingOnce(ctx context.Context) error {
 			t.pingSucceeded(requestedAt, status)
 		case errors.Is(err, syscall.ECONNREFUSED):
 			t.pingRefused()
+		case pingCtx.Err() != nil, errors.Is(err, os.ErrDeadlineExceeded):
+			t.pingFailed()
 		default:
+			// A game that closes the connection, or sends an invalid status, has reacted.
+			t.silence.end()
 			t.pingFailed()
 		}
 	})

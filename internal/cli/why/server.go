@@ -217,7 +217,9 @@ func (s serverExplainer) explainFailed() {
 	if deadline := s.deadline(); deadline != "" {
 		s.change("It is kept for diagnosis until %s (the group's spec.failedRetentionSeconds).", deadline)
 	}
-	if s.in.Failure == phase.FailureDeadline && s.in.Retire == v1alpha1.RetireNone {
+	if s.in.Kind == phase.World {
+		s.change("It can still become Ready, as soon as its game accepts players.")
+	} else if s.in.Failure == phase.FailureDeadline && s.in.Retire == v1alpha1.RetireNone {
 		s.change("It only missed a deadline, so it can still become Ready if the game accepts players.")
 	}
 	s.suggestLog()

@@ -133,7 +133,7 @@ var (
 	readyMetric   = perGroup(Histogram, "spawnery_servergroup_time_to_ready_seconds",
 		"Time from the creation of a Server until it is Ready for the first time.")
 	failedServersMetric = perGroup(Counter, "spawnery_servergroup_server_failures_total",
-		"Servers that have entered the phase Failed, by the reason of their Ready condition.", reasonLabel)
+		"Servers that have entered the phase Failed, and frozen worlds that were restarted, by the reason of their Ready condition.", reasonLabel)
 	failuresMetric = perGroup(Gauge, "spawnery_servergroup_consecutive_failures",
 		"Number of failed starts since the group's last successful start, from its status.", typeLabel)
 	degradedMetric = perGroup(Gauge, "spawnery_servergroup_degraded",

@@ -123,10 +123,15 @@ type GameState uint8
 const (
 	// GameMayRun means that the game may be loading or converting its world.
 	GameMayRun GameState = iota
-	// GameNotStarted means that the pod exists, and that the game's container has never run.
+	// GameNotStarted means that the game's container has never run, although the pod exists or the
+	// server has failed.
 	GameNotStarted
 	// GameMisconfigured means that the game has loaded, but cannot take players from the proxies.
 	GameMisconfigured
+	// GameFailedToStart means that the game has exited during a start, and has not been Ready since.
+	GameFailedToStart
+	// GameCrashed means that the game has crashed after it was Ready, and has not been Ready since.
+	GameCrashed
 )
 
 // Disk describes the file system of a world. v1alpha1.DiskUsage explains the fields.
@@ -183,6 +188,7 @@ type Server struct {
 	Outage    Outage
 	Game      GameState
 	Disk      Disk
+	LastRun   LastRun
 
 	ConfigChange ConfigChange
 

@@ -36,6 +36,7 @@ type Lifecycle struct {
 	Pod          phase.Pod
 	PodDetail    string
 	PodGraceEnds time.Time
+	Game         GameContainer
 	// Outage explains why the server waits for a node that is down, or is empty.
 	Outage string
 
@@ -62,11 +63,17 @@ func (l *Lifecycle) Input(server *v1alpha1.Server) phase.Input {
 		Outage:            l.Outage,
 		Agent:             agentState(l.Agent),
 		NotAnsweringSince: notAnsweringSince(l.Agent),
+		Silence:           l.silence(),
+		Run:               l.runOf(&server.Status),
+		Claim:             ClaimStateOf(server),
 		LeaderSince:       l.LeaderSince,
 		Presence:          l.Presence,
 		Clocks:            ClocksOf(&server.Status),
 		Losses:            int(ptr.Deref(server.Status.ReadinessLosses, 0)),
 		Limits:            l.limits(&server.Status),
+	}
+	if server.Spec.Ordinal != nil {
+		in.Kind = phase.World
 	}
 	if l.PodHash != "" {
 		in.Acceptance = phase.Accepted
@@ -155,6 +162,8 @@ func (l *Lifecycle) BuildStatus(previous *v1alpha1.ServerStatus, d phase.Decisio
 		Registered:             &registered,
 		WasRegistered:          new(registered || ptr.Deref(previous.WasRegistered, false) || l.Presence.Registration.Ever()),
 		ReadinessLosses:        new(int32(d.Losses)),
+		ReadyRestartCount:      l.readyRestartCount(previous),
+		LastRun:                l.LastRun(previous, d),
 		StartedAt:              model.ToAPITime(d.Clocks.StartedAt),
 		ReadySince:             model.ToAPITime(d.Clocks.ReadySince),
 		RetiringSince:          model.ToAPITime(d.Clocks.RetiringSince),

@@ -118,6 +118,8 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 		Seats:    seatsOf(server, group),
 		Presence: presence,
 		Clocks:   ClocksOf(&server.Status),
+		LastRun:  lastRunOf(&server.Status),
+		Claim:    ClaimStateOf(server),
 		Disk:     model.Disk{UsedPercent: server.Status.Disk.UsedPercent, Shared: ptr.Deref(server.Status.Disk.Shared, false)},
 
 		CreatedAt:  server.CreationTimestamp.Time,
@@ -146,13 +148,18 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 	if ptr.Deref(server.Status.StorageResizePending, false) {
 		observed.Resize = model.ResizePending
 	}
-	if hasAcceptedReason(server, v1alpha1.ReasonClaimTerminating) {
-		observed.Claim = model.ClaimTerminating
-	}
 	if hasReadyReason(&server.Status, v1alpha1.ReasonNodeNotReady) {
 		observed.Outage = model.OutageWaiting
 	}
 	return observed
+}
+
+// ClaimStateOf reports whether the last reconcile of the Server found that its claim is being deleted.
+func ClaimStateOf(server *v1alpha1.Server) model.ClaimState {
+	if hasAcceptedReason(server, v1alpha1.ReasonClaimTerminating) {
+		return model.ClaimTerminating
+	}
+	return model.ClaimRetained
 }
 
 // outdated reports whether a server must be replaced, because its group's spec, the forwarding

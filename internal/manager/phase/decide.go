@@ -58,6 +58,9 @@ type Decision struct {
 	Reason string
 	// Note is the message of the Ready condition.
 	Note string
+	// Outcome says how the game's run has ended, if this decision fails the server or restarts a frozen
+	// world. It is empty otherwise.
+	Outcome v1alpha1.RunOutcome
 	// Clocks and Losses are the new timestamps and the new number of readiness losses for the
 	// Server's status.
 	Clocks model.Clocks
@@ -78,6 +81,7 @@ func Decide(in Input) Decision {
 		Effects: rule.Effects | phaseEffects(&f, rule.Next),
 		Reason:  rule.Reason,
 		Note:    rule.note(&f),
+		Outcome: outcomeOf(&f, rule),
 		Clocks:  updateClocks(&f, rule),
 		Losses:  f.losses,
 	}
@@ -86,6 +90,19 @@ func Decide(in Input) Decision {
 	}
 	d.Recheck = recheck(&f, &d)
 	return d
+}
+
+func outcomeOf(f *facts, rule *Rule) v1alpha1.RunOutcome {
+	if rule.Next == f.Phase || (rule.Next != failed && rule.Reason != v1alpha1.ReasonUnresponsive) {
+		return ""
+	}
+	run := model.Run{Event: model.RunTimedOut, WasReady: runWasReady(f)}
+	if frozen(f) {
+		run.Event = model.RunFrozen
+	} else if podEnded(f) {
+		run.Event = model.RunExitedWithError
+	}
+	return run.Outcome()
 }
 
 func match(f *facts) *Rule {
@@ -123,7 +140,7 @@ func updateClocks(f *facts, rule *Rule) model.Clocks {
 	c := f.Clocks
 	switch rule.Next {
 	case pending, starting:
-		c.StartedAt = startupStart(f, rule)
+		c = model.Clocks{StartedAt: startupStart(f, rule), ReadySince: c.ReadySince}
 	case ready:
 		c.RetiringSince, c.FailedAt, c.DrainStartedAt = time.Time{}, time.Time{}, time.Time{}
 		if f.Phase == pending {
@@ -142,7 +159,8 @@ func updateClocks(f *facts, rule *Rule) model.Clocks {
 			c.DrainStartedAt = orNow(c.DrainStartedAt, f.Now)
 		}
 	case terminating:
-		if hasLatePlayers(f) {
+		// The proxies move the players of a frozen world while its pod stops.
+		if either(hasLatePlayers, frozenWorld)(f) {
 			c.DrainStartedAt = orNow(c.DrainStartedAt, f.Now)
 		}
 	}
@@ -151,10 +169,10 @@ func updateClocks(f *facts, rule *Rule) model.Clocks {
 
 // startupStart returns the new value of StartedAt, from which the startup deadline is measured. The
 // deadline does not run while the pod cannot be created or waits for a node, and it restarts with
-// each readiness loss.
+// each readiness loss and each canceled retirement.
 func startupStart(f *facts, rule *Rule) time.Time {
 	switch {
-	case rule.Effects.Has(CountLoss):
+	case rule.Effects.Has(CountLoss), f.Phase == retiring:
 		return f.Now
 	case creationBlocked(f), inOutage(f):
 		return time.Time{}

@@ -17,12 +17,21 @@ type facts struct {
 }
 
 func newFacts(in *Input) facts {
-	f := facts{Input: in, occupied: in.Occupied(in.Now), losses: in.Losses}
+	f := facts{Input: in, occupied: in.Occupied(in.Now) && !emptiedByExit(in), losses: in.Losses}
 	if in.Phase == v1alpha1.ServerReady && elapsed(in.ReadySince, lossResetAfter, in.Now) {
 		f.losses = 0
 	}
 	return f
 }
+
+// emptiedByExit reports whether the players left with the game's last run. The kubelet and the agent
+// must agree. Without this, a crashed world would be drained until its deadline, for lack of a count.
+func emptiedByExit(in *Input) bool {
+	return in.Run == RunRestarting && (in.Pod == PodWaiting || in.Pod == PodRunning) && in.Agent == AgentNotReady &&
+		in.Counts.State() != model.CountsFresh && in.Roster.State() != model.RosterOccupied
+}
+
+func isWorld(f *facts) bool { return f.Kind == World }
 
 // elapsed reports whether limit has elapsed since start. It is false if start is zero.
 func elapsed(start time.Time, limit time.Duration, now time.Time) bool {
@@ -120,15 +129,33 @@ func hangExpiredInOutage(f *facts) bool {
 	return f.Phase == v1alpha1.ServerStarting && elapsed(f.NotAnsweringSince, f.Limits.Startup, orNow(f.StartedAt, f.Now))
 }
 
-func flapping(f *facts) bool { return f.losses >= maxLosses && !creationBlocked(f) && !inOutage(f) }
+// frozen reports whether the run of the game that was Ready has been silent for the startup deadline.
+func frozen(f *facts) bool {
+	return runWasReady(f) && podStarted(f) && f.Silence > 0 && f.Silence >= f.Limits.Startup && !inOutage(f)
+}
+
+// frozenWorld leaves out a world whose claim is being deleted, because it would be lost with its pod.
+func frozenWorld(f *facts) bool { return isWorld(f) && frozen(f) && f.Claim == model.ClaimRetained }
+
+// flapping never applies to a world, which has no replacement that could do better.
+func flapping(f *facts) bool {
+	return !isWorld(f) && f.losses >= maxLosses && !creationBlocked(f) && !inOutage(f)
+}
 
 func missedDeadline(f *facts) bool { return f.Failure == FailureDeadline }
 
-// recovered reports whether a server that failed by missing a deadline can become Ready again. Its
+// recovered reports whether an ephemeral server that missed a deadline can become Ready again. Its
 // pod and agent must be ready, and it must not be flapping, deleted or retired.
 func recovered(f *facts) bool {
 	return missedDeadline(f) && podAndAgentReady(f) && f.losses < maxLosses && !deletionRequested(f) && !retireRequested(f)
 }
+
+// deadlineRaised reports whether a first start that missed its deadline is within the current one.
+func deadlineRaised(f *facts) bool {
+	return missedDeadline(f) && !wasReady(f) && f.Pod == PodRunning && f.Now.Before(after(f.StartedAt, f.Limits.Startup))
+}
+
+func runWasReady(f *facts) bool { return wasReady(f) && f.Run == RunUnchanged }
 
 func wasReady(f *facts) bool { return !f.ReadySince.IsZero() }
 
@@ -146,12 +173,16 @@ func playersAtRisk(f *facts) bool {
 // hasLatePlayers reports whether a Terminating server has players to drain. This can happen if a
 // proxy reserved a seat before it learned that the server was deregistered.
 func hasLatePlayers(f *facts) bool {
-	return f.Phase == v1alpha1.ServerTerminating && playersAtRisk(f) && !drainExpired(f)
+	return f.Phase == v1alpha1.ServerTerminating && playersAtRisk(f) && !drainExpired(f) && !frozenWorld(f)
 }
 
 func drainExpired(f *facts) bool { return elapsed(f.DrainStartedAt, f.Limits.Drain, f.Now) }
 
-func retentionExpired(f *facts) bool { return elapsed(f.FailedAt, f.Limits.Retention, f.Now) }
+// retentionExpired is false while a fresh count shows players in a running game.
+func retentionExpired(f *facts) bool {
+	played := podStarted(f) && f.Counts.State() == model.CountsFresh && f.Counts.Players() > 0
+	return elapsed(f.FailedAt, f.Limits.Retention, f.Now) && !played
+}
 
 // retireRequested reports whether the server has a retire reason that still applies.
 func retireRequested(f *facts) bool {
@@ -172,6 +203,8 @@ func retireRequested(f *facts) bool {
 func mayStayAwake(f *facts) bool {
 	return f.Stop == StopAfterClosing && (retireRequested(f) || podAndAgentReady(f))
 }
+
+func unretiredWorld(f *facts) bool { return f.Stop == StopAfterClosing && !retireRequested(f) }
 
 // retirementBounded reports whether spec.update.maxStaleSeconds limits the retirement. The limit is
 // used only while the retire reason still applies, so that players are not forced to move after the

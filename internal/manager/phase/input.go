@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package phase is the lifecycle state machine of one server. Decide applies the first matching
-// rule from an ordered table. The rules are the same for ephemeral and persistent servers.
+// rule from an ordered table. A server that never becomes playable meets the same rules in both kinds
+// of group.
 package phase
 
 import (
@@ -32,7 +33,7 @@ const (
 	PodRunning
 	// PodReady means that the pod's Ready condition is True.
 	PodReady
-	// PodFinished means that the game exited normally at the end of a round.
+	// PodFinished means that the game exited on purpose, and that the kubelet restarts it late or never.
 	PodFinished
 	// PodGameExited means that the game exited for any other reason.
 	PodGameExited
@@ -73,7 +74,27 @@ const (
 	Accepted
 )
 
-// Failure indicates why a server is Failed, which decides whether it can recover.
+// Kind says whether another server can take a server's place.
+type Kind uint8
+
+const (
+	// Replaceable is a server of an Ephemeral group.
+	Replaceable Kind = iota
+	// World is a server of a Persistent group.
+	World
+)
+
+// Run says whether the game's container has exited since the game was last ready.
+type Run uint8
+
+const (
+	// RunUnchanged means that it has not.
+	RunUnchanged Run = iota
+	// RunRestarting means that it has. It may be running again.
+	RunRestarting
+)
+
+// Failure indicates why a server is Failed, which decides whether an ephemeral server can recover.
 type Failure uint8
 
 const (
@@ -108,7 +129,7 @@ type Limits struct {
 }
 
 const (
-	// maxLosses limits how often a server may lose readiness. A server that reaches this number
+	// maxLosses limits how often an ephemeral server may lose readiness. A server that reaches this number
 	// fails with the reason Flapping.
 	maxLosses = 3
 	// lossResetAfter is how long a server must stay Ready before its count of readiness losses is
@@ -134,12 +155,15 @@ type Input struct {
 	Retire     v1alpha1.RetireReason
 	Spec       model.SpecState
 	Node       model.NodeState
+	Kind       Kind
+	Claim      model.ClaimState
 	// Failure applies only in the phase Failed.
 	Failure Failure
 	// Stop applies only in the phase Retiring.
 	Stop Stop
 
 	Pod Pod
+	Run Run
 	// PodGraceEnds is the deletion timestamp of a terminating pod, which is the end of its grace
 	// period.
 	PodGraceEnds time.Time
@@ -154,6 +178,8 @@ type Input struct {
 	Agent Agent
 	// NotAnsweringSince is the time at which the agent first reported AgentNotAnswering.
 	NotAnsweringSince time.Time
+	// Silence is how long the agent has had no sign of life from the game. It is 0 without such evidence.
+	Silence time.Duration
 	// LeaderSince is the time at which this manager became the leader. Agents need some time to
 	// connect to a new leader.
 	LeaderSince time.Time

@@ -27,10 +27,10 @@ var transitions = map[v1alpha1.ServerPhase][]v1alpha1.ServerPhase{
 	pending:     {pending, starting, ready, draining, terminating, failed},
 	starting:    {starting, ready, draining, terminating, failed},
 	ready:       {ready, starting, retiring, draining, terminating, failed},
-	retiring:    {retiring, ready, draining, terminating},
+	retiring:    {retiring, starting, ready, draining, terminating, failed},
 	draining:    {draining, terminating},
 	terminating: {terminating},
-	failed:      {failed, ready, terminating},
+	failed:      {failed, starting, ready, terminating},
 }
 
 // livePod reports whether the pod has not stopped, so that it may have players.
@@ -56,8 +56,17 @@ func mayHavePlayers(in *phase.Input) bool {
 	return in.Registration != model.NeverRegistered
 }
 
+func isPlayed(in *phase.Input) bool {
+	return (in.Pod == phase.PodRunning || in.Pod == phase.PodReady) && in.Counts.State() == model.CountsFresh && in.Counts.Players() > 0
+}
+
 func expired(start time.Time, limit time.Duration) bool {
 	return !start.IsZero() && !start.Add(limit).After(now)
+}
+
+// isFrozenWorld reports whether there is evidence that no player can be playing on a world.
+func isFrozenWorld(in *phase.Input) bool {
+	return in.Kind == phase.World && in.Silence >= limits.Startup && !in.ReadySince.IsZero() && (in.Pod == phase.PodRunning || in.Pod == phase.PodReady)
 }
 
 // implies is logical implication: if cond is true, the second argument must be true too.
@@ -79,7 +88,7 @@ var invariants = []invariant{
 		atStake := livePod(in.Pod) && mayHavePlayers(in) && in.Registration != model.NeverRegistered
 		terminates := d.Next == terminating && in.Phase != terminating
 		drained := expired(in.DrainStartedAt, limits.Drain) && (in.Phase == draining || in.Phase == failed)
-		return implies(atStake && terminates, drained)
+		return implies(atStake && terminates, drained || isFrozenWorld(in))
 	}},
 	{"a retired world does not stop by itself before its door is closed", func(in *phase.Input, d *phase.Decision) bool {
 		waits := in.Stop == phase.StopAfterClosing && in.Retire == v1alpha1.RetireRequested && in.Deletion == model.DeletionNone && livePod(in.Pod)
@@ -102,13 +111,13 @@ var invariants = []invariant{
 		return d.Effects.Has(phase.Deregister) == registered && !d.Effects.Has(phase.Register)
 	}},
 	{"players are moved while Draining, and off Failed and Terminating servers", func(in *phase.Input, d *phase.Decision) bool {
-		left := d.Next == failed || (in.Phase == terminating && !expired(in.DrainStartedAt, limits.Drain))
+		left := d.Next == failed || (in.Phase == terminating && !expired(in.DrainStartedAt, limits.Drain) && !isFrozenWorld(in))
 		stranded := left && livePod(in.Pod) && mayHavePlayers(in) && in.Registration != model.NeverRegistered
 		return d.Effects.Has(phase.MovePlayers) == (d.Next == draining || stranded)
 	}},
 	{"an occupied pod is deleted only after the drain deadline", func(in *phase.Input, d *phase.Decision) bool {
 		atStake := livePod(in.Pod) && mayHavePlayers(in) && in.Registration != model.NeverRegistered
-		return implies(d.Effects.Has(phase.DeletePod) && atStake, expired(in.DrainStartedAt, limits.Drain))
+		return implies(d.Effects.Has(phase.DeletePod) && atStake, expired(in.DrainStartedAt, limits.Drain) || isFrozenWorld(in))
 	}},
 	{"the drain timer runs while players are moved", func(_ *phase.Input, d *phase.Decision) bool {
 		return implies(d.Effects.Has(phase.MovePlayers), !d.Clocks.DrainStartedAt.IsZero())
@@ -160,13 +169,20 @@ var invariants = []invariant{
 	}},
 	{"a failed server keeps its pod until its retention ends or it is deleted", func(in *phase.Input, d *phase.Decision) bool {
 		due := expired(in.FailedAt, limits.Retention) || in.Deletion == model.DeletionRequested
-		removed := in.Failure == phase.FailureDeadline && lostPod(in.Pod)
+		removed := ((in.Failure == phase.FailureDeadline || in.Kind == phase.World) && lostPod(in.Pod)) || isFrozenWorld(in)
 		return implies(in.Phase == failed && !due, (d.Next == terminating) == removed && !d.Effects.Has(phase.DeletePod))
 	}},
-	{"a failed server returns exactly if it missed a deadline, is playable and is wanted", func(in *phase.Input, d *phase.Decision) bool {
+	{"a playable world is in service, whatever has happened before", func(in *phase.Input, d *phase.Decision) bool {
+		playable := in.Pod == phase.PodReady && in.Agent == phase.AgentReady && in.Deletion == model.DeletionNone
+		return implies(in.Kind == phase.World && (in.Phase == failed || in.Phase == starting), (d.Next == ready) == playable)
+	}},
+	{"retention ends no game whose fresh count shows players", func(in *phase.Input, d *phase.Decision) bool {
+		return implies(in.Phase == failed && isPlayed(in) && in.Deletion == model.DeletionNone && !isFrozenWorld(in), d.Next != terminating)
+	}},
+	{"a failed ephemeral server returns exactly if it missed a deadline, is playable and is wanted", func(in *phase.Input, d *phase.Decision) bool {
 		playable := in.Pod == phase.PodReady && in.Agent == phase.AgentReady && in.Losses < 3
 		wanted := in.Deletion == model.DeletionNone && (in.Retire == v1alpha1.RetireNone || in.Retire == v1alpha1.RetireChangeover)
-		return implies(in.Phase == failed, (d.Next == ready) == (in.Failure == phase.FailureDeadline && playable && wanted))
+		return implies(in.Phase == failed && in.Kind == phase.Replaceable, (d.Next == ready) == (in.Failure == phase.FailureDeadline && playable && wanted))
 	}},
 	{"a server that returns keeps no timer of its failure", func(in *phase.Input, d *phase.Decision) bool {
 		fresh := d.Clocks.FailedAt.IsZero() && d.Clocks.DrainStartedAt.IsZero() && d.Clocks.ReadySince.Equal(now)
@@ -180,9 +196,9 @@ var invariants = []invariant{
 		overdue := in.Pod == phase.PodTerminating && expired(in.PodGraceEnds, 30*time.Second)
 		return d.Effects.Has(phase.Release) == (in.Phase == terminating && (gone || overdue))
 	}},
-	{"a drain always has a recheck", func(_ *phase.Input, d *phase.Decision) bool {
+	{"a drain always has a recheck, unless only a new count can end it", func(in *phase.Input, d *phase.Decision) bool {
 		moves := d.Next == draining || d.Next == failed || d.Effects.Has(phase.MovePlayers)
-		return implies(moves, !d.Recheck.IsZero() || d.Effects == 0)
+		return implies(moves, !d.Recheck.IsZero() || d.Effects == 0 || (d.Next == failed && isPlayed(in)))
 	}},
 	{"the recheck is never in the past", func(_ *phase.Input, d *phase.Decision) bool {
 		return d.Recheck.IsZero() || !d.Recheck.Before(now)

@@ -43,6 +43,12 @@ var (
 	beforeReady = []v1alpha1.ServerPhase{pending, starting}
 	started     = []v1alpha1.ServerPhase{starting, ready}
 	serving     = []v1alpha1.ServerPhase{pending, starting, ready}
+	afterReady  = []v1alpha1.ServerPhase{starting, ready, retiring, draining, failed}
+)
+
+var (
+	outOfMemoryNote = detailNote("The game used more memory than resources.limits allows")
+	exitNote        = detailNote("The game exited")
 )
 
 // rules is the transition table. The first matching rule wins. Rules for several phases come first,
@@ -61,12 +67,20 @@ var rules = []Rule{
 		deletionRequested, staticNote("Deletion was requested, and the server has no players."),
 	},
 	{
+		"it is a world, and its game has been frozen for startupDeadlineSeconds", afterReady, terminating, 0, v1alpha1.ReasonUnresponsive,
+		frozenWorld, limitNote("The game has given no answer for %s (startupDeadlineSeconds). Its pod is replaced, and its claim is kept.", startupLimit),
+	},
+	{
+		"it is a world whose game was stopped, and the kubelet delays a fourth or later restart", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
+		all(isWorld, podIs(PodFinished)), staticNote("The game was stopped. Its pod is replaced, because the kubelet would restart it late."),
+	},
+	{
 		"its game has finished its round", serving, terminating, 0, v1alpha1.ReasonRoundEnded,
 		podIs(PodFinished), staticNote("The round has ended. The server is replaced."),
 	},
 	{
 		"its game ran out of memory", serving, failed, 0, v1alpha1.ReasonOutOfMemory,
-		podIs(PodOutOfMemory), detailNote("The game used more memory than resources.limits allows"),
+		podIs(PodOutOfMemory), outOfMemoryNote,
 	},
 	{
 		"preparing its game failed", serving, failed, 0, v1alpha1.ReasonPrepareFailed,
@@ -74,10 +88,10 @@ var rules = []Rule{
 	},
 	{
 		"its game has exited", serving, failed, 0, v1alpha1.ReasonGameExited,
-		podIs(PodGameExited), detailNote("The game exited"),
+		podIs(PodGameExited), exitNote,
 	},
 	{
-		"it lost readiness three times", serving, failed, 0, v1alpha1.ReasonFlapping,
+		"it is ephemeral, and lost readiness three times", serving, failed, 0, v1alpha1.ReasonFlapping,
 		flapping, staticNote("The server lost readiness three times without staying Ready for ten minutes in between."),
 	},
 	{
@@ -149,6 +163,14 @@ var rules = []Rule{
 	},
 
 	{
+		"it is ephemeral, and its game ran out of memory", from(retiring), failed, 0, v1alpha1.ReasonOutOfMemory,
+		all(not(isWorld), podIs(PodOutOfMemory)), outOfMemoryNote,
+	},
+	{
+		"it is ephemeral, and its game has crashed", from(retiring), failed, 0, v1alpha1.ReasonGameExited,
+		all(not(isWorld), podIs(PodGameExited)), exitNote,
+	},
+	{
 		"its pod is lost or has ended", from(retiring), terminating, 0, keepReason,
 		podGone, staticNote("The pod has stopped, so there are no players to wait for."),
 	},
@@ -167,6 +189,10 @@ var rules = []Rule{
 	{
 		"it was unretired, and its pod and its agent are ready", from(retiring), ready, 0, v1alpha1.ReasonGameReady,
 		all(not(retireRequested), podAndAgentReady), staticNote("The retirement was canceled. The server accepts players again."),
+	},
+	{
+		"it is a world that was unretired, and is not ready", from(retiring), starting, 0, v1alpha1.ReasonGameNotReady,
+		unretiredWorld, staticNote("The retirement was canceled, but the game does not accept players."),
 	},
 	{
 		"it may still have players", from(retiring), retiring, 0, v1alpha1.ReasonRetiring,
@@ -191,15 +217,23 @@ var rules = []Rule{
 	},
 
 	{
+		"it is a world, its pod and its agent are now ready, and it is not deleted", from(failed), ready, 0, v1alpha1.ReasonGameReady,
+		all(isWorld, podAndAgentReady, not(deletionRequested)), staticNote("The game had failed, but it accepts players now."),
+	},
+	{
+		"it is a world whose first start still runs, and its startup deadline was raised", from(failed), starting, 0, v1alpha1.ReasonGameNotReady,
+		all(isWorld, deadlineRaised, not(deletionRequested)), staticNote("The startup deadline was raised, so the start continues."),
+	},
+	{
 		"it missed a deadline, its pod and its agent are now ready, and it is neither deleted nor retired", from(failed), ready, 0, v1alpha1.ReasonGameReady,
 		recovered, staticNote("The game missed its deadline, but it accepts players now."),
 	},
 	{
-		"it missed a deadline, and its pod was deleted or evicted", from(failed), terminating, 0, keepReason,
-		all(missedDeadline, podRemoved), staticNote("The pod was deleted or evicted, so the failed server is no longer kept."),
+		"it is a world or missed a deadline, and its pod was deleted or evicted", from(failed), terminating, 0, keepReason,
+		all(either(isWorld, missedDeadline), podRemoved), staticNote("The pod was deleted or evicted, so the failed server is no longer kept."),
 	},
 	{
-		"its retention has ended or its deletion is requested, and it has no players or its drain deadline has passed", from(failed), terminating, 0, keepReason,
+		"its deletion is requested, or its retention has ended and no fresh count shows players; and it has no players or its drain deadline has passed", from(failed), terminating, 0, keepReason,
 		all(either(retentionExpired, deletionRequested), either(not(playersAtRisk), drainExpired)), staticNote("The failed server is no longer kept for diagnosis."),
 	},
 	{

@@ -128,6 +128,13 @@ func retireAxis() axis {
 	}
 	return axis{Name: "retire", Values: []value{
 		{Name: "none", Set: func(*phase.Input) {}},
+		// An axis of its own would double the space.
+		{Name: "noneInAWorld", Set: func(in *phase.Input) {
+			in.Kind = phase.World
+			if in.Agent == phase.AgentNotAnswering {
+				in.Silence = now.Sub(in.NotAnsweringSince)
+			}
+		}},
 		{Name: "changeoverOfCurrent", Set: func(in *phase.Input) { in.Retire = v1alpha1.RetireChangeover }},
 		{Name: "requestedLongAgo", Set: func(in *phase.Input) {
 			in.Retire, in.RetiringSince = v1alpha1.RetireRequested, ago(limits.MaxStale)

@@ -200,6 +200,7 @@ func (p *Plan) planPersistent(in Input) {
 		Channel:        in.Channel,
 		LeaderSince:    in.LeaderSince,
 		Retention:      time.Duration(ptr.Deref(in.Group.Spec.FailedRetentionSeconds, 0)) * time.Second,
+		Startup:        time.Duration(in.Group.Spec.StartupDeadlineSeconds) * time.Second,
 		InvalidSpec:    in.InvalidSpec,
 		Claims:         in.Claims,
 		Deferral:       DeferralOf(in.Group),

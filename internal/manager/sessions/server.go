@@ -258,7 +258,7 @@ func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerRepor
 		s.triggers.forSeats(namespace, srv.pod.Group, wasOnline, online)
 	}
 	s.triggers.forLabels(srv, before)
-	if before.GetDisk().GetUsedPercent() != srv.report.GetDisk().GetUsedPercent() {
+	if before.GetDisk().GetUsedPercent() != srv.report.GetDisk().GetUsedPercent() || before.GetSilentSeconds() != srv.report.GetSilentSeconds() {
 		s.triggers.add(Server, namespace, srv.pod.Server.Name)
 	}
 	if before.GetSeatsPending() != srv.report.GetSeatsPending() {

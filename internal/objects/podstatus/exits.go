@@ -49,8 +49,7 @@ func LastExit(pod *corev1.Pod, status *corev1.ContainerStatus) (Exit, bool) {
 		return Exit{}, false
 	}
 	exit, found := exitOf(pod, status.Name, cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated))
-	// The kubelet reports this reason for a container that it cannot find. It is not a real exit.
-	return exit, found && exit.Reason != "ContainerStatusUnknown"
+	return exit, found && !exit.Lost()
 }
 
 // FinalExit returns a container's latest exit if the container will not be restarted or is in a
@@ -83,6 +82,9 @@ func exitOf(pod *corev1.Pod, container string, ended *corev1.ContainerStateTermi
 
 // OutOfMemory reports whether the container was killed because it ran out of memory.
 func (e Exit) OutOfMemory() bool { return e.Reason == "OOMKilled" }
+
+// Lost reports whether the kubelet cannot find the container. That is not a real exit.
+func (e Exit) Lost() bool { return e.Reason == "ContainerStatusUnknown" }
 
 // NeverStarted reports whether the runtime failed to start the container. Such a container has the Unix
 // epoch as its start time, and no log.

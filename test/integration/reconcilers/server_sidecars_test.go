@@ -41,6 +41,13 @@ var _ = Describe("A server with the user's containers", Label("server", "sidecar
 		Expect(f.takeEvents()).To(ContainSubstring("Warning SidecarNotRunning"))
 	})
 
+	It("is joinable through the proxies while a sidecar crashes", func() {
+		f.startServer(server, 3)
+		stopContainers("backup")
+		f.reconcile(serverGroupKind, "survival")
+		Expect(f.get.groupCondition("survival", "Joinable")).NotTo(HavePrefix("False"))
+	})
+
 	It("loses readiness if the agent stops beside a crashed sidecar", func() {
 		f.startServer(server, 3)
 		stopContainers("backup", naming.ContainerAgent)
@@ -103,3 +110,19 @@ func stopContainers(crashed ...string) {
 	})
 	f.reconcileUntilStable(serverKind, name)
 }
+
+var _ = Describe("An exposed world with a sidecar", Label("servergroup", "crashes"), func() {
+	It("is not joinable while the sidecar is down", func() {
+		group := newPersistentGroup(1)
+		group.Spec.Server.Authentication, group.Spec.Expose.Type = v1alpha1.AuthenticationGame, v1alpha1.ServiceNodePort
+		group.Spec.Sidecars = []v1alpha1.Container{{Name: "backup", Image: "images.test/tools:1"}}
+		f.createNetworkWith(group)
+		f.startServer("survival-0", 1)
+		stopContainers("backup")
+		f.reconcileAndExpect(serverGroupKind, "survival", "Joinable", "False SidecarNotRunning: no player can connect through spec.expose")
+		Expect(get[corev1.Service]("survival-game").Spec.PublishNotReadyAddresses).To(BeFalse())
+		stopContainers()
+		f.reconcile(serverGroupKind, "survival")
+		Expect(f.get.groupCondition("survival", "Joinable")).NotTo(HavePrefix("False"))
+	})
+})

@@ -603,6 +603,21 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Forwarding
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.GameRun
+  map:
+    fields:
+    - name: endedAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: exitCode
+      type:
+        scalar: numeric
+    - name: outcome
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.RunOutcome
+    - name: restartCount
+      type:
+        scalar: numeric
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.GameServer
   map:
     fields:
@@ -1405,6 +1420,8 @@ var schemaYAML = typed.YAMLObject(`types:
       default: Spread
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.RoutingStrategy
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.RunOutcome
+  scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.RunPhase
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ScaleBoost
@@ -2050,6 +2067,9 @@ var schemaYAML = typed.YAMLObject(`types:
         map:
           elementType:
             scalar: string
+    - name: lastRun
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.GameRun
     - name: phase
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerPhase
@@ -2066,6 +2086,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
     - name: readinessLosses
+      type:
+        scalar: numeric
+    - name: readyRestartCount
       type:
         scalar: numeric
     - name: readySince

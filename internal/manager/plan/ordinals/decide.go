@@ -28,6 +28,8 @@ type Input struct {
 	LeaderSince time.Time
 	// Retention is how long a failed server is kept.
 	Retention time.Duration
+	// Startup is spec.startupDeadlineSeconds. It is zero if the manager's default applies.
+	Startup time.Duration
 	// LastFailureAt is the time of the most recent failed start. It is zero if no start has failed.
 	LastFailureAt time.Time
 	// InvalidSpec explains why no server can be created from the current spec. It is empty if the

@@ -45,6 +45,7 @@ var checks = []struct {
 	{specInvalid, func(in *Input, _ *model.Server) string { return in.InvalidSpec }},
 	{otherStarting, findOtherStarting},
 	{specUnproven, findSpecUnproven},
+	{specUntested, findSpecUntested},
 	{notEmpty, func(in *Input, s *model.Server) string {
 		return when(in.Schedule.OnlyWhenEmpty && s.MayHavePlayers(in.Now), "it is not empty, and scheduledRestart.onlyWhenEmpty is set")
 	}},
@@ -137,6 +138,20 @@ func findSpecUnproven(in *Input, _ *model.Server) string {
 		}
 	}
 	return ""
+}
+
+// findSpecUntested is findSpecUnproven without the servers that have an old spec. Several crashed worlds
+// would otherwise wait for each other.
+func findSpecUntested(in *Input, _ *model.Server) string {
+	for ordinal := range in.requiredOrdinals {
+		switch servers := in.serversOf(ordinal); {
+		case len(servers) == 0:
+			return fmt.Sprintf("ordinal %d has no server yet", ordinal)
+		case servers[0].Current() && servers[0].Phase != v1alpha1.ServerReady && !claimUnavailable(&servers[0]):
+			return blockReason(&servers[0])
+		}
+	}
+	return describeFailedWake(in)
 }
 
 // describeFailedWake explains why a sleeping world stops a rollout, or returns "". Its failed Server may be

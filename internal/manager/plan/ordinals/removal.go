@@ -46,33 +46,6 @@ func (p *Plan) removeSurplus(in *Input, held map[int]int) {
 	}
 }
 
-// correct deletes a server that has not started with its old spec, and returns a note. The edit may be
-// the remedy, and would otherwise wait for the startup deadline and the retention.
-func (p *Plan) correct(in *Input, held map[int]int) string {
-	var next *model.Server
-	note := ""
-	for i := range in.Servers {
-		s := &in.Servers[i]
-		switch w := in.checkAmong(s, forCorrection, stranded); {
-		case !required(in, held, s) || !needsCorrection(s):
-		case w.found():
-			note = w.note()
-		default:
-			next = s
-		}
-	}
-	if next == nil || p.hasNext() {
-		return note
-	}
-	w := p.tryStop(in, next, forCorrection, next.Name+" has not started with its old spec and will be recreated with the new spec; its claim is kept")
-	return cmp.Or(w.note(), next.Name+" is being recreated")
-}
-
-// needsCorrection leaves out a server on a node that is down, because its pod's status is outdated.
-func needsCorrection(s *model.Server) bool {
-	return s.FirstStart() && s.Game != model.GameMayRun && !s.Current() && !s.Leaving() && s.Outage == model.OutageNone
-}
-
 // required reports whether s is the only Server of an ordinal below replicas.
 func required(in *Input, held map[int]int, s *model.Server) bool {
 	return s.Ordinal >= 0 && s.Ordinal < in.Replicas && held[s.Ordinal] == 1

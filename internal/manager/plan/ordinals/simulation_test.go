@@ -111,6 +111,9 @@ func (w *simulation) advancePhase(s *model.Server) {
 		d := phase.Decide(in)
 		moved := d.Next != s.Phase
 		s.Phase, s.Clocks = d.Next, d.Clocks
+		if s.Phase == v1alpha1.ServerFailed {
+			s.Counts = model.Counts{} // Its game has never run.
+		}
 		if !moved {
 			return
 		}

@@ -18,6 +18,8 @@ const (
 	forSleep
 	// forCorrection replaces a server that has not started with its old spec.
 	forCorrection
+	// forCrash replaces a server that was Ready with its old spec, and has crashed.
+	forCrash
 	forClaimChange
 	forNodeMove
 	forUpdate
@@ -38,6 +40,7 @@ const (
 	specInvalid
 	otherStarting
 	specUnproven
+	specUntested
 	otherUnready
 	notEmpty
 	imageNeedsBackup
@@ -62,6 +65,8 @@ var waitsFor = [...]obstacles{
 	forSleep: stranded | specInvalid | backupStarted,
 	// The world is down already, so it does not wait for others to become Ready.
 	forCorrection: ofRestart,
+	// The old spec does start, so the world must not exchange it for one that may not.
+	forCrash: ofRestart | specUntested,
 	// The owner may be replacing damaged worlds, and a backup of the old claim would not help the new one.
 	forClaimChange: ofRestart | otherStarting,
 	forNodeMove:    ofRestart | otherStarting | imageNeedsBackup,

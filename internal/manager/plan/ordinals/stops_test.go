@@ -114,14 +114,41 @@ func TestCorrectedSpecReplacesAServerThatHasNotStarted(t *testing.T) {
 	}
 	deferred := func(in *ordinals.Input) { in.Deferral.Until = v1alpha1.UntilAsleep }
 	worldCases{
-		"at once":                          {stuck(), "recreate:0"},
-		"despite deferUpdate":              {append(stuck(), deferred), "recreate:0"},
-		"before a running world":           {append(stuck(), onServer(1, old)), "recreate:0"},
-		"if its game lacks forwarding":     {stuck(func(s *model.Server) { s.Game = model.GameMisconfigured }), "recreate:0"},
-		"not while its game loads":         {stuck(func(s *model.Server) { s.Game = model.GameMayRun }), ""},
-		"not with the current spec":        {stuck(func(s *model.Server) { s.Spec = model.SpecCurrent }), ""},
-		"not if it has been Ready":         {stuck(func(s *model.Server) { s.ReadySince = now }), ""},
-		"not on a node that is down":       {stuck(waitingForNode), ""},
-		"not before its retention is over": {stuck(failedMinuteAgo), ""},
+		"at once":                             {stuck(), "recreate:0"},
+		"despite deferUpdate":                 {append(stuck(), deferred), "recreate:0"},
+		"before a running world":              {append(stuck(), onServer(1, old)), "recreate:0"},
+		"if its game lacks forwarding":        {stuck(func(s *model.Server) { s.Game = model.GameMisconfigured }), "recreate:0"},
+		"not while its game loads":            {stuck(func(s *model.Server) { s.Game = model.GameMayRun }), ""},
+		"not with the current spec":           {stuck(func(s *model.Server) { s.Spec = model.SpecCurrent }), ""},
+		"not if it has been Ready":            {stuck(func(s *model.Server) { s.ReadySince = now }), ""},
+		"not on a node that is down":          {stuck(waitingForNode), ""},
+		"before its retention is over":        {stuck(failedMinuteAgo), "recreate:0"},
+		"if its game exited during the start": {stuck(func(s *model.Server) { s.Game = model.GameFailedToStart }), "recreate:0"},
+		"not while a late game loads":         {stuck(failedMinuteAgo, func(s *model.Server) { s.Game = model.GameMayRun }), ""},
+	}.run(t)
+}
+
+func TestCorrectedSpecReplacesACrashedServer(t *testing.T) {
+	crash := func(s *model.Server) {
+		s.Phase, s.Spec, s.Game, s.Counts = v1alpha1.ServerStarting, model.SpecOld, model.GameCrashed, model.Counts{}
+	}
+	crashed := func(changes ...change) []change {
+		return append([]change{withoutSleep, idleWorld(0, crash), idleWorld(1, withPlayer)}, changes...)
+	}
+	until := func(moment v1alpha1.UpdateMoment) change {
+		return func(in *ordinals.Input) { in.Deferral.Until = moment }
+	}
+	worldCases{
+		"at once":                               {crashed(), "recreate:0"},
+		"one at a time":                         {crashed(onServer(1, crash)), "recreate:1"},
+		"if it was to wait until it is empty":   {crashed(until(v1alpha1.UntilEmpty)), "recreate:0"},
+		"not if it waits until it sleeps":       {crashed(until(v1alpha1.UntilAsleep)), ""},
+		"unless it does not come back":          {crashed(until(v1alpha1.UntilAsleep), onServer(0, failedMinuteAgo)), "recreate:0"},
+		"not with a spec that has failed":       {crashed(onServer(1, failedMinuteAgo)), ""},
+		"not with a spec that is being tried":   {crashed(onServer(1, neverStarted)), ""},
+		"not if its claim would be lost":        {crashed(onServer(0, claimTerminating)), ""},
+		"not during a hold":                     {crashed(invalidSpec), ""},
+		"not if its players are back":           {crashed(onServer(0, withPlayer)), ""},
+		"not before the backup for a new image": {crashed(func(in *ordinals.Input) { in.Backups.Holds = map[string]string{"survival-0": "held"} }), ""},
 	}.run(t)
 }

@@ -193,13 +193,9 @@ func (p *Plan) fallAsleep(in *Input, w *world) {
 // again, or if its spec has been replaced. Otherwise the server is kept for diagnosis.
 func (p *Plan) replaceFailed(in *Input, w *world) {
 	s, backoff := w.server, in.backoffOf(w.server.Ordinal)
-	var notBefore time.Time
-	if s.MissedStartup && s.Spec == model.SpecCurrent && backoff.Failures > 0 {
-		// A slow game gets the same time again, because a new pod would be just as slow.
-		notBefore = s.FailedAt.Add(s.FailedAt.Sub(cmp.Or(s.StartedAt, s.FailedAt)))
-	}
+	notBefore := extraTimeEnd(in, s)
 	switch {
-	case in.checkStop(s, forRetry).found():
+	case in.checkStop(s, forRetry).found(), hasCountedPlayers(s):
 	case in.needsRoom:
 		p.removeFailed(in, w, "another world can start")
 	case !w.wanted && s.Spec == model.SpecCurrent:
@@ -208,6 +204,19 @@ func (p *Plan) replaceFailed(in *Input, w *world) {
 	default:
 		p.removeFailed(in, w, "its world can start again")
 	}
+}
+
+// extraTimeEnd returns the time until which a first start that has missed its deadline may go on. It gets
+// the same time again, because a new pod would be just as slow. An edit ends that time only if the game
+// cannot be installing or converting its world.
+func extraTimeEnd(in *Input, s *model.Server) time.Time {
+	edited := s.Spec == model.SpecOld || in.backoffOf(s.Ordinal).Failures == 0
+	interruptible := s.Game != model.GameMayRun && (s.Game != model.GameFailedToStart || s.Spec == model.SpecOld)
+	if !s.MissedStartup || (edited && interruptible) {
+		return time.Time{}
+	}
+	started := cmp.Or(s.StartedAt, s.FailedAt)
+	return model.Later(s.FailedAt.Add(s.FailedAt.Sub(started)), started.Add(in.Startup))
 }
 
 // removeFailed deletes a failed server as soon as the status has counted its failure.

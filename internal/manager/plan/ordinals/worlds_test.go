@@ -190,6 +190,8 @@ func TestFailedWake(t *testing.T) {
 	slow := func(took time.Duration) change {
 		return idleWorld(0, failedMinuteAgo, func(s *model.Server) { s.MissedStartup, s.StartedAt = true, s.FailedAt.Add(-took) })
 	}
+	edited := func(in *ordinals.Input) { in.Worlds.Failures = 0 }
+	raised := func(in *ordinals.Input) { in.Startup = time.Hour }
 	awaitOther := func(in *ordinals.Input) { in.Worlds.Awaited = map[int]bool{1: true} }
 	worldCases{
 		"is repeated before the retention ends": {[]change{failed, countedFailure, awaitWorld}, "Waking Players BackOff delete:0"},
@@ -198,6 +200,10 @@ func TestFailedWake(t *testing.T) {
 		"is kept if no one waits":               {[]change{failed, countedFailure}, "Failed"},
 		"is removed if its spec was replaced":   {[]change{idleWorld(0, failedMinuteAgo, old), countedFailure}, "Stopping delete:0"},
 		"gets more time if it is only slow":     {[]change{slow(2 * time.Minute), countedFailure, awaitWorld}, "Waking Players BackOff"},
+		"keeps that time after an edit":         {[]change{slow(2 * time.Minute), countedFailure, awaitWorld, edited}, "Waking Players BackOff"},
+		"keeps that time with an old spec":      {[]change{slow(2 * time.Minute), countedFailure, awaitWorld, onServer(0, old)}, "Waking Players BackOff"},
+		"gets a raised deadline":                {[]change{slow(time.Minute), countedFailure, awaitWorld, edited, raised}, "Waking Players BackOff"},
+		"is kept while it has players":          {[]change{failed, countedFailure, awaitWorld, onServer(0, withPlayer)}, "Waking Players BackOff"},
 		"gets that time once":                   {[]change{slow(time.Minute), countedFailure, awaitWorld}, "Waking Players BackOff delete:0"},
 		"waits for the back-off":                {[]change{countedFailure, awaitWorld, backingOff}, "Waking Players BackOff"},
 		"waits for the owner in the end":        {[]change{countedFailure, awaitWorld, givenUp}, "Waking Players Failed"},

@@ -19,6 +19,7 @@ func gameAuthentication(kind string) []Entry {
 			isTrue(v1alpha1.ReasonAuthenticationHeld, "A change of `server.authentication` would give the players other UUIDs. The message names the annotation that confirms it."),
 		),
 		entries(kind, v1alpha1.ConditionJoinable,
+			isFalse(v1alpha1.ReasonSidecarNotRunning, "A sidecar is down, so the Service of `expose` leads no player to the game. The message names the sidecar."),
 			isFalse(v1alpha1.ReasonNoRoute, "The game logs its players in, and neither a proxy nor `expose` leads to it."),
 			isFalse(v1alpha1.ReasonProxiesOutdated, "The game logs its players in, and some proxies are too old to pass them through. The message names them."),
 		),

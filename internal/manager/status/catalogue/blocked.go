@@ -29,6 +29,7 @@ func serverStartBlocked(kind string) []Entry {
 		isTrue(v1alpha1.ReasonGameExited, "The game crashed, or exited before it was ready. The message gives the exit code."),
 		isTrue(v1alpha1.ReasonNotForwarding, "A server does not use forwarding. The message names the setting to change."),
 		isTrue(v1alpha1.ReasonServerNotAccepted, "A Server gets no pod for another reason. The message repeats its Accepted condition."),
+		isTrue(v1alpha1.ReasonOutdatedStart, "The first start of a world still runs with an old spec. The message names the command that ends it."),
 		isTrue(v1alpha1.ReasonServerFailed, "A Server failed for another reason, such as its startup deadline. The message repeats its Ready condition."),
 	)...)
 }

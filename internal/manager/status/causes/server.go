@@ -41,10 +41,18 @@ func OfServer(server *v1alpha1.Server, pod *corev1.Pod, now time.Time) Cause {
 
 const oldSpecRemedy = "This Server has an old spec. To start its world with the new spec now: "
 
-// WithOldSpec replaces the remedy for a failed Server whose group has been edited since.
+// WithOldSpec replaces the remedy for a Server whose group has been edited since.
 func (c Cause) WithOldSpec(server *v1alpha1.Server) Cause {
 	c.remedy = oldSpecRemedy + fmt.Sprintf("kubectl delete server %s -n %s", server.Name, server.Namespace)
 	return c
+}
+
+// OfOutdatedStart returns the cause for a world whose first start still runs with an old spec.
+func OfOutdatedStart(server *v1alpha1.Server) Cause {
+	return Cause{
+		Reason:  v1alpha1.ReasonOutdatedStart,
+		problem: fmt.Sprintf("server %s is still starting, and is not interrupted, because its game may be converting the world", server.Name),
+	}.WithOldSpec(server)
 }
 
 // ofServerConditions returns the cause that the Server's Accepted, ForwardingActive or Ready

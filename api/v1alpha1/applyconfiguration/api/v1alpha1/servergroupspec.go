@@ -77,14 +77,15 @@ type ServerGroupSpecApplyConfiguration struct {
 	Drain *ServerDrainApplyConfiguration `json:"drain,omitempty"`
 	// startupDeadlineSeconds is the number of seconds that a server may take to become ready. After
 	// that time, the server fails. Large modpacks need 240 to 540 seconds. Defaults to the
-	// manager's --startup-deadline, which is 300 seconds by default.
+	// manager's --startup-deadline, which is 300 seconds by default. A persistent server whose game is
+	// frozen for this time is restarted.
 	StartupDeadlineSeconds *int32 `json:"startupDeadlineSeconds,omitempty"`
 	// terminationGracePeriodSeconds is the number of seconds that a stopping server has to save its
 	// world before it is killed. Defaults to 60.
 	TerminationGracePeriodSeconds *int32 `json:"terminationGracePeriodSeconds,omitempty"`
 	// failedRetentionSeconds is the number of seconds for which a failed server is kept for
-	// diagnosis. In a Persistent group, the server is not replaced during this time. Defaults to
-	// 3600.
+	// diagnosis. In a Persistent group, the server is not replaced during this time, unless its spec
+	// is corrected or its game is frozen. Defaults to 3600.
 	FailedRetentionSeconds *int32 `json:"failedRetentionSeconds,omitempty"`
 	// slowRetrySeconds makes the group try again after six starts in a row have failed. It waits this
 	// many seconds after each further failure, and stays Degraded until a start succeeds. If unset,

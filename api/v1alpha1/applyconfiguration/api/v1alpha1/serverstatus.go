@@ -75,6 +75,12 @@ type ServerStatusApplyConfiguration struct {
 	// readinessLosses is the number of times that this server has lost readiness. It is reset after
 	// the server has been ready for ten minutes.
 	ReadinessLosses *int32 `json:"readinessLosses,omitempty"`
+	// readyRestartCount is the restart count of the game's container when the game was last ready. It
+	// tells a crash from a failed restart, and is unset until a restarted game has become ready.
+	ReadyRestartCount *int32 `json:"readyRestartCount,omitempty"`
+	// lastRun describes the latest failed start, crash, freeze or intended stop of the game. It stays
+	// when the game runs again.
+	LastRun *GameRunApplyConfiguration `json:"lastRun,omitempty"`
 	// disk describes the file system that holds a persistent world. It is unset until the agent has
 	// reported it, which an agent before 0.4.0 does not.
 	Disk *DiskUsageApplyConfiguration `json:"disk,omitempty"`
@@ -289,6 +295,22 @@ func (b *ServerStatusApplyConfiguration) WithFailedAt(value metav1.Time) *Server
 // If called multiple times, the ReadinessLosses field is set to the value of the last call.
 func (b *ServerStatusApplyConfiguration) WithReadinessLosses(value int32) *ServerStatusApplyConfiguration {
 	b.ReadinessLosses = &value
+	return b
+}
+
+// WithReadyRestartCount sets the ReadyRestartCount field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ReadyRestartCount field is set to the value of the last call.
+func (b *ServerStatusApplyConfiguration) WithReadyRestartCount(value int32) *ServerStatusApplyConfiguration {
+	b.ReadyRestartCount = &value
+	return b
+}
+
+// WithLastRun sets the LastRun field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastRun field is set to the value of the last call.
+func (b *ServerStatusApplyConfiguration) WithLastRun(value *GameRunApplyConfiguration) *ServerStatusApplyConfiguration {
+	b.LastRun = value
 	return b
 }
 

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package observe
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/phase"
+)
+
+// GameContainer describes the runs of the game's container, according to the pod's status.
+type GameContainer struct {
+	// Restarts is the container's restart count, which identifies its latest run.
+	Restarts int32
+	// LastExit is zero if the container has not exited.
+	LastExit v1alpha1.GameRun
+}
+
+// exited reports whether the latest run has ended.
+func (g GameContainer) exited() bool {
+	return g.LastExit.Outcome != "" && g.LastExit.RestartCount == g.Restarts
+}
+
+// runOf says whether the run of the game that was last Ready has ended.
+func (l *Lifecycle) runOf(status *v1alpha1.ServerStatus) phase.Run {
+	if l.Game.exited() || l.Game.Restarts > l.readyRestartCount(status) {
+		return phase.RunRestarting
+	}
+	return phase.RunUnchanged
+}
+
+// readyRestartCount returns the new value of status.readyRestartCount.
+func (l *Lifecycle) readyRestartCount(previous *v1alpha1.ServerStatus) int32 {
+	if l.Pod == phase.PodReady && agentState(l.Agent) == phase.AgentReady {
+		return l.Game.Restarts
+	}
+	return previous.ReadyRestartCount
+}
+
+// silence returns for how long a connected agent has had no answer from its game. The agent measures
+// this itself, so the time does not grow while the agent or its node is silent.
+func (l *Lifecycle) silence() time.Duration {
+	if !l.Agent.Connected {
+		return 0
+	}
+	return seconds(l.Agent.Report.GetSilentSeconds())
+}
+
+// LastRun returns the new value of status.lastRun.
+func (l *Lifecycle) LastRun(previous *v1alpha1.ServerStatus, d phase.Decision) v1alpha1.GameRun {
+	last := previous.LastRun
+	if supersedes(l.Game.LastExit, last) {
+		last = l.Game.LastExit
+		last.EndedAt = cmp.Or(last.EndedAt, model.ToAPITime(l.Now))
+	}
+	if d.Outcome == "" || l.Game.exited() {
+		return last
+	}
+	return v1alpha1.GameRun{Outcome: d.Outcome, EndedAt: model.ToAPITime(l.Now), RestartCount: l.Game.Restarts}
+}
+
+// supersedes reports whether an exit replaces the record. An exit is judged once, because later runs
+// change the evidence. Only a crash report may arrive late.
+func supersedes(exit, recorded v1alpha1.GameRun) bool {
+	switch {
+	case exit.Outcome == "":
+		return false
+	case recorded.Outcome == "" || exit.RestartCount != recorded.RestartCount:
+		return exit.RestartCount >= recorded.RestartCount
+	case recorded.ExitCode == nil:
+		// The exit of a frozen game belongs to the same incident.
+		return recorded.Outcome != v1alpha1.RunFreeze
+	}
+	return recorded.Outcome == v1alpha1.RunStop && exit.Outcome == v1alpha1.RunCrash
+}
+
+// lastRunOf reads status.lastRun. A server that failed under a manager before 0.5.0 has none.
+func lastRunOf(status *v1alpha1.ServerStatus) model.LastRun {
+	if status.LastRun.Outcome == "" && status.FailedAt != nil {
+		return model.LastRun{Outcome: model.Run{WasReady: status.ReadySince != nil}.Outcome(), EndedAt: status.FailedAt.Time}
+	}
+	return model.LastRun{Outcome: status.LastRun.Outcome, EndedAt: model.FromAPITime(status.LastRun.EndedAt)}
+}
+
+// GameAfterExit returns the state of a game that may have exited, and may have been restarted since.
+func GameAfterExit(status *v1alpha1.ServerStatus) model.GameState {
+	switch last := status.LastRun; {
+	case last.ExitCode == nil, last.RestartCount < status.ReadyRestartCount:
+	case last.Outcome == v1alpha1.RunFailedStart:
+		return model.GameFailedToStart
+	case last.Outcome == v1alpha1.RunCrash:
+		return model.GameCrashed
+	}
+	return model.GameMayRun
+}

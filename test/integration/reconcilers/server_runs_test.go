@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build envtest
+
+package reconcilers
+
+import (
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
+)
+
+var _ = Describe("A world whose game exits or freezes", Label("server", "crashes"), func() {
+	const world = "survival-0"
+	status := func() v1alpha1.ServerStatus { return f.get.serverStatus(world) }
+	exit := func(code int32) {
+		GinkgoHelper()
+		f.clock.Step(5 * time.Second)
+		f.kubelet.setPodStatus(world, func(pod *corev1.Pod) {
+			game := &pod.Status.ContainerStatuses[0]
+			game.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: code, FinishedAt: metav1.NewTime(f.clock.Now())}
+			game.Ready, game.State = false, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: podstatus.CrashLoop}}
+			pod.Status.Conditions = nil
+		})
+		f.agents.sendSampledAt(world, &agentv1alpha1.ServerReport{GameState: agentv1alpha1.GameState_GAME_STATE_STARTING}, f.clock.Now().Add(-time.Hour))
+		f.reconcileUntilStable(serverKind, world)
+	}
+	restart := func() {
+		GinkgoHelper()
+		f.kubelet.setPodStatus(world, func(pod *corev1.Pod) {
+			before := pod.Status.ContainerStatuses[0]
+			kubelet.SetReady(pod, pod.Status.PodIP)
+			game := &pod.Status.ContainerStatuses[0]
+			game.RestartCount, game.LastTerminationState = before.RestartCount+1, before.LastTerminationState
+		})
+		f.reconcileUntilStable(serverKind, world)
+	}
+	reportSilence := func(seconds int32) {
+		GinkgoHelper()
+		report := hungGameReport()
+		report.SilentSeconds = seconds
+		f.agents.sendSampledAt(world, report, f.clock.Now().Add(-time.Minute))
+	}
+
+	BeforeEach(func() {
+		f.createPersistentGroup()
+		f.runServerPod(world)
+	})
+
+	It("returns after three stops and three crashes, and counts no failed start", func() {
+		f.reportAndReconcile(world, 1)
+		for code, outcome := range []v1alpha1.RunOutcome{v1alpha1.RunStop, v1alpha1.RunCrash} {
+			for range 3 {
+				exit(int32(code))
+				Expect(status().Phase).To(Equal(v1alpha1.ServerStarting))
+				f.reconcile(serverGroupKind, "survival")
+				Expect(f.get.groupStatus("survival").LastFailureAt).To(BeNil())
+				restart()
+				f.reportAndReconcile(world, 1)
+				Expect(status().Registered).To(HaveValue(BeTrue()))
+				Expect(status().LastRun.Outcome).To(Equal(outcome))
+			}
+		}
+	})
+
+	It("returns when a download works again", func() {
+		for range 4 {
+			exit(1)
+			restart()
+		}
+		Expect(status().Phase).To(Equal(v1alpha1.ServerFailed))
+		f.reportAndReconcile(world, 0)
+		f.reportAndReconcile(world, 1)
+		Expect(status().Registered).To(HaveValue(BeTrue()))
+		Expect(status().LastRun.Outcome).To(Equal(v1alpha1.RunFailedStart))
+	})
+
+	It("takes a corrected spec after a failed start, also while the game tries again", func() {
+		exit(1)
+		restart()
+		f.changeSurvivalImage()
+		Expect(f.get.terminatingServers()).To(ConsistOf(world))
+	})
+
+	It("takes a corrected spec after a crash, without a drain", func() {
+		f.reportAndReconcile(world, 1)
+		exit(1)
+		f.changeSurvivalImage()
+		f.reconcileUntilStable(serverKind, world)
+		Expect(status().Phase).To(Equal(v1alpha1.ServerTerminating))
+	})
+
+	It("keeps a first start that still runs, and names the command that ends it", func() {
+		f.changeSurvivalImage()
+		Expect(f.get.terminatingServers()).To(BeEmpty())
+		Expect(f.get.groupCondition("survival", "StartBlocked")).To(SatisfyAll(
+			HavePrefix("True OutdatedStart"), HaveSuffix("kubectl delete server survival-0 -n "+f.namespace)))
+	})
+
+	It("is restarted with its grace period when its agent has had no answer for the deadline", func() {
+		f.reportAndReconcile(world, 3)
+		reportSilence(299)
+		f.markPodNotReady(world)
+		Expect(status().Phase).To(Equal(v1alpha1.ServerStarting))
+		reportSilence(300)
+		f.reconcileUntilStable(serverKind, world)
+		Expect(get[corev1.Pod](world).DeletionGracePeriodSeconds).To(HaveValue(BeEquivalentTo(60)))
+		Expect(status().LastRun.Outcome).To(Equal(v1alpha1.RunFreeze))
+		Expect(status().FailedAt).To(BeNil())
+	})
+
+	It("is not restarted if its agent falls silent", func() {
+		f.reportAndReconcile(world, 3)
+		reportSilence(299)
+		f.markPodNotReady(world)
+		f.reconcileAfter(10*time.Minute, serverKind, world)
+		Expect(status().Phase).To(Equal(v1alpha1.ServerFailed))
+		Expect(status().LastRun.Outcome).To(Equal(v1alpha1.RunUnready))
+	})
+})
