@@ -5,10 +5,13 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -24,10 +27,10 @@ var _ = Describe("The manager's ServiceAccount", Label(auditLabel), orderAudit, 
 	// claimVerbs are the only verbs that the manager may use on PersistentVolumeClaims.
 	claimVerbs := []string{"create", "get", "list", "patch", "watch"}
 
-	It("was never denied a call", func() {
+	It("was never denied a call", func(ctx SpecContext) {
 		var denied []string
 		for _, call := range managerCalls() {
-			if call.Forbidden {
+			if call.Forbidden && !cameTooEarly(ctx, call) {
 				denied = append(denied, fmt.Sprintf("forbidden: %s %s: %s", call.Verb, call.URI, call.Reason))
 			}
 			// A denial by an admission policy is checked separately, because such a call has passed
@@ -71,6 +74,41 @@ var _ = Describe("The manager's ServiceAccount", Label(auditLabel), orderAudit, 
 		Expect(found).To(BeTrue(), "no rule for persistentvolumeclaims in:\n%s", rules)
 	})
 })
+
+// apiServerStarts has the periods in which an API server that a spec had restarted was not ready yet.
+var apiServerStarts []period
+
+type period struct{ from, to time.Time }
+
+// restartAPIServer returns when the API server is ready again.
+func restartAPIServer(ctx context.Context) {
+	GinkgoHelper()
+	from := time.Now()
+	controlCluster(ctx, "component", "restart", "kube-apiserver")
+	Eventually(ctx, cluster.Kubectl).WithArguments("", "get", "--raw", "/readyz").WithPolling(time.Second).Should(Equal("ok"))
+	apiServerStarts = append(apiServerStarts, period{from, time.Now()})
+}
+
+// cameTooEarly reports whether a call reached a starting API server, and would be allowed now. The
+// server reads roles and bindings from caches, and denies calls until they are filled. A missing
+// binding leaves no reason in the log (kubernetes/kubernetes 03aacde, plugin/pkg/auth/authorizer/rbac).
+func cameTooEarly(ctx context.Context, call auditlog.Call) bool {
+	GinkgoHelper()
+	if !slices.ContainsFunc(apiServerStarts, func(start period) bool { return call.At.After(start.from) && call.At.Before(start.to) }) {
+		return false
+	}
+	target, _, _ := strings.Cut(call.URI, "?")
+	if call.Resource != "" {
+		target = path.Join(strings.TrimSuffix(call.Resource+"."+call.Group, "."), call.Name)
+	}
+	scope := "--all-namespaces"
+	if call.Namespace != "" {
+		scope = "--namespace=" + call.Namespace
+	}
+	_, err := cluster.Kubectl(ctx, "", "auth", "can-i", call.Verb, target, scope, "--subresource="+call.Subresource, "--as="+call.User)
+	GinkgoWriter.Printf("%s %s came while the API server started; allowed now: %t\n", call.Verb, target, err == nil)
+	return err == nil
+}
 
 // managerCalls returns the calls of the manager's ServiceAccount from the audit logs of all clusters.
 func managerCalls() []auditlog.Call {

@@ -30,7 +30,7 @@ const handoverLimit = 20 * time.Second
 // leaderFault makes the leader fail. It returns a function that ends the fault.
 type leaderFault func(ctx context.Context, leader *corev1.Pod) (end func(context.Context))
 
-var _ = Describe("A standby manager", Label(slowLabel), orderHandover, Ordered, ContinueOnFailure, func() {
+var _ = Describe("A standby manager", Label("manager", slowLabel), orderHandover, Ordered, ContinueOnFailure, func() {
 	BeforeAll(func(ctx SpecContext) {
 		DeferCleanup(func(ctx context.Context) {
 			kubectl(ctx, "delete", "poddisruptionbudget", framework.Manager, inSystem, "--ignore-not-found")
@@ -101,8 +101,7 @@ var _ = Describe("A standby manager", Label(slowLabel), orderHandover, Ordered, 
 		By("stopping the API server for a minute")
 		controlCluster(ctx, "component", "kill", "kube-apiserver")
 		Consistently(ctx, players.Disconnected).WithTimeout(time.Minute).Should(Succeed())
-		controlCluster(ctx, "component", "restart", "kube-apiserver")
-		Eventually(ctx, cluster.Kubectl).WithArguments("", "get", "--raw=/readyz").Should(Equal("ok"))
+		restartAPIServer(ctx)
 		// Kubernetes' own caches would need up to two minutes.
 		for _, name := range []string{"kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy"} {
 			controlCluster(ctx, "component", "restart", name)

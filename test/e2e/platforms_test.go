@@ -13,6 +13,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/testing/auditlog"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -30,8 +31,15 @@ var _ = Describe("An upgrade of Kubernetes or Minecraft", Label("platforms", slo
 
 		controlCluster(ctx, "component", "kill", "kube-apiserver")
 		Consistently(ctx, players.Disconnected).WithTimeout(time.Minute).Should(Succeed())
-		controlCluster(ctx, "component", "restart", "kube-apiserver")
-		Eventually(ctx, cluster.Kubectl).WithArguments("", "get", "--raw", "/readyz").WithPolling(time.Second).Should(Equal("ok"))
+		restartAPIServer(ctx)
+
+		By("checking that the audit excuses no missing permission, and no later denial")
+		call := auditlog.Call{User: managerAccount, Verb: "list", Resource: "persistentvolumeclaims", At: apiServerStarts[0].from.Add(time.Millisecond)}
+		missing, later := call, call
+		missing.Verb, later.At = "delete", time.Now()
+		Expect(cameTooEarly(ctx, call)).To(BeTrue())
+		Expect(cameTooEarly(ctx, missing)).To(BeFalse())
+		Expect(cameTooEarly(ctx, later)).To(BeFalse())
 
 		applyBoost(ctx, 1, time.Now().Add(time.Hour))
 		waitForSize(ctx, hub, minLobbies+1)
