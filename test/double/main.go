@@ -14,12 +14,21 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
 func main() {
 	saveDuration := flag.Duration("save-takes", 0, "duration of a save when the world has changed")
+	probe := flag.Bool("ping", false, "only check that a server on this host answers a server list ping")
 	flag.Parse()
+	if *probe {
+		if _, err := ping.Ping(context.Background(), "127.0.0.1:25565", -1); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		return
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
 	name, err := os.Hostname()
