@@ -33,7 +33,7 @@ $(error Go $(shell sed -n 's/^go //p' tools/node/go.mod) or newer must be in PAT
 endif
 endif
 
-EVERYDAY = demo demo-down check test test-all e2e lint generate manifests docs build docker-build deploy undeploy help-all
+EVERYDAY = demo demo-down check test test-all e2e nightly lint generate manifests docs build docker-build deploy undeploy help-all
 
 .PHONY: help
 help: ## Show the everyday targets.
@@ -56,13 +56,19 @@ check: tools ## Format, build, vet, lint and unit-test the changed packages. Run
 
 # docs/development/ci.md says which lane a new part belongs in.
 TEST_PARTS = compile --lane test-unit --lane test-rules
+CI_PARTS = compile tools \
+	--lane test-env test-worlds test-install \
+	--lane idle:{olm-tools,verify,bundle-validate,test-crd-upgrade,lint-scripts,site,kube-programs,kube-addons} \
+	--then --lane test-java test-restic test-compat test-tiers test-images \
+	--lane idle:{lint,test-imports} \
+	--then e2e-smoke
 REST_PARTS = compile \
 	--lane test-env \
 	--lane test-java \
-	--then test-race test-peers test-crowd kube-api-binaries tools \
+	--then test-race test-peers test-crowd tools \
 	--lane test-soak test-worlds test-compat test-install test-restic \
 	--lane olm-tools test-olm test-browser \
-	--lane idle:{lint,test-imports,lint-scripts,verify,site,bundle-validate,scorecard-local,catalog,operatorhub,test-released,test-mkimage,image-check}
+	--lane idle:{lint,test-imports,test-tiers,test-crd-upgrade,lint-scripts,verify,site,bundle-validate,scorecard-local,catalog,operatorhub,test-released,test-mkimage,image-check}
 
 .PHONY: test
 test: ## Run the unit tests, and the core rules on one API server. It needs no root.
@@ -77,6 +83,18 @@ test-all: ## Run make test, the other suites, the race detector and all checks. 
 .PHONY: test-rest
 test-rest: ## Run the parts of make test-all that make test leaves out.
 	@hack/stages.sh $(REST_PARTS)
+
+.PHONY: test-ci
+test-ci: ## Run what CI runs after make test. It needs root.
+	@hack/stages.sh $(CI_PARTS)
+
+.PHONY: nightly
+nightly: ## Run the tests that CI leaves out, for hours (PART=NAME: one part of hack/nightly.txt). It needs root.
+	@hack/nightly.sh
+
+.PHONY: test-tiers
+test-tiers: test-tools ## Check that CI or make nightly runs every test.
+	@hack/run-tests.sh tiers
 
 .PHONY: verify
 verify: tools protoc olm-tools ## Check that the generated files are up to date.

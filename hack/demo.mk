@@ -88,8 +88,12 @@ restic-image: mkimage
 	@BIN=$(BIN) hack/image-restic.sh $(IMAGES)/restic.tar
 
 .PHONY: e2e
-e2e: cluster-tool test-images restic-image ## Run the end-to-end tests on a new cluster (RUN=smoke, proxy, persistent, sleep, sizing, agent, content, slow or a regexp; KEEP=1 keeps the cluster).
-	@BIN=$(BIN) RUN='$(RUN)' SAVE='$(SAVE)' KEEP='$(KEEP)' RACES='$(RACES)' SEED='$(SEED)' ROUNDS='$(ROUNDS)' hack/e2e.sh
+e2e: cluster-programs test-images restic-image ## Run the end-to-end tests on a new cluster (RUN=smoke, proxy, persistent, sleep, sizing, agent, content, slow or a regexp; KEEP=1 keeps the cluster).
+	@BIN=$(BIN) RUN='$(RUN)' LABELS='$(LABELS)' SAVE='$(SAVE)' KEEP='$(KEEP)' RACES='$(RACES)' SEED='$(SEED)' ROUNDS='$(ROUNDS)' hack/e2e.sh
+
+.PHONY: e2e-smoke
+e2e-smoke:
+	@$(MAKE) --no-print-directory e2e RUN=smoke
 
 .PHONY: e2e-backup
 e2e-backup: ## Run all end-to-end tests of backups, with restic and an S3 server. It needs root and micromamba.
@@ -98,7 +102,7 @@ e2e-backup: ## Run all end-to-end tests of backups, with restic and an S3 server
 .PHONY: e2e-policies
 e2e-policies: ## Test a network on a cluster in which kube-router enforces NetworkPolicies (RUN=…: other specs). It needs root.
 	@hack/debian-packages.sh ipset
-	@cd tools/kube-router && ../../hack/compile.sh -o $(abspath $(BIN))/ tool
+	@cd tools/kube-router && ../../hack/compile.sh -o $(abspath $(KUBE))/ tool
 	@POLICIES=1 $(MAKE) --no-print-directory e2e RUN='$(or $(RUN),Enforced NetworkPolicies)'
 
 .PHONY: e2e-races
@@ -108,6 +112,10 @@ e2e-races: ## Race logins against worlds that fall asleep (RACES=200, SEED=…).
 .PHONY: bench-wake
 bench-wake: ## Compare the wake of a world with the start of its pod alone (ROUNDS=10). It needs root and an idle machine.
 	@$(MAKE) --no-print-directory e2e RUN='The time to wake'
+
+.PHONY: bench-crashes
+bench-crashes: ## Compare how fast a world and a plain Deployment recover from crashes. It needs root and an idle machine.
+	@$(MAKE) --no-print-directory e2e RUN='The time to recover'
 
 .PHONY: chaos
 chaos: cluster-tool test-images restic-image ## Break a two-node cluster at random while 100 bots play (MINUTES=30, SEED=…). It needs root.

@@ -9,6 +9,7 @@
 #   RUN=smoke    only the short form that CI runs
 #   RUN=slow     only the slow specs, which are skipped without RUN and with any other label
 #   RUN=regexp   only the specs whose texts match, including slow ones
+#   LABELS=expr  only the specs that match a label filter of Ginkgo, including slow ones
 #   SAVE=100s    how long the save takes that must not be cut short; 50s if unset
 #   RACES=200    how many logins race a stopping world, with SEED, in make e2e-races
 #   ROUNDS=10    how many rounds make bench-wake measures
@@ -23,13 +24,14 @@ declare -A folders=([1]=$bin/e2e [2]=$bin/e2e-2)
 
 go test -c -vet=off -tags e2e -o "$suite" ./test/e2e
 # Reject a RUN that selects no spec before the cluster starts.
-if [[ -n ${RUN:-} ]] && ! preview=$(cd test/e2e && "$suite" -selection "$RUN" -ginkgo.dry-run 2>&1); then
+selection=(${RUN:+-selection "$RUN"} ${LABELS:+-labels "$LABELS"})
+if ((${#selection[@]})) && ! preview=$(cd test/e2e && "$suite" "${selection[@]}" -ginkgo.dry-run 2>&1); then
 	echo "$preview" >&2
 	exit 1
 fi
 
 # cluster NUMBER ARGUMENTS... controls the cluster of a lane.
-cluster() { "$bin/testcluster" -bin "$bin" -folder "${folders[$1]}" "${@:2}"; }
+cluster() { "$bin/testcluster" -bin "$bin/kube" -folder "${folders[$1]}" "${@:2}"; }
 
 start_cluster() { cluster "$1" -nodes 2 ${POLICIES:+-policies} up && cluster "$1" load "$bin"/image/*.tar; }
 
@@ -48,7 +50,7 @@ run_specs() {
 		go tool test2json -t -p "$name" "$suite" -test.v=test2json -test.paniconexit0 -test.timeout 90m \
 		-ginkgo.timeout 85m -ginkgo.v -ginkgo.no-color -ginkgo.silence-skips ${SAVE:+-save "$SAVE"} \
 		${RACES:+-races "$RACES"} ${SEED:+-seed "$SEED"} ${ROUNDS:+-rounds "$ROUNDS"} \
-		-kubeconfig "$folder/kubeconfig" -kubectl "$bin/kubectl" -audit-logs "$folder/audit.log" "${@:3}") || status=$?
+		-kubeconfig "$folder/kubeconfig" -kubectl "$bin/kube/kubectl" -audit-logs "$folder/audit.log" "${@:3}") || status=$?
 	# The lock keeps the lines of two lanes apart.
 	flock "$suite" cat "$folder/report.json" >>"$report"
 	return $status
@@ -87,9 +89,9 @@ mkdir -p "$bin/reports"
 : >"$report"
 
 failed=0
-if [[ -n ${RUN:-} ]]; then
+if ((${#selection[@]})); then
 	start_cluster 1
-	run_specs test/e2e 1 -selection "$RUN" || failed=1
+	run_specs test/e2e 1 "${selection[@]}" || failed=1
 else
 	in_both_lanes start_cluster
 	in_both_lanes run_lane || failed=1

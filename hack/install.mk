@@ -20,5 +20,5 @@ chart: ## Package the Helm chart into dist/, for the image IMG (default: the ima
 	@KUBECTL='$(KUBECTL)' hack/chart.sh '$(INSTALL_IMG)' '$(DIST)'
 
 .PHONY: test-install
-test-install: tools helm kube-api-binaries ## Test install.yaml and the chart on an API server, and compare the roles of all installation methods.
+test-install: tools helm kube-api-programs ## Test install.yaml and the chart on an API server, and compare the roles of all installation methods.
 	@hack/run-tests.sh install

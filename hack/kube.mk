@@ -4,8 +4,8 @@
 
 BIN ?= bin
 
-# The demo, `make cluster` and `make test` use the first Kubernetes that hack/programs finds.
-# FROM=source chooses the newest. The end-to-end and OLM tests always build that one, into bin/.
+# The demo, `make cluster` and most tests use the first Kubernetes that hack/programs finds.
+# FROM=source chooses the newest. The targets that need cluster-tool always build that one, into bin/.
 KUBE = $(BIN)/kube
 KUBE_PROGRAMS = hack/programs.sh -into $(KUBE) $(if $(FROM),-from $(FROM))
 
@@ -55,10 +55,14 @@ cluster-check:
 cluster-tool: cluster-check kube-binaries
 	@BIN=$(BIN) hack/kube-images.sh
 
-.PHONY: cluster
-cluster: cluster-check kube-programs kube-addons ## Start a Kubernetes cluster on this machine (NODES=1), unless a healthy one runs.
+.PHONY: cluster-programs
+cluster-programs: cluster-check kube-programs kube-addons
 	@BIN=$(KUBE) hack/kube-images.sh
+	@ln -sf ../testcluster $(KUBE)/testcluster
 	@[ -e $(BIN)/kubectl ] || ln -sf kube/kubectl $(BIN)/kubectl
+
+.PHONY: cluster
+cluster: cluster-programs ## Start a Kubernetes cluster on this machine (NODES=1), unless a healthy one runs.
 	@$(BIN)/testcluster $(CLUSTER_UP_FLAGS) up
 
 .PHONY: cluster-down

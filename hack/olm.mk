@@ -53,7 +53,7 @@ operatorhub: tools mkimage catalog ## Prepare a test copy of a pull request to O
 	@hack/run-tests.sh operatorhub
 
 .PHONY: test-olm
-test-olm: tools olm-tools kube-api-binaries ## Test installation and upgrade with OLM, on an API server without nodes. It needs root.
+test-olm: tools olm-tools kube-api-programs ## Test installation and upgrade with OLM, on an API server without nodes. It needs root.
 	@hack/debian-packages.sh iproute2
 	@BIN=$(BIN) hack/binaries.sh $(OLM_OPERATORS)
 	@hack/run-tests.sh olm
@@ -94,14 +94,13 @@ catalog-push: ## Push CATALOG_IMG with Docker.
 
 named_version = [[ '$(origin VERSION)' = 'command line' ]] || { echo 'make $@ VERSION=x.y.z: say which version' >&2; exit 1; }
 
-# These run other programs for real, and are too slow for CI.
-RELEASE_TESTS = race test-new-kind e2e-olm e2e-olm-v1 e2e-dockerfiles e2e-policies
+RELEASE_TESTS = nightly
 
 .PHONY: release
-release: tools protoc olm-tools test-crd-upgrade ## Prepare the release VERSION=x.y.z in the working tree, after the tests in RELEASE_TESTS. It commits nothing.
+release: tools protoc olm-tools test-crd-upgrade ## Prepare the release VERSION=x.y.z in the working tree, after make nightly (PASSED='a b' leaves out parts). It commits nothing.
 	@$(named_version)
 	@go run ./hack/release check $(VERSION)
-	@for test in $(RELEASE_TESTS); do $(MAKE) --no-print-directory $$test RUN= VERSION=$$(cat VERSION); done
+	@for test in $(RELEASE_TESTS); do $(MAKE) --no-print-directory $$test RUN= PART= VERSION=$$(cat VERSION); done
 	@hack/debian-packages.sh default-jdk-headless
 	@env $(BUNDLE_SETTINGS) hack/release.sh $(VERSION)
 
@@ -129,5 +128,5 @@ test-compat: tools ## Check that nothing from a release was removed or changed.
 	@hack/run-tests.sh compat
 
 .PHONY: test-crd-upgrade
-test-crd-upgrade: ## Run OLM v1's CRD upgrade check from every release to the bundle. It is part of make release.
+test-crd-upgrade: ## Run OLM v1's CRD upgrade check from every release to the bundle.
 	@go test -C tools/crdify -vet=off -count=1 ./...

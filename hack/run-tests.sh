@@ -69,11 +69,10 @@ rules | race-manager) flags+=(-tags envtest) ;;
 esac
 
 case $kind in
-envtest | rules | race-manager | worlds | olm | browser)
+envtest | rules | race-manager | worlds | olm | install | browser)
 	# API servers make much garbage and keep little.
 	export GOGC=300 KUBEBUILDER_ASSETS=$bin/kube
 	;;&
-olm | install) export KUBEBUILDER_ASSETS=$bin ;;&
 unit | race)
 	# These tests make much garbage and keep little.
 	export GOGC=400
@@ -95,7 +94,7 @@ rules)
 	packages=(./test/integration/reconcilers -ginkgo.label-filter=rules -ginkgo.fail-on-empty)
 	;;
 race)
-	# CI has time only for these packages. make race runs all of them.
+	# make race runs all packages.
 	packages=(./internal/{proxy,agent,channel,manager/rpc,manager/sessions,backup/runner,cli/ui,cli/mirror,cli/console}/...)
 	if [[ ${WHOLE:-} ]]; then packages=(./...); else flags+=(-short); fi
 	if need 'the tests of backups' hack/programs.sh restic; then flags+=(-tags restic); fi
@@ -161,7 +160,7 @@ scorecard | operatorhub | released | newkind | install)
 	export SPAWNERY_TEST_BIN=$bin
 	flags+=(-count=1)
 	;;
-compat)
+compat | tiers)
 	# It builds and runs the programs, which go test's cache does not notice.
 	flags+=(-count=1)
 	;;

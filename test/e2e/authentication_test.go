@@ -87,7 +87,7 @@ var _ = Describe("A world whose game logs its players in", Label("authentication
 	})
 
 	// In the mode Proxy, this game lets in everybody who reaches it.
-	It("lets no bot without a session in while its mode changes in both directions", func(ctx SpecContext) {
+	It("lets no bot without a session in while its mode changes in both directions", Label(smokeLabel), func(ctx SpecContext) {
 		addresses := createExposedWorld(ctx, `
   image: spawnery.test/double:dev
   server: {acceptEula: true, forwarding: None}`)
@@ -165,7 +165,7 @@ var _ = Describe("A world whose game logs its players in", Label("authentication
 		Expect(firstAnswer(ctx, network.address, hostOf("classic"), 5000)).To(HaveField("ID", protocol.LoginCompression))
 	})
 
-	It("sleeps, is woken only by a player, and is backed up and restored", Label("backup", slowLabel), func(ctx SpecContext) {
+	It("sleeps, is woken only by a player, and is backed up and restored", Label("backup", smokeLabel), func(ctx SpecContext) {
 		const group, world = "sleeper", "sleeper-0"
 		repository, err := json.Marshal(createRepositoryClaim(ctx, "sleeper-repository"))
 		Expect(err).NotTo(HaveOccurred())

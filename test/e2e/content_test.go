@@ -169,7 +169,7 @@ func readDataFile(podUID, file string) string {
 // imageDigest returns the digest of the only image in an archive in bin/image.
 func imageDigest(archive string) string {
 	GinkgoHelper()
-	file, err := os.Open(filepath.Join(filepath.Dir(*kubectlPath), "image", archive))
+	file, err := os.Open(filepath.Join(repoRoot, "bin/image", archive))
 	Expect(err).NotTo(HaveOccurred())
 	defer func() { _ = file.Close() }()
 	for reader := tar.NewReader(file); ; {

@@ -29,6 +29,7 @@ var (
 	auditLogs    = flag.String("audit-logs", "", "paths of the API servers' audit logs, separated by colons")
 	saveDuration = flag.Duration("save", 50*time.Second, "duration of the slow save; the pod's grace period is 1.8 times as long")
 	selection    = flag.String("selection", "", "run only the specs with this label, or whose text matches this regular expression")
+	labelFilter  = flag.String("labels", "", "run only the specs that match this label filter, including slow ones without their own target")
 	raceCount    = flag.Int("races", 200, "number of races in the long spec of logins against a stopping world")
 	raceSeed     = flag.Uint64("seed", 0, "seed of those races; 0 picks a random seed")
 	wakeRounds   = flag.Int("rounds", 10, "number of rounds in the benchmark of waking a world")
@@ -122,8 +123,6 @@ var cluster *framework.Cluster
 
 func TestE2E(t *testing.T) {
 	const description = "End-to-end"
-	config, _ := GinkgoConfiguration()
-
 	var labels []string
 	for _, spec := range PreviewSpecs(description).SpecReports.WithLeafNodeType(types.NodeTypeIt) {
 		if len(spec.Labels()) == 0 {
@@ -133,12 +132,36 @@ func TestE2E(t *testing.T) {
 	}
 	slices.Sort(labels)
 
+	if *labelFilter != "" {
+		config, _ := GinkgoConfiguration()
+		config.LabelFilter = *labelFilter
+		if PreviewSpecs(description, config).PreRunStats.SpecsThatWillRun == 0 {
+			t.Fatalf("LABELS=%s selects no spec; the labels are %s", *labelFilter, strings.Join(slices.Compact(labels), ", "))
+		}
+	}
+	config := selectSpecs(t, labels)
+	if PreviewSpecs(description, config).PreRunStats.SpecsThatWillRun == 0 {
+		t.Fatalf("RUN=%s selects no spec; use a regular expression that matches the text of a spec, or one of the labels %s",
+			*selection, strings.Join(slices.Compact(labels), ", "))
+	}
+	suite.Run(t, description, config)
+}
+
+// selectSpecs returns the configuration that the flags ask for.
+func selectSpecs(t *testing.T, labels []string) types.SuiteConfig {
+	t.Helper()
+	config, _ := GinkgoConfiguration()
 	switch {
 	case *lane != "":
 		if lanes[*lane] == "" || *selection != "" {
 			t.Fatalf("-lane=%s is invalid; use 1, 2 or audit, and no -selection", *lane)
 		}
 		config.LabelFilter = lanes[*lane] + " && !" + slowLabel
+	case *labelFilter != "":
+		if *selection != "" {
+			t.Fatal("set RUN or LABELS, not both")
+		}
+		config.LabelFilter = "((" + *labelFilter + ") && !" + ownTargetLabel + ") || " + auditLabel
 	case *selection == "":
 		config.LabelFilter = "!" + slowLabel
 	case *selection == slowLabel:
@@ -151,11 +174,7 @@ func TestE2E(t *testing.T) {
 		}
 		config.FocusStrings = []string{*selection}
 	}
-	if PreviewSpecs(description, config).PreRunStats.SpecsThatWillRun == 0 {
-		t.Fatalf("RUN=%s selects no spec; use a regular expression that matches the text of a spec, or one of the labels %s",
-			*selection, strings.Join(slices.Compact(labels), ", "))
-	}
-	suite.Run(t, description, config)
+	return config
 }
 
 var _ = BeforeSuite(func(ctx SpecContext) {

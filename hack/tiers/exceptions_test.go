@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build tiers
+
+package tiers_test
+
+// exceptions has the tests that neither tier runs, each with its reason. A key is a file, or the text
+// of a container of specs. Go's Benchmark functions are exceptions too.
+var exceptions = map[string]string{
+	"The time to wake a world":        "It is a benchmark: make bench-wake.",
+	"The time to recover":             "It is a benchmark: make bench-crashes.",
+	"internal/proxy/load_test.go":     "Its thousand players are a benchmark: make bench RUN=proxy.",
+	"internal/proxy/velocity_test.go": "It needs Velocity, which none of our sources of programs has.",
+	"test/browser/demo_test.go":       "It takes the manual's pictures: make ui-screenshots.",
+}
+
+// conditional has the other files with a test that can skip itself, each with a command in which that
+// test runs on a usual machine.
+var conditional = map[string]string{
+	"cmd/proxy/dualstack_test.go":                         "run-tests.sh unit",
+	"internal/agent/layers/layers_test.go":                "run-tests.sh unit",
+	"internal/backup/runner/drill_test.go":                "run-tests.sh restic",
+	"internal/cli/ui/ui_test.go":                          "run-tests.sh unit",
+	"internal/minecraft/protocol/cfb8_test.go":            "run-tests.sh unit",
+	"internal/minecraft/protocol/cfb8batch_amd64_test.go": "run-tests.sh unit",
+	"internal/proxy/player/relay/fuzz_test.go":            "run-tests.sh unit",
+	"internal/proxy/player/relay/relay_test.go":           "run-tests.sh unit",
+	"internal/proxy/soak_test.go":                         "run-tests.sh soak",
+	"test/integration/rbac/fixture_test.go":               "run-tests.sh envtest",
+	"test/integration/worlds/worlds_test.go":              "run-tests.sh worlds",
+	"test/packaging/olm/olm_test.go":                      "run-tests.sh olm",
+	"test/packaging/released/released_test.go":            "run-tests.sh released",
+}
